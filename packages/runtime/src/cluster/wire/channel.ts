@@ -53,15 +53,13 @@ interface Fetch {
 export function openChannel({ link, directory, onMessage, onDown }: ChannelParts): Channel {
   const fetches = new Map<number, Fetch>();
   let fetchCount = 0;
+  /** All senders that wait share it. */
   let drained = Promise.withResolvers<void>();
   let downReason: Error | undefined;
   const send = (message: ClusterMessage): void => link.send(encodeMessage(message));
 
   const ready = async (): Promise<void> => {
-    while (link.unsentBytes > aheadBytesMax && downReason === undefined) {
-      drained = Promise.withResolvers();
-      await drained.promise;
-    }
+    while (link.unsentBytes > aheadBytesMax && downReason === undefined) await drained.promise;
   };
 
   const serve = async ({ id, ranges, isChecked }: Extract<FetchMessage, { kind: "fetch" }>): Promise<void> => {
@@ -104,7 +102,10 @@ export function openChannel({ link, directory, onMessage, onDown }: ChannelParts
       for (const id of [...fetches.keys()]) finish(id, problemOf(reason));
       onDown(reason);
     },
-    drained: () => drained.resolve(),
+    drained() {
+      drained.resolve();
+      drained = Promise.withResolvers();
+    },
   });
 
   return {
