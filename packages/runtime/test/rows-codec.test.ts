@@ -77,3 +77,9 @@ test("a damaged block is reported, never read past its end", () => {
     }),
   );
 });
+
+test("a Set and a Map with more entries than a call may have arguments travel", () => {
+  const set = new Set(Array.from({ length: 200_000 }, (_, index) => index));
+  const rows = travel([set, new Map(set.entries())]) as readonly { readonly size: number }[];
+  expect(rows.map(({ size }) => size)).toEqual([set.size, set.size]);
+});

@@ -140,7 +140,7 @@ export class EffectsBuffer<Message> {
       this.lastToken += 1;
       this.#writes.push({ token: this.lastToken, write: { kind: "append", entries: this.#tail } });
     } else {
-      this.#tail.push(...write.entries);
+      for (const entry of write.entries) this.#tail.push(entry);
     }
     return this.lastToken;
   }
@@ -153,7 +153,7 @@ export class EffectsBuffer<Message> {
       this.lastToken += 1;
       this.#writes.push({ token: this.lastToken, write: this.#accepts });
     } else {
-      this.#accepts.accepted.push(...accepted);
+      for (const one of accepted) this.#accepts.accepted.push(one);
       this.#accepts.chosen = chosen;
     }
     return this.lastToken;

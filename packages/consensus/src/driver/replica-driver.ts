@@ -311,7 +311,7 @@ export class ReplicaDriver implements Replica {
     }
     const { writes, sends, applies, reads, outcomes, events } = effects;
     if (this.#members.log(this.#core.configuration)) this.#port.setPeers(this.#members.peers);
-    this.#pending.push(...writes);
+    for (const write of writes) this.#pending.push(write);
     if (writes.length > 0) this.#flushing ??= this.#flush();
     for (const send of sends) {
       if (send.after > this.#durable) this.#held.push(send);

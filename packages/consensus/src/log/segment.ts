@@ -161,7 +161,7 @@ export function readSegment(bytes: Uint8Array, knownBytes: number | undefined): 
     if (decoded.length === 0) {
       return { records, lastBytes, endBytes: offset, tornBytes: 0, damaged: knownBytes !== undefined };
     }
-    records.push(...decoded);
+    for (const record of decoded) records.push(record);
     sequence = batch.sequence;
     previousCrc = batch.crc;
     lastBytes = offset;

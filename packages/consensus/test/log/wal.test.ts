@@ -298,3 +298,12 @@ describe("a flipped bit", () => {
     expect(damaged).toBeGreaterThan(150);
   });
 });
+
+test("a log opens after one write of more entries than a call may have arguments", async () => {
+  const disk = createSimDisk();
+  const wal = await open(disk);
+  const entries = Array.from({ length: 150_000 }, (_, index) => entry(1, index + 1, 0));
+  await wal.persist([{ kind: "append", entries }]);
+  await wal.close();
+  expect((await open(disk)).recovered.log.entries.length).toBe(entries.length);
+});

@@ -72,7 +72,8 @@ them. If a node is not readable, the dump has all others, and the command ends w
         if (read.kind !== "node") continue;
         await io.write(jsonLine(read.node));
         const parent = root === "/" ? read.node.path || "/" : `${root}${read.node.path}`;
-        below.push(...read.children.map((name) => childOf(parent, name)).filter((path) => !ownNodes.has(path)));
+        for (const path of read.children.map((name) => childOf(parent, name)))
+          if (!ownNodes.has(path)) below.push(path);
       }
       for (const path of below.toReversed()) waiting.push(path);
     }

@@ -93,7 +93,7 @@ async function jobStage({ branches, schema, output }: PhysicalStage, { host, sta
     const first = partitionArgs.length;
     const opened = await openSource(branch, { host, stages, first, isAlone: branches.length === 1 });
     const reads = opened.inputs.map(({ read, input }) => readAt(read, inputs.push(input) - 1));
-    partitionArgs.push(...opened.parts);
+    for (const part of opened.parts) partitionArgs.push(part);
     reads.push(...branch.broadcasts.map(whole));
     if (output.kind === "range") reads.push(whole(output.bounds));
     programs.push({

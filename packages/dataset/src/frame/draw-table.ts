@@ -12,7 +12,7 @@ interface TableParts {
 export function drawTable({ schema, rows, truncate }: TableParts): string {
   const texts = rows.map((row) => row.map((value) => cut(cellText(value), truncate)));
   const widths = schema.map(({ name }, column) =>
-    Math.max(widthOf(name), 3, ...texts.map((row) => widthOf(row[column] ?? ""))),
+    texts.reduce((width, row) => Math.max(width, widthOf(row[column] ?? "")), Math.max(widthOf(name), 3)),
   );
   const line = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+`;
   const draw = (cells: readonly string[]): string => {

@@ -52,7 +52,7 @@ function valuesIn(text: string, start: number): unknown[] {
     } else if (token === "}" || token === "]") {
       depth -= 1;
       if (depth < 0) break;
-      if (depth === 0) values.push(...(parse(text.slice(from, start + index + 1)) ?? []));
+      if (depth === 0) for (const value of parse(text.slice(from, start + index + 1)) ?? []) values.push(value);
     }
   }
   return values;

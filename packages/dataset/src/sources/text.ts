@@ -39,8 +39,10 @@ export async function planTextSplits(
   const totalBytes = files.reduce((sum, file) => sum + file.bytes, 0);
   const splitBytes = Math.max(1, Math.min(splitBytesMax, Math.ceil(totalBytes / partitionsMin)));
   const splits: TextSplit[] = [];
-  for (const file of files)
-    splits.push(...splitsOf(file, { splitBytes, encoding: await encodingOfFile(file, encoding) }));
+  for (const file of files) {
+    const own = splitsOf(file, { splitBytes, encoding: await encodingOfFile(file, encoding) });
+    for (const split of own) splits.push(split);
+  }
   return splits;
 }
 

@@ -180,7 +180,7 @@ export class GraphReader {
       if (unfilled.has(id)) {
         throw refuse("E_UNSERIALIZABLE", "closure", "The result of tutti.serialize refers to the instance itself");
       }
-      open.push(...mentionedBy(node));
+      for (const mentioned of mentionedBy(node)) open.push(mentioned);
     }
   }
 

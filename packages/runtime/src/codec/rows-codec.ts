@@ -369,8 +369,8 @@ function refuseWhatWouldChange(root: unknown, seen: Set<object>): void {
     if (!restoredPrototypes.has(prototype)) throw cannotTravel(`an instance of ${classNameOf(value)}`);
     if (Object.getOwnPropertySymbols(value).length > 0) throw cannotTravel("an object with symbol keys");
     if (value instanceof Error && Object.keys(value).length > 0) throw cannotTravel("an Error with own properties");
-    if (value instanceof Map) pending.push(...value.keys(), ...value.values());
-    else if (value instanceof Set) pending.push(...value);
+    if (value instanceof Map) for (const [key, item] of value) pending.push(key, item);
+    else if (value instanceof Set) for (const item of value) pending.push(item);
     else if (!ArrayBuffer.isView(value)) {
       for (const key of Object.keys(value)) pending.push((value as Readonly<Record<string, unknown>>)[key]);
     }

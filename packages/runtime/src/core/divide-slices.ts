@@ -27,7 +27,7 @@ export function divideSlices(
   const divided: (DividedSlice | undefined)[] = [];
   const most: number[] = [];
   for (const [input, outputs] of rows) {
-    const sliceCount = Math.max(0, ...outputs.map((output) => output.length));
+    const sliceCount = outputs.reduce((count, output) => Math.max(count, output.length), 0);
     const totals = Array.from({ length: sliceCount }, (_, slice) =>
       outputs.reduce((sum, output) => sum + (output[slice] ?? 0), 0),
     );
