@@ -97,7 +97,8 @@ async function openOn(
   const markAsOurs = await checkCluster(disk, transport.cluster);
   const check = refuseDamage(node, settings.members);
   const segment = segmentBytes === undefined ? {} : { segmentBytes };
-  const wal = await openWal({ disk, node, bootstrap, check, ...segment });
+  // `close` lives as long as the replica. It must not refer to the recovered state, which holds all bytes of the log.
+  const { recovered, ...wal } = await openWal({ disk, node, bootstrap, check, ...segment });
   const close = async (): Promise<void> => {
     try {
       await wal.close();
@@ -107,7 +108,7 @@ async function openOn(
   };
   try {
     await markAsOurs();
-    return new ReplicaDriver(options, settings, { ...wal, close });
+    return new ReplicaDriver(options, settings, { ...wal, recovered, close });
   } catch (thrown) {
     await wal.close();
     throw thrown;
