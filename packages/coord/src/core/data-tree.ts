@@ -33,6 +33,8 @@ export class DataTree {
   #bytes = 0;
   #view: TreeView | undefined;
   #viewCount = 0;
+  /** The parent of the last new node, because siblings often follow each other. undefined: a node was deleted since. */
+  #lastParent: { readonly path: string; readonly node: Znode } | undefined;
 
   /** `config` is the content of `/zookeeper/config`: the servers of the ensemble, or empty for a standalone server. */
   constructor(config: string = "") {
@@ -145,7 +147,7 @@ export class DataTree {
 
   create(txn: CreateTxn, zxid: bigint, timeMs: bigint): { stat: Stat; change: TreeChange } {
     const { path, data, acl, kind } = txn;
-    const parent = this.#existing(parentOf(path));
+    const parent = this.#parentOf(path);
     assert(this.#nodes.get(path) === undefined, "a create is applied only if the node does not exist");
     this.#view?.save(parentOf(path), parent);
     const node = this.#nodes.add(path, newZnode({ zxid, timeMs, data, acl, kind }), parent);
@@ -168,6 +170,7 @@ export class DataTree {
     const { acl, dataBytes, kind } = node;
     this.#count(path, -1n, -BigInt(dataBytes));
     this.#nodes.remove(path, node, parent);
+    this.#lastParent = undefined;
     this.#bytes -= path.length + dataBytes;
     parent.pzxid = zxid;
     this.#reapables.delete(path);
@@ -202,7 +205,7 @@ export class DataTree {
   restoreNode(path: string, node: ZnodeState): void {
     const before = this.#nodes.get(path);
     this.#bytes += weightOf(path, node.data) - (before === undefined ? 0 : path.length + before.dataBytes);
-    if (before === undefined) this.#nodes.add(path, node, this.#existing(parentOf(path)));
+    if (before === undefined) this.#nodes.add(path, node, this.#parentOf(path));
     else before.overwrite(node);
     const kind = kindOfOwner(node.owner);
     if (kind.kind === "ephemeral") this.#ephemeralSet(kind.sessionId).add(path);
@@ -220,6 +223,12 @@ export class DataTree {
     const node = this.#nodes.get(normalPath(path));
     assert(node !== undefined, "a transaction names nodes that exist");
     return node;
+  }
+
+  #parentOf(childPath: string): Znode {
+    const path = parentOf(childPath);
+    if (this.#lastParent?.path !== path) this.#lastParent = { path, node: this.#existing(path) };
+    return this.#lastParent.node;
   }
 
   #ephemeralSet(sessionId: bigint): Set<string> {

@@ -1,5 +1,7 @@
 import { specialPaths } from "./zookeeper-path.ts";
 
+const quotaPrefix = `${specialPaths.quota}/`;
+
 export const limitsName = "zookeeper_limits";
 export const statsName = "zookeeper_stats";
 
@@ -59,8 +61,7 @@ export function statsPathOf(path: string): string {
  * ignores a quota on `/`.
  */
 export function quotaSubjectOf(path: string, name: string): string | undefined {
-  const prefix = `${specialPaths.quota}/`;
-  if (!path.startsWith(prefix) || !path.endsWith(`/${name}`)) return undefined;
+  if (!path.startsWith(quotaPrefix) || !path.endsWith(`/${name}`)) return undefined;
   const subject = path.slice(specialPaths.quota.length, -(name.length + 1));
   return subject === "" ? undefined : subject;
 }

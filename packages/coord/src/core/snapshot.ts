@@ -1,10 +1,10 @@
 import { CoordError } from "../coord-error.ts";
-import { type Codec, buffer, bytes, int, long, record, text, vector } from "../protocol/codec.ts";
+import { type Codec, bytes, int, long, record, text, vector } from "../protocol/codec.ts";
 import { JuteReader } from "../protocol/jute-reader.ts";
 import { JuteWriter } from "../protocol/jute-writer.ts";
-import { aclCodec } from "../protocol/records.ts";
 import { DataTree } from "./data-tree.ts";
 import { type Attachment, openedBefore, SessionTable } from "./session-table.ts";
+import { storedAcl } from "./stored-acl.ts";
 import type { ZnodeState } from "./znode.ts";
 
 /** The content of a snapshot. */
@@ -36,20 +36,37 @@ const headCodec: Codec<SavedHead> = record<SavedHead>({
   sessions: vector(record<SavedSession>({ sessionId: long, timeoutMs: int, password: bytes, serverId: int })),
 });
 
-/** A node record. It follows the node's path. */
-const nodeCodec: Codec<ZnodeState> = record<ZnodeState>({
-  data: buffer,
-  acl: vector(aclCodec),
-  owner: long,
-  czxid: long,
-  mzxid: long,
-  pzxid: long,
-  ctimeMs: long,
-  mtimeMs: long,
-  version: int,
-  childCreates: int,
-  aversion: int,
-});
+/**
+ * A node record. It follows the node's path. `record` would take several times as long, because all records share its loop.
+ */
+const nodeCodec: Omit<Codec<ZnodeState>, "bytesMin"> = {
+  write(writer, node) {
+    writer.buffer(node.data);
+    storedAcl.write(writer, node.acl);
+    writer.long(node.owner);
+    writer.long(node.czxid);
+    writer.long(node.mzxid);
+    writer.long(node.pzxid);
+    writer.long(node.ctimeMs);
+    writer.long(node.mtimeMs);
+    writer.int(node.version);
+    writer.int(node.childCreates);
+    writer.int(node.aversion);
+  },
+  read: (reader) => ({
+    data: reader.bufferView(),
+    acl: storedAcl.read(reader),
+    owner: reader.long(),
+    czxid: reader.long(),
+    mzxid: reader.long(),
+    pzxid: reader.long(),
+    ctimeMs: reader.long(),
+    mtimeMs: reader.long(),
+    version: reader.int(),
+    childCreates: reader.int(),
+    aversion: reader.int(),
+  }),
+};
 
 /** Encodes the state at this moment in chunks of whole records: the head, then the nodes, parents before children. */
 export function encodeSnapshot(state: SnapshotState, chunkBytes: number = chunkBytesDefault): Iterable<Uint8Array> {
@@ -82,7 +99,7 @@ export function decodeSnapshot(chunks: Iterable<Uint8Array>): SnapshotState {
   const sessions = new SessionTable();
   let lastZxid: bigint | undefined;
   for (const chunk of chunks) {
-    const reader = new JuteReader(chunk, { keepsFrame: true });
+    const reader = new JuteReader(chunk);
     if (lastZxid === undefined) {
       const head = headCodec.read(reader);
       if (head.magic !== magic || head.version !== formatVersion) {
@@ -92,10 +109,7 @@ export function decodeSnapshot(chunks: Iterable<Uint8Array>): SnapshotState {
         );
       }
       lastZxid = head.lastZxid;
-      for (const { sessionId, password, ...session } of head.sessions) {
-        // A view would keep the whole chunk in memory.
-        sessions.open(sessionId, { ...session, password: new Uint8Array(password) }, openedBefore);
-      }
+      for (const { sessionId, ...session } of head.sessions) sessions.open(sessionId, session, openedBefore);
     }
     while (reader.remaining > 0) {
       const path = text.read(reader);

@@ -3,7 +3,7 @@ import { type Codec, buffer, bytes, int, long, record, text, vector } from "../p
 import type { ErrorCode } from "../protocol/error-codes.ts";
 import type { JuteReader } from "../protocol/jute-reader.ts";
 import type { JuteWriter } from "../protocol/jute-writer.ts";
-import { aclCodec } from "../protocol/records.ts";
+import { storedAcl } from "./stored-acl.ts";
 import type { CloseSessionTxn, CreateTxn, DeleteTxn, ErrorTxn, MultiTxn, OpTxn, SetAclTxn } from "./txn.ts";
 import type { OpenSessionTxn, SetDataTxn, Txn, TxnBody } from "./txn.ts";
 import { kindOfOwner, ownerOfKind, type ZnodeKind } from "./znode-kind.ts";
@@ -32,16 +32,19 @@ const kind: Codec<ZnodeKind> = {
   read: (reader) => kindOfOwner(reader.long()),
 };
 
+/** The data of a new node is a view of the log entry, because the tree copies it. */
+const createdData: Codec<Uint8Array | null> = { ...buffer, read: (reader) => reader.bufferView() };
+
 type Fields<T> = Omit<T, "type">;
 
 const session = record<Fields<OpenSessionTxn>>({ timeoutMs: int, password: bytes, serverId: int });
 const path = record<Fields<DeleteTxn>>({ path: text });
 
 const ops: { readonly [K in OpTxn["type"]]: Codec<Fields<Extract<OpTxn, { type: K }>>> } = {
-  create: record<Fields<CreateTxn>>({ path: text, data: buffer, acl: vector(aclCodec), kind, parentChildCreates: int }),
+  create: record<Fields<CreateTxn>>({ path: text, data: createdData, acl: storedAcl, kind, parentChildCreates: int }),
   delete: path,
   setData: record<Fields<SetDataTxn>>({ path: text, data: buffer, version: int }),
-  setAcl: record<Fields<SetAclTxn>>({ path: text, acl: vector(aclCodec), aversion: int }),
+  setAcl: record<Fields<SetAclTxn>>({ path: text, acl: storedAcl, aversion: int }),
   check: path,
   error: record<Fields<ErrorTxn>>({ err: int as Codec<ErrorCode> }),
 };

@@ -15,16 +15,16 @@ function malformed(what: string): CoordError {
  * Lengths in the frame cannot make it read or allocate more than the frame's size.
  */
 export class JuteReader {
+  readonly #memory: ArrayBufferLike;
   readonly #bytes: Buffer;
   readonly #view: DataView;
-  readonly #keepsFrame: boolean;
   #offset = 0;
 
-  /** `keepsFrame`: buffers are views of the frame. Otherwise they are copies, so that a small value does not keep it in memory. */
-  constructor(bytes: Uint8Array, { keepsFrame = false }: { readonly keepsFrame?: boolean } = {}) {
-    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    this.#keepsFrame = keepsFrame;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  constructor(bytes: Uint8Array) {
+    const { buffer, byteOffset, byteLength } = bytes;
+    this.#memory = buffer;
+    this.#bytes = Buffer.from(buffer, byteOffset, byteLength);
+    this.#view = new DataView(buffer, byteOffset, byteLength);
   }
 
   get remaining(): number {
@@ -44,13 +44,26 @@ export class JuteReader {
     return this.#view.getBigInt64(this.#take(8));
   }
 
+  /** Returns a copy, so that a small value does not keep the frame in memory. */
   buffer(): Uint8Array | null {
+    const view = this.bufferView();
+    return view === null ? null : new Uint8Array(view);
+  }
+
+  /** Returns a view of the frame, for a caller that copies what it keeps. */
+  bufferView(): Uint8Array | null {
     const length = this.int();
     if (length === -1) return null;
     if (length < 0) throw malformed(`a buffer has length ${length}`);
     const start = this.#take(length);
-    const view = new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + start, length);
-    return this.#keepsFrame ? view : new Uint8Array(view);
+    return new Uint8Array(this.#memory, this.#bytes.byteOffset + start, length);
+  }
+
+  /** Skips these bytes if they come next. Returns false if they do not. */
+  skipIf(expected: Uint8Array): boolean {
+    for (let at = 0; at < expected.length; at += 1) if (this.#bytes[this.#offset + at] !== expected[at]) return false;
+    this.#offset += expected.length;
+    return true;
   }
 
   ustring(): string | null {

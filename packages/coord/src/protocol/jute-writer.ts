@@ -2,6 +2,8 @@ const frameLengthBytes = 4;
 const slabBytes = 64 * 1024;
 /** A slab with less free space than this is not reused. */
 const freeBytesMin = 4 * 1024;
+/** For longer texts, the encoder is faster than a loop. */
+const shortLength = 48;
 const textEncoder = new TextEncoder();
 
 /**
@@ -77,6 +79,11 @@ export class JuteWriter {
       return;
     }
     this.int(value.length);
+    this.raw(value);
+  }
+
+  /** Writes bytes that are encoded already. */
+  raw(value: Uint8Array): void {
     this.#reserve(value.length);
     this.#bytes.set(value, this.#end);
     this.#end += value.length;
@@ -89,9 +96,23 @@ export class JuteWriter {
     }
     this.#reserve(4 + value.length * 3);
     const start = this.#end + 4;
-    const { written } = textEncoder.encodeInto(value, this.#bytes.subarray(start));
+    const written = this.#writeAscii(value, start)
+      ? value.length
+      : textEncoder.encodeInto(value, this.#bytes.subarray(start)).written;
     this.#view.setInt32(this.#end, written);
     this.#end = start + written;
+  }
+
+  /** Writes a short text in ASCII, as most paths are. Returns false for other texts. */
+  #writeAscii(value: string, start: number): boolean {
+    if (value.length > shortLength) return false;
+    const bytes = this.#bytes;
+    for (let at = 0; at < value.length; at += 1) {
+      const unit = value.charCodeAt(at);
+      if (unit >= 0x80) return false;
+      bytes[start + at] = unit;
+    }
+    return true;
   }
 
   /** Returns the written bytes. They share a buffer with other data. Do not use the writer afterwards. */

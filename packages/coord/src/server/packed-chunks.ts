@@ -3,6 +3,8 @@ import { CoordError } from "../coord-error.ts";
 
 /** First bytes of a zstd frame (RFC 8878). An uncompressed chunk never starts with them. */
 const zstdMagic = 0xfd2f_b528;
+/** A usual chunk fits into this size, so that it is not joined from pieces. */
+const unpackedBytes = 1024 * 1024 + 64 * 1024;
 const options = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 
 /**
@@ -23,7 +25,7 @@ export function* unpackedChunks(chunks: Iterable<Uint8Array>): Generator<Uint8Ar
 
 function unpacked(chunk: Uint8Array): Uint8Array {
   try {
-    return zstdDecompressSync(chunk);
+    return zstdDecompressSync(chunk, { chunkSize: unpackedBytes });
   } catch (thrown) {
     throw CoordError.from(thrown, "malformed-record");
   }

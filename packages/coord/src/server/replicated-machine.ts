@@ -60,12 +60,14 @@ export interface ReplicatedMachineOptions {
   readonly clock: Pick<ServerClock, "drawName">;
   /** Called with the configuration when the replica is opened and after each change. */
   readonly onConfig: (text: string) => void;
-  /** Size of the chunks in which a view is encoded, default 256 KiB. Each takes a few milliseconds. */
+  /**
+   * Size of the chunks in which a view is encoded, default 1 MiB. Each takes a few milliseconds, and one is
+   * written for each batch of requests. With smaller ones, snapshots fall behind a busy log, which a restart must apply.
+   */
   readonly viewChunkBytes?: number | undefined;
 }
 
 const nothing = new Uint8Array(0);
-const viewChunkBytesDefault = 256 * 1024;
 
 /**
  * Adapts `CoordMachine` to consensus, and consensus to the pipeline's `Replication` port. Consensus sees bytes; the
@@ -189,7 +191,7 @@ export class ReplicatedMachine implements Machine, Replication {
   }
 
   view(): Iterable<Uint8Array> {
-    return packedChunks(this.#machine.snapshot(this.#options.viewChunkBytes ?? viewChunkBytesDefault));
+    return packedChunks(this.#machine.snapshot(this.#options.viewChunkBytes));
   }
 
   restore(chunks: readonly Uint8Array[]): void {
