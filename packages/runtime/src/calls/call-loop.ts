@@ -1,4 +1,4 @@
-import { assert } from "@tutti/stdx";
+import { assert, ChurningMap } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
 import { createCallQueue, type CallBatch } from "../core/call-queue.ts";
 import type { JobEvents } from "../core/job-events.ts";
@@ -38,7 +38,7 @@ export interface CallLoop<Code> {
 /** Connects the queue, which decides, with a lane, which runs batches. */
 export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter<JobEvents>): CallLoop<Code> {
   const queue = createCallQueue({ slotCount: () => lane.slotCount(), callsMax });
-  const open = new Map<number, OpenCall<Code>>();
+  const open = new ChurningMap<number, OpenCall<Code>>();
   /** Calls of each running batch that are not canceled. */
   const running = new Map<RunningBatch, Set<number>>();
   let callCount = 0;

@@ -1,8 +1,10 @@
+import { ChurningMap } from "@tutti/stdx";
+
 /** Target duration of a batch. Sending then costs little beside it. */
 const batchMs = 2;
 
 /** Larger batches save nothing. */
-const batchCallsMax = 256;
+const batchCallsMax = 1024;
 
 /** Weight of the last batch in the running mean. */
 const lastBatchShare = 0.3;
@@ -60,7 +62,7 @@ interface CallState extends QueuedCall {
 }
 
 export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): CallQueue {
-  const states = new Map<number, CallState>();
+  const states = new ChurningMap<number, CallState>();
   let waiting: number[] = [];
   let head = 0;
   /** Calls that lost a worker. They run first, because they are the oldest, and alone. */
@@ -95,15 +97,15 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
   };
 
   return {
-    add(call) {
+    add({ id, attemptsMax, retriesMax }) {
       if (states.size >= callsMax) return false;
       // Removed calls are skipped when their turn comes. This keeps them from piling up if no turn comes.
       if (waiting.length - head > 2 * states.size + batchCallsMax) {
-        waiting = waiting.slice(head).filter((id) => states.has(id));
+        waiting = waiting.slice(head).filter((one) => states.has(one));
         head = 0;
       }
-      states.set(call.id, { ...call, attempt: 0, retryCount: 0, lossCount: 0 });
-      waiting.push(call.id);
+      states.set(id, { id, attemptsMax, retriesMax, attempt: 0, retryCount: 0, lossCount: 0 });
+      waiting.push(id);
       return true;
     },
     remove: (id) => void states.delete(id),

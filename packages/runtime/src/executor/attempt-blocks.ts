@@ -50,7 +50,8 @@ export function openAttemptBlocks(place: AttemptPlace): AttemptBlocks {
     withWriter((writer) => {
       const packed = packRows(writer, slices);
       const bytes = packed.parts.reduce((sum, part) => sum + (part?.length ?? 0), 0);
-      if (bytes === 0 || (budget !== undefined && reserve(budget, bytes))) return shared(packed);
+      if (bytes === 0) return [];
+      if (budget !== undefined && reserve(budget, bytes)) return shared(packed);
       return output.append(codec === undefined ? packed : smaller(packed));
     });
 

@@ -58,7 +58,8 @@ export function unpackedBlock(bytes: Uint8Array, codec: BlockCodec | undefined):
 }
 
 function readSpilled({ path, offset, bytes, crc32: expected, codec }: SpilledBlock): Uint8Array {
-  const buffer = new Uint8Array(bytes);
+  // Not cleared, because all of it is read.
+  const buffer = new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer, 0, bytes);
   try {
     const file = openSync(path, "r");
     try {

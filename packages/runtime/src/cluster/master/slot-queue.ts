@@ -40,9 +40,14 @@ export interface SlotQueue<W extends WorkerHandle> {
   rejectAll(reason: Error): void;
 }
 
+/** True if a worker that suits one task suits the other. */
+function areAlike(left: Waiter, right: Waiter): boolean {
+  return left.stageKey === right.stageKey && left.failedOn === undefined && right.failedOn === undefined;
+}
+
 export function createSlotQueue<W extends WorkerHandle>(): SlotQueue<W> {
-  /** Waiting tasks by job, in the order of their calls. */
-  const waiting = new Map<string, Waiter[]>();
+  /** Waiting tasks by job, in the order of their calls. Neighbors that are alike form a group, which is never empty. */
+  const waiting = new Map<string, Waiter[][]>();
   const lentByJob = new Map<string, number>();
   /** Speculative attempts, which get only slots that nobody else needs. */
   const spares = new Set<Waiter>();
@@ -55,21 +60,23 @@ export function createSlotQueue<W extends WorkerHandle>(): SlotQueue<W> {
 
   const remove = (waiter: Waiter): void => {
     spares.delete(waiter);
-    const own = waiting.get(waiter.job);
-    const place = own?.indexOf(waiter) ?? -1;
-    if (place >= 0) own?.splice(place, 1);
-    if (own?.length === 0) waiting.delete(waiter.job);
+    const groups = waiting.get(waiter.job) ?? [];
+    const place = groups.findIndex((group) => group.includes(waiter));
+    const group = groups[place];
+    group?.splice(group.indexOf(waiter), 1);
+    if (group?.length === 0) groups.splice(place, 1);
+    if (groups.length === 0) waiting.delete(waiter.job);
   };
 
   /** Returns the first waiter that can be served, of the job with the fewest slots. */
   const next = (choose: (waiter: Waiter) => W | undefined): { waiter: Waiter; worker: W } | undefined => {
     const lentTo = (job: string): number => lentByJob.get(job) ?? 0;
     const jobs = [...waiting].toSorted(([left], [right]) => lentTo(left) - lentTo(right));
-    for (const [, own] of jobs) {
+    for (const [, groups] of jobs) {
       // If one task of a stage finds no worker, others of the stage do not either, unless they have failed somewhere.
       const inVain = new Set<string | undefined>();
-      for (const waiter of own) {
-        if (waiter.failedOn === undefined && inVain.has(waiter.stageKey)) continue;
+      for (const [waiter] of groups) {
+        if (waiter === undefined || (waiter.failedOn === undefined && inVain.has(waiter.stageKey))) continue;
         const worker = choose(waiter);
         if (worker !== undefined) return { waiter, worker };
         if (waiter.failedOn === undefined) inVain.add(waiter.stageKey);
@@ -87,12 +94,14 @@ export function createSlotQueue<W extends WorkerHandle>(): SlotQueue<W> {
     get size() {
       return waiting.size;
     },
-    waitingCountOf: (job) => waiting.get(job)?.length ?? 0,
+    waitingCountOf: (job) => waiting.get(job)?.reduce((sum, group) => sum + group.length, 0) ?? 0,
     add(waiter) {
-      const own = waiting.get(waiter.job);
+      const groups = waiting.get(waiter.job);
+      const last = groups?.at(-1);
       if (waiter.overtakes !== undefined) spares.add(waiter);
-      else if (own === undefined) waiting.set(waiter.job, [waiter]);
-      else own.push(waiter);
+      else if (groups === undefined) waiting.set(waiter.job, [[waiter]]);
+      else if (last?.[0] !== undefined && areAlike(last[0], waiter)) last.push(waiter);
+      else groups.push([waiter]);
       const { signal, lent } = waiter;
       if (signal === undefined) return;
       const leave = (): void => {
@@ -116,7 +125,7 @@ export function createSlotQueue<W extends WorkerHandle>(): SlotQueue<W> {
     },
     giveBack: (job) => count(job, -1),
     rejectAll(reason) {
-      const waiters = [...[...waiting.values()].flat(), ...spares];
+      const waiters = [...[...waiting.values()].flat(2), ...spares];
       waiting.clear();
       spares.clear();
       for (const { lent } of waiters) lent.reject(reason);

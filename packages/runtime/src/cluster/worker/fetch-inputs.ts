@@ -48,6 +48,7 @@ export async function fetchInputs(
   source: BlockSource,
   intoPath: string,
 ): Promise<FetchedInputs> {
+  if (inputs.length === 0) return { inputs: [], ...nothing };
   const byWorker = Map.groupBy(
     inputs.flat().filter((block) => block.kind === "held"),
     (block) => block.worker,

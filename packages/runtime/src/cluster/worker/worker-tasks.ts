@@ -4,6 +4,7 @@ import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
 import { sharePayload } from "../../broadcast/payload.ts";
+import { processClock } from "../../clock.ts";
 import type { ModuleBundle } from "../../closure/module-bundle.ts";
 import { captureClosures } from "../../closure/capture.ts";
 import type { Relocation } from "../../closure/relocation.ts";
@@ -15,6 +16,7 @@ import type { Thread } from "../../executor/thread.ts";
 import { createThreadPool } from "../../executor/thread-pool.ts";
 import type { ToThread } from "../../executor/thread-messages.ts";
 import { RuntimeError, type RuntimeErrorCode } from "../../runtime-error.ts";
+import { createAnswerBatch } from "./answer-batch.ts";
 import { damagedBlocks, fetchInputs, type BlockSource } from "./fetch-inputs.ts";
 import { holdBroadcast, type HeldBroadcast } from "../wire/held-broadcast.ts";
 import {
@@ -220,6 +222,9 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     }
   };
 
+  /** A registration may name a task whose answer still waits here. Masters ignore the second answer. */
+  const finished = createAnswerBatch<TaskDone>(answerWith, processClock);
+
   const stop = (id: string): void => {
     const one = running.get(id);
     if (one === undefined) return;
@@ -249,7 +254,9 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     handle(message) {
       switch (message.kind) {
         case "task":
-          void runTask(message).then((answer) => answerWith(answer));
+          void runTask(message).then((answer) =>
+            answer.kind === "done" ? finished.add(answer, running.size - slotCount) : answerWith(answer),
+          );
           break;
         case "calls":
           void runCalls(message).then((answer) => answerWith(answer));
