@@ -1,5 +1,5 @@
-// npm run bench -- <name> [--rounds N] [--json]: runs a benchmark and its reference in alternating rounds. If several
-// packages have a benchmark with this name, all of them run.
+// npm run bench -- <name> [--rounds N] [--case TEXT] [--json]: runs a benchmark and its reference in alternating rounds.
+// If several packages have a benchmark with this name, all of them run. --case leaves out cases without TEXT in their names.
 import { globSync } from "node:fs";
 import { cpus } from "node:os";
 import path from "node:path";
@@ -12,14 +12,18 @@ const nameOf = (file: string): string => path.basename(file, ".bench.ts");
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { rounds: { type: "string", default: "7" }, json: { type: "boolean", default: false } },
+  options: {
+    rounds: { type: "string", default: "7" },
+    case: { type: "string", default: "" },
+    json: { type: "boolean", default: false },
+  },
 });
 const [wanted] = positionals;
 const roundCount = Number(values.rounds);
 const chosen = files.filter((one) => nameOf(one) === wanted);
 if (chosen.length === 0 || !Number.isSafeInteger(roundCount) || roundCount < 1) {
   const names = [...new Set(files.map(nameOf))].join(", ");
-  console.error(`usage: npm run bench -- <name> [--rounds N] [--json], where <name> is one of: ${names}`);
+  console.error(`usage: npm run bench -- <name> [--rounds N] [--case TEXT] [--json], where <name> is one of: ${names}`);
   process.exit(2);
 }
 
@@ -27,7 +31,7 @@ const results: CaseResult[] = [];
 for (const file of chosen) {
   const { benchmark } = (await import(path.join(root, file))) as { readonly benchmark: Benchmark };
   const open = await benchmark.open();
-  for (const one of open.cases) {
+  for (const one of open.cases.filter(({ name }) => name.includes(values.case))) {
     const result = await measureCase(one, roundCount, open.processIds);
     results.push(result);
     const target = result.targetRatioMax === undefined ? "" : `, target at most ${result.targetRatioMax.toFixed(2)}x`;

@@ -36,8 +36,8 @@ interface Work {
 const lines = { job: "lines", name: "lines of a text in groups (RDD)", write: writeLines } as const;
 const join = { job: "join", name: "rows of a Parquet file that find others (frame)", write: writeRows } as const;
 const works: readonly Work[] = [
-  { ...lines, rowCount: 100_000 },
   { ...lines, rowCount: 1_000_000 },
+  { ...lines, rowCount: 3_000_000 },
   { ...lines, rowCount: 8_000_000 },
   { ...join, rowCount: 2_000_000 },
   { ...join, rowCount: 20_000_000 },
@@ -60,9 +60,11 @@ export const benchmark: Benchmark = {
     const alone = spawn("taskset", ["--cpu-list", "0", process.execPath, ...options], {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });
+    const ended = new AbortController();
+    alone.once("exit", () => ended.abort(new Error("the single process has ended")));
     const runAlone = async (job: JobName, file: string): Promise<string> => {
       alone.send([job, file]);
-      const [answer] = (await once(alone, "message")) as [string];
+      const [answer] = (await once(alone, "message", { signal: ended.signal })) as [string];
       return answer;
     };
     const cases: BenchmarkCase[] = [];
