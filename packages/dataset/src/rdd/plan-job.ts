@@ -43,7 +43,7 @@ export function planJob(lineage: Lineage, sink: ActionSink, options: PlanOptions
 }
 
 function planStages(lineage: Lineage, sink: ActionSink, options: PlanOptions): PlannedJob {
-  const planner = new Planner(options);
+  const planner = new Planner(options, new Planner(options));
   planner.close(lineage, sink.kind, (stage) =>
     sink.kind === "reduce" ? { ...sink, fn: stage.closure(sink.fn) } : sink,
   );
@@ -116,8 +116,13 @@ class Planner {
   readonly #options: PlanOptions;
   /** Finished stages by lineage, so that an RDD that is used twice is shuffled once. */
   readonly #closed: Map<Lineage, Map<string, Closed>> = new Map();
+  /** Plans stages only to count their partitions. undefined: this planner does that itself. */
+  readonly #trial: Planner | undefined;
+  /** Without these, each join in a chain would double the time to plan it. */
+  readonly #partitionCounts: Map<Lineage, number> = new Map();
 
-  constructor(options: PlanOptions) {
+  constructor(options: PlanOptions, trial?: Planner) {
+    this.#trial = trial;
     this.#options = options;
   }
 
@@ -450,9 +455,13 @@ class Planner {
 
   /** Returns the number of partitions of an RDD without adding a stage for it. */
   #countPartitions(node: Lineage): number {
-    const trial = new Planner(this.#options);
+    const trial = this.#trial ?? this;
+    const known = trial.#partitionCounts.get(node);
+    if (known !== undefined) return known;
     const branches = trial.#open(node, { stage: new StageParts(), first: 0 });
-    return branches.reduce((sum, branch) => sum + branch.partitionCount, 0);
+    const count = branches.reduce((sum, branch) => sum + branch.partitionCount, 0);
+    trial.#partitionCounts.set(node, count);
+    return count;
   }
 }
 
