@@ -123,3 +123,15 @@ test("a role that another profile gives needs the library of AWS, and does not u
     /install @aws-sdk\/credential-provider-node/,
   );
 });
+
+test("empty variables count as missing, and names in a profile may have capitals", async () => {
+  for (const name of ["PROFILE", "REGION", "ENDPOINT_URL", "ACCESS_KEY_ID", "SECRET_ACCESS_KEY"])
+    vi.stubEnv(`AWS_${name}`, "");
+  await writeFile(
+    inDirectory("credentials"),
+    "[default]\r\nAWS_ACCESS_KEY_ID=home\r\nAWS_SECRET_ACCESS_KEY=home-secret\r\n",
+  );
+  const home = await findAwsSettings(undefined);
+  expect(home).toMatchObject({ region: "eu-north-1", endpoint: undefined });
+  expect(await home.credentials()).toMatchObject({ accessKeyId: "home", secretAccessKey: "home-secret" });
+});

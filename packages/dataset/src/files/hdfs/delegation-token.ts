@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { DatasetError } from "../../dataset-error.ts";
 import { encodeToken, parseTokens, parseTokenText, type HadoopToken } from "./token-file.ts";
+import { readEnvironment } from "../read-environment.ts";
 
 /** Kinds of tokens that HDFS accepts. Files may have tokens of other services, too. */
 const kinds: ReadonlySet<string> = new Set(["HDFS_DELEGATION_TOKEN", "WEBHDFS delegation", "SWEBHDFS delegation"]);
@@ -19,7 +20,7 @@ export async function findDelegationToken(names: readonly string[]): Promise<str
 }
 
 async function readTokens(): Promise<readonly HadoopToken[]> {
-  const { HADOOP_TOKEN: text, HADOOP_TOKEN_FILE_LOCATION: file } = process.env;
+  const { HADOOP_TOKEN: text, HADOOP_TOKEN_FILE_LOCATION: file } = readEnvironment();
   try {
     if (text !== undefined) return [parseTokenText(text)];
     return file === undefined ? [] : parseTokens(await readFile(file));

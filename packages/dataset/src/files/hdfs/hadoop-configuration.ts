@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { textIn } from "../text-in.ts";
+import { readEnvironment } from "../read-environment.ts";
 
 /** Hadoop's own port for the NameNode's web interface. */
 const defaultPort = 9870;
@@ -37,7 +38,7 @@ function listOf(text = ""): readonly string[] {
 }
 
 async function readSettings(): Promise<ReadonlyMap<string, string>> {
-  const { HADOOP_CONF_DIR: folder, HADOOP_HOME: home } = process.env;
+  const { HADOOP_CONF_DIR: folder, HADOOP_HOME: home } = readEnvironment();
   const directory = folder ?? (home === undefined ? undefined : path.join(home, "etc", "hadoop"));
   const settings = new Map<string, string>();
   if (directory === undefined) return settings;

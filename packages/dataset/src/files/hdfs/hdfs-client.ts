@@ -82,7 +82,7 @@ export function createHdfsClient({ scheme, nameNodesOf }: HdfsOptions): HdfsClie
     const hosts = origins.map((origin) => new URL(origin).hostname);
     const token = await findDelegationToken([host.replace(/:\d+$/, ""), ...hosts]);
     if (token !== undefined) return { delegation: token };
-    return { "user.name": process.env["HADOOP_USER_NAME"] ?? userInfo().username };
+    return { "user.name": process.env["HADOOP_USER_NAME"] || userInfo().username };
   };
 
   const checked = <T extends HttpAnswer>(name: string, answer: T, isWrite: boolean): T => {

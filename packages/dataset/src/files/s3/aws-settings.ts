@@ -4,6 +4,7 @@ import path from "node:path";
 import { DatasetError } from "../../dataset-error.ts";
 import { unreachable } from "../unreachable.ts";
 import { assumeRole, type WebIdentity } from "./web-identity.ts";
+import { readEnvironment } from "../read-environment.ts";
 
 export interface AwsCredentials {
   readonly accessKeyId: string;
@@ -28,7 +29,7 @@ const renewMs = 60_000;
  * the environment.
  */
 export async function findAwsSettings(profile: string | undefined): Promise<AwsSettings> {
-  const { env } = process;
+  const env = readEnvironment();
   const stored = await readProfile(profile ?? env["AWS_PROFILE"] ?? "default");
   if (profile !== undefined && stored.size === 0) {
     throw new DatasetError("invalid-argument", `there is no profile ${profile} in ~/.aws/config or ~/.aws/credentials`);
@@ -54,7 +55,7 @@ interface CredentialSources {
 }
 
 async function findCredentials({ profile, stored, region }: CredentialSources): Promise<AwsCredentials> {
-  const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = process.env;
+  const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = readEnvironment();
   if (profile === undefined && id !== undefined && secret !== undefined) {
     return { accessKeyId: id, secretAccessKey: secret, sessionToken: token };
   }
@@ -68,7 +69,7 @@ async function findCredentials({ profile, stored, region }: CredentialSources): 
 }
 
 function webIdentityOf({ profile, stored, region }: CredentialSources): WebIdentity | undefined {
-  const { env } = process;
+  const env = readEnvironment();
   const endpoint = env["AWS_ENDPOINT_URL_STS"] ?? `https://sts.${region}.amazonaws.com`;
   const [role, tokenFile] = [stored.get("role_arn"), stored.get("web_identity_token_file")];
   const session = "tutti";
@@ -115,7 +116,7 @@ function renewing(find: () => Promise<AwsCredentials>): () => Promise<AwsCredent
 }
 
 async function readProfile(profile: string): Promise<ReadonlyMap<string, string>> {
-  const { AWS_CONFIG_FILE: config, AWS_SHARED_CREDENTIALS_FILE: credentials } = process.env;
+  const { AWS_CONFIG_FILE: config, AWS_SHARED_CREDENTIALS_FILE: credentials } = readEnvironment();
   const folder = path.join(homedir(), ".aws");
   const files = [config ?? path.join(folder, "config"), credentials ?? path.join(folder, "credentials")];
   const settings = new Map<string, string>();
@@ -125,8 +126,8 @@ async function readProfile(profile: string): Promise<ReadonlyMap<string, string>
     for (const line of text.split(/\r?\n/)) {
       const [, title] = /^\s*\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line) ?? [];
       if (title !== undefined) section = title;
-      const [, name, value] = /^([a-z_]+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
-      if (section === profile && name !== undefined && value !== undefined) settings.set(name, value);
+      const [, name, value] = /^([a-z_]+)\s*=\s*(.*?)\s*$/i.exec(line) ?? [];
+      if (section === profile && name !== undefined && value !== undefined) settings.set(name.toLowerCase(), value);
     }
   }
   return settings;
