@@ -9,7 +9,7 @@ import { TopicsError } from "../topics-error.ts";
 import { FrameDecoder } from "./frame-decoder.ts";
 import { handlers } from "./handlers/index.ts";
 import { refuseRequest } from "./refuse-request.ts";
-import { isNotLeader, type RequestContext } from "./request-context.ts";
+import { type ConnectedClient, isNotLeader, RequestContext } from "./request-context.ts";
 import type { ServedNode } from "./served-node.ts";
 
 /** As Kafka limits requests. */
@@ -29,6 +29,10 @@ const rowsByKey: ReadonlyMap<
     return [row.key, { name, row, handle: handlers[name] as unknown as AnyHandler }];
   }),
 );
+
+function hostOf(address: string = ""): string {
+  return address.replace(/^::ffff:/, "");
+}
 
 interface Answer {
   readonly parts: readonly Uint8Array[];
@@ -62,12 +66,17 @@ export class Connection {
   /** Settles when all earlier requests but those of producers are answered. */
   #othersAnswered: Promise<void> = Promise.resolve();
   #waiting = 0;
-  readonly #clientHost: string;
+  readonly #client: ConnectedClient;
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
-    this.#clientHost = socket.remoteAddress?.replace(/^::ffff:/, "") ?? "";
+    this.#client = {
+      node: options.node,
+      clientHost: hostOf(socket.remoteAddress),
+      local: { host: hostOf(socket.localAddress), port: socket.localPort ?? 0 },
+      signal: this.#closed.signal,
+    };
     const decoder = new FrameDecoder(frameBytesMax, options.pool, (frame) => this.#enqueue(frame));
     socket.setNoDelay(true);
     socket.on("data", (data: Buffer) => {
@@ -88,7 +97,7 @@ export class Connection {
   #fail(thrown: unknown): void {
     if (this.#closed.signal.aborted) return;
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
-    this.#options.warn(`closed the connection of ${this.#clientHost}: ${reason}`);
+    this.#options.warn(`closed the connection of ${this.#client.clientHost}: ${reason}`);
     this.#socket.destroy();
   }
 
@@ -135,8 +144,7 @@ export class Connection {
     if (fate === "lose-request") return undefined;
     const request = row.request.read(reader);
     if (!isVersions) await this.#options.node.untilLed();
-    const onSent: (() => void)[] = [];
-    const context = this.#contextOf(version, clientId, onSent);
+    const context = new RequestContext(this.#client, { version, clientId });
     const answer = await this.#handle(() => handle(request, context), found.name, request);
     // Its batches are stored. Other requests may leave parts of theirs in memory.
     if (found.name === "produce") this.#options.pool.giveBack(frame);
@@ -147,7 +155,8 @@ export class Connection {
     // The answer that tells the versions has the old head in all versions, because clients read it before they know.
     if (!isVersions) writer.tags();
     row.answer.write(writer, answer);
-    return { ...writer.finish(), onSent };
+    const { parts, byteCount } = writer.finish();
+    return { parts, byteCount, onSent: context.onSent };
   }
 
   /** Runs a handler. If another node leads, returns the answer that sends the client there. */
@@ -159,21 +168,6 @@ export class Connection {
       if (refused === undefined) throw thrown;
       return refused;
     }
-  }
-
-  #contextOf(version: number, clientId: string, onSent: (() => void)[]): RequestContext {
-    const { node } = this.#options;
-    const { localAddress = "", localPort = 0 } = this.#socket;
-    return {
-      ...{ node, version, clientId, clientHost: this.#clientHost, signal: this.#closed.signal },
-      onceSent: (run) => void onSent.push(run),
-      server: node.identityFor({ host: localAddress.replace(/^::ffff:/, ""), port: localPort }),
-      get broker() {
-        const { broker } = node;
-        if (broker === undefined) throw new TopicsError("not-leader", "another node leads");
-        return broker;
-      },
-    };
   }
 
   /** A newer client asks again with a version from this answer. */

@@ -4,19 +4,42 @@ import type { RequestName, Requests } from "../protocol/requests.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { ServedNode, ServerIdentity } from "./served-node.ts";
 
-/** Surroundings of a request: node, client and connection. */
-export interface RequestContext {
+/** The part of a context that all requests of a connection share. */
+export interface ConnectedClient {
   readonly node: ServedNode;
-  /** The node's broker. Throws `not-leader` if another node leads. */
-  readonly broker: Broker;
+  readonly clientHost: string;
+  /** The address that the client has connected to. */
+  readonly local: { readonly host: string; readonly port: number };
+  /** Aborted when the connection closes. */
+  readonly signal: AbortSignal;
+}
+
+/** Surroundings of a request: node, client and connection. A class, because V8 creates object literals with getters slowly. */
+export class RequestContext {
+  readonly node: ServedNode;
   readonly version: number;
   readonly clientId: string;
   readonly clientHost: string;
-  /** Aborted when the connection closes. */
   readonly signal: AbortSignal;
   readonly server: ServerIdentity;
-  /** Runs something when the answer is sent, and its memory is no longer in use. */
-  readonly onceSent: (run: () => void) => void;
+  /** Functions that run when the answer is sent, and its memory is free. */
+  readonly onSent: (() => void)[] = [];
+
+  constructor(client: ConnectedClient, head: { readonly version: number; readonly clientId: string }) {
+    this.node = client.node;
+    this.version = head.version;
+    this.clientId = head.clientId;
+    this.clientHost = client.clientHost;
+    this.signal = client.signal;
+    this.server = client.node.identityFor(client.local);
+  }
+
+  /** The node's broker. Throws `not-leader` if another node leads. */
+  get broker(): Broker {
+    const { broker } = this.node;
+    if (broker === undefined) throw new TopicsError("not-leader", "another node leads");
+    return broker;
+  }
 }
 
 /** Answers one kind of request. undefined: the client expects no answer. */

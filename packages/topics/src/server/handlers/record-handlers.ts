@@ -43,7 +43,7 @@ interface FetchState {
 
 async function fetchPartitions(
   request: FetchRequest,
-  { broker, onceSent }: RequestContext,
+  { broker, onSent }: RequestContext,
   state: FetchState,
 ): Promise<readonly ByTopic<FetchedPartition>[]> {
   const isolation: Isolation = request.isolation === 1 ? "committed" : "uncommitted";
@@ -60,7 +60,7 @@ async function fetchPartitions(
         const readBytesMax = isFull ? 0 : Math.max(1, Math.min(partitionBytesMax, restBytes));
         const source = broker.partition({ topic, partition });
         const fetched = await source.fetch(offset, readBytesMax, isolation);
-        onceSent(() => source.log.recycle(fetched.bytes));
+        onSent.push(() => source.log.recycle(fetched.bytes));
         state.bytes += fetched.bytes.length;
         rows.push({ ...base, error: 0, ...fetchedRow(fetched, isolation) });
       } catch (thrown) {
