@@ -37,7 +37,7 @@ const headCodec: Codec<SavedHead> = record<SavedHead>({
 });
 
 /**
- * A node record. It follows the node's path. `record` would take several times as long, because all records share its loop.
+ * A node record. It follows the node's path. `record` is slower, because all records share its loop.
  */
 const nodeCodec: Omit<Codec<ZnodeState>, "bytesMin"> = {
   write(writer, node) {

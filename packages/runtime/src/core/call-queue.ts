@@ -3,8 +3,8 @@ import { ChurningMap } from "@tutti/stdx";
 /** Target duration of a batch. Sending then costs little beside it. */
 const batchMs = 2;
 
-/** Larger batches save nothing. */
-const batchCallsMax = 1024;
+/** A batch must fit into one message, so more calls leave less room for their arguments and results. */
+const batchCallsMax = 256;
 
 /** Weight of the last batch in the running mean. */
 const lastBatchShare = 0.3;
