@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@tutti/testkit";
 import { connect } from "../src/index.ts";
-import { buildCommand } from "./build-command.ts";
+import { buildCommand } from "@tutti/testkit/build-command";
 
-const command = buildCommand();
+const command = buildCommand("coord");
 /** Path of Apache ZooKeeper in Debian's package `libzookeeper-java`. */
 const apacheJar = "/usr/share/java/zookeeper.jar";
 

@@ -1,69 +1,84 @@
-"""Sends and reads records with librdkafka. Takes one JSON object a line, and answers each with one."""
+"""Sends and reads records with librdkafka. open-drivers.ts describes the works, the input and the output."""
 
 import json
 import sys
-import time
+from functools import cache, partial
+from time import perf_counter_ns
 
 from confluent_kafka import Consumer, Producer, TopicPartition
 
-producers = {}
+VALUE = b"x" * 100
 
 
+@cache
 def producer_of(server, linger_ms):
-    key = (server, linger_ms)
-    if key not in producers:
-        settings = {"bootstrap.servers": server, "acks": "all", "linger.ms": linger_ms}
-        producers[key] = Producer({**settings, "queue.buffering.max.messages": 1_000_000})
-    return producers[key]
+    settings = {"bootstrap.servers": server, "acks": "all", "linger.ms": linger_ms}
+    return Producer({**settings, "queue.buffering.max.messages": 2_000_000})
 
 
-def percentile(latencies, share):
-    return sorted(latencies)[int(len(latencies) * share)] * 1000 if latencies else 0
+def open_consumer(server, topic):
+    settings = {"bootstrap.servers": server, "group.id": "bench", "enable.auto.commit": False}
+    # Otherwise the client pauses for a second when the server is faster than this program.
+    consumer = Consumer({**settings, "fetch.queue.backoff.ms": 1})
+    consumer.assign([TopicPartition(topic, 0, 0)])
+    return consumer
+
+
+waiting_consumer_of = cache(open_consumer)
+
+
+def receive(consumer, count):
+    records = consumer.consume(count, 30)
+    if len(records) < count or records[-1].error():
+        raise RuntimeError("no records arrive")
+
+
+def note_latency(latencies, start, error, _record):
+    latencies.append(-1 if error else perf_counter_ns() - start)
 
 
 def produce(server, topic, count):
-    """Sends records as fast as possible. Measures the time of each hundredth."""
-    producer, value, latencies = producer_of(server, 5), b"x" * 100, []
-    for index in range(count):
-        if index % 100 == 0:
-            start = time.perf_counter()
-            done = lambda *_, start=start: latencies.append(time.perf_counter() - start)
-            producer.produce(topic, value, partition=0, on_delivery=done)
-            producer.poll(0)
-        else:
-            producer.produce(topic, value, partition=0)
+    producer, latencies = producer_of(server, 5), []
+    for _ in range(count // 100):
+        producer.produce(topic, VALUE, partition=0, on_delivery=partial(note_latency, latencies, perf_counter_ns()))
+        for _ in range(99):
+            producer.produce(topic, VALUE, partition=0)
+        producer.poll(0)
     producer.flush()
-    return percentile(latencies, 0.99)
+    return latencies
 
 
 def send(server, topic, count):
-    """Sends records one at a time: the next one when the last one is stored."""
-    producer, value, latencies = producer_of(server, 0), b"x" * 100, []
+    producer, latencies = producer_of(server, 0), []
     for _ in range(count):
-        start = time.perf_counter()
-        producer.produce(topic, value, partition=0)
+        producer.produce(topic, VALUE, partition=0, on_delivery=partial(note_latency, latencies, perf_counter_ns()))
         producer.flush()
-        latencies.append(time.perf_counter() - start)
-    return percentile(latencies, 0.99)
+    return latencies
 
 
 def consume(server, topic, count):
-    """Reads records from the beginning of a partition. Measures the time between two deliveries."""
-    settings = {"bootstrap.servers": server, "group.id": "bench", "enable.auto.commit": False}
-    # Otherwise the client pauses for a second when the server is faster than this program.
-    consumer = Consumer({**settings, "fetch.queue.backoff.ms": 0})
-    consumer.assign([TopicPartition(topic, 0, 0)])
-    latencies = []
-    while count > 0:
-        start = time.perf_counter()
-        count -= len(consumer.consume(min(count, 10_000), 10))
-        latencies.append(time.perf_counter() - start)
+    # A consumer that stays open would fetch ahead during the round of the other server.
+    consumer, latencies = open_consumer(server, topic), []
+    receive(consumer, 1)
+    for _ in range(count // 10_000):
+        start = perf_counter_ns()
+        receive(consumer, 10_000)
+        latencies.append(perf_counter_ns() - start)
     consumer.close()
-    return percentile(latencies, 0.99)
+    return latencies
+
+
+def deliver(server, topic, count):
+    consumer, latencies = waiting_consumer_of(server, topic), []
+    for _ in range(count):
+        start = perf_counter_ns()
+        send(server, topic, 1)
+        receive(consumer, 1)
+        latencies.append(perf_counter_ns() - start)
+    return latencies
 
 
 for line in sys.stdin:
-    request = json.loads(line)
-    run = {"produce": produce, "send": send, "consume": consume}[request["run"]]
-    answer = run(request["server"], request["topic"], request["count"])
-    print(json.dumps({"p99Ms": answer}), flush=True)
+    work, server, topic, count = line.split()
+    run = {"produce": produce, "send": send, "consume": consume, "deliver": deliver}[work]
+    print(json.dumps(run(server, topic, int(count))), flush=True)

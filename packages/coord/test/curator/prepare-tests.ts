@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { buildCommand } from "../../bench/build-command.ts";
+import { buildCommand } from "@tutti/testkit/build-command";
 
 /** Curator's tests, ready to run. */
 export interface PreparedTests {
@@ -55,6 +55,6 @@ export function prepareTests(fetched: string, directory: string): PreparedTests 
       .toSorted(),
     withApache,
     withTutti: compile("ZooKeeperServerEmbeddedAdapter", adapter),
-    properties: { "tutti.server": [process.execPath, buildCommand(), "serve", "--config"].join("\n") },
+    properties: { "tutti.server": [process.execPath, buildCommand("coord"), "serve", "--config"].join("\n") },
   };
 }

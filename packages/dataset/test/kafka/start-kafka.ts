@@ -24,6 +24,7 @@ export interface KafkaCluster {
   readonly signedServers: string;
   /** Reads the committed values of all topics with names like this, with Kafka's own consumer. */
   readonly valuesIn: (topics: RegExp) => readonly string[];
+  readonly processIdOf: (broker: number) => number;
   readonly kill: (broker: number) => Promise<void>;
   /** Starts a broker, and waits until it has all records again. */
   readonly restart: (broker: number) => Promise<void>;
@@ -40,10 +41,17 @@ const clusterId = Buffer.from("tutti test kafka").toString("base64url");
 /** Garbage collection and compilation for short runs on busy machines. */
 const javaOptions = ["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 
-/** Starts Kafka. `settings` are lines of `server.properties`. Returns the reason if that is not possible. */
+interface KafkaOptions {
+  /** Lines of `server.properties`. */
+  readonly settings?: Readonly<Record<string, string>>;
+  /** Options of Java for the brokers. The default starts quickly and runs slowly, so benchmarks must not use it. */
+  readonly brokerJavaOptions?: readonly string[];
+}
+
+/** Starts Kafka. Returns the reason if that is not possible. */
 export async function startKafka(
   brokerCount: number,
-  settings: Readonly<Record<string, string>> = {},
+  { settings = {}, brokerJavaOptions = javaOptions }: KafkaOptions = {},
 ): Promise<KafkaCluster | { readonly missing: string }> {
   const fetched = fetchFromMaven(`kafka-${version}`, [
     { group: "org.apache.kafka", name: "kafka_2.13", version },
@@ -108,7 +116,7 @@ export async function startKafka(
   const start = (broker: number): void => {
     const program = ["-cp", fetched.classPath, "kafka.Kafka", path.join(folderOf(broker), "server.properties")];
     const log = ["-c", 'exec java "$@" >> "$0" 2>&1', path.join(folderOf(broker), "log")];
-    processes[broker] = spawn("sh", [...log, ...javaOptions, ...program], { stdio: "ignore" });
+    processes[broker] = spawn("sh", [...log, ...brokerJavaOptions, ...program], { stdio: "ignore" });
   };
   const kill = async (broker: number): Promise<void> => {
     const one = processes[broker];
@@ -145,7 +153,8 @@ export async function startKafka(
     start(broker);
     await untilServing(servers, brokerCount);
   };
-  return { brokers, servers, signedServers, valuesIn, kill, restart, stop };
+  const processIdOf = (broker: number): number => processes[broker]?.pid ?? Number.NaN;
+  return { brokers, servers, signedServers, valuesIn, processIdOf, kill, restart, stop };
 }
 
 /** Waits until all brokers are registered, and have copies of all their partitions. */

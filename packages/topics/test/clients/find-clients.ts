@@ -26,6 +26,15 @@ export function findPython(): string | undefined {
   return isUsable() ? python : undefined;
 }
 
+/** Returns the class path of Apache's Java client. Fetches it from Maven if needed. */
+export function findJavaClient(): ReturnType<typeof fetchFromMaven> {
+  const version = "4.4.0";
+  return fetchFromMaven(`kafka-clients-${version}`, [
+    { group: "org.apache.kafka", name: "kafka-clients", version },
+    { group: "org.slf4j", name: "slf4j-nop", version: "1.7.36" },
+  ]);
+}
+
 /** Packages that Spark's own launcher opens for it. */
 const openedPackages = [
   ...["lang", "lang.invoke", "lang.reflect", "io", "net", "nio", "util", "util.concurrent"].map(
@@ -57,11 +66,7 @@ export function findClients(
 ): { readonly found: readonly ForeignClient[] } | { readonly missing: string } {
   const python = findPython();
   if (python === undefined) return { missing: "Python cannot install confluent-kafka and kafka-python" };
-  const version = "4.4.0";
-  const java = fetchFromMaven(`kafka-clients-${version}`, [
-    { group: "org.apache.kafka", name: "kafka-clients", version },
-    { group: "org.slf4j", name: "slf4j-nop", version: "1.7.36" },
-  ]);
+  const java = findJavaClient();
   if ("missing" in java) return java;
   const place = (name: string): string => path.join(folder, name);
   return {

@@ -73,7 +73,7 @@ if (values.failover === true && !("missing" in clients)) {
   await killUnderClients(clients.found);
   process.exit();
 }
-const kafka = "missing" in clients ? clients : await startKafka(1, settings);
+const kafka = "missing" in clients ? clients : await startKafka(1, { settings });
 if ("missing" in clients || "missing" in kafka) {
   console.log(`SKIPPED: ${"missing" in kafka ? kafka.missing : ""}`);
   process.exit(skippedExitCode);

@@ -5,14 +5,14 @@ import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
 
 /**
- * Bundles `tutti-coord` as in the published package, and returns the path. Otherwise, reading TypeScript would take more than
- * half of the start.
+ * Bundles the command of a package as it is published, and returns the path. Otherwise, reading TypeScript would take more than
+ * half of the start, and much memory.
  */
-export function buildCommand(): string {
+export function buildCommand(packageName: "coord" | "topics"): string {
   const directory = mkdtempSync(join(tmpdir(), "tutti-command-"));
   process.on("exit", () => rmSync(directory, { recursive: true, force: true }));
   const outfile = join(directory, "cli.mjs");
-  const entry = fileURLToPath(new URL("../src/cli/main.ts", import.meta.url));
+  const entry = fileURLToPath(new URL(`../../${packageName}/src/cli/main.ts`, import.meta.url));
   const published = { bundle: true, platform: "node", format: "esm", target: "node22" } as const;
   buildSync({ ...published, entryPoints: [entry], outfile, conditions: ["@tutti/source"] });
   return outfile;

@@ -1,0 +1,67 @@
+// The servers that the benchmark compares, each in a process of its own and as it is shipped.
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { createInterface } from "node:readline";
+import { buildCommand } from "@tutti/testkit/build-command";
+import { type KafkaCluster, startKafka } from "../../dataset/test/kafka/start-kafka.ts";
+
+const command = buildCommand("topics");
+
+/** The options that `kafka-server-start.sh` gives to Java. */
+const brokerJavaOptions = [
+  "-Xmx1G",
+  "-Xms1G",
+  "-XX:+UseG1GC",
+  "-XX:MaxGCPauseMillis=20",
+  "-XX:InitiatingHeapOccupancyPercent=35",
+  "-XX:+ExplicitGCInvokesConcurrent",
+];
+
+export interface OurServer {
+  readonly address: string;
+  readonly processId: number;
+  readonly stop: () => Promise<void>;
+}
+
+export async function startOurs(options: readonly string[]): Promise<OurServer> {
+  const directory = await mkdtemp(path.join(tmpdir(), "tutti-bench-"));
+  const args = [command, "serve", "--port", "0", "--directory", directory, ...options];
+  const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"] });
+  const exited = once(child, "exit");
+  const stop = async (): Promise<void> => {
+    child.kill();
+    await exited;
+    await rm(directory, { recursive: true });
+  };
+  for await (const line of createInterface({ input: child.stderr })) {
+    const address = / on (\S+),/.exec(line)?.[1];
+    if (address !== undefined) return { address, processId: child.pid ?? Number.NaN, stop };
+    console.error(line);
+  }
+  throw new Error("our server did not start");
+}
+
+export async function startApache(): Promise<KafkaCluster> {
+  const kafka = await startKafka(1, { brokerJavaOptions });
+  if ("missing" in kafka) throw new Error(kafka.missing);
+  return kafka;
+}
+
+function peakMbIn(status: string): number {
+  return (Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) * 1024) / 1e6;
+}
+
+/** Returns the greatest resident size that a process has had. */
+export function peakMbOf(processId: number): number {
+  return peakMbIn(readFileSync(`/proc/${processId}/status`, "utf8"));
+}
+
+/** Returns the resident size of Node.js with an empty module. */
+export function emptyProcessMb(): number {
+  const program = 'import { readFileSync } from "node:fs"; console.log(readFileSync("/proc/self/status", "utf8"));';
+  return peakMbIn(spawnSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" }).stdout);
+}
