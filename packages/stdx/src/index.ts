@@ -1,5 +1,6 @@
 export { assert, InvariantError } from "./assert.ts";
 export { ChurningMap } from "./churning-map.ts";
+export { copyBytes } from "./copy-bytes.ts";
 export { guardListeners, runGuarded } from "./guard-listeners.ts";
 export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";

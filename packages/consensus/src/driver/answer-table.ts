@@ -1,4 +1,4 @@
-import { ChurningMap } from "@tutti/stdx";
+import { ChurningMap, copyBytes } from "@tutti/stdx";
 import type { Zxid } from "../core/zxid.ts";
 
 /** Result of a request: applied, or refused by the state machine. */
@@ -96,7 +96,7 @@ export class AnswerTable {
       const answer: Answer = {
         position: view.getBigUint64(offset + 16, true),
         rejected: view.getUint8(offset + 24) === 1,
-        answer: bytes.slice(start, end),
+        answer: copyBytes(bytes, start, end),
       };
       this.record(view.getBigUint64(offset, true), Number(view.getBigUint64(offset + 8, true)), answer);
       offset = end;

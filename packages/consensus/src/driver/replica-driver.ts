@@ -1,4 +1,4 @@
-import { ChurningMap, guardListeners } from "@tutti/stdx";
+import { ChurningMap, guardListeners, copyBytes } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { Apply, CoreEvent, Effects, Outcome, PendingWrite, Send, Token } from "../core/effects.ts";
 import { requestKey, unnamedClient, type Entry, type ProposalRequest, type Snapshot } from "../core/entry.ts";
@@ -203,7 +203,7 @@ export class ReplicaDriver implements Replica {
     if (known !== undefined && this.#error === undefined) return resultOf(known);
     const proposal = (this.#calls += 1);
     const change = members === undefined ? {} : { members };
-    const made: ProposalRequest = { ...name, payload: request.slice(), ...change };
+    const made: ProposalRequest = { ...name, payload: copyBytes(request), ...change };
     const end = (): void => {
       this.#proposals.delete(proposal);
       this.#byKey.delete(requestKey(made));

@@ -1,3 +1,4 @@
+import { copyBytes } from "@tutti/stdx";
 import type { AcceptedEntry } from "../core/accepted-entry.ts";
 import type { Epochs } from "../core/effects.ts";
 import type { Entry } from "../core/entry.ts";
@@ -119,7 +120,7 @@ function decodeRecord(bytes: Uint8Array, view: DataView, offset: number): LogRec
   const entry = readEntry(bytes, view, offset + 1 + ballotBytes);
   if (entry === undefined) return undefined;
   // Copy the payload, because the entry stays in memory as long as its slot. The log mirror copies its entries itself.
-  const own = { ...entry, payload: entry.payload.slice() };
+  const own = { ...entry, payload: copyBytes(entry.payload) };
   return { kind: "accepted", ballot: view.getUint32(offset + 1, true), entry: own };
 }
 

@@ -1,3 +1,4 @@
+import { copyBytes } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { AcceptedEntry } from "../core/accepted-entry.ts";
 import type { Epochs } from "../core/effects.ts";
@@ -150,7 +151,8 @@ function replayChain(chain: readonly Loaded[], blank: Epochs, damage: string[]):
     const follows = replayRecords(replay, content.records);
     segments.push({ number: header.number, base: header.base, endBytes: content.endBytes });
     const { lastBytes: offset, endBytes } = content;
-    tail = offset === endBytes ? undefined : { segment: header.number, offset, bytes: bytes.slice(offset, endBytes) };
+    tail =
+      offset === endBytes ? undefined : { segment: header.number, offset, bytes: copyBytes(bytes, offset, endBytes) };
     replay.tornBytes += content.tornBytes;
     if (follows && !content.damaged) continue;
     damage.push(`${segmentName(header.number)} does not verify at byte ${content.endBytes}`);

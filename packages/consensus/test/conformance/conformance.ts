@@ -14,6 +14,15 @@ export function describeConformance(name: string, protocol: () => Protocol): voi
       expect(textOf(answer)).toBe("balance 5");
     });
 
+    test("a caller may use its Buffer again while the proposal is in progress", async () => {
+      await using ensemble = new Ensemble([1, 2, 3], { protocol: protocol() });
+      await ensemble.startAll();
+      const request = Buffer.from("5");
+      const proposed = ensemble.member(1).replica.propose(request);
+      request.write("7");
+      expect(textOf((await proposed).answer)).toBe("balance 5");
+    });
+
     test("a request can be made at any replica, and all replicas apply it in the same order", async () => {
       await using ensemble = new Ensemble([1, 2, 3], { protocol: protocol() });
       await ensemble.startAll();

@@ -1,3 +1,4 @@
+import { copyBytes } from "@tutti/stdx";
 import type { Machine, NodeId, PrepareContext, PrepareResult, Replica } from "@tutti/consensus";
 import type { CoordMachine } from "../core/coord-machine.ts";
 import { Fifo } from "../core/fifo.ts";
@@ -217,7 +218,7 @@ export class ReplicatedMachine implements Machine, Replication {
   }
 
   reported(from: NodeId, bytes: Uint8Array): void {
-    const whole = bytes.slice(0, bytes.length - (bytes.length % BigInt64Array.BYTES_PER_ELEMENT));
+    const whole = copyBytes(bytes, 0, bytes.length - (bytes.length % BigInt64Array.BYTES_PER_ELEMENT));
     const [incarnation, ...sessionIds] = new BigInt64Array(whole.buffer);
     if (incarnation !== undefined) this.#listener?.reported({ serverId: from, incarnation, sessionIds });
   }

@@ -1,3 +1,4 @@
+import { copyBytes } from "@tutti/stdx";
 import { groupSegments, segmentsToCompact } from "../core/compaction.ts";
 import { type BatchHeader, hasLogAppendTime, readHeader, rebuildBatch } from "../core/record-batch.ts";
 import { type BatchRecord, encodeRecords } from "../core/records.ts";
@@ -114,14 +115,14 @@ function keepRecords(
   },
 ): { readonly batch: Uint8Array; readonly hasDeletion: boolean } | undefined {
   // Markers end transactions for readers that began before. Like deletions, they are forgotten later.
-  if (header.isControl) return rules.forgets ? undefined : { batch: batch.slice(), hasDeletion: true };
+  if (header.isControl) return rules.forgets ? undefined : { batch: copyBytes(batch), hasDeletion: true };
   if (rules.isAborted(header)) return undefined;
   const records = readRecords(batch, header);
   const kept = records.filter((record) => rules.isKept(header, record));
   if (kept.length === 0) return undefined;
   const hasDeletion = kept.some(({ value }) => value === null);
   // A copy, because the chunk would otherwise stay in memory.
-  if (kept.length === records.length) return { batch: batch.slice(), hasDeletion };
+  if (kept.length === records.length) return { batch: copyBytes(batch), hasDeletion };
   const { bytes, compression } = compress(encodeRecords(kept), header.compression);
   const timestampMsMax = hasLogAppendTime(batch)
     ? header.timestampMsMax

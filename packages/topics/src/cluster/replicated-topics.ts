@@ -1,3 +1,4 @@
+import { copyBytes } from "@tutti/stdx";
 import type { Machine, PrepareContext, PrepareResult } from "@tutti/consensus";
 import { LocalChanges } from "../broker/local-changes.ts";
 import type { StoredTopic } from "../broker/topic.ts";
@@ -139,7 +140,7 @@ export class ReplicatedTopics implements Machine {
       return this.#changes.endTransaction(partition, change.marker, change.nowMs);
     }
     // A copy, because the log of the ensemble keeps the other one, and the offset is written into it.
-    return this.#changes.append(partition, batch.slice(), change.nowMs);
+    return this.#changes.append(partition, copyBytes(batch), change.nowMs);
   }
 
   /** Resolves when all changes that were applied so far are carried out. */

@@ -28,7 +28,8 @@ class MemoryFile {
       if (start >= end) break;
       parts.push(bytes.subarray(Math.max(0, position - start), Math.min(bytes.length, end - start)));
     }
-    return concatBytes(parts);
+    // Always a copy, because readers may change the bytes of their records.
+    return parts.length === 1 ? concatBytes(parts).slice() : concatBytes(parts);
   }
 
   /** Index of the block with the byte at `position`. */
@@ -51,8 +52,8 @@ function openFile(file: MemoryFile): LogFile {
     read: async (position, length) => file.read(position, length),
     write: async (parts, position) => {
       file.truncate(position);
-      // A copy, because the parts belong to buffers of sockets, which are much larger.
-      for (const part of parts) file.append(part.slice());
+      // A copy, because the caller uses the memory of the parts again.
+      for (const part of parts) file.append(new Uint8Array(part));
     },
     truncate: async (byteCount) => file.truncate(byteCount),
     sync: async () => undefined,

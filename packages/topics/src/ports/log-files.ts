@@ -34,7 +34,7 @@ export interface LogFile {
   read(position: number, length: number): Promise<Uint8Array>;
   /** Takes back bytes of `read` for a later read. Nobody may use them any more. */
   recycle?(bytes: Uint8Array): void;
-  /** Writes the parts one after the other. The file must not have a hole before `position`. */
+  /** Writes the parts one after the other, and keeps none of them. The file must not have a hole before `position`. */
   write(parts: readonly Uint8Array[], position: number): Promise<void>;
   truncate(byteCount: number): Promise<void>;
   sync(): Promise<void>;

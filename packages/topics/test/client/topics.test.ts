@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { json, openTopics } from "../../src/index.ts";
+import { bytes, json, openTopics } from "../../src/index.ts";
 import { readAll, valuesOf } from "../read-all.ts";
 
 test("records are read in the order in which they were sent, with keys, headers and times", async () => {
@@ -135,4 +135,12 @@ test("headers with one name or without a value are kept", async () => {
   const [record] = await readAll(orders);
   expect(record).toMatchObject({ headerList, headers: { step: bytes("2") } });
   await topics.close();
+});
+
+test("a reader that changes the bytes of a record does not change the topic", async () => {
+  await using topics = await openTopics();
+  const pictures = await topics.openTopic("pictures", { value: bytes });
+  await pictures.send({ value: Uint8Array.of(1, 2) });
+  for (const value of await valuesOf(pictures)) value?.fill(0);
+  expect(await valuesOf(pictures)).toEqual([Uint8Array.of(1, 2)]);
 });

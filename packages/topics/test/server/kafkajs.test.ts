@@ -109,3 +109,13 @@ test("readers of kafkajs see a transaction when it is committed, and nothing of 
   await admin.disconnect();
   await server.close();
 });
+
+test("large records of a server in memory keep their content when later requests arrive", async () => {
+  await using server = await startKafkaServer();
+  const topic = await server.topics.openTopic("large");
+  const producer = connect(server.address).producer();
+  await producer.connect();
+  for (const letter of "abc") await producer.send({ topic: "large", messages: [{ value: letter.repeat(100_000) }] });
+  await producer.disconnect();
+  expect((await valuesOf(topic)).map((value) => [...new Set(value)].join(""))).toEqual(["a", "b", "c"]);
+});
