@@ -7,7 +7,7 @@ import { hexOf } from "../server/server-context.ts";
 import { startMember } from "../server/start-member.ts";
 import { addressText, type CoordServer } from "../server/start-node.ts";
 import { startServer } from "../server/start-server.ts";
-import { boundYoungGeneration } from "./bound-young-generation.ts";
+import { boundYoungGeneration } from "@tutti/stdx/bound-young-generation";
 import { exitCodes } from "./exit-codes.ts";
 import { type CertificateFiles, type Configured, readConfig } from "./read-config.ts";
 
@@ -71,7 +71,7 @@ function auditLine({ sessionId, user, address, operation, path, nodeType, result
 
 /** Runs a server until it gets a signal or fails. Returns the exit code. */
 export async function serve(config: string, logger: Logger): Promise<number> {
-  boundYoungGeneration();
+  boundYoungGeneration(32 * 1024 * 1024);
   const configured = await readConfig(config, process.env);
   await warnAboutApacheData(configured, logger);
   const server = await start(configured, logger);

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { boundYoungGeneration } from "@tutti/stdx/bound-young-generation";
 import { type KafkaMemberOptions, startKafkaMember } from "../server/start-kafka-member.ts";
 import { type KafkaServerOptions, startKafkaServer } from "../server/start-kafka-server.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -39,6 +40,8 @@ function untilSignal(): Promise<undefined> {
 }
 
 async function serveAlone(options: KafkaServerOptions): Promise<number> {
+  // Records are outside the heap, so it needs little.
+  boundYoungGeneration(4 * 1024 * 1024);
   const server = await startKafkaServer(options);
   const place = options.directory === undefined ? "in memory" : `in ${options.directory}`;
   log(`serving Kafka's clients on ${server.address}, topics ${place}`);
