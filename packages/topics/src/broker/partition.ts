@@ -43,7 +43,8 @@ export class Partition {
   readonly index: number;
   readonly log: PartitionLog;
   settings: LogSettings;
-  readonly #readers = new Set<() => void>();
+  /** Replaced instead of cleared, because V8 puts the next table of an old set into the old generation. */
+  #readers = new Set<() => void>();
   isDeleted = false;
 
   constructor(topic: Pick<Topic, "name" | "id" | "settings">, index: number, log: PartitionLog) {
@@ -143,8 +144,9 @@ export class Partition {
   }
 
   wake(): void {
-    const readers = [...this.#readers];
-    this.#readers.clear();
+    if (this.#readers.size === 0) return;
+    const readers = this.#readers;
+    this.#readers = new Set();
     for (const reader of readers) reader();
   }
 

@@ -1,5 +1,4 @@
 import { connect } from "node:net";
-import { BufferPool } from "../node/buffer-pool.ts";
 import { ByteReader } from "../protocol/byte-reader.ts";
 import { ByteWriter } from "../protocol/byte-writer.ts";
 import { type RequestName, type Requests, requests } from "../protocol/requests.ts";
@@ -27,18 +26,14 @@ export async function callMember<N extends RequestName>(options: CallOptions<N>)
   writer.int32(0);
   writer.text("member");
   row.request.write(writer, request);
-  const body = writer.join();
-  const size = Buffer.alloc(4);
-  size.writeInt32BE(body.length);
   const socket = connect({ ...address, signal });
   try {
     const frame = await new Promise<Uint8Array>((resolve, reject) => {
-      const decoder = new FrameDecoder(answerBytesMax, new BufferPool(), resolve);
+      const decoder = new FrameDecoder(answerBytesMax, resolve);
       socket.on("data", (data: Buffer) => decoder.push(data));
       socket.on("error", reject);
       socket.on("close", () => reject(new TopicsError("not-leader", `${address.host}:${address.port} did not answer`)));
-      socket.write(size);
-      socket.write(body);
+      for (const part of writer.frame()) socket.write(part);
     });
     const reader = new ByteReader(frame, form);
     reader.int32();

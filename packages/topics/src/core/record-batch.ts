@@ -74,6 +74,13 @@ export function readHeader(bytes: Uint8Array, at: number = 0): BatchHeader {
   };
 }
 
+/** Returns the offset that follows some whole batches. There must be at least one. */
+export function offsetAfter(batches: Uint8Array): number {
+  let last = 0;
+  for (let at = 0; at < batches.length; at += batchBytesAt(batches, at) ?? batches.length) last = at;
+  return readHeader(batches, last).lastOffset + 1;
+}
+
 /** True if the whole batch is there and its checksum is right. */
 export function isIntact(bytes: Uint8Array, at: number = 0): boolean {
   const size = batchBytesAt(bytes, at);

@@ -1,5 +1,5 @@
 import { PartitionState, type StoredPartitionState } from "../core/partition-state.ts";
-import type { BatchHeader } from "../core/record-batch.ts";
+import { type BatchHeader, offsetAfter } from "../core/record-batch.ts";
 import type { LogDirectory } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { openSegments } from "./open-segments.ts";
@@ -138,12 +138,19 @@ export class PartitionLog {
         if (error === undefined) resolve();
         else reject(error);
       };
-      for (const [index, batch] of batches.entries()) {
-        if (this.#beginsSegment(batch.header)) this.#planRoll();
-        this.#plannedBytes += batch.header.byteCount;
-        this.#plannedFirstMs ??= batch.header.firstTimestampMs;
-        this.#queue.push({ kind: "batch", ...batch, settle: index === batches.length - 1 ? settle : undefined });
-        this.state.apply(batch.header, batch.isCommit);
+      for (const batch of batches) {
+        const { bytes, header, isCommit } = batch;
+        if (this.#beginsSegment(header)) this.#planRoll();
+        this.#plannedBytes += header.byteCount;
+        this.#plannedFirstMs ??= header.firstTimestampMs;
+        this.#queue.push({
+          kind: "batch",
+          bytes,
+          header,
+          isCommit,
+          settle: batch === batches.at(-1) ? settle : undefined,
+        });
+        this.state.apply(header, isCommit);
       }
       this.#flushing ??= this.#flush();
     });
@@ -254,9 +261,12 @@ export class PartitionLog {
     return this.#segments.read(offset, Math.min(endOffset, this.endOffset), bytesMax);
   }
 
-  /** Takes back the result of `read` for a later one. Nobody may use it any more. */
-  recycle(bytes: Uint8Array): void {
+  /** Takes back the result of `read`, which nobody may use any more, and prepares the read that continues it. */
+  finishRead(bytes: Uint8Array, bytesMax: number): void {
+    if (bytes.length === 0) return;
+    const offset = offsetAfter(bytes);
     this.#active.recycle(bytes);
+    if (offset < this.endOffset) this.#segments.readAhead(offset, bytesMax);
   }
 
   /** Returns the offset of a batch at or before the first record with a timestamp; undefined: all are older. */

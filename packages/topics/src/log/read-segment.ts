@@ -23,6 +23,7 @@ export async function readFrom(segment: Segment, { offset, limit, bytesMax }: Re
     }
     if (size !== undefined && start + size <= chunk.length)
       return takeBatches(segment, chunk, { start, position, limit });
+    segment.recycle(chunk);
     position += start;
     if (position >= segment.byteCount) return new Uint8Array(0);
     length = Math.max(bytesMax, size ?? batchHeaderBytes);

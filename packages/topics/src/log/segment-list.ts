@@ -66,6 +66,12 @@ export class SegmentList {
     return new Uint8Array(0);
   }
 
+  /** Announces a `read`. */
+  readAhead(offset: number, bytesMax: number): void {
+    const segment = this.#segments[this.#indexOf(offset)] as Segment;
+    segment.readAhead(segment.positionOf(offset), bytesMax);
+  }
+
   /** Index of the segment that has an offset. */
   #indexOf(offset: number): number {
     let index = this.#segments.length - 1;

@@ -4,7 +4,7 @@ import type { BatchHeader } from "../core/record-batch.ts";
 import type { LogDirectory, LogFile } from "../ports/log-files.ts";
 
 /** Bytes between two entries of an index. A reader goes through the batches between them. */
-const indexIntervalBytes = 16_384;
+const indexIntervalBytes = 65_536;
 /** Positions where readers stopped. They usually continue there. */
 const cursorsMax = 16;
 
@@ -83,6 +83,11 @@ export class Segment {
 
   read(position: number, length: number): Promise<Uint8Array> {
     return this.#file.read(position, Math.min(length, this.byteCount - position));
+  }
+
+  /** Announces a `read`. Not one that reaches the end, because its length changes when the segment grows. */
+  readAhead(position: number, length: number): void {
+    if (!this.#isClosing && position + length <= this.byteCount) this.#file.readAhead?.(position, length);
   }
 
   /** Takes back bytes that nobody uses any more, for a later read. */

@@ -1,7 +1,7 @@
 import type { Clock } from "@tutti/consensus";
 
 /** The clock of this process. Work that is repeated does not keep the process alive. */
-export const idleClock: Clock = {
+export const idleClock: Required<Clock> = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   after: (delayMs, run) => {

@@ -32,6 +32,8 @@ export interface LogFile {
   readonly byteCount: number;
   /** Returns the bytes from `position` on: `length` of them, or fewer if the file ends before. */
   read(position: number, length: number): Promise<Uint8Array>;
+  /** Announces a `read` that will probably follow. Nobody may write over these bytes. */
+  readAhead?(position: number, length: number): void;
   /** Takes back bytes of `read` for a later read. Nobody may use them any more. */
   recycle?(bytes: Uint8Array): void;
   /** Writes the parts one after the other, and keeps none of them. The file must not have a hole before `position`. */

@@ -1,15 +1,18 @@
 import { concatBytes, writeInt16, writeInt32, writeInt64 } from "../core/bytes.ts";
 
 const encoder = new TextEncoder();
+const asciiOnly = /^[ -~]*$/;
 /** Larger data is passed on as it is, because copying costs more than another part. */
 const copiedBytesMax = 4096;
+/** The first bytes are left for the length of a frame. */
+const lengthBytes = 4;
 
 /** Writes the values of an answer in order. */
 export class ByteWriter {
   readonly version: number;
   readonly isFlexible: boolean;
   #buffer: Uint8Array = new Uint8Array(256);
-  #end = 0;
+  #end = lengthBytes;
   /** Start of what is in the buffer, but in no part yet. */
   #start = 0;
   readonly #parts: Uint8Array[] = [];
@@ -64,10 +67,13 @@ export class ByteWriter {
   }
 
   text(value: string | null): void {
-    const bytes = value === null ? undefined : encoder.encode(value);
-    if (this.isFlexible) this.uvarint((bytes?.length ?? -1) + 1);
-    else this.int16(bytes?.length ?? -1);
-    if (bytes !== undefined) this.#copy(bytes);
+    // Names are ASCII. The encoder would allocate memory outside the heap for each.
+    const encoded = value === null || asciiOnly.test(value) ? value : encoder.encode(value);
+    if (this.isFlexible) this.uvarint((encoded?.length ?? -1) + 1);
+    else this.int16(encoded?.length ?? -1);
+    if (typeof encoded === "string") {
+      for (let index = 0; index < encoded.length; index += 1) this.int8(encoded.charCodeAt(index));
+    } else if (encoded !== null) this.#copy(encoded);
   }
 
   data(value: Uint8Array | null): void {
@@ -98,14 +104,15 @@ export class ByteWriter {
     if (this.isFlexible) this.int8(0);
   }
 
-  /** Returns everything written so far. */
-  finish(): { readonly parts: readonly Uint8Array[]; readonly byteCount: number } {
+  /** Returns everything written so far as a frame: its length comes first. */
+  frame(): readonly Uint8Array[] {
     this.#cut();
-    return { parts: this.#parts, byteCount: this.#partBytes };
+    writeInt32(this.#parts[0] as Uint8Array, 0, this.#partBytes - lengthBytes);
+    return this.#parts;
   }
 
   /** Returns everything written so far as one array. */
   join(): Uint8Array {
-    return concatBytes(this.finish().parts);
+    return concatBytes(this.frame()).subarray(lengthBytes);
   }
 }

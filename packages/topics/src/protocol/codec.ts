@@ -94,16 +94,19 @@ export function since<T>(first: number, codec: Codec<T>, otherwise: T): Codec<T>
 
 /** A structure: its fields in the given order, then tagged fields if the version has them. */
 export function record<T extends object>(fields: { readonly [K in keyof T]-?: Codec<T[K]> }): Codec<T> {
-  const entries = Object.entries(fields) as [keyof T, Codec<T[keyof T]>][];
+  const entries = (Object.keys(fields) as (keyof T)[]).map((name) => ({
+    name,
+    field: fields[name] as Codec<T[keyof T]>,
+  }));
   return {
     read: (reader) => {
       const value: Partial<T> = {};
-      for (const [name, field] of entries) value[name] = field.read(reader);
+      for (const { name, field } of entries) value[name] = field.read(reader);
       reader.tags();
       return value as T;
     },
     write: (writer, value) => {
-      for (const [name, field] of entries) field.write(writer, value[name]);
+      for (const { name, field } of entries) field.write(writer, value[name]);
       writer.tags();
     },
   };

@@ -1,9 +1,8 @@
 import { createServer, isIPv6, type Server, type Socket } from "node:net";
-import { BufferPool } from "../node/buffer-pool.ts";
 import { TopicsError } from "../topics-error.ts";
 import { Connection, type ConnectionOptions } from "./connection.ts";
 
-export interface ListenOptions extends Omit<ConnectionOptions, "pool"> {
+export interface ListenOptions extends ConnectionOptions {
   readonly host: string;
   /** 0: a free one. */
   readonly port: number;
@@ -28,9 +27,8 @@ function listen(server: Server, host: string, port: number): Promise<void> {
 /** Listens for Kafka's clients. */
 export async function listenForClients({ host, port, ...options }: ListenOptions): Promise<ClientListener> {
   const connections = new Set<Connection>();
-  const pool = new BufferPool();
   const server = createServer((socket: Socket) => {
-    const connection = new Connection(socket, { ...options, pool });
+    const connection = new Connection(socket, options);
     connections.add(connection);
     socket.on("close", () => connections.delete(connection));
   });

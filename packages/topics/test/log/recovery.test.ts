@@ -108,3 +108,12 @@ test("a directory belongs to one process at a time, and newer formats are refuse
   await writeFile(path.join(directory, "_journal/store"), `${sum}\n${body}`);
   await expect(openTopics({ directory })).rejects.toMatchObject({ code: "storage-format" });
 });
+
+test("a program that sends in a loop lets the event loop turn", async () => {
+  await using topics = await openTopics({ directory });
+  const topic = await topics.openTopic("busy");
+  const loop = { hasTurned: false };
+  setImmediate(() => (loop.hasTurned = true));
+  for (let count = 0; count < 10_000 && !loop.hasTurned; count += 1) await topic.send({ value: "1" });
+  expect(loop.hasTurned).toBe(true);
+});

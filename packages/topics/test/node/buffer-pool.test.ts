@@ -26,7 +26,7 @@ test("frames are whole however the data is cut, and although its memory is freed
   );
   for (const step of [1, 3, 65_536, stream.length]) {
     const found: Uint8Array[] = [];
-    const decoder = new FrameDecoder(size, new BufferPool(), (frame) => void found.push(frame));
+    const decoder = new FrameDecoder(size, (frame) => void found.push(frame));
     for (let start = 0; start < stream.length; start += step) {
       const data = Buffer.allocUnsafeSlow(Math.min(step, stream.length - start));
       stream.copy(data, 0, start);

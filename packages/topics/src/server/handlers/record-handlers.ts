@@ -11,6 +11,11 @@ async function mapPartitions<P, R>(
   topics: readonly ByTopic<P>[],
   run: (topic: string, partition: P) => Promise<R>,
 ): Promise<readonly ByTopic<R>[]> {
+  const first = topics[0];
+  // The most frequent request needs none of the promises below.
+  if (topics.length === 1 && first?.partitions.length === 1) {
+    return [{ topic: first.topic, partitions: [await run(first.topic, first.partitions[0] as P)] }];
+  }
   return Promise.all(
     topics.map(async ({ topic, partitions }) => ({
       topic,
@@ -19,15 +24,33 @@ async function mapPartitions<P, R>(
   );
 }
 
+// Rows of `produce` and `fetch` are whole literals, because V8 extends spread objects slowly.
+
 export const produce: Handler<"produce"> = async ({ transactionalId, acks, topics }, { broker }) => {
   const answered = await mapPartitions(topics, async (topic, { partition, records }): Promise<ProducedPartition> => {
-    const nothing = { partition, logStartOffset: -1, recordErrors: [], baseOffset: -1, logAppendTimeMs: -1 };
     try {
-      const { baseOffset, timestampMs = -1 } = await broker.append({ topic, partition }, records, transactionalId);
-      return { ...nothing, error: 0, errorMessage: null, baseOffset, logAppendTimeMs: timestampMs, logStartOffset: 0 };
+      const { baseOffset, timestampMs } = await broker.append({ topic, partition }, records, transactionalId);
+      const logAppendTimeMs = timestampMs ?? -1;
+      return {
+        partition,
+        error: 0,
+        errorMessage: null,
+        recordErrors: [],
+        baseOffset,
+        logAppendTimeMs,
+        logStartOffset: 0,
+      };
     } catch (thrown) {
-      const { error, message } = recordRefusalOf(thrown);
-      return { ...nothing, error, errorMessage: message };
+      const { error, message: errorMessage } = recordRefusalOf(thrown);
+      return {
+        partition,
+        error,
+        errorMessage,
+        recordErrors: [],
+        baseOffset: -1,
+        logAppendTimeMs: -1,
+        logStartOffset: -1,
+      };
     }
   });
   return acks === 0 ? undefined : { topics: answered, throttleMs: 0 };
@@ -52,7 +75,6 @@ async function fetchPartitions(
   for (const { topic, partitions } of request.topics) {
     const rows: FetchedPartition[] = [];
     for (const { partition, offset, bytesMax: partitionBytesMax } of partitions) {
-      const base = { partition, preferredReplica: -1 };
       try {
         // A partition sends at least one batch, so that a large one does not block. If the answer is full, it sends none.
         const restBytes = bytesMax - state.bytes;
@@ -60,13 +82,14 @@ async function fetchPartitions(
         const readBytesMax = isFull ? 0 : Math.max(1, Math.min(partitionBytesMax, restBytes));
         const source = broker.partition({ topic, partition });
         const fetched = await source.fetch(offset, readBytesMax, isolation);
-        onSent.push(() => source.log.recycle(fetched.bytes));
+        onSent.push(() => source.log.finishRead(fetched.bytes, readBytesMax));
         state.bytes += fetched.bytes.length;
-        rows.push({ ...base, error: 0, ...fetchedRow(fetched, isolation) });
+        rows.push(fetchedRow(partition, fetched, isolation));
       } catch (thrown) {
         state.isRefused = true;
         const nothing = { highWatermark: -1, lastStableOffset: -1, logStartOffset: -1, aborted: null };
-        rows.push({ ...base, ...nothing, error: recordRefusalOf(thrown).error, records: new Uint8Array(0) });
+        const { error } = recordRefusalOf(thrown);
+        rows.push({ ...nothing, partition, preferredReplica: -1, error, records: new Uint8Array(0) });
       }
     }
     answered.push({ topic, partitions: rows });
@@ -74,11 +97,11 @@ async function fetchPartitions(
   return answered;
 }
 
-function fetchedRow(
-  fetched: Fetched,
-  isolation: Isolation,
-): Omit<FetchedPartition, "partition" | "error" | "preferredReplica"> {
+function fetchedRow(partition: number, fetched: Fetched, isolation: Isolation): FetchedPartition {
   return {
+    partition,
+    error: 0,
+    preferredReplica: -1,
     highWatermark: fetched.endOffset,
     lastStableOffset: fetched.stableOffset,
     logStartOffset: fetched.startOffset,
@@ -105,17 +128,19 @@ async function fetchForMember({ topics }: FetchRequest, { node }: RequestContext
 export const fetch: Handler<"fetch"> = async (request, context) => {
   if (request.replicaId >= 0) return fetchForMember(request, context);
   const isolation: Isolation = request.isolation === 1 ? "committed" : "uncommitted";
-  const targets = request.topics.flatMap(({ topic, partitions }) =>
-    partitions.flatMap(({ partition, offset }): FetchTarget[] => {
+  const targets: FetchTarget[] = [];
+  let isAnyMissing = false;
+  for (const { topic, partitions } of request.topics) {
+    for (const { partition, offset } of partitions) {
       const found = context.broker.findPartition({ topic, partition });
-      return found === undefined ? [] : [{ partition: found, offset }];
-    }),
-  );
-  const partitionCount = request.topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+      if (found === undefined) isAnyMissing = true;
+      else targets.push({ partition: found, offset });
+    }
+  }
   const deadlineMs = performance.now() + request.waitMsMax;
   const wait = { isolation, deadlineMs, signal: context.signal };
   // Partitions that do not exist are an answer by themselves.
-  if (targets.length === partitionCount && request.bytesMin > 0) await waitForRecords(targets, wait);
+  if (!isAnyMissing && request.bytesMin > 0) await waitForRecords(targets, wait);
   for (;;) {
     const ends = targets.map(({ partition }) => partition.endFor(isolation));
     const state: FetchState = { bytes: 0, isRefused: false };
@@ -125,6 +150,8 @@ export const fetch: Handler<"fetch"> = async (request, context) => {
       return { throttleMs: 0, error: 0, sessionId: 0, topics };
     }
     const continued = targets.map(({ partition }, index) => ({ partition, offset: ends[index] ?? 0 }));
+    // These records are read again with the next ones, so their memory is free.
+    for (const finish of context.onSent.splice(0)) finish();
     await waitForRecords(continued, wait);
   }
 };

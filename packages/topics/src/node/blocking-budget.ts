@@ -1,0 +1,49 @@
+import type { Clock } from "@tutti/consensus";
+
+/** Time from the first blocking call in a turn of the event loop after which others must wait for the next turn. */
+const turnMsMax = 2;
+/** Share of the time that slow calls may block. */
+const slowShareMax = 0.01;
+/** A call that only touches the page cache is much quicker than this. */
+const slowMs = 1;
+/** Time of slow calls that is tolerated at once, because a busy system also interrupts quick calls. */
+const toleratedMs = 10;
+
+/**
+ * Decides whether a small file operation may block the event loop.
+ *
+ * Such an operation usually copies bytes to or from the page cache, which takes a tenth of the way to the thread pool and
+ * back. But a disk can be slow, and the program has other work. Then operations must use the thread pool.
+ */
+export class BlockingBudget {
+  readonly #clock: Pick<Required<Clock>, "monotonicMs" | "soon">;
+  /** undefined: nothing has blocked in this turn. */
+  #turnStartMs: number | undefined;
+  /** Time at which all slow calls are within their share. */
+  #repaidAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(clock: Pick<Required<Clock>, "monotonicMs" | "soon">) {
+    this.#clock = clock;
+  }
+
+  /** Returns the result of a blocking call; undefined: it did not run. */
+  tryRun(call: () => number): number | undefined {
+    const startMs = this.#clock.monotonicMs();
+    if ((this.#repaidAtMs - startMs) * slowShareMax > toleratedMs) return undefined;
+    if (this.#turnStartMs === undefined) {
+      this.#turnStartMs = startMs;
+      this.#clock.soon(this.#endTurn);
+    }
+    if (startMs - this.#turnStartMs > turnMsMax) return undefined;
+    try {
+      return call();
+    } finally {
+      const spentMs = this.#clock.monotonicMs() - startMs;
+      if (spentMs > slowMs) this.#repaidAtMs = Math.max(this.#repaidAtMs, startMs) + spentMs / slowShareMax;
+    }
+  }
+
+  readonly #endTurn = (): void => {
+    this.#turnStartMs = undefined;
+  };
+}

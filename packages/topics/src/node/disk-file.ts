@@ -1,0 +1,103 @@
+import { constants, fdatasync, read, readSync, writev, writevSync } from "node:fs";
+import { type FileHandle, open } from "node:fs/promises";
+import type { LogFile } from "../ports/log-files.ts";
+import { BlockingBudget } from "./blocking-budget.ts";
+import { buffers } from "./buffer-pool.ts";
+import { idleClock } from "./idle-clock.ts";
+import { ReadsAhead } from "./reads-ahead.ts";
+
+/** Larger reads and writes always use the thread pool. */
+const blockingBytesMax = 65_536;
+/** At most this many parts in one call. Systems refuse more. */
+const partsMax = 1024;
+
+// The limits of both are for the whole process.
+const budget = new BlockingBudget(idleClock);
+const readsAhead = new ReadsAhead(idleClock);
+
+/** Every request waits for these calls. The callback functions take half the time of the methods of a FileHandle. */
+function inThreadPool<Result>(call: (done: (error: Error | null, result: Result) => void) => void): Promise<Result> {
+  return new Promise((resolve, reject) => call((error, result) => (error === null ? resolve(result) : reject(error))));
+}
+
+/** Returns the parts without their first bytes. */
+function partsAfter(parts: readonly Uint8Array[], byteCount: number): readonly Uint8Array[] {
+  let rest = byteCount;
+  for (const [index, part] of parts.entries()) {
+    if (rest < part.length) return [part.subarray(rest), ...parts.slice(index + 1)];
+    rest -= part.length;
+  }
+  return [];
+}
+
+/** A file of a log on a real disk. */
+export class DiskFile implements LogFile {
+  readonly byteCount: number;
+  readonly #handle: FileHandle;
+  /** Position from which the bytes were written last, so that the page cache probably has them. */
+  #cachedFrom = Number.POSITIVE_INFINITY;
+
+  private constructor(handle: FileHandle, byteCount: number) {
+    this.#handle = handle;
+    this.byteCount = byteCount;
+  }
+
+  static async open(path: string): Promise<DiskFile> {
+    const handle = await open(path, constants.O_RDWR | constants.O_CREAT);
+    return new DiskFile(handle, (await handle.stat()).size);
+  }
+
+  read(position: number, length: number): Promise<Uint8Array> {
+    return readsAhead.take({ file: this, position, length }) ?? this.#read(position, length);
+  }
+
+  readAhead(position: number, length: number): void {
+    readsAhead.begin({ file: this, position, length }, () => this.#read(position, length));
+  }
+
+  async #read(position: number, length: number): Promise<Uint8Array> {
+    const { fd } = this.#handle;
+    const buffer = buffers.take(length);
+    const isQuick = position >= this.#cachedFrom && length <= blockingBytesMax;
+    let filled = isQuick ? (budget.tryRun(() => readSync(fd, buffer, 0, length, position)) ?? 0) : 0;
+    while (filled < length) {
+      const count = await inThreadPool<number>((done) =>
+        read(fd, buffer, filled, length - filled, position + filled, done),
+      );
+      if (count === 0) return buffer.subarray(0, filled);
+      filled += count;
+    }
+    return buffer;
+  }
+
+  recycle(bytes: Uint8Array): void {
+    buffers.giveBack(bytes);
+  }
+
+  async write(parts: readonly Uint8Array[], position: number): Promise<void> {
+    const { fd } = this.#handle;
+    const byteCount = parts.reduce((sum, part) => sum + part.length, 0);
+    const isQuick = byteCount <= blockingBytesMax && parts.length <= partsMax;
+    let written = isQuick ? (budget.tryRun(() => writevSync(fd, parts, position)) ?? 0) : 0;
+    // A single write may be short.
+    while (written < byteCount) {
+      const next = partsAfter(parts, written).slice(0, partsMax);
+      written += await inThreadPool<number>((done) => writev(fd, next, position + written, done));
+    }
+    this.#cachedFrom = Math.max(this.byteCount, position + byteCount - blockingBytesMax);
+  }
+
+  async truncate(byteCount: number): Promise<void> {
+    await readsAhead.drop(this);
+    await this.#handle.truncate(byteCount);
+  }
+
+  sync(): Promise<void> {
+    return inThreadPool<void>((done) => fdatasync(this.#handle.fd, done));
+  }
+
+  async close(): Promise<void> {
+    await readsAhead.drop(this);
+    await this.#handle.close();
+  }
+}
