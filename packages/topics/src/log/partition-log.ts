@@ -9,6 +9,8 @@ import { recoverSwap } from "./swap-segments.ts";
 
 /** Bytes that one write takes from the queue. */
 const writeBytesMax = 8_388_608;
+/** Appends wait for the sync of a full segment. From this share of its size on, most of that work is done before. */
+const earlySyncShare = 0.5;
 
 export interface PartitionLogOptions {
   /** True: batches are acknowledged after a sync. */
@@ -191,6 +193,7 @@ export class PartitionLog {
       taken = this.#take();
       await this.#active.write(taken.map(({ bytes }) => bytes));
       if (this.#options.isSynced) await this.#sync();
+      else if (this.#active.byteCount > earlySyncShare * this.#options.limits().segmentBytes) this.#active.syncEarly();
     } catch (thrown) {
       await this.#fail(thrown, taken);
       return;

@@ -7,6 +7,8 @@ import type { LogDirectory, LogFile } from "../ports/log-files.ts";
 const indexIntervalBytes = 65_536;
 /** Positions where readers stopped. They usually continue there. */
 const cursorsMax = 16;
+/** New bytes that are worth a sync in the background. */
+const earlySyncBytes = 33_554_432;
 
 /** Everything about a segment that is not in its batches, or costs reading all of them. */
 interface StoredIndex {
@@ -44,6 +46,10 @@ export class Segment {
   readonly #cursors: { readonly offset: number; readonly position: number }[] = [];
   #readers = 0;
   #isClosing = false;
+  /** A sync in the background. One that has failed stays, because the system reports a lost write only once. */
+  #earlySync: Promise<void> | undefined;
+  /** Size of the segment when the last such sync began. */
+  #earlySyncedBytes = 0;
 
   constructor(baseOffset: number, file: LogFile) {
     this.baseOffset = baseOffset;
@@ -111,7 +117,18 @@ export class Segment {
   }
 
   sync(): Promise<void> {
-    return this.#file.sync();
+    return this.#earlySync?.then(() => this.#file.sync()) ?? this.#file.sync();
+  }
+
+  /** Begins a sync that nobody waits for, if there are enough new bytes. The next `sync` reports its failure. */
+  syncEarly(): void {
+    if (this.#earlySync !== undefined || this.byteCount - this.#earlySyncedBytes < earlySyncBytes) return;
+    this.#earlySyncedBytes = this.byteCount;
+    this.#earlySync = this.use(() => this.#file.sync());
+    this.#earlySync.then(
+      () => (this.#earlySync = undefined),
+      () => undefined,
+    );
   }
 
   /** Removes what follows the batches of the index. */
