@@ -1,7 +1,6 @@
 // The servers that the benchmark compares, each in a process of its own and as it is shipped.
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -49,19 +48,4 @@ export async function startApache(): Promise<KafkaCluster> {
   const kafka = await startKafka(1, { brokerJavaOptions });
   if ("missing" in kafka) throw new Error(kafka.missing);
   return kafka;
-}
-
-function peakMbIn(status: string): number {
-  return (Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) * 1024) / 1e6;
-}
-
-/** Returns the greatest resident size that a process has had. */
-export function peakMbOf(processId: number): number {
-  return peakMbIn(readFileSync(`/proc/${processId}/status`, "utf8"));
-}
-
-/** Returns the resident size of Node.js with an empty module. */
-export function emptyProcessMb(): number {
-  const program = 'import { readFileSync } from "node:fs"; console.log(readFileSync("/proc/self/status", "utf8"));';
-  return peakMbIn(spawnSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" }).stdout);
 }

@@ -3,11 +3,12 @@ import { spawnSync } from "node:child_process";
 import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
 import { type Admin, Kafka, logLevel } from "kafkajs";
 import type { KafkaCluster } from "../../dataset/test/kafka/start-kafka.ts";
-import { emptyProcessMb, peakMbOf, startApache, startOurs } from "./measured-servers.ts";
+import { startApache, startOurs } from "./measured-servers.ts";
 import { type Driver, openDrivers } from "./open-drivers.ts";
+import { emptyProcessMemory, watchMemory } from "./peak-memory.ts";
 
-/** Time that each server runs a case before it is measured, so that Java has compiled its code. */
-const warmUpMs = 8000;
+/** Time that the servers run a case in turn before it is measured, so that Java has compiled its code. */
+const warmUpMs = 16_000;
 
 const loads = [
   { work: "produce", title: "produce as fast as possible", count: 400_000, syncedCount: 200_000 },
@@ -30,9 +31,14 @@ async function withAdmin(address: string, run: (admin: Admin) => Promise<unknown
   await admin.disconnect();
 }
 
-function p99Ms(rounds: readonly (readonly number[])[]): number {
-  const sorted = Float64Array.from(rounds.flat()).toSorted();
-  return (sorted[Math.floor(sorted.length * 0.99)] ?? Number.NaN) / 1e6;
+function quantile(values: readonly number[], share: number): number {
+  return Float64Array.from(values).toSorted()[Math.floor(values.length * share)] ?? Number.NaN;
+}
+
+/** Returns the p99 of the median round, and that of all rounds together, which one stall of the disk can decide. */
+function p99Of(rounds: readonly (readonly number[])[]): { readonly medianMs: number; readonly overallMs: number } {
+  const each = rounds.map((latencies) => quantile(latencies, 0.99));
+  return { medianMs: quantile(each, 0.5) / 1e6, overallMs: quantile(rounds.flat(), 0.99) / 1e6 };
 }
 
 function caseOf(driver: Driver, servers: ServerPair, load: (typeof loads)[number]): BenchmarkCase {
@@ -56,7 +62,10 @@ function caseOf(driver: Driver, servers: ServerPair, load: (typeof loads)[number
         );
         // More records than are read, because a fetch at the end would wait and delay the next round.
         if (load.work === "consume") await driver.run("produce", server, topic, count + 200_000);
-        for (const endMs = performance.now() + warmUpMs; performance.now() < endMs;) await run(server);
+      }
+      for (const endMs = performance.now() + warmUpMs; performance.now() < endMs;) {
+        await run(servers.ours);
+        await run(servers.apache);
       }
       // Otherwise the system would write these records to the disk during the rounds.
       spawnSync("sync");
@@ -66,8 +75,10 @@ function caseOf(driver: Driver, servers: ServerPair, load: (typeof loads)[number
     targetRatioMax: 1,
     note: () => {
       // The first round is not measured.
-      const [oursMs, apacheMs] = [p99Ms(ours.slice(1)), p99Ms(apache.slice(1))];
-      return `p99 ${oursMs.toFixed(2)} ms, Apache Kafka ${apacheMs.toFixed(2)} ms: ${(oursMs / apacheMs).toFixed(2)}x`;
+      const [found, reference] = [p99Of(ours.slice(1)), p99Of(apache.slice(1))];
+      const ratioOf = (name: keyof typeof found): string => `${(found[name] / reference[name]).toFixed(2)}x`;
+      const times = `${found.medianMs.toFixed(2)} ms, Apache Kafka ${reference.medianMs.toFixed(2)} ms`;
+      return `p99 ${times}: ${ratioOf("medianMs")}; over all rounds ${ratioOf("overallMs")}`;
     },
   };
 }
@@ -100,14 +111,21 @@ export const benchmark: Benchmark = {
       apache: kafka.servers,
       isSynced: one === synced,
     }));
+    const memories = {
+      "an empty Node.js process": emptyProcessMemory,
+      "our server, plain": watchMemory(plain.processId),
+      "our server, synced": watchMemory(synced.processId),
+      "Apache Kafka": watchMemory(kafka.processIdOf(0)),
+    };
     return {
       cases: drivers.flatMap((driver) => pairs.flatMap((pair) => loads.map((load) => caseOf(driver, pair, load)))),
       processIds: [plain.processId, synced.processId, kafka.processIdOf(0)],
       notes: () => {
-        const emptyMb = emptyProcessMb();
-        const added = [plain, synced].map(({ processId }) => (peakMbOf(processId) - emptyMb).toFixed(0));
-        const ours = `${added.join(" MB plain and ")} MB synced above an empty process of ${emptyMb.toFixed(0)} MB`;
-        return [`peak memory: ${ours}, Apache Kafka ${peakMbOf(kafka.processIdOf(0)).toFixed(0)} MB`, starts];
+        const peaks = Object.entries(memories).map(([name, measure]) => {
+          const { privateMb, residentMb } = measure();
+          return `peak memory of ${name}: ${privateMb.toFixed(0)} MB private, ${residentMb.toFixed(0)} MB resident`;
+        });
+        return [...peaks, starts];
       },
       close: async () => {
         for (const driver of drivers) driver.close();

@@ -2,7 +2,7 @@ const capacityMin = 256;
 /** To free a smaller buffer costs more than it saves. */
 const freedBytesMin = 2048;
 /** Limits of what is kept for later use. */
-const keptBytesMax = 4_194_304;
+const keptBytesMax = 3_145_728;
 const keptCountMax = 64;
 
 /** Frees the memory of a buffer that nobody uses any more. Otherwise much of it would wait for the garbage collection. */
