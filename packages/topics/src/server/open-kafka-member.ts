@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { createFileDisk, createTcpTransport, type MemberAddress } from "@tutti/consensus";
-import { checkKind, ensembleDirectory } from "../broker/store-identity.ts";
+import { checkKind, ensembleDirectory, openMemberIdentity } from "../broker/store-identity.ts";
 import { callMember } from "../cluster/call-member.ts";
 import { readFromMembers } from "../cluster/read-from-members.ts";
 import { TopicsMember } from "../cluster/topics-member.ts";
@@ -26,6 +26,7 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
   let member: TopicsMember | undefined;
   try {
     await checkKind(store, "ensemble");
+    await openMemberIdentity(store);
     const transport = await createTcpTransport({
       id,
       listen: { host, port: own.port },

@@ -4,6 +4,8 @@ import path from "node:path";
 import { Kafka, logLevel } from "kafkajs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { openTopics } from "../../src/index.ts";
+import { writeChecked } from "../../src/log/segment.ts";
+import { openFileStore } from "../../src/node/file-store.ts";
 import { type KafkaMember, startKafkaMember } from "../../src/server/index.ts";
 import { drawServers } from "./draw-servers.ts";
 
@@ -38,4 +40,11 @@ test("the directory of a single server is refused by a member, and the other way
   const member = await startAlone();
   await member.close();
   await expect(openTopics({ directory })).rejects.toMatchObject({ code: "storage-foreign" });
+});
+
+test("a member refuses a directory of a later release", async () => {
+  const store = await openFileStore(directory);
+  await writeChecked(await store.openDirectory("_ensemble"), "store", '{"format":99}');
+  await store.release();
+  await expect(startAlone()).rejects.toMatchObject({ code: "storage-format" });
 });
