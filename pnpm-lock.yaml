@@ -424,7 +424,11 @@ importers:
 
   packages/stdx: {}
 
-  packages/testkit: {}
+  packages/testkit:
+    dependencies:
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
 
   packages/topics:
     dependencies:

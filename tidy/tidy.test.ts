@@ -24,7 +24,7 @@ test("every source file is tidy", { timeout: 60_000 }, () => {
 });
 
 test("packages that are bundled into others stay small", () => {
-  const lines = globSync("packages/stdx/src/*.ts", { cwd: root }).map(
+  const lines = globSync("packages/stdx/src/**/*.ts", { cwd: root }).map(
     (file) => readFileSync(path.join(root, file), "utf8").split("\n").length,
   );
   expect(lines.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(600);

@@ -7,7 +7,7 @@ import { hexOf } from "../server/server-context.ts";
 import { startMember } from "../server/start-member.ts";
 import { addressText, type CoordServer } from "../server/start-node.ts";
 import { startServer } from "../server/start-server.ts";
-import { boundYoungGeneration } from "@tutti/stdx/bound-young-generation";
+import { boundYoungGeneration } from "@tutti/stdx/server";
 import { exitCodes } from "./exit-codes.ts";
 import { type CertificateFiles, type Configured, readConfig } from "./read-config.ts";
 

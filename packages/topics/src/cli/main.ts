@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { boundYoungGeneration } from "@tutti/stdx/bound-young-generation";
+import { boundYoungGeneration } from "@tutti/stdx/server";
 import { type KafkaMemberOptions, startKafkaMember } from "../server/start-kafka-member.ts";
 import { type KafkaServerOptions, startKafkaServer } from "../server/start-kafka-server.ts";
 import { TopicsError } from "../topics-error.ts";
