@@ -424,11 +424,7 @@ importers:
 
   packages/stdx: {}
 
-  packages/testkit:
-    dependencies:
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
+  packages/testkit: {}
 
   packages/topics:
     dependencies:
