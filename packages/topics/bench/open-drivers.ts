@@ -1,7 +1,8 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline";
-import { findJavaClient, findPython } from "../test/clients/find-clients.ts";
+import { findJavaClient } from "../test/clients/find-clients.ts";
 
 /**
  * | work | records of 100 bytes | latencies |
@@ -39,12 +40,27 @@ function openDriver(name: string, command: string, args: readonly string[]): Dri
   };
 }
 
+/** Compiles the program for the librdkafka that `pkg-config` finds. Returns its path. */
+function buildLibrdkafkaDriver(): string {
+  if (spawnSync("pkg-config", ["--atleast-version=2.2", "rdkafka"]).status !== 0) {
+    throw new Error("this benchmark needs a C compiler, and librdkafka 2.2 or later where pkg-config finds it");
+  }
+  const folderOf = (name: string): string =>
+    execFileSync("pkg-config", [`--variable=${name}`, "rdkafka"], { encoding: "utf8" }).trim();
+  const library = [`-I${folderOf("includedir")}`, `-L${folderOf("libdir")}`, `-Wl,-rpath,${folderOf("libdir")}`];
+  const source = path.join(import.meta.dirname, "drive-librdkafka.c");
+  const program = path.join(import.meta.dirname, "../../../node_modules/.cache/drive-librdkafka");
+  mkdirSync(path.dirname(program), { recursive: true });
+  execFileSync("cc", ["-O2", "-Wall", source, "-o", program, ...library, "-lrdkafka"]);
+  return program;
+}
+
 export function openDrivers(): readonly Driver[] {
-  const python = findPython();
+  const librdkafka = buildLibrdkafkaDriver();
   const java = findJavaClient();
-  if (python === undefined || "missing" in java) throw new Error("this benchmark needs Java, Maven and Python");
+  if ("missing" in java) throw new Error(java.missing);
   return [
     openDriver("Java", "java", ["-cp", java.classPath, path.join(import.meta.dirname, "DriveJava.java")]),
-    openDriver("librdkafka", python, [path.join(import.meta.dirname, "drive-librdkafka.py")]),
+    openDriver("librdkafka", librdkafka, []),
   ];
 }

@@ -16,7 +16,7 @@ const virtual = fileURLToPath(new URL("../../../../node_modules/.cache/kafka-for
 const installMsMax = 180_000;
 
 /** Returns a Python with both clients. Installs them from PyPI if needed. */
-export function findPython(): string | undefined {
+function findPython(): string | undefined {
   const python = path.join(virtual, "bin/python");
   const isUsable = (): boolean => spawnSync(python, ["-c", "import confluent_kafka, kafka"]).status === 0;
   if (existsSync(virtual) && isUsable()) return python;
