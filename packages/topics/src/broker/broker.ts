@@ -170,13 +170,17 @@ export class Broker {
   /**
    * Appends a batch as a client sent it. Resolves when it is stored. `transactionalId` matters for transactional batches.
    */
-  async append(place: TopicPartition, batch: Uint8Array, transactionalId: string | null): Promise<Appended> {
-    const partition = this.partition(place);
-    const header = partition.check(batch);
-    if (header.isTransactional && !partition.log.state.isOpen(header.producerId)) {
-      this.transactions.verify(transactionalId, header, place);
+  append(place: TopicPartition, batch: Uint8Array, transactionalId: string | null): Promise<Appended> {
+    try {
+      const partition = this.partition(place);
+      const header = partition.check(batch);
+      if (header.isTransactional && !partition.log.state.isOpen(header.producerId)) {
+        this.transactions.verify(transactionalId, header, place);
+      }
+      return this.#changes.append(partition, batch, this.#clock.nowMs());
+    } catch (thrown) {
+      return Promise.reject(thrown);
     }
-    return this.#changes.append(partition, batch, this.#clock.nowMs());
   }
 
   /** Deletes the records before an offset; -1: all that readers may see. Returns the first offset that is left. */

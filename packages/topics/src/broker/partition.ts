@@ -60,20 +60,22 @@ export class Partition {
    * Appends a batch of a producer, whose content is checked. Resolves when it is stored. The next call sees its effect at
    * once. Rejects if the producer repeats or skips something.
    */
-  async append(batch: Uint8Array, nowMs: number): Promise<Appended> {
+  append(batch: Uint8Array, nowMs: number): Promise<Appended> {
+    const { state } = this.log;
+    const timestampMs = this.settings.hasLogAppendTime ? nowMs : undefined;
+    stampOffset(batch, state.nextOffset);
+    if (timestampMs !== undefined) stampLogAppendTime(batch, timestampMs);
     const header = readHeader(batch);
-    const checked = this.log.state.check(header);
-    if (checked.kind === "refused") throw new TopicsError(checked.code, `${this.name}: ${checked.message}`);
+    const checked = state.check(header);
+    if (checked.kind === "refused") {
+      return Promise.reject(new TopicsError(checked.code, `${this.name}: ${checked.message}`));
+    }
     if (checked.kind === "duplicate") {
       const { baseOffset } = checked;
-      await this.untilStored(baseOffset + header.recordCount);
-      return { baseOffset, timestampMs: undefined };
+      return this.untilStored(baseOffset + header.recordCount).then(() => ({ baseOffset, timestampMs: undefined }));
     }
-    const baseOffset = this.log.state.nextOffset;
-    stampOffset(batch, baseOffset);
-    if (this.settings.hasLogAppendTime) stampLogAppendTime(batch, nowMs);
-    await this.log.append([{ bytes: batch, header: readHeader(batch), isCommit: false }]);
-    return { baseOffset, timestampMs: this.settings.hasLogAppendTime ? nowMs : undefined };
+    const stored = this.log.append([{ bytes: batch, header, isCommit: false }]);
+    return stored.then(() => ({ baseOffset: header.baseOffset, timestampMs }));
   }
 
   get name(): string {
@@ -137,10 +139,14 @@ export class Partition {
     return { bytes, startOffset, endOffset, stableOffset, aborted };
   }
 
-  /** Calls `wake` after the next append, or when the partition is deleted. Returns a function that cancels it. */
-  onceChanged(wake: () => void): () => void {
+  /** Calls `wake` after the next append, or when the partition is deleted. */
+  onceChanged(wake: () => void): void {
     this.#readers.add(wake);
-    return () => this.#readers.delete(wake);
+  }
+
+  /** Cancels `onceChanged`. */
+  offChanged(wake: () => void): void {
+    this.#readers.delete(wake);
   }
 
   wake(): void {

@@ -13,23 +13,26 @@ interface WaitOptions {
 }
 
 /** Waits until a partition has records after its offset or is deleted, the time is over, or the signal is aborted. */
-export async function waitForRecords(targets: readonly FetchTarget[], options: WaitOptions): Promise<void> {
+export function waitForRecords(targets: readonly FetchTarget[], options: WaitOptions): Promise<void> {
   const { isolation, deadlineMs, signal } = options;
   const isReady = ({ partition, offset }: FetchTarget): boolean =>
     partition.isDeleted || offset !== partition.endFor(isolation);
-  while (!signal.aborted && !targets.some(isReady)) {
-    const restMs = deadlineMs === undefined ? undefined : deadlineMs - performance.now();
-    if (restMs !== undefined && restMs <= 0) return;
-    await new Promise<void>((resolve) => {
-      const finish = (): void => {
-        clearTimeout(timer);
-        signal.removeEventListener("abort", finish);
-        for (const cancel of cancels) cancel();
-        resolve();
-      };
-      const timer = restMs === undefined ? undefined : setTimeout(finish, restMs);
-      const cancels = targets.map(({ partition }) => partition.onceChanged(finish));
-      signal.addEventListener("abort", finish);
-    });
-  }
+  if (signal.aborted || targets.some(isReady)) return Promise.resolve();
+  const restMs = deadlineMs === undefined ? undefined : Math.ceil(deadlineMs - performance.now());
+  if (restMs !== undefined && restMs <= 0) return Promise.resolve();
+  return new Promise((resolve) => {
+    const finish = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", finish);
+      for (const { partition } of targets) partition.offChanged(check);
+      resolve();
+    };
+    const check = (): void => {
+      if (targets.some(isReady)) finish();
+      else for (const { partition } of targets) partition.onceChanged(check);
+    };
+    const timer = restMs === undefined ? undefined : setTimeout(finish, restMs);
+    signal.addEventListener("abort", finish);
+    check();
+  });
 }

@@ -19,7 +19,10 @@ export function readUint32(bytes: Uint8Array, at: number): number {
 
 /** Reads a 64-bit number. Exact up to 2^53, which no offset, time or producer id reaches. */
 export function readInt64(bytes: Uint8Array, at: number): number {
-  return readInt32(bytes, at) * 0x1_0000_0000 + readUint32(bytes, at + 4);
+  const high = readInt32(bytes, at);
+  const low = readInt32(bytes, at + 4);
+  // V8 keeps the result of a multiplication on the heap, even if it is small.
+  return high === low >> 31 ? low : high * 0x1_0000_0000 + (low >>> 0);
 }
 
 export function writeInt16(bytes: Uint8Array, at: number, value: number): void {

@@ -54,14 +54,21 @@ export function formatOf(bytes: Uint8Array, at: number = 0): number {
   return bytes[at + formatAt] as number;
 }
 
+export function baseOffsetAt(bytes: Uint8Array, at: number): number {
+  return readInt64(bytes, at);
+}
+
+export function lastOffsetAt(bytes: Uint8Array, at: number): number {
+  return baseOffsetAt(bytes, at) + readInt32(bytes, at + 23);
+}
+
 /** Reads the header of the batch at `at`. All its 61 bytes must be there. */
 export function readHeader(bytes: Uint8Array, at: number = 0): BatchHeader {
   const attributes = readInt16(bytes, at + attributesAt);
-  const baseOffset = readInt64(bytes, at);
   return {
     byteCount: lengthStart + readInt32(bytes, at + 8),
-    baseOffset,
-    lastOffset: baseOffset + readInt32(bytes, at + 23),
+    baseOffset: baseOffsetAt(bytes, at),
+    lastOffset: lastOffsetAt(bytes, at),
     compression: attributes & compressionMask,
     isTransactional: (attributes & transactionalBit) !== 0,
     isControl: (attributes & controlBit) !== 0,
@@ -78,7 +85,7 @@ export function readHeader(bytes: Uint8Array, at: number = 0): BatchHeader {
 export function offsetAfter(batches: Uint8Array): number {
   let last = 0;
   for (let at = 0; at < batches.length; at += batchBytesAt(batches, at) ?? batches.length) last = at;
-  return readHeader(batches, last).lastOffset + 1;
+  return lastOffsetAt(batches, last) + 1;
 }
 
 /** True if the whole batch is there and its checksum is right. */

@@ -175,46 +175,53 @@ export class PartitionLog {
     // Appends of the same turn go into the first write.
     await Promise.resolve();
     // The last check and the end are one step. Otherwise an append in between would wait for ever.
-    while (this.#queue.length > 0) await this.#writeNext();
+    for (let next = this.#queue[0]; next !== undefined; next = this.#queue[0]) {
+      const taken = this.#take();
+      try {
+        if (next.kind === "roll") {
+          await this.#roll(next);
+          continue;
+        }
+        await this.#active.write(taken.map(({ bytes }) => bytes));
+        if (this.#options.isSynced) await this.#sync();
+      } catch (thrown) {
+        await this.#fail(thrown, taken);
+        continue;
+      }
+      this.#publish(taken);
+    }
     this.#flushing = undefined;
   }
 
-  /** Writes the next batches, or begins a segment. */
-  async #writeNext(): Promise<void> {
-    let taken: QueuedBatch[] = [];
-    try {
-      const [next] = this.#queue;
-      if (next?.kind === "roll") {
-        await this.#sync();
-        await this.#segments.roll(next.baseOffset, next.state);
-        this.#queue.shift();
-        return;
-      }
-      taken = this.#take();
-      await this.#active.write(taken.map(({ bytes }) => bytes));
-      if (this.#options.isSynced) await this.#sync();
-      else if (this.#active.byteCount > earlySyncShare * this.#options.limits().segmentBytes) this.#active.syncEarly();
-    } catch (thrown) {
-      await this.#fail(thrown, taken);
-      return;
-    }
-    for (const { header } of taken) this.#active.add(header);
-    this.endOffset = (taken.at(-1) as QueuedBatch).header.lastOffset + 1;
-    for (const { settle } of taken) settle?.();
-    this.onChanged();
+  async #roll({ baseOffset, state }: QueuedRoll): Promise<void> {
+    await this.#sync();
+    await this.#segments.roll(baseOffset, state);
+    this.#queue.shift();
   }
 
-  /** Takes the batches for one write: all of one segment, up to a limit. */
-  #take(): QueuedBatch[] {
-    const taken: QueuedBatch[] = [];
+  /** Takes the batches for one write: those before the next segment, up to a limit. */
+  #take(): readonly QueuedBatch[] {
+    let count = 0;
     let bytes = 0;
     for (const next of this.#queue) {
-      if (next.kind === "roll" || (taken.length > 0 && bytes + next.header.byteCount > writeBytesMax)) break;
+      if (next.kind === "roll" || (count > 0 && bytes + next.header.byteCount > writeBytesMax)) break;
       bytes += next.header.byteCount;
-      taken.push(next);
+      count += 1;
     }
-    this.#queue.splice(0, taken.length);
-    return taken;
+    return this.#queue.splice(0, count) as QueuedBatch[];
+  }
+
+  /** Acknowledges batches that are stored, and shows them to readers. */
+  #publish(stored: readonly QueuedBatch[]): void {
+    const active = this.#active;
+    const { isSynced, limits } = this.#options;
+    if (!isSynced && active.byteCount > earlySyncShare * limits().segmentBytes) active.syncEarly();
+    for (const { header, settle } of stored) {
+      active.add(header);
+      this.endOffset = header.lastOffset + 1;
+      settle?.();
+    }
+    this.onChanged();
   }
 
   async #sync(): Promise<void> {

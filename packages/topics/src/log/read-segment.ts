@@ -1,4 +1,4 @@
-import { batchBytesAt, batchHeaderBytes, readHeader } from "../core/record-batch.ts";
+import { baseOffsetAt, batchBytesAt, batchHeaderBytes, lastOffsetAt } from "../core/record-batch.ts";
 import type { Segment } from "./segment.ts";
 
 interface ReadLimits {
@@ -11,23 +11,33 @@ interface ReadLimits {
 export async function readFrom(segment: Segment, { offset, limit, bytesMax }: ReadLimits): Promise<Uint8Array> {
   let position = segment.positionOf(offset);
   let length = Math.max(bytesMax, batchHeaderBytes);
-  for (;;) {
-    const chunk = await segment.read(position, length);
-    let start = 0;
-    let size = batchBytesAt(chunk, 0);
-    // Skip the batches between the entry of the index and the offset.
-    while (size !== undefined && start + batchHeaderBytes <= chunk.length) {
-      if (readHeader(chunk, start).lastOffset >= offset) break;
-      start += size;
-      size = batchBytesAt(chunk, start);
+  segment.hold();
+  try {
+    for (;;) {
+      const chunk = await segment.read(position, length);
+      const start = skipBatches(chunk, offset);
+      const size = batchBytesAt(chunk, start);
+      if (size !== undefined && start + size <= chunk.length) {
+        return takeBatches(segment, chunk, { start, position, limit });
+      }
+      segment.recycle(chunk);
+      position += start;
+      if (position >= segment.byteCount) return new Uint8Array(0);
+      length = Math.max(bytesMax, size ?? batchHeaderBytes);
     }
-    if (size !== undefined && start + size <= chunk.length)
-      return takeBatches(segment, chunk, { start, position, limit });
-    segment.recycle(chunk);
-    position += start;
-    if (position >= segment.byteCount) return new Uint8Array(0);
-    length = Math.max(bytesMax, size ?? batchHeaderBytes);
+  } finally {
+    const closing = segment.release();
+    if (closing !== undefined) await closing;
   }
+}
+
+/** Returns the position after the batches between the entry of the index and the offset. It may be beyond the chunk. */
+function skipBatches(chunk: Uint8Array, offset: number): number {
+  let start = 0;
+  while (start + batchHeaderBytes <= chunk.length && lastOffsetAt(chunk, start) < offset) {
+    start += batchBytesAt(chunk, start) as number;
+  }
+  return start;
 }
 
 /** Cuts a chunk after its last whole batch that begins before the limit. */
@@ -39,12 +49,11 @@ function takeBatches(
   let end = start;
   let nextOffset = -1;
   for (let size = batchBytesAt(chunk, end); size !== undefined && end + size <= chunk.length;) {
-    const { baseOffset, lastOffset } = readHeader(chunk, end);
-    if (baseOffset >= limit) break;
+    if (baseOffsetAt(chunk, end) >= limit) break;
+    nextOffset = lastOffsetAt(chunk, end) + 1;
     end += size;
-    nextOffset = lastOffset + 1;
     size = batchBytesAt(chunk, end);
   }
   if (nextOffset >= 0) segment.noteCursor(nextOffset, position + end);
-  return chunk.subarray(start, end);
+  return end - start === chunk.length ? chunk : chunk.subarray(start, end);
 }

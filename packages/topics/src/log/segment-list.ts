@@ -58,7 +58,7 @@ export class SegmentList {
     for (let index = this.#indexOf(offset); index < segments.length && offset < limit; index += 1) {
       const segment = segments[index] as Segment;
       if (segment.baseOffset >= limit) break;
-      const found = await segment.use(() => readFrom(segment, { offset, limit, bytesMax }));
+      const found = await readFrom(segment, { offset, limit, bytesMax });
       if (found.length > 0) return found;
       // Segments were deleted or compacted meanwhile.
       if (segments !== this.#segments) return this.read(Math.max(offset, this.startOffset), limit, bytesMax);

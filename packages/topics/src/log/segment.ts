@@ -103,13 +103,23 @@ export class Segment {
 
   /** Keeps the file open while something reads it, also if the segment is deleted meanwhile. */
   async use<Result>(run: () => Promise<Result>): Promise<Result> {
-    this.#readers += 1;
+    this.hold();
     try {
       return await run();
     } finally {
-      this.#readers -= 1;
-      if (this.#isClosing && this.#readers === 0) await this.#file.close();
+      await this.release();
     }
+  }
+
+  /** Keeps the file open until `release`. */
+  hold(): void {
+    this.#readers += 1;
+  }
+
+  /** Returns a promise if this closes the file. */
+  release(): Promise<void> | undefined {
+    this.#readers -= 1;
+    return this.#isClosing && this.#readers === 0 ? this.#file.close() : undefined;
   }
 
   write(parts: readonly Uint8Array[]): Promise<void> {

@@ -2,6 +2,8 @@ import type { Clock } from "@tutti/consensus";
 
 /** Time from the first blocking call in a turn of the event loop after which others must wait for the next turn. */
 const turnMsMax = 2;
+/** Calls within this time after a turn do not count, because waiting for the end of a turn costs as much as a call. */
+const unwatchedMs = 1;
 /** Share of the time that slow calls may block. */
 const slowShareMax = 0.01;
 /** A call that only touches the page cache is much quicker than this. */
@@ -19,6 +21,7 @@ export class BlockingBudget {
   readonly #clock: Pick<Required<Clock>, "monotonicMs" | "soon">;
   /** undefined: nothing has blocked in this turn. */
   #turnStartMs: number | undefined;
+  #turnEndMs = Number.NEGATIVE_INFINITY;
   /** Time at which all slow calls are within their share. */
   #repaidAtMs = Number.NEGATIVE_INFINITY;
 
@@ -30,11 +33,11 @@ export class BlockingBudget {
   tryRun(call: () => number): number | undefined {
     const startMs = this.#clock.monotonicMs();
     if ((this.#repaidAtMs - startMs) * slowShareMax > toleratedMs) return undefined;
-    if (this.#turnStartMs === undefined) {
+    if (this.#turnStartMs === undefined && startMs - this.#turnEndMs >= unwatchedMs) {
       this.#turnStartMs = startMs;
       this.#clock.soon(this.#endTurn);
     }
-    if (startMs - this.#turnStartMs > turnMsMax) return undefined;
+    if (this.#turnStartMs !== undefined && startMs - this.#turnStartMs > turnMsMax) return undefined;
     try {
       return call();
     } finally {
@@ -45,5 +48,6 @@ export class BlockingBudget {
 
   readonly #endTurn = (): void => {
     this.#turnStartMs = undefined;
+    this.#turnEndMs = this.#clock.monotonicMs();
   };
 }

@@ -52,14 +52,20 @@ export class DiskFile implements LogFile {
   }
 
   readAhead(position: number, length: number): void {
-    readsAhead.begin({ file: this, position, length }, () => this.#read(position, length));
+    readsAhead.begin({ file: this, position, length }, () => this.#readInThreadPool(buffers.take(length), position));
   }
 
-  async #read(position: number, length: number): Promise<Uint8Array> {
-    const { fd } = this.#handle;
+  #read(position: number, length: number): Promise<Uint8Array> {
     const buffer = buffers.take(length);
     const isQuick = position >= this.#cachedFrom && length <= blockingBytesMax;
-    let filled = isQuick ? (budget.tryRun(() => readSync(fd, buffer, 0, length, position)) ?? 0) : 0;
+    const count = isQuick ? budget.tryRun(() => readSync(this.#handle.fd, buffer, 0, length, position)) : undefined;
+    return count === length ? Promise.resolve(buffer) : this.#readInThreadPool(buffer, position);
+  }
+
+  async #readInThreadPool(buffer: Uint8Array, position: number): Promise<Uint8Array> {
+    const { fd } = this.#handle;
+    const { length } = buffer;
+    let filled = 0;
     while (filled < length) {
       const count = await inThreadPool<number>((done) =>
         read(fd, buffer, filled, length - filled, position + filled, done),

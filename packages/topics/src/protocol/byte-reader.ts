@@ -1,7 +1,6 @@
 import { readInt16, readInt32, readInt64 } from "../core/bytes.ts";
 import { TopicsError } from "../topics-error.ts";
-
-const decoder = new TextDecoder();
+import { decodeName } from "./decode-name.ts";
 
 /** Reads the values of a request in order. Throws `malformed-request` if it ends too early. */
 export class ByteReader {
@@ -72,7 +71,7 @@ export class ByteReader {
     const length = this.isFlexible ? this.uvarint() - 1 : this.int16();
     if (length < 0) return null;
     const start = this.#take(length);
-    return decoder.decode(this.bytes.subarray(start, start + length));
+    return decodeName(this.bytes, start, start + length);
   }
 
   /** Returns a view of the request, not a copy. */

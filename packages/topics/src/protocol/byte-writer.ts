@@ -11,27 +11,36 @@ const lengthBytes = 4;
 export class ByteWriter {
   readonly version: number;
   readonly isFlexible: boolean;
-  #buffer: Uint8Array = new Uint8Array(256);
+  readonly #allocate: (byteCount: number) => Uint8Array;
+  #buffer: Uint8Array;
   #end = lengthBytes;
   /** Start of what is in the buffer, but in no part yet. */
   #start = 0;
   readonly #parts: Uint8Array[] = [];
   #partBytes = 0;
 
-  constructor(form: { readonly version: number; readonly isFlexible: boolean }) {
+  /** `allocate` need not clear the memory. */
+  constructor(
+    form: { readonly version: number; readonly isFlexible: boolean },
+    allocate: (byteCount: number) => Uint8Array = (byteCount) => new Uint8Array(byteCount),
+  ) {
+    this.#allocate = allocate;
+    this.#buffer = allocate(512);
     this.version = form.version;
     this.isFlexible = form.isFlexible;
   }
 
   #reserve(count: number): number {
     const at = this.#end;
-    if (at + count > this.#buffer.length) {
-      const grown = new Uint8Array(Math.max(at + count, 2 * this.#buffer.length));
-      grown.set(this.#buffer.subarray(0, at));
-      this.#buffer = grown;
-    }
+    if (at + count > this.#buffer.length) this.#grow(at + count);
     this.#end = at + count;
     return at;
+  }
+
+  #grow(byteCountMin: number): void {
+    const grown = this.#allocate(Math.max(byteCountMin, 2 * this.#buffer.length));
+    grown.set(this.#buffer);
+    this.#buffer = grown;
   }
 
   int8(value: number): void {

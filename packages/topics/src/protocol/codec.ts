@@ -59,6 +59,8 @@ export function optionalList<T>(element: Codec<T>): Codec<readonly T[] | null> {
       if (count > reader.rest) {
         throw new TopicsError("malformed-request", `a list announces ${count} elements in ${reader.rest} bytes`);
       }
+      // `push` would reserve room for 17.
+      if (count === 1) return [element.read(reader)];
       const values: T[] = [];
       for (let index = 0; index < count; index += 1) values.push(element.read(reader));
       return values;

@@ -1,32 +1,16 @@
 import type { Socket } from "node:net";
 import { buffers } from "../node/buffer-pool.ts";
-import { ByteReader } from "../protocol/byte-reader.ts";
-import { ByteWriter } from "../protocol/byte-writer.ts";
-import { errorNumbers } from "../protocol/error-numbers.ts";
-import { type RequestName, type RequestRow, requests } from "../protocol/requests.ts";
-import { TopicsError } from "../topics-error.ts";
+import type { RequestName } from "../protocol/requests.ts";
 import { FrameDecoder } from "./frame-decoder.ts";
 import { handlers } from "./handlers/index.ts";
 import { refuseRequest } from "./refuse-request.ts";
 import { type ConnectedClient, isNotLeader, RequestContext } from "./request-context.ts";
+import { decodeRequest, encodeAnswer, encodeVersionRefusal } from "./request-frames.ts";
 import { RequestQueue } from "./request-queue.ts";
 import type { ServedNode } from "./served-node.ts";
 
 /** As Kafka limits requests. */
 const frameBytesMax = 104_857_600;
-
-type AnyRow = RequestRow<never, unknown>;
-type AnyHandler = (request: never, context: RequestContext) => unknown;
-
-const rowsByKey: ReadonlyMap<
-  number,
-  { readonly name: RequestName; readonly row: AnyRow; readonly handle: AnyHandler }
-> = new Map(
-  (Object.keys(requests) as RequestName[]).map((name) => {
-    const row = requests[name] as unknown as AnyRow;
-    return [row.key, { name, row, handle: handlers[name] as unknown as AnyHandler }];
-  }),
-);
 
 function hostOf(address: string = ""): string {
   return address.replace(/^::ffff:/, "");
@@ -34,7 +18,7 @@ function hostOf(address: string = ""): string {
 
 interface Answer {
   readonly parts: readonly Uint8Array[];
-  readonly onSent: readonly (() => void)[];
+  readonly onSent: (() => void) | undefined;
 }
 
 /** Outcome of a request. `lose-answer`: it has its effect, but the connection closes before the answer. */
@@ -96,72 +80,38 @@ export class Connection {
   }
 
   async #answer(frame: Uint8Array): Promise<Answer | undefined> {
-    if (this.#closed.signal.aborted) return undefined;
-    const head = new ByteReader(frame, { version: 0, isFlexible: false });
-    const key = head.int16();
-    const version = head.int16();
-    const correlationId = head.int32();
-    const clientId = head.text() ?? "";
-    const found = rowsByKey.get(key);
-    const isVersions = found?.name === "apiVersions";
-    if (found === undefined) throw new TopicsError("malformed-request", `no request has the number ${key}`);
-    const { row, handle } = found;
-    const [first, last] = row.versions;
-    if (version < first || version > last) {
-      if (isVersions) return this.#refuseVersion(correlationId);
-      const offered = `the server offers ${first} to ${last}`;
-      throw new TopicsError("malformed-request", `${clientId} sent ${found.name} in version ${version}, ${offered}`);
-    }
-    const isFlexible = version >= row.flexibleFrom;
-    const reader = new ByteReader(frame, { version, isFlexible, at: frame.length - head.rest });
-    reader.tags();
+    if (this.#client.signal.aborted) return undefined;
+    const request = decodeRequest(frame);
+    if (request.body === undefined) return { parts: encodeVersionRefusal(request), onSent: undefined };
+    const { name } = request;
     const { intercept, node } = this.#options;
-    const fate = intercept === undefined ? "answer" : await intercept(found.name);
+    const fate = intercept === undefined ? "answer" : await intercept(name);
     if (fate === "lose-request") this.close();
     if (fate === "lose-request") return undefined;
-    const request = row.request.read(reader);
-    if (!isVersions && node.broker === undefined) await node.untilLed();
-    const context = new RequestContext(this.#client, { version, clientId });
+    if (name !== "apiVersions" && node.broker === undefined) await node.untilLed();
+    const context = new RequestContext(this.#client, request);
     let answer: unknown;
     try {
-      answer = await handle(request, context);
+      answer = await handlers[name](request.body as never, context);
     } catch (thrown) {
       // If another node leads, the answer sends the client there.
-      answer = isNotLeader(thrown) ? refuseRequest(found.name, request) : undefined;
+      answer = isNotLeader(thrown) ? refuseRequest(name, request.body as never) : undefined;
       if (answer === undefined) throw thrown;
     }
     // Batches are stored by now. Other requests may leave parts of their frames in memory.
-    if (found.name === "produce" || found.name === "fetch") buffers.giveBack(frame);
+    if (name === "produce" || name === "fetch") buffers.giveBack(frame);
     if (fate === "lose-answer") this.close();
     if (answer === undefined || fate === "lose-answer") return undefined;
-    const writer = new ByteWriter({ version, isFlexible });
-    writer.int32(correlationId);
-    // The answer that tells the versions has the old head in all versions, because clients read it before they know.
-    if (!isVersions) writer.tags();
-    row.answer.write(writer, answer);
-    return { parts: writer.frame(), onSent: context.onSent };
-  }
-
-  /** A newer client asks again with a version from this answer. */
-  #refuseVersion(correlationId: number): Answer {
-    const { answer, versions } = requests.apiVersions;
-    const writer = new ByteWriter({ version: 0, isFlexible: false });
-    writer.int32(correlationId);
-    const [first, last] = versions;
-    const range = { key: requests.apiVersions.key, first, last };
-    answer.write(writer, { error: errorNumbers.unsupportedVersion, requests: [range], throttleMs: 0 });
-    return { parts: writer.frame(), onSent: [] };
+    return { parts: encodeAnswer(request, answer), onSent: context.onSent };
   }
 
   /** Sends an answer. Returns false if the client reads slowly. */
   #send({ parts, onSent }: Answer): boolean {
     const socket = this.#socket;
     if (socket.destroyed) return false;
-    const sent = (error?: Error | null): void => {
-      if (!error) for (const run of onSent) run();
-    };
+    const sent = onSent && ((error?: Error | null): void => (error ? undefined : onSent()));
     if (parts.length > 1) socket.cork();
-    for (const part of parts) socket.write(part, onSent.length > 0 && part === parts.at(-1) ? sent : undefined);
+    for (const part of parts) socket.write(part, part === parts.at(-1) ? sent : undefined);
     socket.uncork();
     return !socket.writableNeedDrain;
   }

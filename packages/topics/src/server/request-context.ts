@@ -21,9 +21,10 @@ export class RequestContext {
   readonly clientId: string;
   readonly clientHost: string;
   readonly signal: AbortSignal;
-  readonly server: ServerIdentity;
-  /** Functions that run when the answer is sent, and its memory is free. */
-  readonly onSent: (() => void)[] = [];
+  readonly #local: ConnectedClient["local"];
+  #server: ServerIdentity | undefined;
+  /** Runs when the answer is sent, and its memory is free. */
+  onSent: (() => void) | undefined;
 
   constructor(client: ConnectedClient, head: { readonly version: number; readonly clientId: string }) {
     this.node = client.node;
@@ -31,7 +32,12 @@ export class RequestContext {
     this.clientId = head.clientId;
     this.clientHost = client.clientHost;
     this.signal = client.signal;
-    this.server = client.node.identityFor(client.local);
+    this.#local = client.local;
+  }
+
+  /** The nodes and their leader. They stay the same during the request. */
+  get server(): ServerIdentity {
+    return (this.#server ??= this.node.identityFor(this.#local));
   }
 
   /** The node's broker. Throws `not-leader` if another node leads. */

@@ -1,52 +1,9 @@
 import { once } from "node:events";
-import { connect, type Socket } from "node:net";
 import { expect, test } from "vitest";
-import { ByteWriter } from "../../src/protocol/byte-writer.ts";
 import { requests } from "../../src/protocol/requests.ts";
-import { type KafkaServer, startKafkaServer } from "../../src/server/index.ts";
+import { startKafkaServer } from "../../src/server/index.ts";
 import { readAll } from "../read-all.ts";
-
-async function dial({ port }: KafkaServer): Promise<Socket> {
-  const socket = connect(port, "127.0.0.1");
-  await once(socket, "connect");
-  return socket;
-}
-
-/** Returns a request with its length and head, in a version without tagged fields. */
-function frameOf(
-  key: number,
-  version: number,
-  id: number,
-  write: (writer: ByteWriter) => void = () => undefined,
-): Buffer {
-  const writer = new ByteWriter({ version, isFlexible: false });
-  writer.int16(key);
-  writer.int16(version);
-  writer.int32(id);
-  writer.text("test");
-  write(writer);
-  const content = writer.join();
-  const size = Buffer.alloc(4);
-  size.writeInt32BE(content.length);
-  return Buffer.concat([size, content]);
-}
-
-function fetchFrame(id: number, topic: string): Buffer {
-  const partition = {
-    partition: 0,
-    leaderEpoch: -1,
-    offset: 0,
-    lastFetchedEpoch: -1,
-    logStartOffset: -1,
-    bytesMax: 2 ** 20,
-  };
-  return frameOf(requests.fetch.key, 4, id, (writer) =>
-    requests.fetch.request.write(writer, {
-      ...{ replicaId: -1, waitMsMax: 0, bytesMin: 1, bytesMax: 2 ** 20, isolation: 0, sessionId: 0, sessionEpoch: -1 },
-      ...{ topics: [{ topic, partitions: [partition] }], forgotten: [], rack: "" },
-    }),
-  );
-}
+import { dial, fetchFrame, frameOf } from "./raw-requests.ts";
 
 test("a client that does not read its answers takes little memory, blocks nobody, and gets all of them later", async () => {
   const server = await startKafkaServer();

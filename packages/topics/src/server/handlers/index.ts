@@ -1,13 +1,15 @@
 import type { RequestName } from "../../protocol/requests.ts";
 import type { Handler } from "../request-context.ts";
+import { fetch } from "./fetch-handler.ts";
 import * as group from "./group-handlers.ts";
+import { produce } from "./produce-handler.ts";
 import * as records from "./record-handlers.ts";
 import * as topic from "./topic-handlers.ts";
 import * as transaction from "./transaction-handlers.ts";
 
 /** The handler of each request. */
 export const handlers: { readonly [N in RequestName]: Handler<N> } = {
-  ...{ produce: records.produce, fetch: records.fetch, listOffsets: records.listOffsets },
+  ...{ produce, fetch, listOffsets: records.listOffsets },
   ...{ epochEnd: records.epochEnd, deleteRecords: records.deleteRecords },
   ...{ apiVersions: topic.apiVersions, metadata: topic.metadata, describeCluster: topic.describeCluster },
   ...{ createTopics: topic.createTopics, deleteTopics: topic.deleteTopics, createPartitions: topic.createPartitions },

@@ -1,0 +1,90 @@
+import type { Broker } from "../../broker/broker.ts";
+import type { Fetched, Isolation, Partition } from "../../broker/partition.ts";
+import type { FetchTarget } from "../../broker/wait-for-records.ts";
+import { offsetAfter } from "../../core/record-batch.ts";
+import type { FetchedPartition, FetchRequest } from "../../protocol/record-requests.ts";
+import { recordRefusalOf } from "../request-context.ts";
+
+type WantedPartition = FetchRequest["topics"][number]["partitions"][number];
+
+/** `offset`: the end of what the client could see when the read began. */
+interface PartitionRead extends FetchTarget {
+  readonly bytes: Uint8Array;
+  readonly bytesMax: number;
+}
+
+/** Reads the partitions of a fetch once. */
+export class FetchAttempt {
+  readonly #broker: Broker;
+  readonly #isolation: Isolation;
+  readonly #bytesMax: number;
+  readonly #reads: PartitionRead[] = [];
+  #byteCount = 0;
+  #isRefused = false;
+  #lastRead: Promise<FetchedPartition> | undefined;
+
+  constructor(broker: Broker, isolation: Isolation, bytesMax: number) {
+    this.#broker = broker;
+    this.#isolation = isolation;
+    this.#bytesMax = bytesMax;
+  }
+
+  /** Reads a partition after the earlier ones, because it gets the room that they leave. */
+  read(topic: string, wanted: WantedPartition): Promise<FetchedPartition> {
+    this.#lastRead = this.#lastRead?.then(() => this.#read(topic, wanted)) ?? this.#read(topic, wanted);
+    return this.#lastRead;
+  }
+
+  /** True if the client gains nothing by waiting. That includes records which the limits left for its next fetch. */
+  isEnough(bytesMin: number): boolean {
+    if (this.#isRefused || this.#byteCount >= Math.min(bytesMin, this.#bytesMax)) return true;
+    return this.#reads.some(({ bytes, offset }) => bytes.length > 0 && offsetAfter(bytes) < offset);
+  }
+
+  /** The ends of the partitions that were read. */
+  get ends(): readonly FetchTarget[] {
+    return this.#reads;
+  }
+
+  /** Frees the memory of the records. */
+  finish(): void {
+    for (const { partition, bytes, bytesMax } of this.#reads) partition.log.finishRead(bytes, bytesMax);
+  }
+
+  async #read(topic: string, wanted: WantedPartition): Promise<FetchedPartition> {
+    // A partition sends at least one batch, so that a large one does not block. If the answer is full, it sends none.
+    const restBytes = this.#bytesMax - this.#byteCount;
+    const isFull = restBytes <= 0 && this.#byteCount > 0;
+    const bytesMax = isFull ? 0 : Math.max(1, Math.min(wanted.bytesMax, restBytes));
+    try {
+      const partition = this.#broker.partition({ topic, partition: wanted.partition });
+      return this.#accept(partition, await partition.fetch(wanted.offset, bytesMax, this.#isolation), bytesMax);
+    } catch (thrown) {
+      return this.#refuse(wanted.partition, thrown);
+    }
+  }
+
+  #accept(partition: Partition, fetched: Fetched, bytesMax: number): FetchedPartition {
+    const { bytes, endOffset, stableOffset } = fetched;
+    const isCommitted = this.#isolation === "committed";
+    this.#reads.push({ partition, offset: isCommitted ? stableOffset : endOffset, bytes, bytesMax });
+    this.#byteCount += bytes.length;
+    return {
+      partition: partition.index,
+      error: 0,
+      preferredReplica: -1,
+      highWatermark: endOffset,
+      lastStableOffset: stableOffset,
+      logStartOffset: fetched.startOffset,
+      aborted: isCommitted ? fetched.aborted : null,
+      records: bytes,
+    };
+  }
+
+  #refuse(partition: number, thrown: unknown): FetchedPartition {
+    this.#isRefused = true;
+    const nothing = { highWatermark: -1, lastStableOffset: -1, logStartOffset: -1, aborted: null };
+    const { error } = recordRefusalOf(thrown);
+    return { ...nothing, partition, preferredReplica: -1, error, records: new Uint8Array(0) };
+  }
+}

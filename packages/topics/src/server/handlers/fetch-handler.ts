@@ -1,0 +1,58 @@
+import type { Broker } from "../../broker/broker.ts";
+import type { Isolation } from "../../broker/partition.ts";
+import { type FetchTarget, waitForRecords } from "../../broker/wait-for-records.ts";
+import { errorNumberOf } from "../../protocol/error-numbers.ts";
+import type { FetchAnswer, FetchRequest } from "../../protocol/record-requests.ts";
+import type { Handler, RequestContext } from "../request-context.ts";
+import { FetchAttempt } from "./fetch-attempt.ts";
+import { mapPartitions } from "./map-partitions.ts";
+
+/** Limits what one answer holds in memory, whatever the client asks for. */
+const fetchBytesMax = 16_777_216;
+
+/** Answers a member of the ensemble that copies records. It needs no leader, and knows how far the log is committed. */
+async function fetchForMember({ topics }: FetchRequest, { node }: RequestContext): Promise<FetchAnswer> {
+  const fetched = await mapPartitions(topics, async (topic, { partition, offset, bytesMax }) => {
+    const found = node.table.findPartition({ topic, partition });
+    const row = { partition, preferredReplica: -1, aborted: null, records: new Uint8Array(0) };
+    const { startOffset = -1, endOffset = -1 } = found?.log ?? {};
+    const offsets = { highWatermark: endOffset, lastStableOffset: endOffset, logStartOffset: startOffset };
+    if (found === undefined) return { ...row, ...offsets, error: errorNumberOf("unknown-topic") };
+    if (offset < startOffset || offset >= endOffset) return { ...row, ...offsets, error: 0 };
+    const { bytes } = await found.fetch(offset, Math.min(bytesMax, fetchBytesMax), "uncommitted");
+    return { ...row, ...offsets, error: 0, records: bytes };
+  });
+  return { throttleMs: 0, error: 0, sessionId: 0, topics: fetched };
+}
+
+/** undefined: a partition does not exist, which is an answer by itself. */
+function findTargets({ topics }: FetchRequest, broker: Broker): readonly FetchTarget[] | undefined {
+  const targets: FetchTarget[] = [];
+  for (const { topic, partitions } of topics) {
+    for (const { partition, offset } of partitions) {
+      const found = broker.findPartition({ topic, partition });
+      if (found === undefined) return undefined;
+      targets.push({ partition: found, offset });
+    }
+  }
+  return targets;
+}
+
+export const fetch: Handler<"fetch"> = async (request, context) => {
+  if (request.replicaId >= 0) return fetchForMember(request, context);
+  const isolation: Isolation = request.isolation === 1 ? "committed" : "uncommitted";
+  const wait = { isolation, deadlineMs: performance.now() + request.waitMsMax, signal: context.signal };
+  let targets = request.bytesMin > 0 ? findTargets(request, context.broker) : undefined;
+  for (;;) {
+    if (targets !== undefined) await waitForRecords(targets, wait);
+    const attempt = new FetchAttempt(context.broker, isolation, Math.min(request.bytesMax, fetchBytesMax));
+    const topics = await mapPartitions(request.topics, (topic, wanted) => attempt.read(topic, wanted));
+    if (attempt.isEnough(request.bytesMin) || performance.now() >= wait.deadlineMs || wait.signal.aborted) {
+      context.onSent = () => attempt.finish();
+      return { throttleMs: 0, error: 0, sessionId: 0, topics };
+    }
+    // These records are read again with the next ones.
+    attempt.finish();
+    targets = attempt.ends;
+  }
+};

@@ -1,0 +1,19 @@
+import type { ByTopic } from "../../protocol/codec.ts";
+
+/** Handles the partitions of a request at the same time, and keeps their order. */
+export function mapPartitions<P, R>(
+  topics: readonly ByTopic<P>[],
+  run: (topic: string, partition: P) => Promise<R>,
+): Promise<readonly ByTopic<R>[]> {
+  const first = topics[0];
+  // The most frequent request needs none of the promises below.
+  if (topics.length === 1 && first?.partitions.length === 1) {
+    return run(first.topic, first.partitions[0] as P).then((row) => [{ topic: first.topic, partitions: [row] }]);
+  }
+  return Promise.all(
+    topics.map(async ({ topic, partitions }) => ({
+      topic,
+      partitions: await Promise.all(partitions.map((partition) => run(topic, partition))),
+    })),
+  );
+}
