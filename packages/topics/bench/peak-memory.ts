@@ -4,22 +4,26 @@ import { readFileSync } from "node:fs";
 export interface PeakMemory {
   /** Heaps, buffers, stacks and compiled code. */
   readonly privateMb: number;
-  /** The same, and the pages of executables and other files, which processes share. */
-  readonly residentMb: number;
+  /** Pages of executables and other files. Processes share them, and the system may drop them at any time. */
+  readonly sharedMb: number;
 }
 
 function memoryIn(status: string): PeakMemory {
   const mbOf = (name: string): number => (Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1]) * 1024) / 1e6;
-  return { privateMb: mbOf("RssAnon"), residentMb: mbOf("VmHWM") };
+  return { privateMb: mbOf("RssAnon"), sharedMb: mbOf("RssFile") };
 }
 
-/** Watches a process until the returned function is called. Linux keeps no peak of private memory, so that is sampled. */
+/**
+ * Samples a process until the returned function is called. Linux's own peak of resident memory would be too low, because
+ * it drops shared pages during a long run.
+ */
 export function watchMemory(processId: number): () => PeakMemory {
-  let privateMb = 0;
+  const peak = { privateMb: 0, sharedMb: 0 };
   const sample = (): PeakMemory => {
     const current = memoryIn(readFileSync(`/proc/${processId}/status`, "utf8"));
-    privateMb = Math.max(privateMb, current.privateMb);
-    return { privateMb, residentMb: current.residentMb };
+    peak.privateMb = Math.max(peak.privateMb, current.privateMb);
+    peak.sharedMb = Math.max(peak.sharedMb, current.sharedMb);
+    return peak;
   };
   const timer = setInterval(sample, 200).unref();
   return () => {

@@ -122,8 +122,8 @@ export const benchmark: Benchmark = {
       processIds: [plain.processId, synced.processId, kafka.processIdOf(0)],
       notes: () => {
         const peaks = Object.entries(memories).map(([name, measure]) => {
-          const { privateMb, residentMb } = measure();
-          return `peak memory of ${name}: ${privateMb.toFixed(0)} MB private, ${residentMb.toFixed(0)} MB resident`;
+          const { privateMb, sharedMb } = measure();
+          return `peak memory of ${name}: ${privateMb.toFixed(0)} MB private, ${sharedMb.toFixed(0)} MB shared`;
         });
         return [...peaks, starts];
       },
