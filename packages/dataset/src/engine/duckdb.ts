@@ -12,6 +12,8 @@ interface Engine {
   readonly instance: DuckDBInstance;
   /** Rows in memory that `tutti_local` reads, by id. */
   readonly local: Map<string, LocalRows>;
+  /** Number of running queries that read each of them. */
+  readonly readerCounts: Map<string, number>;
   /** Ids of the registered JavaScript functions. */
   readonly functions: Set<string>;
 }
@@ -44,7 +46,7 @@ async function openEngine(): Promise<Engine> {
   } finally {
     connection.closeSync();
   }
-  return { instance, local, functions: new Set() };
+  return { instance, local, readerCounts: new Map(), functions: new Set() };
 }
 
 const engineBytesMin = 64 * 1024 * 1024;
@@ -92,11 +94,21 @@ export async function registerFunction(id: string, make: () => DuckDBScalarFunct
   });
 }
 
-/** Lets queries read rows in memory as `tutti_local(id, columns)`. Returns the function that ends this. */
+/**
+ * Lets a query read rows in memory as `tutti_local(id, columns)`. Returns the function that ends this. The rows stay until
+ * their last query has ended.
+ */
 export async function lendRows(id: string, rows: LocalRows): Promise<() => void> {
-  const { local } = await openedEngine();
+  const { local, readerCounts } = await openedEngine();
   local.set(id, rows);
-  return () => local.delete(id);
+  readerCounts.set(id, (readerCounts.get(id) ?? 0) + 1);
+  return () => {
+    const otherCount = (readerCounts.get(id) ?? 1) - 1;
+    readerCounts.set(id, otherCount);
+    if (otherCount > 0) return;
+    readerCounts.delete(id);
+    local.delete(id);
+  };
 }
 
 export { sqlName, sqlText } from "../plan/functions/sql-type.ts";
