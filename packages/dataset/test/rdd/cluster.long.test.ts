@@ -69,16 +69,22 @@ test("only the tasks of a killed worker run again", async () => {
 
 test("the output is complete and without duplicates if a worker is killed while writing", async () => {
   cluster = await startTestCluster({ workerCount: 3 });
-  const { executor, processes, directory } = cluster;
+  const { executor, directory } = cluster;
   const output = path.join(directory, "output");
   const { lost, finished } = watch(executor);
-  // At this time, other partitions of the killed worker are in progress.
-  executor.events.once("taskFinished", () => processes[0]?.kill("SIGKILL"));
+  const killedMark = path.join(directory, "killed");
   const tutti = createContext({ executor, ownsExecutor: false });
   const numbers = Array.from({ length: 40_000 }, (_, index) => `line ${index} ${"x".repeat(index % 50)}`);
   const saved = await tutti
     .parallelize(numbers, { partitionCount: 12 })
-    .map((line) => `${line}!`)
+    .map((line) => {
+      // The first worker that reaches this line dies, late in a partition. Only it can create the directory.
+      const { mkdirSync } = process.getBuiltinModule("node:fs");
+      if (line.startsWith("line 19500 ") && mkdirSync(killedMark, { recursive: true }) !== undefined) {
+        process.kill(process.pid, "SIGKILL");
+      }
+      return `${line}!`;
+    })
     .saveAsTextFile(output);
   expect(saved).toMatchObject({ partCount: 12, rowCount: 40_000 });
   expect(lost).toHaveLength(1);
