@@ -1,10 +1,11 @@
+import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { batchesIn } from "../../src/broker/batches-in.ts";
 import { ByteReader } from "../../src/protocol/byte-reader.ts";
 import { requests } from "../../src/protocol/requests.ts";
 import { FrameDecoder } from "../../src/server/frame-decoder.ts";
 import { startKafkaServer } from "../../src/server/index.ts";
-import { dial, fetchFrame, fetchVersion } from "./raw-requests.ts";
+import { dial, fetchFrame, fetchVersion, frameOf } from "./raw-requests.ts";
 
 /** Longer than a test may take. */
 const forEverMs = 3_600_000;
@@ -19,6 +20,12 @@ async function openServer() {
     /** Appends a batch of about 1,070 bytes for each number of a partition. */
     append: async (...partitions: readonly number[]) => {
       for (const partition of partitions) await topic.send({ partition, value: "x".repeat(1000) });
+    },
+    /** Resolves when the server has read what was sent, because it has answered a later connection. */
+    untilReceived: async () => {
+      const later = await dial(server);
+      later.write(frameOf(requests.apiVersions.key, 0, 1));
+      await once(later, "data");
     },
     /** Returns the number of batches of each partition, or its error. */
     fetch: async (limits: Parameters<typeof fetchFrame>[2]) => {
@@ -35,11 +42,14 @@ async function openServer() {
 }
 
 test("a fetch waits until its partitions together have enough bytes", async () => {
-  const { append, fetch } = await openServer();
+  const { append, fetch, untilReceived } = await openServer();
   await append(0);
   expect(await fetch({ bytesMin: 3000, waitMsMax: 5 })).toEqual([1, 0]);
   const answer = fetch({ bytesMin: 3000 });
-  await append(1, 0);
+  await untilReceived();
+  await append(1);
+  await untilReceived();
+  await append(0);
   expect(await answer).toEqual([2, 1]);
 });
 
@@ -59,10 +69,11 @@ test("a full answer has no records of later partitions, but the first batch of a
 });
 
 test("a fetch does not wait for a partition that does not exist, or is deleted", async () => {
-  const { topics, fetch } = await openServer();
+  const { topics, fetch, untilReceived } = await openServer();
   const unknown = { error: 3 };
   expect(await fetch({ partitions: [0, 2] })).toEqual([0, unknown]);
   const answer = fetch({});
+  await untilReceived();
   await topics.deleteTopic("orders");
   expect(await answer).toEqual([unknown, unknown]);
 });
