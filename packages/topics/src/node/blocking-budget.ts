@@ -2,8 +2,9 @@ import type { Clock } from "@tutti/consensus";
 
 /** Time from the first blocking call in a turn of the event loop after which others must wait for the next turn. */
 const turnMsMax = 2;
-/** Calls within this time after a turn do not count, because waiting for the end of a turn costs as much as a call. */
+/** Part of that time in which calls run unwatched after a turn, because waiting for the end of a turn costs as much as a call. */
 const unwatchedMs = 1;
+const watchedMsMax = turnMsMax - unwatchedMs;
 /** Share of the time that slow calls may block. */
 const slowShareMax = 0.01;
 /** A call that only touches the page cache is much quicker than this. */
@@ -19,7 +20,7 @@ const toleratedMs = 10;
  */
 export class BlockingBudget {
   readonly #clock: Pick<Required<Clock>, "monotonicMs" | "soon">;
-  /** undefined: nothing has blocked in this turn. */
+  /** undefined: no call of this turn is watched yet. */
   #turnStartMs: number | undefined;
   #turnEndMs = Number.NEGATIVE_INFINITY;
   /** Time at which all slow calls are within their share. */
@@ -37,7 +38,7 @@ export class BlockingBudget {
       this.#turnStartMs = startMs;
       this.#clock.soon(this.#endTurn);
     }
-    if (this.#turnStartMs !== undefined && startMs - this.#turnStartMs > turnMsMax) return undefined;
+    if (this.#turnStartMs !== undefined && startMs - this.#turnStartMs > watchedMsMax) return undefined;
     try {
       return call();
     } finally {

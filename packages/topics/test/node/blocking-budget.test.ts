@@ -15,12 +15,12 @@ function createLoop() {
   };
 }
 
-test.each([0, 0.5, 5])("quick calls block for 2 to 3 ms in each turn of the event loop, %d ms apart", (idleMs) => {
+test.each([0, 0.5, 5])("quick calls block for 1 to 2 ms in each turn of the event loop, %d ms apart", (idleMs) => {
   const { block, turn } = createLoop();
   for (let round = 0; round < 100; round += 1) {
     const blockedMs = Array.from({ length: 40 }, () => block(0.125)).filter(Boolean).length * 0.125;
-    expect(blockedMs).toBeGreaterThanOrEqual(2);
-    expect(blockedMs).toBeLessThanOrEqual(3.125);
+    expect(blockedMs).toBeGreaterThanOrEqual(1);
+    expect(blockedMs).toBeLessThanOrEqual(2.125);
     turn(0);
     turn(idleMs);
   }
