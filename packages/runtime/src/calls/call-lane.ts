@@ -13,7 +13,7 @@ export type CallAnswer =
   | { readonly kind: "error"; readonly error: unknown };
 
 export interface BatchEnd {
-  /** One for each call, in order. */
+  /** One for each call that ran, in order. A batch may end early, after at least one call. */
   readonly answers: readonly CallAnswer[];
   /** How long the calls ran, without their way to the worker and back. undefined: the worker is older and does not say. */
   readonly ranMs: number | undefined;
@@ -35,6 +35,8 @@ export interface CallLane<Code> {
   prepare(fn: AnyFunction): Code;
   /** Makes the workers forget a function. */
   forget(code: Code): void;
+  /** Returns how many of the first calls one batch can hold: at least 1. undefined: batches have no limit of bytes. */
+  readonly countFitting?: (calls: readonly Call<Code>[]) => number;
   /** Runs calls on one worker, one after another. At most `slotCount` batches run at once. */
   run(batch: readonly Call<Code>[]): RunningBatch;
 }

@@ -4,7 +4,7 @@ import { createCallQueue, type CallBatch } from "../core/call-queue.ts";
 import type { JobEvents } from "../core/job-events.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { Call, CallAnswer, CallLane, RunningBatch } from "./call-lane.ts";
-import { checkTravels } from "../codec/rows-codec.ts";
+import { checkTravels } from "../codec/serialized-values.ts";
 import { claimTransfers } from "./moved.ts";
 import type { CallOptions } from "./submitter.ts";
 
@@ -59,26 +59,32 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
     });
   };
 
-  const launch = (batch: CallBatch): void => {
-    const calls = batch.calls.map(({ id }) => open.get(id));
+  const launch = (offered: CallBatch): void => {
+    const calls = offered.calls.map(({ id }) => {
+      const call = open.get(id);
+      assert(call !== undefined, "a queued call is open");
+      return call;
+    });
+    const batch = queue.shorten(offered, lane.countFitting?.(calls) ?? calls.length);
     const startedAtMs = performance.now();
-    const sent = lane.run(
-      calls.map((call) => {
-        assert(call !== undefined, "a queued call is open");
-        return call;
-      }),
-    );
+    const sent = lane.run(calls.slice(0, batch.calls.length));
     running.set(sent, new Set(batch.calls.map(({ id }) => id)));
-    const finish = (ranMs: number | undefined, settle: () => void): void => {
+    const finish = (ran: CallBatch, ranMs: number | undefined): void => {
       running.delete(sent);
-      queue.finished(batch, ranMs ?? performance.now() - startedAtMs);
-      settle();
-      wake();
+      queue.finished(ran, ranMs ?? performance.now() - startedAtMs);
     };
     sent.end.then(
-      ({ answers, ranMs }) =>
-        finish(ranMs, () => batch.calls.forEach((call, index) => settleOne(call, answers[index]))),
-      (thrown: unknown) => finish(undefined, () => batch.calls.forEach((call) => settleLost(call, thrown))),
+      ({ answers, ranMs }) => {
+        const ran = queue.shorten(batch, answers.length);
+        finish(ran, ranMs);
+        for (const [index, call] of ran.calls.entries()) settleOne(call, answers[index]);
+        wake();
+      },
+      (thrown: unknown) => {
+        finish(batch, undefined);
+        for (const call of batch.calls) settleLost(call, thrown);
+        wake();
+      },
     );
   };
 

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { checkClosuresWherePossible } from "../closure/check-where-possible.ts";
 import type { AnyFunction } from "../core/job.ts";
-import { checkTravels } from "../codec/rows-codec.ts";
+import { checkTravels } from "../codec/serialized-values.ts";
 import type { BatchEnd, CallAnswer, CallLane } from "./call-lane.ts";
 
 /** A batch yields to the event loop after this time. */

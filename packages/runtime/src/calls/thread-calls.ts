@@ -24,7 +24,7 @@ function runOnThread(pool: ThreadPool, batch: readonly Call<SentFunction>[]): Ru
       for (const { code } of batch) announce(thread, code);
       const calls = batch.map(({ code, args }) => ({ key: code.key, args }));
       const transfers = batch.flatMap((call) => call.transfers);
-      const { answers, ranMs } = await thread.runCalls(calls, transfers);
+      const { answers, ranMs } = await thread.runCalls({ calls }, transfers);
       return { answers: answers.map(received), ranMs };
     } finally {
       pool.giveBack(thread);

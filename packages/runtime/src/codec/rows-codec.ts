@@ -1,6 +1,7 @@
 import { deserialize, serialize } from "node:v8";
 import { RuntimeError } from "../runtime-error.ts";
 import { createByteReader, withWriter, type ByteReader, type ByteWriter } from "./byte-buffer.ts";
+import { refuseWhatWouldChange } from "./serialized-values.ts";
 
 /**
  * Encodes blocks of rows column by column.
@@ -308,13 +309,6 @@ function writeSerialized(writer: ByteWriter, values: readonly unknown[]): void {
   writer.raw(bytes);
 }
 
-/** Throws `cannot-travel` if V8's serializer would silently change the value. */
-export function checkTravels(value: unknown): void {
-  if (typeof value === "function" || typeof value === "symbol" || (typeof value === "object" && value !== null)) {
-    refuseWhatWouldChange(value, new Set());
-  }
-}
-
 function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
@@ -330,61 +324,4 @@ function hasKeys(record: Readonly<Record<string, unknown>>, keys: readonly strin
     index += 1;
   }
   return index === keys.length;
-}
-
-/** Prototypes that V8's serializer restores, and the null that it makes plain. */
-const restoredPrototypes: ReadonlySet<unknown> = new Set<unknown>([
-  null,
-  Object.prototype,
-  Array.prototype,
-  Date.prototype,
-  RegExp.prototype,
-  Map.prototype,
-  Set.prototype,
-  Boolean.prototype,
-  Number.prototype,
-  String.prototype,
-  ArrayBuffer.prototype,
-  Buffer.prototype,
-  DataView.prototype,
-  ...[Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError].map(
-    (one) => one.prototype as unknown,
-  ),
-  ...[Int8Array, Uint8Array, Uint8ClampedArray, Int16Array, Uint16Array, Int32Array, Uint32Array].map(
-    (one) => one.prototype as unknown,
-  ),
-  ...[Float32Array, Float64Array, BigInt64Array, BigUint64Array].map((one) => one.prototype as unknown),
-]);
-
-/** Throws for classes, symbol keys and properties of errors, which V8's serializer drops silently. */
-function refuseWhatWouldChange(root: unknown, seen: Set<object>): void {
-  const pending: unknown[] = [root];
-  while (pending.length > 0) {
-    const value = pending.pop();
-    if (typeof value === "function" || typeof value === "symbol")
-      throw cannotTravel(`the ${typeof value} ${String(value)}`);
-    if (typeof value !== "object" || value === null || seen.has(value)) continue;
-    seen.add(value);
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (!restoredPrototypes.has(prototype)) throw cannotTravel(`an instance of ${classNameOf(value)}`);
-    if (Object.getOwnPropertySymbols(value).length > 0) throw cannotTravel("an object with symbol keys");
-    if (value instanceof Error && Object.keys(value).length > 0) throw cannotTravel("an Error with own properties");
-    if (value instanceof Map) for (const [key, item] of value) pending.push(key, item);
-    else if (value instanceof Set) for (const item of value) pending.push(item);
-    else if (!ArrayBuffer.isView(value)) {
-      for (const key of Object.keys(value)) pending.push((value as Readonly<Record<string, unknown>>)[key]);
-    }
-  }
-}
-
-function classNameOf(value: object): string {
-  const name = (value as { readonly constructor?: { readonly name?: string } }).constructor?.name;
-  return name === undefined || name === "" || name === "Object" ? "an anonymous class" : name;
-}
-
-function cannotTravel(what: string): RuntimeError {
-  return new RuntimeError(
-    "cannot-travel",
-    `${what} cannot be a row on another thread: map it to plain values (numbers, strings, arrays, objects, Map, Set, Date)`,
-  );
 }

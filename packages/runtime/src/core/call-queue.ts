@@ -3,7 +3,7 @@ import { ChurningMap } from "@tutti/stdx";
 /** Target duration of a batch. Sending then costs little beside it. */
 const batchMs = 2;
 
-/** A batch must fit into one message, so more calls leave less room for their arguments and results. */
+/** A lost worker makes each call of its batch run alone, so larger batches cost more then. */
 const batchCallsMax = 256;
 
 /** Weight of the last batch in the running mean. */
@@ -45,6 +45,8 @@ export interface CallQueue {
   remove(id: number): void;
   /** Returns the next batch for a free worker. undefined: no call waits. */
   next(): CallBatch | undefined;
+  /** Returns the first calls of a batch. The others have not run, and take their places in the queue again. */
+  shorten(batch: CallBatch, count: number): CallBatch;
   /** Reports that a batch has ended, and how long its calls ran. */
   finished(batch: CallBatch, ranMs: number): void;
   /** Returns false if the call was removed. */
@@ -67,6 +69,8 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
   let head = 0;
   /** Calls that lost a worker. They run first, because they are the oldest, and alone. */
   const suspects: number[] = [];
+  /** Calls that were cut off from batches. The oldest is the last. */
+  const returned: number[] = [];
   let meanMs: number | undefined;
 
   const take = (id: number): { id: number; attempt: number } => {
@@ -75,6 +79,7 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
     return { id, attempt: state.attempt - 1 };
   };
   const nextWaiting = (): number | undefined => {
+    for (let id = returned.pop(); id !== undefined; id = returned.pop()) if (states.has(id)) return id;
     while (head < waiting.length) {
       const id = waiting[head] as number;
       head += 1;
@@ -92,7 +97,7 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
   };
   const sizeOfBatch = (): number => {
     if (meanMs === undefined) return 1;
-    const fair = Math.ceil((waiting.length - head) / Math.max(1, slotCount()));
+    const fair = Math.ceil((returned.length + waiting.length - head) / Math.max(1, slotCount()));
     return Math.max(1, Math.min(batchCallsMax, fair, Math.floor(batchMs / Math.max(meanMs, 1e-6))));
   };
 
@@ -122,6 +127,17 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
       }
       compact();
       return calls.length === 0 ? undefined : { calls };
+    },
+    shorten(batch, count) {
+      if (count >= batch.calls.length) return batch;
+      for (const { id } of batch.calls.slice(count)) {
+        const state = states.get(id);
+        if (state === undefined) continue;
+        state.attempt -= 1;
+        returned.push(id);
+      }
+      returned.sort((left, right) => right - left);
+      return { calls: batch.calls.slice(0, count) };
     },
     finished({ calls }, ranMs) {
       const lastMs = ranMs / calls.length;

@@ -24,8 +24,7 @@ export type ToThread =
     }
   /** A function for `calls`. Sent once to each thread. */
   | (AnnouncedFunction & Relocated)
-  /** Run one after another, and answered together. */
-  | { readonly kind: "calls"; readonly calls: readonly SentCall[] }
+  | ({ readonly kind: "calls" } & SentBatch)
   | { readonly kind: "forget"; readonly keys: readonly string[] };
 
 interface Relocated {
@@ -35,6 +34,13 @@ interface Relocated {
 export interface SentCall {
   readonly key: string;
   readonly args: readonly unknown[];
+}
+
+/** Calls that run one after another, and are answered together. */
+export interface SentBatch {
+  readonly calls: readonly SentCall[];
+  /** Size of the results above which the remaining calls do not run. undefined: all run. */
+  readonly resultBytesMax?: number | undefined;
 }
 
 export type SentAnswer =

@@ -6,13 +6,13 @@ import type { AnyFunction } from "../core/job.ts";
 import type { TaskFunction } from "../core/task.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { transfersOf } from "../calls/moved.ts";
-import { checkTravels } from "../codec/rows-codec.ts";
+import { checkTravels, estimateBytes } from "../codec/serialized-values.ts";
 import { loadTask } from "./load-task.ts";
 import { portError } from "./portable-error.ts";
 import { openAttemptBlocks } from "./attempt-blocks.ts";
 import { isNativePending, runNative } from "./native-calls.ts";
 import { readBlock, readingBlocks } from "./stored-block.ts";
-import type { FromThread, SentAnswer, SentCall, ToThread } from "./thread-messages.ts";
+import type { FromThread, SentAnswer, SentBatch, SentCall, ToThread } from "./thread-messages.ts";
 
 type StageMessage = Extract<ToThread, { kind: "stage" }>;
 type TaskMessage = Extract<ToThread, { kind: "task" }>;
@@ -96,10 +96,18 @@ function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === "object" && value !== null && "then" in value;
 }
 
-async function runCalls(calls: readonly SentCall[]): Promise<void> {
+async function runCalls({ calls, resultBytesMax }: SentBatch): Promise<void> {
   const startedAtMs = performance.now();
   const answers: SentAnswer[] = [];
-  for (const call of calls) answers.push(await answerCall(call));
+  const seen = new Set<object>();
+  let resultBytes = 0;
+  for (const call of calls) {
+    const answer = await answerCall(call);
+    answers.push(answer);
+    if (resultBytesMax === undefined) continue;
+    resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
+    if (resultBytes > resultBytesMax) break;
+  }
   const ranMs = performance.now() - startedAtMs;
   const transfers = transfersOf(answers.map((answer) => (answer.kind === "value" ? answer.value : undefined)));
   try {
@@ -144,7 +152,7 @@ parentPort?.on("message", (message: ToThread) => {
       break;
     }
     case "calls":
-      void runCalls(message.calls);
+      void runCalls(message);
       break;
     case "broadcast":
       broadcasts.set(message.shipment.id, reviveBroadcast(message.shipment));

@@ -9,7 +9,7 @@ import { reviveError } from "./portable-error.ts";
 import { joinProcessEnd } from "./process-end.ts";
 import { nativeMemoryData } from "./native-memory.ts";
 import { processMemoryBytes } from "./process-memory.ts";
-import type { CalledMessage, DoneMessage, FromThread, SentCall, ToThread } from "./thread-messages.ts";
+import type { CalledMessage, DoneMessage, FromThread, SentBatch, ToThread } from "./thread-messages.ts";
 import { callsWord, createThreadWords, endingWord, threadData } from "./thread-words.ts";
 
 const workerUrl: string = urlBeside(import.meta.url, "thread-worker");
@@ -37,7 +37,7 @@ export interface Thread {
   /** Runs one task. Call it again only after the answer. Rejects with `worker-lost` if the thread ends. */
   runTask(message: Extract<ToThread, { kind: "task" }>): Promise<DoneMessage>;
   /** Runs calls. `transfers` are moved to the thread. */
-  runCalls(calls: readonly SentCall[], transfers: readonly ArrayBuffer[]): Promise<CalledMessage>;
+  runCalls(batch: SentBatch, transfers: readonly ArrayBuffer[]): Promise<CalledMessage>;
   /** Returns the size of the thread's heap and buffers. 0 if the thread cannot answer. */
   heldBytes(): Promise<number>;
   /**
@@ -151,7 +151,7 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
       if (known.length > 0) worker.postMessage({ kind: "forget", keys: known } satisfies ToThread);
     },
     runTask: (message) => ask(message, []) as Promise<DoneMessage>,
-    runCalls: (calls, transfers) => ask({ kind: "calls", calls }, transfers) as Promise<CalledMessage>,
+    runCalls: (batch, transfers) => ask({ ...batch, kind: "calls" }, transfers) as Promise<CalledMessage>,
     async heldBytes() {
       try {
         const { used_heap_size: heap, external_memory: buffers } = await worker.getHeapStatistics();

@@ -37,6 +37,17 @@ test("a call whose worker was lost runs alone and first, and fails after its las
   expect(queue.succeeded(innocent)).toBe(true);
 });
 
+test("calls that were cut off from batches run next, in their order and as their first attempt", () => {
+  const queue = createCallQueue({ slotCount: () => 2, callsMax: 1000 });
+  for (let id = 0; id < 9; id += 1) queue.add({ ...plain, id });
+  queue.finished(queue.next() as CallBatch, 0.01);
+  const [first, second] = [queue.next() as CallBatch, queue.next() as CallBatch];
+  queue.remove(3);
+  expect(idsOf(queue.shorten(first, 1))).toEqual([1]);
+  expect(idsOf(queue.shorten(second, 1))).toEqual([5]);
+  expect(queue.next()?.calls).toEqual([2, 4, 6].map((id) => ({ id, attempt: 0 })));
+});
+
 test("a call whose function failed is repeated up to its limit", () => {
   const queue = createCallQueue({ slotCount: () => 1, callsMax: 10 });
   queue.add({ ...plain, id: 7, retriesMax: 1 });

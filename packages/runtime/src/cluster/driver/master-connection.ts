@@ -1,9 +1,7 @@
-import { assert } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
 import type { Link } from "@tutti/link";
-import type { BatchEnd, CallLane, RunningBatch } from "../../calls/call-lane.ts";
-import { createFunctionTable, type SentFunction } from "../../calls/function-table.ts";
-import { bundleModules, type ModuleBundle } from "../../closure/module-bundle.ts";
+import type { CallLane } from "../../calls/call-lane.ts";
+import type { SentFunction } from "../../calls/function-table.ts";
 import { processClock, type Clock } from "../../clock.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import type { StreamReport } from "../../core/stream-report.ts";
@@ -12,12 +10,12 @@ import { reviveError } from "../../executor/portable-error.ts";
 import { joined } from "../../executor/run-job.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { decodeRows } from "../../codec/rows-codec.ts";
-import { batchEndOf } from "../wire/batch-end.ts";
 import { createAnnouncer } from "../wire/announcer.ts";
 import type { CapturedJob } from "../wire/captured-job.ts";
 import { openChannel, type Channel } from "../wire/channel.ts";
 import type { DriverEvent, FromDriver, JobEnd, SentJob, ToDriver } from "../wire/driver-messages.ts";
 import type { WorkerAnswer } from "../wire/messages.ts";
+import { createMasterCalls } from "./master-calls.ts";
 
 /** How long a canceled job may take to end on the cluster. */
 const cancelGraceMs = 5_000;
@@ -206,51 +204,21 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
     }
   };
 
-  const functions = createFunctionTable((keys) => announcer.forget(keys.map(keyHere)));
-  /** Adds the driver to the key of a function, because every driver counts from 0. */
-  const keyHere = (key: string): string => `${driver} ${key}`;
-  const bundles = new WeakMap<SentFunction, ModuleBundle | undefined>();
-
-  const announce = (code: SentFunction): void => {
-    const bundle = bundles.get(code);
-    for (const broadcast of code.broadcasts) announcer.share(broadcast);
-    announcer.bring(bundle);
-    const broadcastIds = code.broadcasts.map((one) => one.shipment.id);
-    const key = keyHere(code.key);
-    announcer.announce(key, () => ({
-      kind: "function",
-      key,
-      closures: code.bytes,
-      broadcastIds,
-      bundle: bundle?.hash,
-    }));
-  };
-
-  const calls: CallLane<SentFunction> = {
-    slotCount: () => Math.max(1, slots),
-    prepare(fn) {
-      const sent = functions.prepare(fn);
-      if (!bundles.has(sent)) bundles.set(sent, bundleModules(sent.modules));
-      return sent;
+  const calls = createMasterCalls({
+    driver,
+    announcer,
+    slotCount: () => slots,
+    newId: () => `b${(idCount += 1)}`,
+    cancel: (id) => send({ kind: "cancel", ids: [id] }),
+    async ask(id, prepare) {
+      if (isClosed) throw new RuntimeError("executor-closed", "the executor is closed");
+      const asked = Promise.withResolvers<WorkerAnswer>();
+      while (!welcomed) await linked.promise;
+      send(prepare());
+      batches.set(id, asked);
+      return await asked.promise;
     },
-    forget: (code) => functions.forget(code),
-    run(batch): RunningBatch {
-      const id = `b${(idCount += 1)}`;
-      const run = async (): Promise<BatchEnd> => {
-        if (isClosed) throw new RuntimeError("executor-closed", "the executor is closed");
-        const asked = Promise.withResolvers<WorkerAnswer>();
-        while (!welcomed) await linked.promise;
-        for (const { code } of batch) announce(code);
-        send({ kind: "calls", id, calls: batch.map(({ code, args }) => ({ key: keyHere(code.key), args })) });
-        batches.set(id, asked);
-        const answer = await asked.promise;
-        if (answer.kind === "failed") throw reviveError(answer.error);
-        assert(answer.kind === "called", "calls are answered by their values");
-        return batchEndOf(answer);
-      };
-      return { end: run(), abandon: () => send({ kind: "cancel", ids: [id] }) };
-    },
-  };
+  });
 
   const welcome = (): void => {
     welcomed = true;

@@ -3,6 +3,7 @@ import { createFunctionTable, type SentFunction } from "../../calls/function-tab
 import { bundleModules, type ModuleBundle } from "../../closure/module-bundle.ts";
 import { reviveError } from "../../executor/portable-error.ts";
 import { batchEndOf } from "../wire/batch-end.ts";
+import { batchMessage, countFitting } from "../wire/batch-limits.ts";
 import type { WorkerHandle } from "./worker-handle.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
@@ -21,6 +22,7 @@ export function createClusterCalls(pool: WorkerPool): CallLane<SentFunction> {
       return sent;
     },
     forget: (code) => functions.forget(code),
+    countFitting,
     run: (batch) => runOnWorker(pool, batch, (worker, code) => announce(worker, code, bundles.get(code))),
   };
 }
@@ -38,7 +40,7 @@ function runOnWorker(pool: WorkerPool, batch: readonly Call<SentFunction>[], tel
     try {
       for (const { code } of batch) tell(worker, code);
       const calls = batch.map(({ code, args }) => ({ key: code.key, args }));
-      const answer = await worker.ask(id, { kind: "calls", id, calls });
+      const answer = await worker.ask(id, batchMessage(id, calls));
       if (answer.kind === "failed") throw reviveError(answer.error);
       if (answer.kind !== "called") throw new RangeError(`calls were answered by ${answer.kind}`);
       return batchEndOf(answer);

@@ -56,21 +56,21 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
       return held;
     });
 
-  const runCalls = async ({ id, calls: sent }: Extract<FromDriver, { kind: "calls" }>): Promise<void> => {
+  const runCalls = async ({ id, ...batch }: Extract<FromDriver, { kind: "calls" }>): Promise<void> => {
     const asked = channel;
     try {
       const worker = await pool.borrow(driver);
       const ownId = `calls ${pool.newId()}`;
       calls.set(id, () => worker.channel.send({ kind: "cancel", ids: [ownId] }));
       try {
-        for (const { key } of sent) {
+        for (const { key } of batch.calls) {
           const fn = functions.get(key);
           if (fn === undefined) throw new RuntimeError("invalid-argument", `the function ${key} was not announced`);
           for (const one of broadcastsOf(fn.broadcastIds)) worker.share(one);
           worker.bring(fn.bundle === undefined ? undefined : bundles.get(fn.bundle));
           worker.announce(key, () => fn);
         }
-        asked?.send({ ...(await worker.ask(ownId, { kind: "calls", id: ownId, calls: sent })), id });
+        asked?.send({ ...(await worker.ask(ownId, { ...batch, id: ownId })), id });
       } finally {
         pool.giveBack(worker, driver);
       }

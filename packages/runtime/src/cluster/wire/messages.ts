@@ -4,7 +4,7 @@ import type { ModuleBundle } from "../../closure/module-bundle.ts";
 import type { TaskNote } from "../../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "../../executor/announcement.ts";
 import type { BlockCodec } from "../../executor/stored-block.ts";
-import type { PortableError, SentAnswer, SentCall } from "../../executor/thread-messages.ts";
+import type { PortableError, SentAnswer, SentBatch } from "../../executor/thread-messages.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { FromDriver, ToDriver } from "./driver-messages.ts";
 
@@ -45,7 +45,7 @@ export type ToWorker =
       readonly partitionArgs: unknown;
       readonly inputs: readonly (readonly ClusterBlock[])[];
     }
-  | { readonly kind: "calls"; readonly id: string; readonly calls: readonly SentCall[] }
+  | ({ readonly kind: "calls"; readonly id: string } & SentBatch)
   | { readonly kind: "broadcast"; readonly shipment: BroadcastShipment }
   /** Sent once to each worker. */
   | { readonly kind: "bundle"; readonly bundle: ModuleBundle }

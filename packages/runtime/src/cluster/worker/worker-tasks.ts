@@ -201,11 +201,11 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     }
   };
 
-  const runCalls = async ({ id, calls }: Extract<ToWorker, { kind: "calls" }>): Promise<WorkerAnswer> => {
+  const runCalls = async ({ id, ...batch }: Extract<ToWorker, { kind: "calls" }>): Promise<WorkerAnswer> => {
     try {
       return await onThread(id, async (thread) => {
-        for (const { key } of calls) announce(thread, key);
-        const { answers, ranMs } = await thread.runCalls(calls, []);
+        for (const { key } of batch.calls) announce(thread, key);
+        const { answers, ranMs } = await thread.runCalls(batch, []);
         return { kind: "called", id, answers, ranMs };
       });
     } catch (thrown) {
@@ -219,6 +219,16 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
       send(answer);
     } catch (thrown) {
       send({ kind: "failed", id: answer.id, error: portError(thrown), lost: [] });
+    }
+  };
+
+  /** A batch ends after a large result, so only its last call can have one that is too large to send. */
+  const answerCalls = (answer: WorkerAnswer): void => {
+    if (answer.kind !== "called") return answerWith(answer);
+    try {
+      send(answer);
+    } catch (thrown) {
+      answerWith({ ...answer, answers: answer.answers.with(-1, { kind: "error", error: portError(thrown) }) });
     }
   };
 
@@ -259,7 +269,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
           );
           break;
         case "calls":
-          void runCalls(message).then((answer) => answerWith(answer));
+          void runCalls(message).then(answerCalls);
           break;
         case "stage":
           announcements.set(message.stageKey, withModules(located(message, allowClosures)));

@@ -1,0 +1,31 @@
+import type { Call } from "../../calls/call-lane.ts";
+import { estimateBytes } from "../../codec/serialized-values.ts";
+import type { SentCall } from "../../executor/thread-messages.ts";
+import { messageBytesMax, type ToWorker } from "./messages.ts";
+
+/**
+ * Size of the arguments after the first call of a batch, and of the results before its last call. It is much smaller than a
+ * message, because the batches of all slots share one link.
+ */
+const batchBytesMax = 1024 * 1024;
+
+/** Asks for a batch that ends early if its results are large. */
+export function batchMessage(id: string, calls: readonly SentCall[]): Extract<ToWorker, { kind: "calls" }> {
+  return { kind: "calls", id, calls, resultBytesMax: batchBytesMax };
+}
+
+/**
+ * Returns how many of the first calls go into one message. The first call does not count, because the others may share a
+ * large argument with it. It goes alone if it may be too large, so that only it fails.
+ */
+export function countFitting(calls: readonly Call<unknown>[]): number {
+  if (calls.length === 1) return 1;
+  const seen = new Set<object>();
+  if (estimateBytes(calls[0]?.args, seen) > messageBytesMax / 2) return 1;
+  let byteCount = 0;
+  for (let count = 1; count < calls.length; count += 1) {
+    byteCount += estimateBytes(calls[count]?.args, seen);
+    if (byteCount > batchBytesMax) return count;
+  }
+  return calls.length;
+}
