@@ -117,10 +117,12 @@ export class PendingCall {
       timeoutMs === undefined
         ? undefined
         : clock.after(timeoutMs, () => this.fail("timeout", `no answer within ${timeoutMs} ms`));
-    this.#release = () => {
+    // Named first, because V8 puts a function literal that is assigned to a property into the old generation.
+    const release = (): void => {
       signal?.removeEventListener("abort", onAbort);
       cancel?.();
     };
+    this.#release = release;
     if (signal?.aborted === true) onAbort();
   }
 }

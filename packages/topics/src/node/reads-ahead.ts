@@ -23,7 +23,8 @@ interface ReadAhead extends FileRange {
 /** Reads that begin before their readers ask, so that the disk works while a consumer handles its last records. */
 export class ReadsAhead {
   readonly #clock: Pick<Required<Clock>, "monotonicMs">;
-  readonly #reads = new Set<ReadAhead>();
+  /** Not a set, whose old tables would keep all later reads alive until a full garbage collection. */
+  #reads: readonly ReadAhead[] = [];
 
   constructor(clock: Pick<Required<Clock>, "monotonicMs">) {
     this.#clock = clock;
@@ -41,14 +42,14 @@ export class ReadsAhead {
     const begun: ReadAhead = { ...range, bytes: read(), endedAtMs: Number.POSITIVE_INFINITY };
     const end = (): void => void (begun.endedAtMs = this.#clock.monotonicMs());
     begun.bytes.then(end, end);
-    this.#reads.add(begun);
+    this.#reads = [...this.#reads, begun];
   }
 
   /** Hands a read to its reader; undefined: none has begun for this range. */
   take({ file, position, length }: FileRange): Promise<Uint8Array> | undefined {
     for (const read of this.#reads) {
       if (read.file !== file || read.position !== position || read.length !== length) continue;
-      this.#reads.delete(read);
+      this.#remove(read);
       return read.bytes;
     }
     return undefined;
@@ -56,11 +57,15 @@ export class ReadsAhead {
 
   /** Discards the reads of a file. Resolves when none of them is in progress. */
   async drop(file: object): Promise<void> {
-    await Promise.all([...this.#reads].filter((read) => read.file === file).map((read) => this.#discard(read)));
+    await Promise.all(this.#reads.filter((read) => read.file === file).map((read) => this.#discard(read)));
+  }
+
+  #remove(read: ReadAhead): void {
+    this.#reads = this.#reads.filter((other) => other !== read);
   }
 
   #discard(read: ReadAhead): Promise<void> {
-    this.#reads.delete(read);
+    this.#remove(read);
     return read.bytes.then(
       (bytes) => buffers.giveBack(bytes),
       () => undefined,

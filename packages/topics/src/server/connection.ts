@@ -66,6 +66,8 @@ export class Connection {
     socket.on("drain", () => queue.resume());
     socket.on("error", () => socket.destroy());
     socket.on("close", () => this.#closed.abort());
+    // Each fetch listens for a moment. A signal that loses its last listener leaves garbage in the old generation.
+    this.#closed.signal.addEventListener("abort", () => undefined);
   }
 
   close(): void {

@@ -48,7 +48,8 @@ export const fetch: Handler<"fetch"> = async (request, context) => {
     const attempt = new FetchAttempt(context.broker, isolation, Math.min(request.bytesMax, fetchBytesMax));
     const topics = await mapPartitions(request.topics, (topic, wanted) => attempt.read(topic, wanted));
     if (attempt.isEnough(request.bytesMin) || performance.now() >= wait.deadlineMs || wait.signal.aborted) {
-      context.onSent = () => attempt.finish();
+      // V8 puts a function literal that is assigned to a property into the old generation, where it keeps the request alive.
+      context.onSent = attempt.finish.bind(attempt);
       return { throttleMs: 0, error: 0, sessionId: 0, topics };
     }
     // These records are read again with the next ones.
