@@ -1,7 +1,6 @@
 // Compares Tutti's server with Apache ZooKeeper from Debian's package, standalone and as an ensemble of three. All
 // servers are processes that sync every write. The load comes from this process.
-import { readFileSync } from "node:fs";
-import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
+import { type Benchmark, type BenchmarkCase, memoryOfProcess } from "@tutti/testkit";
 import { Load } from "./load.ts";
 import { isApacheHere, startApache, startOurs, type ServersUnderLoad } from "./server-under-load.ts";
 import { compareDigests } from "./tree-digest.ts";
@@ -105,13 +104,9 @@ async function casesFor(
   return cases;
 }
 
-/** Returns the sum of the servers' peak memory in MiB. Only on Linux; elsewhere 0. */
+/** Returns the sum of the servers' peak memory in MiB. Only on Linux. */
 function peakMiB({ processIds }: ServersUnderLoad): number {
-  const kib = processIds.map((id) => {
-    const status = readFileSync(`/proc/${id}/status`, "utf8");
-    return Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1] ?? 0);
-  });
-  return Math.round(kib.reduce((sum, one) => sum + one, 0) / 1024);
+  return Math.round(processIds.reduce((sum, id) => sum + memoryOfProcess(id).peakBytes, 0) / 2 ** 20);
 }
 
 async function notesOf(servers: number, { ours, apache }: Both): Promise<string[]> {

@@ -6,11 +6,11 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { freePorts } from "@tutti/testkit";
+import { freePorts, memoryOfProcess } from "@tutti/testkit";
 import { connect, type Session } from "../src/index.ts";
 import { apache, type Command, isApacheHere, ours } from "./server-under-load.ts";
 
@@ -66,10 +66,9 @@ class Subject {
     await exited;
   }
 
-  async mebibytes(): Promise<{ readonly now: number; readonly peak: number }> {
-    const text = await readFile(`/proc/${this.#child?.pid}/status`, "utf8");
-    const of = (name: string): number => Math.round(Number(new RegExp(`${name}:\\s*(\\d+)`).exec(text)?.[1]) / 1024);
-    return { now: of("VmRSS"), peak: of("VmHWM") };
+  mebibytes(): { readonly now: number; readonly peak: number } {
+    const { bytes, peakBytes } = memoryOfProcess(this.#child?.pid ?? Number.NaN);
+    return { now: Math.round(bytes / 2 ** 20), peak: Math.round(peakBytes / 2 ** 20) };
   }
 
   async close(): Promise<void> {
@@ -107,10 +106,10 @@ async function measure(command: Command): Promise<Record<string, number>> {
     const session = await connect(subject.connectString, { sessionTimeoutMs });
     const { seconds, longestMs } = await fill(session);
     await session.close();
-    const filled = await subject.mebibytes();
+    const filled = subject.mebibytes();
     await subject.end("SIGTERM");
     const stoppedSeconds = await subject.start(lastPath);
-    const restarted = await subject.mebibytes();
+    const restarted = subject.mebibytes();
     await subject.end("SIGKILL");
     const killedSeconds = await subject.start(lastPath);
     return {

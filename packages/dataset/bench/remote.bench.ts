@@ -80,7 +80,7 @@ async function openHdfs(): Promise<Part> {
 }
 
 async function openS3(): Promise<Part> {
-  const s3 = await startS3("bench");
+  const s3 = await startS3("bench", []);
   if ("missing" in s3) throw new Error(s3.missing);
   Object.assign(process.env, {
     AWS_ENDPOINT_URL_S3: s3.fastAddress,

@@ -14,7 +14,7 @@ const rowCount = 400_000;
 export const benchmark: Benchmark = {
   name: "spark",
   async open() {
-    const server = await startSpark();
+    const server = await startSpark({}, []);
     if ("missing" in server) throw new Error(server.missing);
     const python = process.env["PYSPARK_PYTHON"] ?? "python3";
     const script = path.join(import.meta.dirname, "spark-client.py");

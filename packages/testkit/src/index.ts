@@ -7,6 +7,8 @@ export { type Certificate, hasOpenssl, makeCertificate } from "./make-certificat
 export { openBrowser, type BrowserPage, type Look } from "./open-browser.ts";
 export { loadOtherTexts, replaceOnce } from "./other-texts.ts";
 export { importPlanted, type PlantBed, type SourceChange, type SourcePlant, textsWith } from "./planted-sources.ts";
+export { memoryInStatus, memoryOfProcess, type ResidentMemory } from "./process-status.ts";
+export { quickJavaOptions } from "./quick-java-options.ts";
 export { runJson } from "./run-json.ts";
 export { collectUncaughtErrors, type UncaughtErrors } from "./uncaught-errors.ts";
 export { unpackStored } from "./stored-directory.ts";

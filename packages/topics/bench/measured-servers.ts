@@ -5,10 +5,11 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
-import { buildCommand } from "@tutti/testkit/build-command";
+import { buildCommand, buildProgram } from "@tutti/testkit/build-command";
 import { type KafkaCluster, startKafka } from "../../dataset/test/kafka/start-kafka.ts";
 
 const command = buildCommand("topics");
+const embedding = buildProgram(new URL("embedded-server.ts", import.meta.url));
 
 /** The options that `kafka-server-start.sh` gives to Java. */
 const brokerJavaOptions = [
@@ -26,10 +27,19 @@ export interface OurServer {
   readonly stop: () => Promise<void>;
 }
 
-export async function startOurs(options: readonly string[]): Promise<OurServer> {
+/** Starts `tutti-topics serve`. */
+export function startOurs(options: readonly string[]): Promise<OurServer> {
+  return startProgram((directory) => [command, "serve", "--port", "0", "--directory", directory, ...options]);
+}
+
+/** Starts a program that calls `startKafkaServer`, with options of Node.js. */
+export function startEmbedded(nodeOptions: readonly string[]): Promise<OurServer> {
+  return startProgram((directory) => [...nodeOptions, embedding, directory]);
+}
+
+async function startProgram(argsFor: (directory: string) => readonly string[]): Promise<OurServer> {
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-bench-"));
-  const args = [command, "serve", "--port", "0", "--directory", directory, ...options];
-  const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"] });
+  const child = spawn(process.execPath, argsFor(directory), { stdio: ["ignore", "ignore", "pipe"] });
   const exited = once(child, "exit");
   const stop = async (): Promise<void> => {
     child.kill();

@@ -1,28 +1,18 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { memoryInStatus, memoryOfProcess, type ResidentMemory } from "@tutti/testkit";
 
-export interface PeakMemory {
-  /** Heaps, buffers, stacks and compiled code. */
-  readonly privateMb: number;
-  /** Pages of executables and other files. Processes share them, and the system may drop them at any time. */
-  readonly sharedMb: number;
-}
-
-function memoryIn(status: string): PeakMemory {
-  const mbOf = (name: string): number => (Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1]) * 1024) / 1e6;
-  return { privateMb: mbOf("RssAnon"), sharedMb: mbOf("RssFile") };
-}
+export type PeakMemory = Pick<ResidentMemory, "privateBytes" | "sharedBytes">;
 
 /**
  * Samples a process until the returned function is called. Linux's own peak of resident memory would be too low, because
  * it drops shared pages during a long run.
  */
 export function watchMemory(processId: number): () => PeakMemory {
-  const peak = { privateMb: 0, sharedMb: 0 };
+  const peak = { privateBytes: 0, sharedBytes: 0 };
   const sample = (): PeakMemory => {
-    const current = memoryIn(readFileSync(`/proc/${processId}/status`, "utf8"));
-    peak.privateMb = Math.max(peak.privateMb, current.privateMb);
-    peak.sharedMb = Math.max(peak.sharedMb, current.sharedMb);
+    const current = memoryOfProcess(processId);
+    peak.privateBytes = Math.max(peak.privateBytes, current.privateBytes);
+    peak.sharedBytes = Math.max(peak.sharedBytes, current.sharedBytes);
     return peak;
   };
   const timer = setInterval(sample, 200).unref();
@@ -35,5 +25,12 @@ export function watchMemory(processId: number): () => PeakMemory {
 /** Returns the memory of Node.js with a module that loads nothing. */
 export function emptyProcessMemory(): PeakMemory {
   const program = 'const fs = process.getBuiltinModule("fs"); fs.writeSync(1, fs.readFileSync("/proc/self/status"));';
-  return memoryIn(spawnSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" }).stdout);
+  return memoryInStatus(
+    spawnSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" }).stdout,
+  );
+}
+
+export function describePeak(name: string, { privateBytes, sharedBytes }: PeakMemory): string {
+  const mbOf = (byteCount: number): string => `${(byteCount / 1e6).toFixed(0)} MB`;
+  return `peak memory of ${name}: ${mbOf(privateBytes)} private, ${mbOf(sharedBytes)} shared`;
 }

@@ -3,19 +3,13 @@ import { spawnSync } from "node:child_process";
 import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
 import { type Admin, Kafka, logLevel } from "kafkajs";
 import type { KafkaCluster } from "../../dataset/test/kafka/start-kafka.ts";
+import { loads, unreadCount } from "./loads.ts";
 import { startApache, startOurs } from "./measured-servers.ts";
 import { type Driver, openDrivers } from "./open-drivers.ts";
-import { emptyProcessMemory, watchMemory } from "./peak-memory.ts";
+import { describePeak, emptyProcessMemory, watchMemory } from "./peak-memory.ts";
 
 /** Time that the servers run a case in turn before it is measured, so that Java has compiled its code. */
 const warmUpMs = 16_000;
-
-const loads = [
-  { work: "produce", title: "produce as fast as possible", count: 400_000, syncedCount: 200_000 },
-  { work: "send", title: "produce one at a time", count: 3000, syncedCount: 1000 },
-  { work: "consume", title: "consume as fast as possible", count: 3_000_000, syncedCount: 3_000_000 },
-  { work: "deliver", title: "produce and consume one at a time", count: 2000, syncedCount: 1000 },
-] as const;
 
 /** Addresses of both servers, with the same durability. */
 interface ServerPair {
@@ -60,8 +54,7 @@ function caseOf(driver: Driver, servers: ServerPair, load: (typeof loads)[number
         await withAdmin(server, (admin) =>
           admin.createTopics({ topics: [{ topic, numPartitions: 1, configEntries }] }),
         );
-        // More records than are read, because a fetch at the end would wait and delay the next round.
-        if (load.work === "consume") await driver.run("produce", server, topic, count + 200_000);
+        if (load.work === "consume") await driver.run("produce", server, topic, count + unreadCount);
       }
       for (const endMs = performance.now() + warmUpMs; performance.now() < endMs;) {
         await run(servers.ours);
@@ -121,10 +114,7 @@ export const benchmark: Benchmark = {
       cases: drivers.flatMap((driver) => pairs.flatMap((pair) => loads.map((load) => caseOf(driver, pair, load)))),
       processIds: [plain.processId, synced.processId, kafka.processIdOf(0)],
       notes: () => {
-        const peaks = Object.entries(memories).map(([name, measure]) => {
-          const { privateMb, sharedMb } = measure();
-          return `peak memory of ${name}: ${privateMb.toFixed(0)} MB private, ${sharedMb.toFixed(0)} MB shared`;
-        });
+        const peaks = Object.entries(memories).map(([name, measure]) => describePeak(name, measure()));
         return [...peaks, starts];
       },
       close: async () => {

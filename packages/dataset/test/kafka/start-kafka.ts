@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
-import { fetchFromMaven, freePorts } from "@tutti/testkit";
+import { fetchFromMaven, freePorts, quickJavaOptions } from "@tutti/testkit";
 import { Admin } from "@platformatic/kafka";
 import type { Topics } from "./topics.ts";
 
@@ -38,8 +38,7 @@ const startMsMax = 180_000;
 /** Kafka needs 16 bytes in base64. All test clusters can have the same id. */
 const clusterId = Buffer.from("tutti test kafka").toString("base64url");
 
-/** Garbage collection and compilation for short runs on busy machines. */
-const javaOptions = ["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
+const javaOptions = ["-Xmx256m", ...quickJavaOptions];
 
 interface KafkaOptions {
   /** Lines of `server.properties`. */

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { pipeline } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { fetchFromMaven, freePorts } from "@tutti/testkit";
+import { fetchFromMaven, freePorts, quickJavaOptions } from "@tutti/testkit";
 
 /** An object store that honours conditional writes. It does not check signatures. */
 export interface S3 {
@@ -21,7 +21,10 @@ const version = "4.11.0";
 const startMsMax = 120_000;
 
 /** Starts S3Mock with an empty bucket. Returns the reason if that is not possible. */
-export async function startS3(bucket: string): Promise<S3 | { readonly missing: string }> {
+export async function startS3(
+  bucket: string,
+  javaOptions: readonly string[] = quickJavaOptions,
+): Promise<S3 | { readonly missing: string }> {
   const fetched = fetchFromMaven(`s3mock-${version}`, [
     { group: "com.adobe.testing", name: "s3mock", version },
     // Maven would choose an older one.
@@ -37,7 +40,7 @@ export async function startS3(bucket: string): Promise<S3 | { readonly missing: 
     `--com.adobe.testing.s3mock.store.root=${directory}`,
   ];
   const program = "com.adobe.testing.s3mock.S3MockApplication";
-  const child = spawn("java", ["-Xmx384m", "-XX:TieredStopAtLevel=1", "-cp", fetched.classPath, program, ...options], {
+  const child = spawn("java", ["-Xmx384m", ...javaOptions, "-cp", fetched.classPath, program, ...options], {
     stdio: "ignore",
   });
   const exited = once(child, "exit");

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { env } from "node:process";
-import { fetchFromMaven } from "@tutti/testkit";
+import { fetchFromMaven, quickJavaOptions } from "@tutti/testkit";
 
 /** A Spark Connect server in one Java process. */
 export interface SparkServer {
@@ -37,6 +37,7 @@ export const openedForSpark: readonly string[] = [
 /** Starts Spark with more settings. Returns the reason if that is not possible. */
 export async function startSpark(
   settings: Readonly<Record<string, string>> = {},
+  javaOptions: readonly string[] = quickJavaOptions,
 ): Promise<SparkServer | { readonly missing: string }> {
   const fetched = fetchFromMaven(`spark-connect-${version}`, [
     { group: "org.apache.spark", name: "spark-connect_2.13", version },
@@ -60,10 +61,9 @@ export async function startSpark(
     ...settings,
   };
   const options = Object.entries(all).map(([name, value]) => `-D${name}=${value}`);
-  const memory = ["-Xmx1500m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
   const main = ["-cp", fetched.classPath, ...options, "org.apache.spark.sql.connect.service.SparkConnectServer"];
   const reflection = "-Djdk.reflect.useDirectMethodHandle=false";
-  const child = spawn("java", [...memory, reflection, ...openedForSpark, ...main], {
+  const child = spawn("java", ["-Xmx1500m", ...javaOptions, reflection, ...openedForSpark, ...main], {
     cwd: directory,
     env: { ...env, SPARK_LOCAL_IP: "127.0.0.1" },
     stdio: ["ignore", "ignore", "pipe"],
