@@ -29,6 +29,8 @@ export interface RunningBatch {
 
 /** Connects calls to workers. The lane decides in which form it sends functions. */
 export interface CallLane<Code> {
+  /** True if arguments and results are serialized. */
+  readonly isSerialized: boolean;
   /** Current number of batches that may run at once. At least 1. */
   readonly slotCount: () => number;
   /** Captures a function as it is now. Throws `cannot-travel`. */

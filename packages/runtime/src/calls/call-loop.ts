@@ -134,7 +134,7 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
   return {
     start({ code, args }, { attemptsMax = defaultAttemptsMax, retriesMax = 0 }) {
       if (isClosed) throw new RuntimeError("executor-closed", "the executor is closed");
-      for (const arg of args) checkTravels(arg);
+      for (const arg of args) checkTravels(arg, lane);
       const transfers = claimTransfers(args);
       const id = callCount++;
       // A moved buffer is not available for a second attempt.

@@ -10,6 +10,7 @@ const yieldAfterMs = 12;
 /** Runs calls one after another in this thread. Functions and values are live, but are checked as if they travelled. */
 export function createInProcessCalls(): CallLane<AnyFunction> {
   return {
+    isSerialized: false,
     slotCount: () => 1,
     prepare(fn) {
       checkClosuresWherePossible([fn]);
@@ -38,7 +39,7 @@ export function createInProcessCalls(): CallLane<AnyFunction> {
 async function answerOf(fn: AnyFunction, args: readonly unknown[]): Promise<CallAnswer> {
   try {
     const value: unknown = await (fn as (...all: readonly unknown[]) => unknown)(...args);
-    checkTravels(value);
+    checkTravels(value, { isSerialized: false });
     return { kind: "value", value };
   } catch (error) {
     return { kind: "error", error };

@@ -9,6 +9,7 @@ import { createFunctionTable, type SentFunction } from "./function-table.ts";
 export function createThreadCalls(pool: ThreadPool, slotCount: number): CallLane<SentFunction> {
   return {
     ...createFunctionTable((keys) => pool.forget(keys)),
+    isSerialized: true,
     slotCount: () => slotCount,
     run: (batch) => runOnThread(pool, batch),
   };

@@ -1,10 +1,24 @@
 // Examines values before they go through V8's serializer.
+import { types } from "node:util";
 import { RuntimeError } from "../runtime-error.ts";
 
-/** Throws `cannot-travel` if V8's serializer would silently change the value. */
-export function checkTravels(value: unknown): void {
+/**
+ * Throws `cannot-travel` if V8's serializer would silently change the value. If the value `isSerialized`, it also throws for what the
+ * serializer refuses, because that would fail a whole batch.
+ */
+export function checkTravels(value: unknown, { isSerialized }: { readonly isSerialized: boolean }): void {
   if (typeof value === "function" || typeof value === "symbol" || (typeof value === "object" && value !== null)) {
-    refuseWhatWouldChange(value, new Set());
+    const seen = new Set<object>();
+    refuseWhatWouldChange(value, seen);
+    if (isSerialized) for (const part of seen) refuseUnserializable(part);
+  }
+}
+
+function refuseUnserializable(part: object): void {
+  if (types.isProxy(part)) throw cannotTravel("a Proxy");
+  const buffer = ArrayBuffer.isView(part) ? part.buffer : part;
+  if (buffer instanceof ArrayBuffer && buffer.detached) {
+    throw new RuntimeError("invalid-argument", "a buffer is detached, because it was moved before");
   }
 }
 

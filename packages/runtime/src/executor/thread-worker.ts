@@ -85,7 +85,7 @@ async function answerCall({ key, args }: SentCall): Promise<SentAnswer> {
     if (fn === undefined) throw new RuntimeError("invalid-argument", `the function ${key} was never announced`);
     const result = (fn as (...all: readonly unknown[]) => unknown)(...args);
     const value: unknown = isThenable(result) ? await result : result;
-    checkTravels(value);
+    checkTravels(value, { isSerialized: true });
     return { kind: "value", value };
   } catch (thrown) {
     return { kind: "error", error: portError(thrown) };

@@ -192,6 +192,23 @@ describe("on threads", () => {
     await executor.close();
   });
 
+  const detached = new Uint8Array(8);
+  detached.buffer.transfer();
+  test.each([
+    { name: "a proxy as its argument", bad: { rows: new Proxy([], {}) }, message: "a Proxy" },
+    { name: "a proxy as its result", bad: "proxy", message: "a Proxy" },
+    { name: "a detached buffer", bad: detached, message: "detached" },
+  ])("a call with $name fails, and no other call of its batch", async ({ bad, message }) => {
+    const executor = createExecutor({ threads: 1 });
+    await executor.map(Array.from({ length: 2000 }).keys(), square);
+    const echo = (value: unknown): unknown => (value === "proxy" ? new Proxy({}, {}) : value);
+    const [before, failing, after] = [executor.submit(echo, 1), executor.submit(echo, bad), executor.submit(echo, 2)];
+    const [error, ...values] = await Promise.all([refusal(failing), before, after]);
+    expect(values).toEqual([1, 2]);
+    expect(error.message).toContain(message);
+    await executor.close();
+  });
+
   test("a canceled call that does not end loses its thread after a second, and close does not wait", async () => {
     const executor = createExecutor({ threads: 1 });
     const looping = executor.withOptions({ timeoutMs: 20 }).submit(() => {

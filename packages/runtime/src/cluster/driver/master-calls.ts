@@ -55,6 +55,7 @@ export function createMasterCalls(parts: MasterCallsParts): CallLane<SentFunctio
   };
 
   return {
+    isSerialized: true,
     slotCount: () => Math.max(1, parts.slotCount()),
     prepare(fn) {
       const sent = functions.prepare(fn);

@@ -15,6 +15,7 @@ export function createClusterCalls(pool: WorkerPool): CallLane<SentFunction> {
   /** Source files that functions import, read once for each function. */
   const bundles = new WeakMap<SentFunction, ModuleBundle | undefined>();
   return {
+    isSerialized: true,
     slotCount: () => Math.max(1, pool.slotCount()),
     prepare(fn) {
       const sent = functions.prepare(fn);
