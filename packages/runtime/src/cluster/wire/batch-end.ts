@@ -1,9 +1,13 @@
+import { assert } from "@tutti/stdx";
 import type { BatchEnd } from "../../calls/call-lane.ts";
 import { reviveError } from "../../executor/portable-error.ts";
 import type { WorkerAnswer } from "./messages.ts";
 
-/** Revives the errors of calls that a worker ran. */
-export function batchEndOf({ answers, ranMs }: Extract<WorkerAnswer, { kind: "called" }>): BatchEnd {
+/** Revives the errors of calls that a worker ran. Throws if the whole batch failed. */
+export function batchEndOf(answer: WorkerAnswer): BatchEnd {
+  if (answer.kind === "failed") throw reviveError(answer.error);
+  assert(answer.kind === "called", "calls are answered by their values");
+  const { answers, ranMs } = answer;
   return {
     answers: answers.map((one) => (one.kind === "value" ? one : { kind: "error", error: reviveError(one.error) })),
     ranMs,
