@@ -1,5 +1,5 @@
 import { struct, t } from "../src/index.ts";
-import { connectEngine, sqlText } from "../src/engine/duckdb.ts";
+import { connectEngine, sqlText } from "../src/duckdb/connection/duckdb.ts";
 
 const groupSize = 100;
 

@@ -9,8 +9,8 @@ import {
   type JobEvents,
 } from "@tutti/runtime";
 import { warnOfUnknownOptions } from "@tutti/stdx";
-import { checkFunction, checkPartitionCount, checkRdd } from "./check-argument.ts";
-import { DatasetError } from "./dataset-error.ts";
+import { checkFunction, checkPartitionCount, checkRdd } from "./base/check-argument.ts";
+import { DatasetError } from "./base/dataset-error.ts";
 import { createAccumulator, type Accumulator } from "./rdd/accumulator.ts";
 import { createHandle, createRdd } from "./rdd/create-rdd.ts";
 import type { RddHost } from "./rdd/rdd-handle.ts";
@@ -18,9 +18,9 @@ import type { Rdd } from "./rdd/rdd.ts";
 import { openEmbeddedEngine } from "./embedded-engine.ts";
 import { engineSettings, type PartitionedPlans } from "./engine-settings.ts";
 import { createFrameSource, type Frames, type FrameSource } from "./frame/frame-source.ts";
-import { shorten } from "./shorten.ts";
-import { cutRange } from "./sources/number-range.ts";
-import { encodingOf } from "./sources/text-encoding.ts";
+import { shorten } from "./base/shorten.ts";
+import { cutRange } from "./rdd/number-range.ts";
+import { encodingOf } from "./formats/text/text-encoding.ts";
 import { workerModule } from "./worker-module.ts";
 
 /** Options of a context: the place where jobs and queries run, and their memory. */

@@ -4,18 +4,18 @@
  *
  * @module
  */
-import type { FrameEngineOptions } from "./engine/engine-options.ts";
-import type { ParquetRange } from "./engine/parquet-rows.ts";
-import type { SplitWork } from "./engine/split-work.ts";
+import type { FrameEngineOptions } from "./duckdb/stages/engine-options.ts";
+import type { ParquetRange } from "./duckdb/scan/parquet-rows.ts";
+import type { SplitWork } from "./duckdb/stages/split-work.ts";
 import type { ColumnBatch, FrameEngine } from "./frame/frame-engine.ts";
 import type { Schema } from "./plan/data-type.ts";
 
-export { runFragment } from "./engine/fragment-task.ts";
-export type { PartitionedOptions } from "./engine/engine-options.ts";
+export { runFragment } from "./duckdb/stages/fragment-task.ts";
+export type { PartitionedOptions } from "./duckdb/stages/engine-options.ts";
 export type { FrameEngineOptions, ParquetRange };
 
 export async function openEmbeddedEngine(options: FrameEngineOptions): Promise<FrameEngine> {
-  const { createFrameEngine } = await import("./engine/frame-engine.ts");
+  const { createFrameEngine } = await import("./duckdb/duckdb-engine.ts");
   return createFrameEngine(options);
 }
 
@@ -24,18 +24,18 @@ export async function planParquetRanges(
   pattern: string,
   options: { readonly columns: readonly string[] | undefined; readonly partitionsMin: number },
 ): Promise<readonly ParquetRange[]> {
-  const rows = await import("./engine/parquet-rows.ts");
+  const rows = await import("./duckdb/scan/parquet-rows.ts");
   return await rows.planParquetRanges(pattern, options);
 }
 
 /** Reads the rows of a range as batches of objects. */
 export async function* readParquetRows(range: ParquetRange): AsyncGenerator<readonly unknown[]> {
-  const rows = await import("./engine/parquet-rows.ts");
+  const rows = await import("./duckdb/scan/parquet-rows.ts");
   yield* rows.readParquetRows(range);
 }
 
 /** Reads a part of a frame with the columns of `schema`. `work` comes from the engine's own `split`. */
 export async function* readSplitWork(work: unknown, schema: Schema): AsyncGenerator<ColumnBatch> {
-  const { readFrameSplit } = await import("./engine/read-frame-split.ts");
+  const { readFrameSplit } = await import("./duckdb/stages/read-frame-split.ts");
   yield* readFrameSplit(work as SplitWork, schema);
 }

@@ -1,8 +1,8 @@
 import type { Executor } from "@tutti/runtime";
-import { checkPartitionCount } from "./check-argument.ts";
-import { DatasetError } from "./dataset-error.ts";
+import { checkPartitionCount } from "./base/check-argument.ts";
+import { DatasetError } from "./base/dataset-error.ts";
 import type { FrameEngineOptions, PartitionedOptions } from "./embedded-engine.ts";
-import { shorten } from "./shorten.ts";
+import { shorten } from "./base/shorten.ts";
 
 interface EngineOptions {
   readonly timeZone?: string;

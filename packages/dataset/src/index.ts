@@ -12,7 +12,7 @@ export {
   type TextFileOptions,
 } from "./context.ts";
 export type { Broadcast } from "@tutti/runtime";
-export { DatasetError, type DatasetErrorCode } from "./dataset-error.ts";
+export { DatasetError, type DatasetErrorCode } from "./base/dataset-error.ts";
 export type { Accumulator } from "./rdd/accumulator.ts";
 export type { Rdd } from "./rdd/rdd.ts";
 export type { ActionOptions, Actions, Aggregator, Histogram, RddCollectOptions, SavedFiles } from "./rdd/actions.ts";
@@ -60,7 +60,7 @@ export type {
 } from "./frame/frame-writer.ts";
 export type { OrderKey } from "./frame/order-key.ts";
 export { struct, t, type Int, type LongType, type ShapeOf, type Struct, type Type } from "./frame/schema.ts";
-export { decimal, interval, timestamp, type Decimal, type Interval, type Timestamp } from "./frame/values.ts";
+export { decimal, interval, timestamp, type Decimal, type Interval, type Timestamp } from "./frame/rows/values.ts";
 export { window, type Window } from "./frame/window.ts";
 export type { DataType, Field, Schema } from "./plan/data-type.ts";
 export {

@@ -2,7 +2,7 @@
  * Tasks of this package. The runtime loads them on every kind of executor.
  * @module
  */
-import { offerMlTools } from "./ml/task-tools.ts";
+import { offerMlTools } from "./ml/data/task-tools.ts";
 
 export { runRddStage } from "./rdd/run-stage.ts";
 export { runFragment } from "./embedded-engine.ts";

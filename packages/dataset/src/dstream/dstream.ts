@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { Key } from "../rdd/key.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { Widen } from "../rdd/widen.ts";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { isAttemptName } from "./attempt-name.ts";
 import type { FileAccess } from "./file-access.ts";
 import type { OutputCommitter, OutputPart } from "./output-committer.ts";

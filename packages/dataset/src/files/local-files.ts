@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { glob, link, mkdir, open, readdir, rename, rm, stat, type FileHandle } from "node:fs/promises";
 import type { Dirent, Stats } from "node:fs";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { FileAccess, FileKind, FileReader, FileWriter } from "./file-access.ts";
 
 /** The files of this machine, including mounted ones. */

@@ -1,9 +1,9 @@
 import path from "node:path";
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import { commitByRename } from "./commit-by-rename.ts";
 import type { FileAccess } from "./file-access.ts";
-import { httpFiles } from "./http-files.ts";
+import { httpFiles } from "./http/http-files.ts";
 import { localFiles } from "./local-files.ts";
 import type { OutputCommitter } from "./output-committer.ts";
 import { commitByCopy } from "./s3/commit-by-copy.ts";

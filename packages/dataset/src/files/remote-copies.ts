@@ -1,11 +1,11 @@
 import { mkdir, open, type FileHandle } from "node:fs/promises";
 import path from "node:path";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { FileReader, FileStatus } from "./file-access.ts";
 import { openSharedDirectory, type FragmentDirectory } from "./fragment-directory.ts";
 import { baseName, directoriesBetween, isRemote } from "./location.ts";
 import { chunksOf, openReader } from "./read-file.ts";
-import { recycle } from "./received-body.ts";
+import { recycle } from "./http/received-body.ts";
 
 /** The bytes [start, end) of a file. */
 export interface ByteRange {

@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { FileReader } from "./file-access.ts";
 
 /** Returns the error for a store that cannot be reached, or whose answer breaks off. `name`: a file, with its scheme. */

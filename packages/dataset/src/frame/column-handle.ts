@@ -1,11 +1,11 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { Expression, LiteralValue, SortKeyExpression } from "../plan/expression.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import type { Column } from "./column.ts";
 import { planOf } from "./frame-plan.ts";
 import type { OrderKey } from "./order-key.ts";
 import { dataTypeOf } from "./schema.ts";
-import { isDecimal, isInterval, isTimestamp } from "./values.ts";
+import { isDecimal, isInterval, isTimestamp } from "./rows/values.ts";
 import type { Window } from "./window.ts";
 
 /** All names of the interface. A class that lacks one of these methods does not compile. */

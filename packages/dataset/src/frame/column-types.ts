@@ -1,5 +1,5 @@
 import type { Int } from "./schema.ts";
-import type { Decimal, Interval, Timestamp } from "./values.ts";
+import type { Decimal, Interval, Timestamp } from "./rows/values.ts";
 
 declare const valueType: unique symbol;
 declare const nameType: unique symbol;

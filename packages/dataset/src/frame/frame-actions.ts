@@ -1,22 +1,22 @@
-import { checkCount, checkFunction } from "../check-argument.ts";
-import { DatasetError } from "../dataset-error.ts";
+import { checkCount, checkFunction } from "../base/check-argument.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { typeText, type DataType, type Schema } from "../plan/data-type.ts";
 import { explainPlan } from "../plan/explain-plan.ts";
 import type { PlanNode, PlanShape } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
-import { objectBuilder } from "../object-builder.ts";
+import { objectBuilder } from "../base/object-builder.ts";
 import type { Rdd } from "../rdd/rdd.ts";
-import type { FrameForm, FrameSplit } from "../sources/frame-split.ts";
-import { drawTable } from "./draw-table.ts";
+import type { FrameForm, FrameSplit } from "../rdd/frame-split.ts";
+import { drawTable } from "./rows/draw-table.ts";
 import type { ArrowOptions, CollectOptions, ExplainOptions, QueryOptions, ShowOptions } from "./data-frame.ts";
 import type { ColumnBatch, ExplainDetail, QueryRun } from "./frame-engine.ts";
 import type { FrameSession } from "./frame-host.ts";
 import type { FrameSource } from "./frame-source.ts";
 import { registerFrame } from "./frame-plan.ts";
-import { jsonText } from "./json-rows.ts";
+import { jsonText } from "./rows/json-rows.ts";
 import { signalOf } from "./query-signal.ts";
 import type { Struct } from "./schema.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 
 type AnyRow = Record<string, unknown>;
 
@@ -183,7 +183,7 @@ export abstract class FrameActions {
   }
 
   async toArrow({ arrow, ...options }: ArrowOptions = {}): Promise<unknown> {
-    const { arrowTable } = await import("./arrow-table.ts");
+    const { arrowTable } = await import("./rows/arrow-table.ts");
     const signal = signalOf(options);
     const plan = await this.session.resolve(this.plan, signal);
     return await arrowTable(plan.schema, this.#run(plan, { ...options, signal }), arrow);

@@ -1,7 +1,7 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { Expression } from "../plan/expression.ts";
 import type { NamedExpression } from "../plan/plan-node.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { isColumn, toExpression, toNamedExpression } from "./column-handle.ts";
 import { columnsProxy } from "./columns-proxy.ts";
 

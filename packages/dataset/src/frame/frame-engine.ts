@@ -1,7 +1,7 @@
 import type { Schema } from "../plan/data-type.ts";
 import type { FileFormat, ScanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
-import type { FrameSplit } from "../sources/frame-split.ts";
+import type { FrameSplit } from "../rdd/frame-split.ts";
 import type { QueryOptions } from "./data-frame.ts";
 import type { SaveMode, WriteOptions } from "./frame-writer.ts";
 

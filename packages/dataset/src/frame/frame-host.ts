@@ -1,14 +1,14 @@
 import type { StreamReport } from "@tutti/runtime";
-import { DatasetError } from "../dataset-error.ts";
-import { analyzePlan, analyzeSqlText, SchemaUnknown, type AnalyzerEnvironment } from "../plan/analyze-plan.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { analyzePlan, analyzeSqlText, SchemaUnknown, type AnalyzerEnvironment } from "../plan/analyze/analyze-plan.ts";
 import { leavesOf } from "../plan/leaves.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { LiteralValue } from "../plan/expression.ts";
-import { OuterUnknown } from "../plan/scope.ts";
+import { OuterUnknown } from "../plan/analyze/scope.ts";
 import type { Attachment, PlanNode, PlanShape } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import { walkPlan } from "../plan/walk-plan.ts";
-import { optimize } from "../rules/optimize.ts";
+import { optimize } from "../plan/rules/optimize.ts";
 import type { Lineage } from "../rdd/lineage.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";

@@ -1,6 +1,6 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 
 const plans = new WeakMap<object, PlanNode>();
 

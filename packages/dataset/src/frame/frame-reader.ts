@@ -1,9 +1,9 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { FileFormat } from "../plan/plan-node.ts";
 import type { Schema } from "../plan/data-type.ts";
-import { shorten } from "../shorten.ts";
-import { encodingOf } from "../sources/text-encoding.ts";
-import { textFormatOf } from "../sources/text-format.ts";
+import { shorten } from "../base/shorten.ts";
+import { encodingOf } from "../formats/text/text-encoding.ts";
+import { textFormatOf } from "../formats/text/text-format.ts";
 import type { Row, Shape } from "./column-types.ts";
 import type { DataFrame } from "./data-frame.ts";
 import { createFrame } from "./data-frame-handle.ts";

@@ -1,6 +1,6 @@
-import { checkFraction, checkSeed } from "../check-argument.ts";
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { checkFraction, checkSeed } from "../base/check-argument.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import { createColumn, toExpression } from "./column-handle.ts";
 import type { Column } from "./column.ts";
 import type { QueryOptions } from "./data-frame.ts";

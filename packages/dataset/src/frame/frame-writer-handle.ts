@@ -1,9 +1,9 @@
-import { DatasetError } from "../dataset-error.ts";
-import { indexOfName } from "../plan/scope.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { indexOfName } from "../plan/analyze/scope.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import type { FileFormat } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { signalOf } from "./query-signal.ts";
 import type { FrameSession } from "./frame-host.ts";
 import type { FrameWriter, SaveMode, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame-writer.ts";

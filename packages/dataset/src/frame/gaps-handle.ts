@@ -1,6 +1,6 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { PlanNode, PlanShape } from "../plan/plan-node.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { literalOf } from "./column-handle.ts";
 
 interface DropOptions {

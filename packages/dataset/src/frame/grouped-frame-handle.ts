@@ -1,7 +1,7 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { Expression, LiteralValue } from "../plan/expression.ts";
 import type { AggregateNode, PlanNode, PlanShape } from "../plan/plan-node.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { literalOf } from "./column-handle.ts";
 import { namedColumns } from "./frame-arguments.ts";
 

@@ -1,6 +1,6 @@
 import type { RowOf, Shape } from "./column-types.ts";
 import type { Struct } from "./schema.ts";
-import type { Timestamp } from "./values.ts";
+import type { Timestamp } from "./rows/values.ts";
 
 /** The rows of one key, and what the program keeps about it. */
 export interface StateGroup<S extends Shape, K, T extends Shape> {

@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { LiteralValue } from "../plan/expression.ts";
 import type { AggregateNode, PlanNode } from "../plan/plan-node.ts";
 import { literalOf } from "./column-handle.ts";

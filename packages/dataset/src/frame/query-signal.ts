@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { QueryOptions } from "./data-frame.ts";
 
 /** Ends of queries in milliseconds since 1970, by their signals. A timer cannot fire while JavaScript is busy. */

@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import {
   arrayOf,
   binaryType,
@@ -19,9 +19,9 @@ import {
   type Schema,
 } from "../plan/data-type.ts";
 import { checkDistinct } from "../plan/column-names.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import type { Shape } from "./column-types.ts";
-import type { Decimal, Interval, Timestamp } from "./values.ts";
+import type { Decimal, Interval, Timestamp } from "./rows/values.ts";
 
 declare const intBrand: unique symbol;
 declare const typeValue: unique symbol;

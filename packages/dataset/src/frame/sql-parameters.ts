@@ -1,6 +1,6 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { suggest } from "../plan/nearest-names.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 
 /** Texts, names in quotes and comments, in which nothing is a parameter; then `::`, `:name` and `?`. */
 const pattern = /'(?:[^']|'')*'|"(?:[^"]|"")*"|--[^\n]*|\/\*[^]*?\*\/|\$\$[^]*?\$\$|::|:([A-Za-z_][A-Za-z0-9_]*)|\?/g;

@@ -1,12 +1,12 @@
 import type { AnyFunction } from "@tutti/runtime";
-import { checkFunction } from "../check-argument.ts";
-import { DatasetError } from "../dataset-error.ts";
+import { checkFunction } from "../base/check-argument.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { computedPlan, keyColumn } from "./computed-rows.ts";
 import type { FrameSession } from "./frame-host.ts";
 import type { GroupParts } from "./grouped-frame-handle.ts";
-import { rowsInMemory } from "./rows-in-memory.ts";
+import { rowsInMemory } from "./rows/rows-in-memory.ts";
 import type { Struct } from "./schema.ts";
 import { Groups, updateGroups } from "./update-groups.ts";
 

@@ -1,9 +1,9 @@
 import type { AnyFunction } from "@tutti/runtime";
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import { keyColumn } from "./computed-rows.ts";
-import { jsonText } from "./json-rows.ts";
-import type { Timestamp } from "./values.ts";
+import { jsonText } from "./rows/json-rows.ts";
+import type { Timestamp } from "./rows/values.ts";
 
 type AnyRow = Record<string, unknown>;
 

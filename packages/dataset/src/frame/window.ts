@@ -1,11 +1,11 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { WindowBound, WindowSpec } from "../plan/expression.ts";
-import { intervalOf, spanOf, type IntervalLiteral } from "../plan/interval-literal.ts";
-import { shorten } from "../shorten.ts";
+import { intervalOf, spanOf, type IntervalLiteral } from "../plan/parse/interval-literal.ts";
+import { shorten } from "../base/shorten.ts";
 import { literalOf, toExpression, toSortKey } from "./column-handle.ts";
 import type { Valued } from "./column-types.ts";
 import type { OrderKey } from "./order-key.ts";
-import { isInterval, type Interval } from "./values.ts";
+import { isInterval, type Interval } from "./rows/values.ts";
 
 /** The rows that a window function uses for each row. */
 export interface Window {

@@ -1,7 +1,7 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { RddHandle } from "../rdd/rdd-handle.ts";
 import type { Rdd } from "../rdd/rdd.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import type { EdgeRow } from "./edge-part.ts";
 import { GraphHandle } from "./graph-handle.ts";
 import type { Graph } from "./graph.ts";

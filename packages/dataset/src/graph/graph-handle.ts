@@ -1,7 +1,7 @@
-import { checkCount, checkFunction } from "../check-argument.ts";
-import { DatasetError } from "../dataset-error.ts";
+import { checkCount, checkFunction } from "../base/check-argument.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { Rdd } from "../rdd/rdd.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import type { EdgeRow } from "./edge-part.ts";
 import type { LabelPropagationOptions, MessageFunctions, PregelOptions, VertexValues } from "./graph.ts";
 import { describeParts, readKept, type GraphParts } from "./graph-parts.ts";

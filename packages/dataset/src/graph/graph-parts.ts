@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { createRdd } from "../rdd/create-rdd.ts";
 import type { ActionOptions } from "../rdd/actions.ts";
 import type { Lineage } from "../rdd/lineage.ts";

@@ -7,7 +7,7 @@ import {
   type StageInput,
 } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { addNotes } from "../rdd/accumulator.ts";
 import { kernels, type KernelName } from "./kernels/kernels.ts";
 import type { GraphParts } from "./graph-parts.ts";

@@ -1,5 +1,5 @@
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import type { GraphParts } from "./graph-parts.ts";
 import type { PathArgs } from "./kernels/shortest-paths.ts";
 import { releaseState, repeatRound, runInTurn, runRound, type GraphRunOptions, type StateKey } from "./run-round.ts";

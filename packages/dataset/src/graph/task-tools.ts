@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { edgePartOperator } from "./edge-part.ts";
 import { distanceMaps } from "./distance-maps.ts";
 import { unpackColumn } from "./packed-column.ts";

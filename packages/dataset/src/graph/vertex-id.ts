@@ -1,5 +1,5 @@
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 
 /** Ids are compared by content. `1`, `1n` and `"1"` are different ids. */
 export type VertexId = string | number | bigint;

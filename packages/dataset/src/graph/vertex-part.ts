@@ -1,6 +1,6 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { PartitionOperator } from "../rdd/partition-steps.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { ownerOf, type EdgePart } from "./edge-part.ts";
 import { packColumn, unpackColumn, type PackedColumn } from "./packed-column.ts";
 import { checkId, type VertexId } from "./vertex-id.ts";

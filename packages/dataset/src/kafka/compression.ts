@@ -1,5 +1,5 @@
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import type { RecordWriterOptions } from "./topic-log.ts";
 
 const compressions: readonly unknown[] = ["gzip", "snappy", "lz4", "zstd", undefined];

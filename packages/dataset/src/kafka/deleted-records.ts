@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { RecordRange, RecordReaderOptions } from "./topic-log.ts";
 
 /**

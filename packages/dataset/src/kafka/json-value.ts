@@ -1,8 +1,8 @@
-import { DatasetError } from "../dataset-error.ts";
-import { decimal, timestamp } from "../frame/values.ts";
-import { fitsType } from "../frame/rows-in-memory.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { decimal, timestamp } from "../frame/rows/values.ts";
+import { fitsType } from "../frame/rows/rows-in-memory.ts";
 import { typeText, type DataType, type Schema } from "../plan/data-type.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 
 /** Converts a parsed value of JSON. `at` is its path in the errors. */
 type Convert = (json: unknown, at: string) => unknown;

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { Struct } from "../frame/schema.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import type { StreamSource } from "../streaming/stream-source.ts";
 import { createdAgain } from "./deleted-records.ts";
 import type { KafkaOptions } from "./kafka-options.ts";

@@ -1,6 +1,6 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { Int, Struct } from "../frame/schema.ts";
-import { timestamp, type Timestamp } from "../frame/values.ts";
+import { timestamp, type Timestamp } from "../frame/rows/values.ts";
 import {
   arrayOf,
   binaryType,
@@ -12,7 +12,7 @@ import {
   type Field,
   type Schema,
 } from "../plan/data-type.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { jsonReader } from "./json-value.ts";
 import type { StoredRecord } from "./topic-log.ts";
 

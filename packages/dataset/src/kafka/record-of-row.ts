@@ -1,7 +1,7 @@
-import { DatasetError } from "../dataset-error.ts";
-import { jsonText } from "../frame/json-rows.ts";
-import { isTimestamp } from "../frame/values.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { jsonText } from "../frame/rows/json-rows.ts";
+import { isTimestamp } from "../frame/rows/values.ts";
+import { shorten } from "../base/shorten.ts";
 import { isTopicName } from "./record-places.ts";
 import type { NewRecord, RecordHeader } from "./topic-log.ts";
 

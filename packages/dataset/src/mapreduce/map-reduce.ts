@@ -1,6 +1,6 @@
-import { checkFunction } from "../check-argument.ts";
+import { checkFunction } from "../base/check-argument.ts";
 import type { Context } from "../context.ts";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { Accumulator } from "../rdd/accumulator.ts";
 import type { ActionOptions } from "../rdd/actions.ts";
 import type { ActionsHandle } from "../rdd/actions-handle.ts";

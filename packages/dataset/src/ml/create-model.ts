@@ -1,9 +1,9 @@
-import { checkFraction } from "../check-argument.ts";
-import { DatasetError } from "../dataset-error.ts";
+import { checkFraction } from "../base/check-argument.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { NamedColumns, DataFrame } from "../frame/data-frame.ts";
 import { planOf } from "../frame/frame-plan.ts";
-import { shorten } from "../shorten.ts";
-import { featureNames, type FeatureList } from "./feature-columns.ts";
+import { shorten } from "../base/shorten.ts";
+import { featureNames, type FeatureList } from "./data/feature-columns.ts";
 
 /** Version of the plain data of models. */
 export const modelVersion = 1;

@@ -1,5 +1,5 @@
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import { checkVersion, modelVersion, type ModelData } from "./create-model.ts";
 import type { AddedBy, Estimator, FitOptions, Model, ModelOf, NeededBy, WithColumns } from "./stage.ts";
 

@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { isNumeric, typeText, type DataType } from "./data-type.ts";
 
 /** Refuses the casts that Spark's ANSI mode refuses. */

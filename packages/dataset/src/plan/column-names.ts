@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { expressionText } from "./expression-text.ts";
 import type { Expression } from "./expression.ts";
 import type { Resolved } from "./resolved-plan.ts";

@@ -1,4 +1,4 @@
-import { hideSecrets } from "../hide-secrets.ts";
+import { hideSecrets } from "../base/hide-secrets.ts";
 import { typeText } from "./data-type.ts";
 import { callText, caseText, literalText } from "./expression-text.ts";
 import type { Resolved, ResolvedPlan, ResolvedSortKey } from "./resolved-plan.ts";

@@ -1,8 +1,8 @@
 import { assert, createPrng, mixSeed } from "@tutti/stdx";
-import { checkCount, checkFunction, checkPlainData, checkSeed } from "../check-argument.ts";
-import { DatasetError } from "../dataset-error.ts";
-import { partName, writeDirectory } from "../sinks/output-directory.ts";
-import { jsonOf } from "../sinks/json-text.ts";
+import { checkCount, checkFunction, checkPlainData, checkSeed } from "../base/check-argument.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { partName, writeDirectory } from "../files/output-directory.ts";
+import { jsonOf } from "../formats/text/json-text.ts";
 import type { Struct } from "../frame/schema.ts";
 import type { ActionOptions, Histogram, RddCollectOptions, SavedFiles } from "./actions.ts";
 import { addToSketch, emptySketch, estimateDistinct, mergeSketches } from "./distinct-sketch.ts";

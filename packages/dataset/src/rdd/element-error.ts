@@ -1,5 +1,5 @@
 import { RuntimeError } from "@tutti/runtime";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 
 /** Adds the source element to the error of a user's function. */
 export function elementError(thrown: unknown, element: unknown): RuntimeError {

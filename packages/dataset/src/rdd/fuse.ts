@@ -1,6 +1,6 @@
 import type { AnyFunction } from "@tutti/runtime";
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import { elementError } from "./element-error.ts";
 import { isComposite } from "./key.ts";
 import type { Combine, KeyedTable } from "./keyed-table.ts";

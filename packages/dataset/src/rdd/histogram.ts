@@ -1,5 +1,5 @@
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import type { Statistics } from "./statistics.ts";
 
 const bucketsMax = 1_000_000;

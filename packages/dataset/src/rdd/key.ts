@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 
 /**
  * Keys of groups, joins and counts: primitives, dates, and arrays or plain objects of keys.

@@ -1,6 +1,6 @@
 import type { AnyFunction, KeepPlace } from "@tutti/runtime";
-import type { FrameForm, FrameSplit } from "../sources/frame-split.ts";
-import type { NumberRange } from "../sources/number-range.ts";
+import type { FrameForm, FrameSplit } from "./frame-split.ts";
+import type { NumberRange } from "./number-range.ts";
 
 /**
  * Describes how to compute an RDD. A lineage is frozen and lazy, and RDDs built on it share it. Creating it runs

@@ -1,8 +1,8 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
-import { DatasetError } from "../dataset-error.ts";
-import { encodeBlock } from "../sinks/object-blocks.ts";
-import { openPartFile, type PartFile } from "../sinks/output-directory.ts";
-import { encodeLines } from "../sinks/text-lines.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { encodeBlock } from "../formats/object/object-blocks.ts";
+import { openPartFile, type PartFile } from "../files/output-directory.ts";
+import { encodeLines } from "../formats/text/text-lines.ts";
 import { pairError, type LoopSink } from "./fuse.ts";
 import { hashKey } from "./key.ts";
 import { createKeyedTable, cutByKey, type Combine } from "./keyed-table.ts";

@@ -1,4 +1,4 @@
-import { checkFunction, checkPartitionCount, checkPlainData, checkRdd } from "../check-argument.ts";
+import { checkFunction, checkPartitionCount, checkPlainData, checkRdd } from "../base/check-argument.ts";
 import type { PartitionerOptions } from "./pair-transformations.ts";
 import { TransformationsHandle, type Grouped } from "./transformations-handle.ts";
 import type { PartitionOptions, SortOptions } from "./transformations.ts";

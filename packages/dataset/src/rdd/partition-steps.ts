@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { TaskContext } from "@tutti/runtime";
 import { createPrng, mixSeed, type Prng } from "@tutti/stdx";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { listOf } from "./fuse.ts";
 import type { Branch, PartitionStep } from "./program.ts";
 import { closureAt, rowsAt } from "./stage-access.ts";

@@ -1,6 +1,6 @@
 import type { AnyFunction, JobGraph, KeepPlace, OutputSource, Stage, StageInput, TaskModule } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { isStackOverflow, rddTooDeep } from "../too-deep.ts";
 import type { Lineage, NarrowNode, SourceNode, WideNode } from "./lineage.ts";
 import type { Branch, Sink, Source, StageProgram, Step } from "./program.ts";

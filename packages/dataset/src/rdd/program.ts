@@ -1,4 +1,4 @@
-import type { FrameForm } from "../sources/frame-split.ts";
+import type { FrameForm } from "./frame-split.ts";
 
 /**
  * Describes the work of an RDD stage as plain data. Functions are positions in the closures of the stage, and inputs

@@ -1,8 +1,8 @@
 import { RuntimeError, type AnyFunction, type Executor, type JobResult, type TaskModule } from "@tutti/runtime";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { planParquetRanges } from "../embedded-engine.ts";
-import { planTextSplits } from "../sources/text.ts";
-import { planWholeFiles } from "../sources/whole-file.ts";
+import { planTextSplits } from "../formats/text/text.ts";
+import { planWholeFiles } from "../formats/text/whole-file.ts";
 import { addNotes, type AccumulatorState } from "./accumulator.ts";
 import type { ActionOptions } from "./actions.ts";
 import { sourcesOf, type Lineage, type SourceNode } from "./lineage.ts";

@@ -1,11 +1,11 @@
 import type { TaskContext } from "@tutti/runtime";
 import { readParquetRows, readSplitWork, type ParquetRange } from "../embedded-engine.ts";
-import { objectBuilder } from "../object-builder.ts";
-import type { FrameForm, FrameSplit } from "../sources/frame-split.ts";
-import { numbersOf, type NumberRange } from "../sources/number-range.ts";
-import { readObjectFile } from "../sources/object-file.ts";
-import { readTextLines, type TextSplit } from "../sources/text.ts";
-import { readWholeFile } from "../sources/whole-file.ts";
+import { objectBuilder } from "../base/object-builder.ts";
+import type { FrameForm, FrameSplit } from "./frame-split.ts";
+import { numbersOf, type NumberRange } from "./number-range.ts";
+import { readObjectFile } from "../formats/object/object-file.ts";
+import { readTextLines, type TextSplit } from "../formats/text/text.ts";
+import { readWholeFile } from "../formats/text/whole-file.ts";
 import { createLoop, pairError } from "./fuse.ts";
 import { createGroups } from "./external-groups.ts";
 import { sortBlocks } from "./external-sort.ts";

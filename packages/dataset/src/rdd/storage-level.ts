@@ -1,6 +1,6 @@
 import type { KeepPlace } from "@tutti/runtime";
-import { DatasetError } from "../dataset-error.ts";
-import { shorten } from "../shorten.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 
 /**
  * Storage of the rows that `persist` keeps, with Spark's names.

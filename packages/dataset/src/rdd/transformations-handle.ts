@@ -1,5 +1,5 @@
-import { checkFraction, checkFunction, checkPartitionCount, checkRdd, checkSeed } from "../check-argument.ts";
-import { DatasetError } from "../dataset-error.ts";
+import { checkFraction, checkFunction, checkPartitionCount, checkRdd, checkSeed } from "../base/check-argument.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { PartitionOperator } from "./partition-steps.ts";
 import { RddHandle } from "./rdd-handle.ts";
 import { keepPlaceOf, type StorageLevel } from "./storage-level.ts";

@@ -1,7 +1,7 @@
 import { tableFromIPC, Type, type Batch } from "@uwdata/flechette";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { ColumnBatch } from "../frame/frame-engine.ts";
-import { createDecimal, createInterval, createTimestamp, plainDate, safeNumber } from "../frame/values.ts";
+import { createDecimal, createInterval, createTimestamp, plainDate, safeNumber } from "../frame/rows/values.ts";
 import { typeText, type DataType, type Field, type Schema } from "../plan/data-type.ts";
 
 type Values = ArrayLike<unknown>;

@@ -1,6 +1,6 @@
 import { Http2SessionManager, createGrpcTransport } from "@connectrpc/connect-node";
 import { createClient, type Client, type Interceptor } from "@connectrpc/connect";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { SparkConnectService } from "./wire/base_pb.js";
 import { SparkConnectService as service } from "./wire/base_pb.js";
 import type { SparkAddress } from "./connection-string.ts";

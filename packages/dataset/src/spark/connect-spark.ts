@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { env } from "node:process";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { createFrame } from "../frame/data-frame-handle.ts";
 import type { Row, Shape } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { createFrameSource, type FrameSource } from "../frame/frame-source.ts";
 import type { Struct } from "../frame/schema.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { openChannel, type SparkTls, type SparkToken } from "./channel.ts";
 import { clusterFunction, type ClusterFunctions } from "./cluster-function.ts";
 import { isLoopback, parseConnectionString, type SparkAddress } from "./connection-string.ts";

@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 
 /** The parts of a connection string: `sc://host:port/;name=value;…`. */
 export interface SparkAddress {

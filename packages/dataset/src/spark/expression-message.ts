@@ -1,5 +1,5 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { DataType } from "../plan/data-type.ts";
 import type { LiteralValue } from "../plan/expression.ts";
 import { toSparkType } from "./spark-type.ts";

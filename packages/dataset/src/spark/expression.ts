@@ -1,7 +1,7 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { WindowBound } from "../plan/expression.ts";
 import { doubleType, intervalType, intType, timestampNtzType, type DataType } from "../plan/data-type.ts";
-import { spanOf } from "../plan/interval-literal.ts";
+import { spanOf } from "../plan/parse/interval-literal.ts";
 import { functionOf } from "../plan/functions/catalogue.ts";
 import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../plan/resolved-plan.ts";
 import type { MessageInitShape } from "@bufbuild/protobuf";

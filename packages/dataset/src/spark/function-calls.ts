@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { DataType } from "../plan/data-type.ts";
 import { signatureOf } from "../plan/functions/js-call.ts";
 import type { Resolved } from "../plan/resolved-plan.ts";

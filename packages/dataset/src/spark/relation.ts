@@ -1,5 +1,5 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { ResolvedHole, ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import { compileExpression, compilePredicate, compileSortKey, type NameScope } from "./expression.ts";
 import { alias, attribute, call, literal, type ExpressionInit } from "./expression-message.ts";

@@ -1,6 +1,6 @@
 import * as arrow from "@uwdata/flechette";
 import type { DataType } from "../plan/data-type.ts";
-import { arrowLayout, entryOf, type ArrowLayout } from "../frame/arrow-layout.ts";
+import { arrowLayout, entryOf, type ArrowLayout } from "../frame/rows/arrow-layout.ts";
 import type { RowsInMemory } from "../frame/frame-engine.ts";
 
 type ArrowType = ReturnType<typeof arrow.int32>;

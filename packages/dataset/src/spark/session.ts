@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { throwIfAborted } from "../frame/query-signal.ts";
 import type { Channel } from "./channel.ts";
 import { failureOf, fromSpark } from "./spark-error.ts";

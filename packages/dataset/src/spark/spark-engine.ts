@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { ColumnBatch, FrameEngine, QueryRun, SaveTarget, TableTarget } from "../frame/frame-engine.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";

@@ -1,6 +1,6 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { fromBinary } from "@bufbuild/protobuf";
-import { DatasetError, type DatasetErrorCode } from "../dataset-error.ts";
+import { DatasetError, type DatasetErrorCode } from "../base/dataset-error.ts";
 import { ErrorInfoSchema } from "./wire/error_info_pb.js";
 
 /** Codes of Spark's error conditions, by how their names begin. The first one that fits counts. */

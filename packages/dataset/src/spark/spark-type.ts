@@ -1,5 +1,5 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { DataType, Field, Schema } from "../plan/data-type.ts";
 import type { DataType as SparkType, DataType_StructField, DataTypeSchema } from "./wire/types_pb.js";
 

@@ -1,5 +1,5 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { SaveTarget, TableTarget } from "../frame/frame-engine.ts";
 import type { SaveMode } from "../frame/frame-writer.ts";
 import { tableIdentifier } from "./expression-message.ts";

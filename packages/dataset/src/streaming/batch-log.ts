@@ -1,9 +1,9 @@
 import path from "node:path";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { FileAccess } from "../files/file-access.ts";
 import { locate, type Location } from "../files/location.ts";
 import { readWhole } from "../files/read-file.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import type { StoredState } from "./state/state-store.ts";
 
 /** The input of a batch. It is stored before the batch runs, so that a repeated batch has the same rows. */

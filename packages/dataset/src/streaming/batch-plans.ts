@@ -3,7 +3,7 @@ import { createFrame } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import type { RowsInMemory } from "../frame/frame-engine.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
-import { rowsInMemory } from "../frame/rows-in-memory.ts";
+import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";

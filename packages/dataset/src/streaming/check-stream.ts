@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { Resolved, ResolvedPlan } from "../plan/resolved-plan.ts";
 import { someExpression } from "../plan/walk-expression.ts";
 import { expressionsOf, inputsOf, subqueriesOf } from "../plan/walk-plan.ts";

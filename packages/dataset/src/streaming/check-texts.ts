@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
 import type { TextPlan } from "../plan/resolved-plan.ts";
 import { BatchPlans } from "./batch-plans.ts";

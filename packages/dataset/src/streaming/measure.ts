@@ -1,9 +1,9 @@
 import type { Shape } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import type { Timestamp } from "../frame/values.ts";
+import type { Timestamp } from "../frame/rows/values.ts";
 import { longType, timestampType } from "../plan/data-type.ts";
 import type { Resolved, ResolvedPlan } from "../plan/resolved-plan.ts";
-import { columnAt } from "../plan/scope.ts";
+import { columnAt } from "../plan/analyze/scope.ts";
 
 /** A number about the rows of a plan: how many there are, or the first or last time in a column. */
 export type Measure =

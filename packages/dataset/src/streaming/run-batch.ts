@@ -2,7 +2,7 @@ import type { ComputedRows } from "../frame/computed-rows.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
 import { findPlan } from "../frame/frame-plan.ts";
 import { Groups, updateGroups } from "../frame/update-groups.ts";
-import { fixTime } from "../physical/fix-time.ts";
+import { fixTime } from "../plan/physical/fix-time.ts";
 import type { Attachment } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import type { BatchEnd, BatchStart } from "./batch-log.ts";

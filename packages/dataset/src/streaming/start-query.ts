@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import { entryName } from "../files/location.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
 import { typeText, type Schema } from "../plan/data-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { memoryBatchLog, openBatchLog, type BatchLog } from "./batch-log.ts";
 import { checkStream } from "./check-stream.ts";
 import { checkTexts } from "./check-texts.ts";

@@ -1,4 +1,4 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { Attachment, PlanNode } from "../plan/plan-node.ts";

@@ -1,5 +1,5 @@
 import type { Context } from "../context.ts";
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame, Row, RowOf, Shape } from "../frame/column-types.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
@@ -12,9 +12,9 @@ import {
 } from "../frame/frame-reader.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
 import { t, struct, type Struct } from "../frame/schema.ts";
-import type { Timestamp } from "../frame/values.ts";
+import type { Timestamp } from "../frame/rows/values.ts";
 import type { Schema } from "../plan/data-type.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../base/shorten.ts";
 import { fileSource } from "./sources/file-source.ts";
 import { iterableSource } from "./sources/iterable-source.ts";
 import { queueSource } from "./sources/queue-source.ts";

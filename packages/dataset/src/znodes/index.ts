@@ -4,7 +4,7 @@
  * @module
  */
 import { struct, t, type Int, type Struct } from "../frame/schema.ts";
-import type { Timestamp } from "../frame/values.ts";
+import type { Timestamp } from "../frame/rows/values.ts";
 import type { ZnodeClient } from "./znode-client.ts";
 
 export type { ZnodeChange, ZnodeClient, ZnodeData, ZnodeTransaction, ZnodeWatchOptions } from "./znode-client.ts";

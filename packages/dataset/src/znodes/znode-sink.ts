@@ -1,7 +1,7 @@
-import { DatasetError } from "../dataset-error.ts";
+import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import { jsonText } from "../frame/json-rows.ts";
+import { jsonText } from "../frame/rows/json-rows.ts";
 import { hasCode, repeated, type ZnodeClient, type ZnodeTransaction } from "./znode-client.ts";
 
 /** Options of a sink that writes rows to znodes. */

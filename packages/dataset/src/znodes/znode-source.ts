@@ -1,4 +1,4 @@
-import { timestamp } from "../frame/values.ts";
+import { timestamp } from "../frame/rows/values.ts";
 import { News } from "../streaming/sources/news.ts";
 import type { StreamSource } from "../streaming/stream-source.ts";
 import { hasCode, repeated, type ZnodeClient, type ZnodeData } from "./znode-client.ts";

@@ -3,8 +3,8 @@ import path from "node:path";
 import { assert } from "@tutti/stdx";
 import { afterAll, expect, test } from "vitest";
 import { createContext, type Context } from "../../src/index.ts";
-import { connectEngine } from "../../src/engine/duckdb.ts";
-import { fromEngineType } from "../../src/engine/engine-type.ts";
+import { connectEngine } from "../../src/duckdb/connection/duckdb.ts";
+import { fromEngineType } from "../../src/duckdb/values/engine-type.ts";
 import { typeText, type DataType } from "../../src/plan/data-type.ts";
 import { answerOf, answersOf, compiledCases, isSame, keyOf, parseCase, type Answer, type Case } from "./run-case.ts";
 

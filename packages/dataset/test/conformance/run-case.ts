@@ -1,9 +1,9 @@
 import { call, col, lit, when, type Column, type DataFrame, type FrameSource } from "../../src/index.ts";
 import { createColumn, toExpression } from "../../src/frame/column-handle.ts";
-import { createDecimal, createTimestamp, isDecimal, isTimestamp } from "../../src/frame/values.ts";
+import { createDecimal, createTimestamp, isDecimal, isTimestamp } from "../../src/frame/rows/values.ts";
 import type { FrameSession } from "../../src/frame/frame-host.ts";
 import type { DataType } from "../../src/plan/data-type.ts";
-import { parseType, sparkTypeText } from "../../src/plan/parse-type.ts";
+import { parseType, sparkTypeText } from "../../src/plan/parse/parse-type.ts";
 import type { PlanNode } from "../../src/plan/plan-node.ts";
 
 /** An engine's answer to an expression. */

@@ -19,7 +19,7 @@ import {
   lit,
   udf,
 } from "../../src/index.ts";
-import { connectEngine, sqlText } from "../../src/engine/duckdb.ts";
+import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
 import { runFragment } from "../../src/worker.ts";
 
 const tutti = createContext();

@@ -1,8 +1,8 @@
 import path from "node:path";
 import { expect, test } from "vitest";
-import { connectEngine, sqlText } from "../../src/engine/duckdb.ts";
+import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
 import { openWithFolder } from "../open-with-folder.ts";
-import { planParquetRanges } from "../../src/engine/parquet-rows.ts";
+import { planParquetRanges } from "../../src/duckdb/scan/parquet-rows.ts";
 
 const { tutti, directory } = await openWithFolder();
 

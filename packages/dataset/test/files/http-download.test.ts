@@ -6,7 +6,7 @@ import { createServer as createTcpServer, type AddressInfo, type Server, type So
 import { getCACertificates, setDefaultCACertificates } from "node:tls";
 import { hasOpenssl, makeCertificate } from "@tutti/testkit";
 import { afterEach, expect, test } from "vitest";
-import { bodyOf, openHttp } from "../../src/files/http-client.ts";
+import { bodyOf, openHttp } from "../../src/files/http/http-client.ts";
 
 const content = randomBytes(3_000_000);
 const closing: (() => void)[] = [];

@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { openPartFile, partName, writeDirectory } from "../../src/sinks/output-directory.ts";
-import { planTextSplits } from "../../src/sources/text.ts";
+import { openPartFile, partName, writeDirectory } from "../../src/files/output-directory.ts";
+import { planTextSplits } from "../../src/formats/text/text.ts";
 
 let directory = "";
 beforeAll(async () => {

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { fromEngine } from "../../src/engine/engine-error.ts";
+import { fromEngine } from "../../src/duckdb/connection/engine-error.ts";
 import { afterAll, expect, test } from "vitest";
 import {
   col,

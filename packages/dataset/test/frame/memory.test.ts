@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { rowsInMemory } from "../../src/frame/rows-in-memory.ts";
+import { rowsInMemory } from "../../src/frame/rows/rows-in-memory.ts";
 import { openSession } from "../rules/check-plans.ts";
 
 test("rows in memory are released with the last plan that reads them", async () => {

@@ -1,10 +1,10 @@
-import { DatasetError } from "../../src/dataset-error.ts";
+import { DatasetError } from "../../src/base/dataset-error.ts";
 import type { ColumnBatch, FrameEngine, QueryRun } from "../../src/frame/frame-engine.ts";
 import type { Schema } from "../../src/plan/data-type.ts";
 import type { LiteralValue } from "../../src/plan/expression.ts";
 import type { Resolved, ResolvedPlan } from "../../src/plan/resolved-plan.ts";
-import { openPartFile, partName, writeDirectory } from "../../src/sinks/output-directory.ts";
-import { encodeLines } from "../../src/sinks/text-lines.ts";
+import { openPartFile, partName, writeDirectory } from "../../src/files/output-directory.ts";
+import { encodeLines } from "../../src/formats/text/text-lines.ts";
 
 type Value = unknown;
 type Rows = readonly (readonly Value[])[];

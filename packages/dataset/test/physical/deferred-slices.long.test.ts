@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { count, createContext, struct, sum, t, type Context } from "../../src/index.ts";
-import { connectEngine, sqlText } from "../../src/engine/duckdb.ts";
+import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
 import { startTestCluster } from "../../../runtime/test/cluster/worker-processes.ts";
 import { packageFolder } from "../rdd/on-workers.ts";
 

@@ -22,7 +22,7 @@ import {
 } from "../../src/index.ts";
 import { startTestCluster } from "../../../runtime/test/cluster/worker-processes.ts";
 import { packageFolder } from "../rdd/on-workers.ts";
-import { connectEngine, sqlText } from "../../src/engine/duckdb.ts";
+import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
 
 const Rows = struct({ i: t.long, k: t.long, d: t.decimal(10, 2) });
 

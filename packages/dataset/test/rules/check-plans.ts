@@ -1,15 +1,15 @@
 import type { Executor } from "@tutti/runtime";
 import fc from "fast-check";
 import { expect } from "vitest";
-import { createFrameEngine } from "../../src/engine/frame-engine.ts";
+import { createFrameEngine } from "../../src/duckdb/duckdb-engine.ts";
 import { createFrame } from "../../src/frame/data-frame-handle.ts";
 import { createFrameSession, type FrameSession } from "../../src/frame/frame-host.ts";
 import { planOf } from "../../src/frame/frame-plan.ts";
-import { rowsInMemory } from "../../src/frame/rows-in-memory.ts";
+import { rowsInMemory } from "../../src/frame/rows/rows-in-memory.ts";
 import type { DataFrame, Row } from "../../src/index.ts";
-import { objectBuilder } from "../../src/object-builder.ts";
+import { objectBuilder } from "../../src/base/object-builder.ts";
 import type { ResolvedPlan } from "../../src/plan/resolved-plan.ts";
-import { optimize, rules } from "../../src/rules/optimize.ts";
+import { optimize, rules } from "../../src/plan/rules/optimize.ts";
 import { canonical, rowList, Rows, step, type ModelRow } from "./random-plans.ts";
 
 /** A way to run plans: as a whole on the engine of this process, or in parts as tasks of an executor. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createTypeGuess } from "../../src/sources/guess-type.ts";
-import { textFormatOf } from "../../src/sources/text-format.ts";
+import { createTypeGuess } from "../../src/formats/csv/guess-type.ts";
+import { textFormatOf } from "../../src/formats/text/text-format.ts";
 
 function guess(texts: readonly string[], options: Readonly<Record<string, string>> = {}): string {
   const made = createTypeGuess(textFormatOf(options));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sniffCsv, type CsvHints } from "../../src/sources/sniff-csv.ts";
+import { sniffCsv, type CsvHints } from "../../src/formats/csv/sniff-csv.ts";
 
 const defaults: CsvHints = {
   separator: undefined,

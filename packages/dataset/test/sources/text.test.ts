@@ -5,7 +5,7 @@ import { gzipSync, zstdCompressSync } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createContext } from "../../src/index.ts";
-import { planTextSplits, readTextLines } from "../../src/sources/text.ts";
+import { planTextSplits, readTextLines } from "../../src/formats/text/text.ts";
 
 let directory: string;
 beforeAll(async () => {

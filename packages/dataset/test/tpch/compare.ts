@@ -1,7 +1,7 @@
 import path from "node:path";
 import { DuckDBInstance, type DuckDBConnection } from "@duckdb/node-api";
-import { sqlText } from "../../src/engine/duckdb.ts";
-import { isDecimal, isTimestamp } from "../../src/frame/values.ts";
+import { sqlText } from "../../src/duckdb/connection/duckdb.ts";
+import { isDecimal, isTimestamp } from "../../src/frame/rows/values.ts";
 import { tableNames } from "./tables.ts";
 
 type AnyRow = Readonly<Record<string, unknown>>;

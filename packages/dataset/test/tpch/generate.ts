@@ -1,5 +1,5 @@
 import path from "node:path";
-import { connectEngine, sqlText } from "../../src/engine/duckdb.ts";
+import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
 
 const list = (words: string): string => `[${words.split("|").map(sqlText).join(", ")}]`;
 

@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { encodeToken, parseTokens, parseTokenText, type HadoopToken } from "./token-file.ts";
 import { readEnvironment } from "../read-environment.ts";
 

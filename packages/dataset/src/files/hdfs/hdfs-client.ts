@@ -1,7 +1,14 @@
 import { Readable } from "node:stream";
 import { userInfo } from "node:os";
-import { DatasetError, type DatasetErrorCode } from "../../dataset-error.ts";
-import { bodyOf, openHttp, startUpload, type HttpAnswer, type HttpStream, type HttpUpload } from "../http-client.ts";
+import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
+import {
+  bodyOf,
+  openHttp,
+  startUpload,
+  type HttpAnswer,
+  type HttpStream,
+  type HttpUpload,
+} from "../http/http-client.ts";
 import { pauseAfter } from "../pause.ts";
 import { unreachable } from "../unreachable.ts";
 import { findDelegationToken } from "./delegation-token.ts";

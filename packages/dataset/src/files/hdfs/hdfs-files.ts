@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess, FileEntry, FileKind, FileStatus } from "../file-access.ts";
-import { bodyOf } from "../http-client.ts";
+import { bodyOf } from "../http/http-client.ts";
 import { matchByListing } from "../match-by-listing.ts";
 import { namingFailures } from "../unreachable.ts";
 import { createHdfsClient, pathOf, type HdfsOptions } from "./hdfs-client.ts";

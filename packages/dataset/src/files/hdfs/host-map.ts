@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 
 /**
  * Returns the address at which this machine reaches a server of a cluster. Behind NAT or in containers, servers have names for each

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { unreachable } from "../unreachable.ts";
 import { assumeRole, type WebIdentity } from "./web-identity.ts";
 import { readEnvironment } from "../read-environment.ts";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import type { SaveMode } from "../../frame/frame-writer.ts";
 import { successName } from "../commit-by-rename.ts";
 import type { OutputCommitter, OutputPart } from "../output-committer.ts";

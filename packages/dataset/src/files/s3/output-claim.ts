@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { callS3, s3Failure } from "./s3-client.ts";
 import { writeIf } from "./conditional-write.ts";
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { AwsV4Signer } from "aws4fetch";
-import { DatasetError, type DatasetErrorCode } from "../../dataset-error.ts";
-import { bodyOf, openHttp, type HttpAnswer, type HttpStream } from "../http-client.ts";
+import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
+import { bodyOf, openHttp, type HttpAnswer, type HttpStream } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
 import { unreachable } from "../unreachable.ts";
 import { findAwsSettings, type AwsSettings } from "./aws-settings.ts";

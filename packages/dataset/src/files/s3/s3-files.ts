@@ -1,6 +1,6 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess, FileEntry, FileStatus } from "../file-access.ts";
-import { createHttpReader } from "../http-reader.ts";
+import { createHttpReader } from "../http/http-reader.ts";
 import { matchByListing } from "../match-by-listing.ts";
 import { textIn } from "../text-in.ts";
 import { namingFailures } from "../unreachable.ts";
@@ -8,7 +8,7 @@ import { writeIf } from "./conditional-write.ts";
 import { findClaim, isClaim } from "./output-claim.ts";
 import { callS3, openS3, parseS3Name, s3Failure, type S3Request } from "./s3-client.ts";
 import { createS3Writer } from "./s3-writer.ts";
-import type { HttpAnswer } from "../http-client.ts";
+import type { HttpAnswer } from "../http/http-client.ts";
 
 /** Requests in flight while many objects are copied or removed. */
 const requestsMax = 16;

@@ -1,5 +1,5 @@
 import type { FileWriter } from "../file-access.ts";
-import type { HttpAnswer } from "../http-client.ts";
+import type { HttpAnswer } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
 import { callS3, s3Failure, type S3Request } from "./s3-client.ts";
 

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { DatasetError } from "../../dataset-error.ts";
-import { callHttp } from "../http-client.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { callHttp } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
 import { unreachable } from "../unreachable.ts";
 import type { AwsCredentials } from "./aws-settings.ts";

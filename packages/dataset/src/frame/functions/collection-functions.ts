@@ -1,7 +1,7 @@
 import type { Column } from "../column.ts";
 import type { NullIn, Valued } from "../column-types.ts";
 import type { Int } from "../schema.ts";
-import type { Interval } from "../values.ts";
+import type { Interval } from "../rows/values.ts";
 import {
   define,
   type Arg,

@@ -1,6 +1,6 @@
-import { DatasetError } from "../../dataset-error.ts";
-import { parseExpression } from "../../plan/parse-expression.ts";
-import { shorten } from "../../shorten.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { parseExpression } from "../../plan/parse/parse-expression.ts";
+import { shorten } from "../../base/shorten.ts";
 import type { Expression } from "../../plan/expression.ts";
 import { createColumn, toExpression } from "../column-handle.ts";
 import type { Column } from "../column.ts";

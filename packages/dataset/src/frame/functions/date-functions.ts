@@ -1,9 +1,9 @@
-import { DatasetError } from "../../dataset-error.ts";
-import { parseDuration } from "../../plan/parse-duration.ts";
-import { shorten } from "../../shorten.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { parseDuration } from "../../plan/parse/parse-duration.ts";
+import { shorten } from "../../base/shorten.ts";
 import type { Column } from "../column.ts";
 import type { Int } from "../schema.ts";
-import type { Interval, Timestamp } from "../values.ts";
+import type { Interval, Timestamp } from "../rows/values.ts";
 import { call } from "./core-functions.ts";
 import {
   define,

@@ -1,5 +1,5 @@
-import { DatasetError } from "../../dataset-error.ts";
-import { shorten } from "../../shorten.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { shorten } from "../../base/shorten.ts";
 import { createColumn } from "../column-handle.ts";
 import type { Column } from "../column.ts";
 import type { SumOf, Valued } from "../column-types.ts";

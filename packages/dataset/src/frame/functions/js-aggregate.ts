@@ -5,7 +5,7 @@ import { inline } from "./collection-functions.ts";
 import { call } from "./core-functions.ts";
 import { createColumn, toExpression } from "../column-handle.ts";
 import { udf, type Args, type AnyType, type Values } from "./udf.ts";
-import { checkFunction } from "../../check-argument.ts";
+import { checkFunction } from "../../base/check-argument.ts";
 
 /** Functions that combine the rows of a group into one value. */
 export interface JsAggregator<P extends readonly AnyType[], A, R> {

@@ -1,7 +1,7 @@
 import type { Column } from "../column.ts";
 import type { Valued } from "../column-types.ts";
 import type { Int } from "../schema.ts";
-import type { Decimal, Interval } from "../values.ts";
+import type { Decimal, Interval } from "../rows/values.ts";
 import {
   define,
   type Arg,

@@ -1,8 +1,8 @@
-import { DatasetError } from "../../dataset-error.ts";
-import { shorten } from "../../shorten.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { shorten } from "../../base/shorten.ts";
 import type { Valued } from "../column-types.ts";
 import type { Column } from "../column.ts";
-import { createInterval, type Interval, type Timestamp } from "../values.ts";
+import { createInterval, type Interval, type Timestamp } from "../rows/values.ts";
 import { call } from "./core-functions.ts";
 import { microsOf, type TimeWindow } from "./date-functions.ts";
 import type { Arg, Moment, NullOf } from "./signature.ts";

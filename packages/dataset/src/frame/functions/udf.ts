@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
-import { checkFunction } from "../../check-argument.ts";
+import { checkFunction } from "../../base/check-argument.ts";
 import type { Expression } from "../../plan/expression.ts";
-import { DatasetError } from "../../dataset-error.ts";
-import { shorten } from "../../shorten.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { shorten } from "../../base/shorten.ts";
 import { createColumn, isColumn, literalOf, toExpression } from "../column-handle.ts";
 import type { Column } from "../column.ts";
 import type { Plain, Valued } from "../column-types.ts";

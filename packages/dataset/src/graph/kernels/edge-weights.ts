@@ -1,5 +1,5 @@
-import { DatasetError } from "../../dataset-error.ts";
-import { shorten } from "../../shorten.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { shorten } from "../../base/shorten.ts";
 import type { EdgePart } from "../edge-part.ts";
 import { unpackColumn } from "../packed-column.ts";
 

@@ -1,4 +1,4 @@
-import { DatasetError, type DatasetErrorCode } from "../../dataset-error.ts";
+import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 
 /** Properties of the errors of `@platformatic/kafka`. */
 interface KafkaFailure extends Error {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { BaseOptions, ClusterMetadata, Consumer } from "@platformatic/kafka";
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import type { RecordPlace, RecordRange, RecordReader, RecordReaderOptions, StoredRecord } from "../topic-log.ts";
 import { firstLeft } from "../deleted-records.ts";
 import { explainKafkaError, isAnswer } from "./kafka-error.ts";

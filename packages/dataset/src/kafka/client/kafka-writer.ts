@@ -1,5 +1,5 @@
 import type { BaseOptions, Producer } from "@platformatic/kafka";
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import type { AddRecords, NewRecord, RecordWriter, RecordWriterOptions } from "../topic-log.ts";
 import { explainKafkaError, isAnswer } from "./kafka-error.ts";
 import type { KafkaPackage } from "./load-client.ts";

@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 
 export type KafkaPackage = typeof import("@platformatic/kafka");
 

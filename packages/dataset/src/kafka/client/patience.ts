@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 
 /** How long a call is repeated while brokers are lost. Kafka elects other leaders within 10 to 20 seconds. */
 export const patienceMs = 90_000;

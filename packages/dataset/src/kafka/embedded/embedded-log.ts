@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { DatasetError, type DatasetErrorCode } from "../../dataset-error.ts";
+import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 import { firstLeft } from "../deleted-records.ts";
 import type {
   NewRecord,

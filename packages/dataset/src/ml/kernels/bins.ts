@@ -1,4 +1,4 @@
-import type { FeatureBlock } from "../feature-block.ts";
+import type { FeatureBlock } from "./feature-block.ts";
 
 /** Rows whose features are numbers of bins. */
 export interface BinnedBlock {

@@ -1,5 +1,5 @@
-import { DatasetError } from "../../dataset-error.ts";
-import type { FeatureBlock } from "../feature-block.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FeatureBlock } from "./feature-block.ts";
 import { momentsKernel, type Moments } from "./moments.ts";
 
 /** Returns the different values of the last column, but not many more than `valuesMax`. */

@@ -1,4 +1,4 @@
-import type { FeatureBlock } from "../feature-block.ts";
+import type { FeatureBlock } from "./feature-block.ts";
 
 export interface AssignArgs {
   /** The centers, one after the other. */

@@ -1,4 +1,4 @@
-import type { FeatureBlock } from "../feature-block.ts";
+import type { FeatureBlock } from "./feature-block.ts";
 import { addProducts, tileRows } from "./add-products.ts";
 
 export interface LogisticArgs {

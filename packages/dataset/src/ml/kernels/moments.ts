@@ -1,4 +1,4 @@
-import type { FeatureBlock } from "../feature-block.ts";
+import type { FeatureBlock } from "./feature-block.ts";
 
 /** Means of columns, and the sums of the products of their deviations from the means. */
 export interface Moments {

@@ -1,5 +1,5 @@
-import type { FeatureBlock } from "../feature-block.ts";
-import { solveSymmetric } from "../solve-symmetric.ts";
+import type { FeatureBlock } from "./feature-block.ts";
+import { solveSymmetric } from "./solve-symmetric.ts";
 
 /** Ratings by the users or the items that they belong to. Both sides are numbered from 0. */
 export interface RatingBlock {

@@ -1,5 +1,5 @@
 import { createPrng, mixSeed } from "@tutti/stdx";
-import type { FeatureBlock } from "../feature-block.ts";
+import type { FeatureBlock } from "./feature-block.ts";
 
 export interface SampleArgs {
   readonly rowsMax: number;

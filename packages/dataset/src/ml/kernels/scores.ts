@@ -1,4 +1,4 @@
-import type { FeatureBlock } from "../feature-block.ts";
+import type { FeatureBlock } from "./feature-block.ts";
 import { mergeMoments, momentsKernel, type Moments } from "./moments.ts";
 
 /** Computes the moments of the label and of its difference from the prediction. These are the columns of the blocks. */

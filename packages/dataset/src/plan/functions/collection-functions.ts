@@ -2,7 +2,7 @@ import { commonType } from "../coercion.ts";
 import { arrayOf, booleanType, intType, longType, mapOf, nullType, stringType, type DataType } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
-import { sparkTypeText } from "../parse-type.ts";
+import { sparkTypeText } from "../parse/parse-type.ts";
 import { sqlError, sqlText, sqlType } from "./sql-type.ts";
 
 const elementType = ([arg]: readonly Resolved[]): DataType =>

@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { arrayOf, mapOf, nullType, stringType, type DataType, type Field } from "../data-type.ts";
 import { commonTypeOf } from "../coercion.ts";
 import type { Resolved } from "../resolved-plan.ts";

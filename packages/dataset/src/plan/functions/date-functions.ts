@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import {
   dateType,
   doubleType,

@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { isIntegral, stringType, typeText } from "../data-type.ts";
 import { compileCast } from "./compile-cast.ts";
 import type { SqlArgument } from "./function-row.ts";

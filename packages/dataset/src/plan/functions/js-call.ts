@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { isSameType, nullType, typeText, type DataType } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { defineFunction, type FunctionRow } from "./function-row.ts";

@@ -1,6 +1,6 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { arrayOf, intType, nullType, stringType, type DataType } from "../data-type.ts";
-import { parseType } from "../parse-type.ts";
+import { parseType } from "../parse/parse-type.ts";
 import { compileCast } from "./compile-cast.ts";
 import { formatDate } from "./format-date.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";

@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { commonType, implicitCast } from "../coercion.ts";
 import { arrayOf, booleanType, mapOf, typeText, type DataType } from "../data-type.ts";
 import type { Expression } from "../expression.ts";

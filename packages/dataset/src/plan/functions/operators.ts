@@ -11,7 +11,7 @@ import {
   type DecimalType,
 } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
-import { intervalOf } from "../interval-literal.ts";
+import { intervalOf } from "../parse/interval-literal.ts";
 import { compileCast } from "./compile-cast.ts";
 import { divideDecimals } from "./decimal-sql.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";

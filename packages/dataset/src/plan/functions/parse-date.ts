@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { patternParts, unknownLetters, type PatternPart } from "./date-pattern.ts";
 import { sqlText } from "./sql-type.ts";
 

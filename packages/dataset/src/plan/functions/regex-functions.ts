@@ -1,8 +1,8 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { arrayOf, booleanType, intType, stringType } from "../data-type.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
-import { javaRegex, type JavaRegex } from "./java-regex.ts";
-import { parseReplacement } from "./java-replacement.ts";
+import { javaRegex, type JavaRegex } from "./java/java-regex.ts";
+import { parseReplacement } from "./java/java-replacement.ts";
 import { sqlText } from "./sql-type.ts";
 
 interface RegexCall {

@@ -1,4 +1,4 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { binaryType, booleanType, doubleType, intType, longType, stringType, type DataType } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";

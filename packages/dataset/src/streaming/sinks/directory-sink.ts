@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName } from "../../files/location.ts";
 import type { WriteOptions } from "../../frame/frame-writer.ts";
-import { shorten } from "../../shorten.ts";
+import { shorten } from "../../base/shorten.ts";
 import type { StreamSink } from "../stream-sink.ts";
 
 /** A directory for the output of a stream. Each batch is a directory `batch=N` in it. */

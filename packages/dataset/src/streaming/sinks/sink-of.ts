@@ -1,7 +1,7 @@
-import { DatasetError } from "../../dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import type { RowOf, Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import { shorten } from "../../shorten.ts";
+import { shorten } from "../../base/shorten.ts";
 import type { StreamSink } from "../stream-sink.ts";
 import { directorySink, type DirectoryTarget } from "./directory-sink.ts";
 

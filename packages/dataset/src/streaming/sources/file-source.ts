@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { entryName, locate } from "../../files/location.ts";
 import { readWhole } from "../../files/read-file.ts";
 import type { AnyFrame } from "../../frame/column-types.ts";
-import { findFiles } from "../../sources/find-files.ts";
+import { findFiles } from "../../files/find-files.ts";
 import type { StreamSource } from "../stream-source.ts";
 
 /** The number of files that have been read. Files have positions in the order in which they were found. */

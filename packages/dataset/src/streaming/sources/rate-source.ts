@@ -1,4 +1,4 @@
-import { timestamp } from "../../frame/values.ts";
+import { timestamp } from "../../frame/rows/values.ts";
 import type { StreamSource } from "../stream-source.ts";
 
 interface RateOffset {

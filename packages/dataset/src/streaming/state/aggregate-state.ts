@@ -1,7 +1,7 @@
-import { isSplittable, splitAggregate } from "../../physical/split-aggregate.ts";
+import { isSplittable, splitAggregate } from "../../plan/physical/split-aggregate.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { columnAt } from "../../plan/scope.ts";
+import { columnAt } from "../../plan/analyze/scope.ts";
 
 type AggregatePlan = Extract<ResolvedPlan, { kind: "aggregate" }>;
 

@@ -1,7 +1,7 @@
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { timestampType } from "../../plan/data-type.ts";
-import { callWith } from "../../plan/resolve-call.ts";
-import { columnAt, fieldOf } from "../../plan/scope.ts";
+import { callWith } from "../../plan/analyze/resolve-call.ts";
+import { columnAt, fieldOf } from "../../plan/analyze/scope.ts";
 import type { EventTime } from "./event-time.ts";
 import { matched } from "./plan-parts.ts";
 import { inTime, storedTime, type Part, type Plan, type StepPlanner } from "./step-planner.ts";

@@ -1,6 +1,6 @@
 import { timestampType, type DataType } from "../../plan/data-type.ts";
 import type { Resolved } from "../../plan/resolved-plan.ts";
-import { fieldOf } from "../../plan/scope.ts";
+import { fieldOf } from "../../plan/analyze/scope.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
 import { callOf, literalFalse } from "./plan-parts.ts";
 

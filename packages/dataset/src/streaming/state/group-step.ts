@@ -1,7 +1,7 @@
 import type { GroupedRows } from "../../frame/computed-rows.ts";
 import { timestampType, type Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { columnAt } from "../../plan/scope.ts";
+import { columnAt } from "../../plan/analyze/scope.ts";
 import { isUpTo } from "./event-time.ts";
 import { latestOf } from "./latest-rows.ts";
 import { callOf, filtered, literalFalse, matched, not, numbered, unionOf } from "./plan-parts.ts";

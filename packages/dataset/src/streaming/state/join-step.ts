@@ -1,5 +1,5 @@
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { columnAt, fieldOf } from "../../plan/scope.ts";
+import { columnAt, fieldOf } from "../../plan/analyze/scope.ts";
 import { isUpTo, type EventTime } from "./event-time.ts";
 import { eventTimesOfJoin, joinTimes } from "./join-times.ts";
 import { filtered, literalFalse, literalTrue, matched, not, nullOf, unionOf, type KeyedRows } from "./plan-parts.ts";

@@ -1,5 +1,5 @@
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { columnAt } from "../../plan/scope.ts";
+import { columnAt } from "../../plan/analyze/scope.ts";
 import { callOf, filtered, firstColumns, intLiteral, numbered, unionOf } from "./plan-parts.ts";
 import type { Part, Plan, StepPlanner } from "./step-planner.ts";
 

@@ -1,6 +1,6 @@
 import { booleanType, intType, nullType, type DataType, type Schema } from "../../plan/data-type.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { columnAt } from "../../plan/scope.ts";
+import { columnAt } from "../../plan/analyze/scope.ts";
 import { mapExpression } from "../../plan/walk-expression.ts";
 
 const literalOf = (value: boolean): Resolved => ({ kind: "literal", value, type: booleanType, nullable: false });

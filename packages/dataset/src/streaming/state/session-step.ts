@@ -1,4 +1,4 @@
-import { mergeSessions } from "../../plan/merge-sessions.ts";
+import { mergeSessions } from "../../plan/analyze/merge-sessions.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { timeOfInput } from "./aggregate-step.ts";
 import { stateFormOf } from "./aggregate-state.ts";

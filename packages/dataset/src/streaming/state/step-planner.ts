@@ -1,5 +1,5 @@
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { columnAt } from "../../plan/scope.ts";
+import { columnAt } from "../../plan/analyze/scope.ts";
 import type { BatchInputs, StateChange } from "./batch-inputs.ts";
 import { isClosed, type EventTime } from "./event-time.ts";
 import { filtered, literalFalse, not } from "./plan-parts.ts";

@@ -1,4 +1,4 @@
-import { intervalOf } from "../../plan/interval-literal.ts";
+import { intervalOf } from "../../plan/parse/interval-literal.ts";
 import type { Resolved } from "../../plan/resolved-plan.ts";
 import type { EventTime } from "./event-time.ts";
 

@@ -1,0 +1,114 @@
+import { availableParallelism } from "node:os";
+import { isMainThread } from "node:worker_threads";
+import type { DuckDBInstance, DuckDBScalarFunction } from "@duckdb/node-api";
+import { nativeMemoryBytes, runNative } from "@tutti/runtime";
+import { engineDirectory } from "../../files/fragment-directory.ts";
+import { builtInsOf, createBuiltIn } from "../functions/built-in-functions.ts";
+import { createEngineConnection, type EngineConnection } from "./engine-connection.ts";
+import { macros } from "../functions/macros.ts";
+import type { LocalRows } from "../values/local-rows.ts";
+
+interface Engine {
+  readonly instance: DuckDBInstance;
+  /** Rows in memory that `tutti_local` reads, by id. */
+  readonly local: Map<string, LocalRows>;
+  /** Number of running queries that read each of them. */
+  readonly readerCounts: Map<string, number>;
+  /** Ids of the registered JavaScript functions. */
+  readonly functions: Set<string>;
+}
+
+/**
+ * The engine instance of this thread. Tasks share it, because an instance takes 14 ms to open and holds a buffer pool. It neither
+ * downloads nor loads extensions.
+ */
+let opening: Promise<Engine> | undefined;
+
+function openedEngine(): Promise<Engine> {
+  return (opening ??= runNative(openEngine));
+}
+
+async function openEngine(): Promise<Engine> {
+  const { DuckDBInstance } = await import("@duckdb/node-api");
+  const { createLocalRowsFunction } = await import("../values/local-rows.ts");
+  const instance = await DuckDBInstance.create(":memory:", {
+    ...limits(),
+    temp_directory: engineDirectory(),
+    autoinstall_known_extensions: "false",
+    autoload_known_extensions: "false",
+  });
+  const local = new Map<string, LocalRows>();
+  // Registered before any stream is open, because a registration during a stream is lost.
+  const connection = await instance.connect();
+  try {
+    for (const macro of macros) await connection.run(macro);
+    connection.registerTableFunction(createLocalRowsFunction(local));
+  } finally {
+    connection.closeSync();
+  }
+  return { instance, local, readerCounts: new Map(), functions: new Set() };
+}
+
+const engineBytesMin = 64 * 1024 * 1024;
+
+/**
+ * The engine spills above a share of the memory that its thread may use. Its limit does not count all that it holds: on a task thread
+ * that is up to a half more. The main thread's engine may use all cores.
+ */
+function limits(): Record<string, string> {
+  const bytes = nativeMemoryBytes() * (isMainThread ? 0.8 : 0.6);
+  return {
+    threads: String(isMainThread ? availableParallelism() : 1),
+    memory_limit: `${Math.floor(Math.max(engineBytesMin, bytes) / 1024)}KiB`,
+    // Returns freed memory to the system while a worker counts what its process holds.
+    allocator_background_threads: String(!isMainThread),
+  };
+}
+
+/**
+ * Opens a connection. Each open stream needs its own, because a second statement on the same connection ends the stream silently.
+ */
+export async function connectEngine(): Promise<EngineConnection> {
+  const { instance, local, functions } = await openedEngine();
+  const connection = await runNative(() => instance.connect());
+  return createEngineConnection(connection, {
+    callsBack: () => local.size > 0 || functions.size > 0,
+    prepare: async (sql) => {
+      for (const name of builtInsOf(sql)) await registerFunction(name, () => createBuiltIn(name));
+    },
+  });
+}
+
+/** Registers a function once. Uses a separate connection, because a registration is lost if a stream is open on the same one. */
+export async function registerFunction(id: string, make: () => DuckDBScalarFunction): Promise<void> {
+  const { instance, functions } = await openedEngine();
+  if (functions.has(id)) return;
+  await runNative(async () => {
+    const connection = await instance.connect();
+    try {
+      connection.registerScalarFunction(make());
+      functions.add(id);
+    } finally {
+      connection.closeSync();
+    }
+  });
+}
+
+/**
+ * Lets a query read rows in memory as `tutti_local(id, columns)`. Returns the function that ends this. The rows stay until
+ * their last query has ended.
+ */
+export async function lendRows(id: string, rows: LocalRows): Promise<() => void> {
+  const { local, readerCounts } = await openedEngine();
+  local.set(id, rows);
+  readerCounts.set(id, (readerCounts.get(id) ?? 0) + 1);
+  return () => {
+    const otherCount = (readerCounts.get(id) ?? 1) - 1;
+    readerCounts.set(id, otherCount);
+    if (otherCount > 0) return;
+    readerCounts.delete(id);
+    local.delete(id);
+  };
+}
+
+export { sqlName, sqlText } from "../../plan/functions/sql-type.ts";

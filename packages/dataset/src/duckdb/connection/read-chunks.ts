@@ -1,0 +1,44 @@
+import type { DuckDBDataChunk } from "@duckdb/node-api";
+import type { ColumnBatch } from "../../frame/frame-engine.ts";
+import { throwIfAborted } from "../../frame/query-signal.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import type { ColumnReader } from "../values/column-reader.ts";
+import type { EngineConnection } from "./engine-connection.ts";
+import { readerOf } from "../values/value-reader.ts";
+
+/** A query in flight whose first batch has been read. */
+export interface OpenedQuery {
+  /** undefined: the result has no rows. */
+  readonly first: ColumnBatch | undefined;
+  /** undefined: there are no more rows. */
+  readonly next: () => Promise<ColumnBatch | undefined>;
+}
+
+/** Starts a query with columns of these types. Rejects if it fails before its first rows. */
+export async function openQuery(
+  sql: string,
+  schema: Schema,
+  { connection, isShort = false }: { readonly connection: EngineConnection; readonly isShort?: boolean },
+): Promise<OpenedQuery> {
+  const readers = schema.map(readerOf);
+  const result = await connection.open(sql, { isShort });
+  const next = (): Promise<ColumnBatch | undefined> => result.next((chunk) => readChunk(chunk, readers));
+  return { first: await next(), next };
+}
+
+/** Returns the rows of a query in batches, one for each chunk. */
+export async function* batchesOf(
+  { first, next }: OpenedQuery,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ColumnBatch> {
+  for (let batch = first; ; batch = await next()) {
+    throwIfAborted(signal);
+    if (batch === undefined) return;
+    yield batch;
+  }
+}
+
+function readChunk(chunk: DuckDBDataChunk, readers: readonly ColumnReader[]): ColumnBatch {
+  const { rowCount } = chunk;
+  return { columns: readers.map((read, index) => read(chunk.getColumnVector(index), rowCount)), rowCount };
+}

@@ -1,0 +1,383 @@
+import { DatasetError } from "../base/dataset-error.ts";
+import type { ColumnBatch, FrameEngine, QueryRun } from "../frame/frame-engine.ts";
+import { deadlineOf, throwIfAborted } from "../frame/query-signal.ts";
+import { checkDistinct } from "../plan/column-names.ts";
+import type { Schema } from "../plan/data-type.ts";
+import type { ScanNode } from "../plan/plan-node.ts";
+import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
+import { rowsMaxOf } from "../plan/row-bound.ts";
+import { walkPlan } from "../plan/walk-plan.ts";
+import { checkWhole, endsAtLimit } from "./scan/compressed-scans.ts";
+import { compilePlan, compileSqlText, type LeafCompiler } from "./sql/compile-plan.ts";
+import { connectEngine, lendRows, sqlName, sqlText } from "./connection/duckdb.ts";
+import type { EngineConnection } from "./connection/engine-connection.ts";
+import { fromEngine } from "./connection/engine-error.ts";
+import type { FrameEngineOptions } from "./stages/engine-options.ts";
+import { fromEngineType } from "./values/engine-type.ts";
+import { fileFormOf } from "./write/file-form.ts";
+import { followProgress } from "./connection/follow-progress.ts";
+import { findScan, scanSql, scanVersion, schemaOfScan } from "./scan/scan.ts";
+import type { FoundScan } from "./scan/scan-format.ts";
+import { createTextCopies } from "./scan/text-copies.ts";
+import type { Compile, CompileOptions, EngineHost } from "./stages/engine-host.ts";
+import { locateError } from "./scan/locate-error.ts";
+import { createPartitionedRuns } from "./stages/partitioned-runs.ts";
+import { splitFrame } from "./stages/split-frame.ts";
+import { explainStages } from "../plan/physical/explain-stages.ts";
+import { batchesOf, openQuery } from "./connection/read-chunks.ts";
+import { writeDirectory } from "../files/output-directory.ts";
+import { writeFile } from "../files/output-file.ts";
+import { createRemoteCopies } from "../files/remote-copies.ts";
+import { attemptName } from "../files/attempt-name.ts";
+import { copyTo, filesOfQuery, type CopiedFile, type CopyTarget, type WrittenFiles } from "./write/copy-files.ts";
+import { checkSqlText } from "./connection/sql-text.ts";
+import { registerJsFunctions } from "./connection/js-plan-functions.ts";
+import { withRoom } from "./sql/with-room.ts";
+
+/** Runs the frames of one context on DuckDB. */
+export function createFrameEngine({
+  timeZone,
+  sqlReadsFiles,
+  memoryBytesMax,
+  spillDirectory,
+  partitioned,
+}: FrameEngineOptions): FrameEngine {
+  const scans = new Map<string, { readonly version: string; readonly found: FoundScan }>();
+
+  const copies = createTextCopies();
+  const remoteCopies = createRemoteCopies();
+
+  let isBounded = memoryBytesMax === undefined && spillDirectory === undefined;
+
+  const connect = async (): Promise<EngineConnection> => {
+    const connection = await connectEngine();
+    await connection.run(`SET TimeZone = ${sqlText(timeZone)}`);
+    if (isBounded) return connection;
+    isBounded = true;
+    if (memoryBytesMax !== undefined)
+      await connection.run(`SET GLOBAL memory_limit = '${Math.floor(memoryBytesMax / 1024)}KiB'`);
+    if (spillDirectory !== undefined) await connection.run(`SET GLOBAL temp_directory = ${sqlText(spillDirectory)}`);
+    return connection;
+  };
+
+  const withConnection = async <T>(use: (connection: EngineConnection) => Promise<T>): Promise<T> => {
+    const connection = await connect();
+    try {
+      return await use(connection);
+    } catch (thrown) {
+      throw fromEngine(thrown);
+    } finally {
+      connection.close();
+    }
+  };
+
+  const find = async (scan: ScanNode, connection: EngineConnection): Promise<FoundScan> => {
+    const key = JSON.stringify([scan.format, scan.paths, scan.options, scan.schema]);
+    const version = await scanVersion(scan);
+    const known = scans.get(key);
+    if (known?.version === version) return known.found;
+    const found = await findScan(scan, { engine: connection, copies, remoteCopies });
+    if (scans.size >= scansMax) scans.clear();
+    scans.set(key, { version, found });
+    return found;
+  };
+
+  const leavesOf = async (
+    plan: ResolvedPlan,
+    connection: EngineConnection,
+    run?: CompileOptions["run"],
+  ): Promise<LeafCompiler> => {
+    const found = new Map<ScanNode, FoundScan>();
+    for (const [scan, columns] of columnsOfScans(plan)) {
+      const one = await find(scan, connection);
+      if (run !== undefined) await one.fetch?.([...columns], { ...run, engine: connection });
+      found.set(scan, one);
+    }
+    return {
+      leaf: (leaf) => {
+        if (leaf.kind === "scan") {
+          const scan = found.get(leaf.scan);
+          if (scan === undefined) throw new DatasetError("invalid-plan", "the files of a scan were not looked up");
+          return scanSql(leaf.scan, scan, { fields: leaf.schema });
+        }
+        if (leaf.kind === "input") return `SELECT * FROM "${leaf.name}"`;
+        if (leaf.kind === "kept") return `SELECT * FROM "${leaf.attachment}"`;
+        const indexes = leaf.columns;
+        const names = indexes.map((index, position) => `c${index} AS c${position}`);
+        return `SELECT ${names.join(", ")} FROM tutti_local('${leaf.attachment.id}', '${indexes.join(",")}')`;
+      },
+    };
+  };
+
+  const compile: Compile = async (plan, connection, { isWide = false, run } = {}) => {
+    await registerJsFunctions(plan);
+    return compilePlan(plan, { ...(await leavesOf(plan, connection, run)), isWide });
+  };
+
+  const access: Access = { connect, compile };
+  const execute = <T>(
+    plan: ResolvedPlan,
+    use: (query: string, connection: EngineConnection) => Promise<T>,
+    options: QueryRun,
+  ): Promise<T> => executeWith(plan, use, { run: options, access });
+  const host: EngineHost = {
+    timeZone,
+    withConnection,
+    find,
+    compile,
+    execute,
+    stream: async function* (query, schema, options) {
+      yield* streamRows(() => Promise.resolve(query), schema, {
+        run: options,
+        connection: await connect(),
+        rowsMax: Infinity,
+      });
+    },
+  };
+  const cutting = partitioned === undefined ? undefined : createPartitionedRuns(partitioned, host);
+  /** Checks compressed files before a result counts as complete, because the engine reads truncated ones without an error. */
+  const checkFiles = async (plan: ResolvedPlan, { signal }: QueryRun): Promise<void> => {
+    const scans = scansIn(plan).filter((scan) => scan.format !== "parquet");
+    if (scans.length === 0) return;
+    await withConnection(async (connection) => {
+      for (const scan of scans) await checkWhole(await find(scan, connection), signal);
+    });
+  };
+  /** Adds the file and the line to errors of a read. */
+  const located = (plan: ResolvedPlan, thrown: unknown): Promise<unknown> =>
+    withConnection((connection) => locateError(thrown, { scans: scansIn(plan), find, connection }));
+  /** Runs again if the engine can read a file after all, in a copy or with larger buffers. */
+  const reading = async <T>(plan: ResolvedPlan, work: () => Promise<T>): Promise<T> => {
+    try {
+      return await work();
+    } catch (thrown) {
+      if (!copies.learnFrom(thrown)) throw await located(plan, thrown);
+      scans.clear();
+      return await reading(plan, work);
+    }
+  };
+  const run = async function* (plan: ResolvedPlan, options: QueryRun): AsyncGenerator<ColumnBatch> {
+    let rowCount = 0;
+    try {
+      const physical = await cutting?.cut(plan, options);
+      const batches =
+        cutting === undefined || physical === undefined
+          ? runPlan(plan, options, access)
+          : cutting.run(physical, options);
+      for await (const batch of batches) {
+        rowCount += batch.rowCount;
+        yield batch;
+      }
+    } catch (thrown) {
+      if (!copies.learnFrom(thrown) || rowCount > 0) throw await located(plan, thrown);
+      scans.clear();
+      yield* run(plan, options);
+      return;
+    }
+    if (rowCount < rowsMaxOf(plan) || !endsAtLimit(plan)) await checkFiles(plan, options);
+  };
+  /** Writes a result with a single task. */
+  const copyWhole = async (plan: ResolvedPlan, target: CopyTarget, options: QueryRun): Promise<CopiedFile> => {
+    await checkFiles(plan, options);
+    const attempt = attemptName({ partition: 0, attempt: 0 });
+    return await execute(plan, (query, one) => copyTo(query, { ...target, attempt }, one), options);
+  };
+  const copy = async (plan: ResolvedPlan, target: CopyTarget, options: QueryRun): Promise<WrittenFiles> => {
+    const physical = await cutting?.cut(plan, options);
+    if (cutting === undefined || physical === undefined) {
+      return filesOfQuery(await copyWhole(plan, target, options), target.form);
+    }
+    await checkFiles(plan, options);
+    return await cutting.copy(physical, target, options);
+  };
+  const explain: FrameEngine["explain"] = async (plan, detail, options) => {
+    switch (detail) {
+      case "stages": {
+        const physical = await cutting?.cut(plan, options);
+        return physical && explainStages(physical);
+      }
+      case "text":
+        return await withConnection((connection) => compile(plan, connection));
+      case "profile":
+        return await execute(plan, profiled, options);
+    }
+  };
+  return {
+    schemaOf: (source, { local }) =>
+      withConnection(async (connection) =>
+        source.kind === "scan"
+          ? schemaOfScan(await find(source, connection))
+          : await describeSql(source, { connection, leavesOf, readsFiles: sqlReadsFiles, local }),
+      ),
+    run,
+    async keep(plan, id, options) {
+      await checkFiles(plan, options);
+      const sql = (query: string): string => `CREATE TABLE ${sqlName(id)} AS ${query}`;
+      await reading(plan, () => execute(plan, (query, connection) => connection.run(sql(query)), options));
+    },
+    drop: (id) =>
+      withConnection(async (connection) => {
+        await connection.run(`DROP TABLE IF EXISTS ${sqlName(id)}`);
+      }),
+    async save(plan, target, options) {
+      if (target.options.singleFile === true) {
+        return await writeFile(target.directory, target.mode, (directory) =>
+          reading(plan, () => copyWhole(plan, { form: fileFormOf(plan.schema, target), directory }, options)),
+        );
+      }
+      const written = await writeDirectory(target.directory, target.mode, (directory) =>
+        reading(plan, () => copy(plan, { form: fileFormOf(plan.schema, target), directory }, options)),
+      );
+      return written?.rowCount ?? 0;
+    },
+    explain,
+    split: async (plan, count, options) => {
+      await checkFiles(plan, options);
+      return await reading(plan, () => splitFrame(plan, { count, run: options, host }));
+    },
+    close: async () => {
+      await Promise.all([copies.close(), remoteCopies.close()]);
+    },
+  };
+}
+
+/** Maximum number of scans whose files are remembered. */
+const scansMax = 1000;
+
+interface Access {
+  readonly connect: () => Promise<EngineConnection>;
+  readonly compile: Compile;
+}
+
+async function lendAll(run: Pick<QueryRun, "local">): Promise<() => void> {
+  const takers = await Promise.all([...run.local].map(([id, rows]) => lendRows(id, rows)));
+  return () => {
+    for (const take of takers) take();
+  };
+}
+
+/** Returns the result in batches, one for each chunk of the engine. Leaving the loop ends the query. */
+async function* runPlan(plan: ResolvedPlan, run: QueryRun, { connect, compile }: Access): AsyncGenerator<ColumnBatch> {
+  const connection = await connect();
+  const query = (isWide: boolean): Promise<string> => compile(plan, connection, { isWide, run });
+  yield* streamRows(query, plan.schema, { run, connection, rowsMax: rowsMaxOf(plan) });
+}
+
+interface StreamParts {
+  readonly run: QueryRun;
+  /** Closed at the end of the stream. */
+  readonly connection: EngineConnection;
+  readonly rowsMax: number;
+}
+
+/** Smaller results are not streamed, because the engine plans a stream twice, which takes milliseconds. */
+const streamedRowsMin = 2048;
+
+async function* streamRows(
+  query: (isWide: boolean) => Promise<string>,
+  schema: Schema,
+  { run, connection, rowsMax }: StreamParts,
+): AsyncGenerator<ColumnBatch> {
+  const takeBack = await lendAll(run);
+  const interrupt = (): void => connection.interrupt();
+  run.signal?.addEventListener("abort", interrupt, { once: true });
+  const stopTelling = await followProgress(connection, run.onProgress);
+  try {
+    throwIfAborted(run.signal);
+    // Queries that group or sort overflow before their first rows, and run again. A later overflow is an error.
+    const opened = await withRoom(async (isWide) => {
+      const sql = await query(isWide);
+      await setDeadline(sql, connection, run);
+      return await openQuery(sql, schema, { connection, isShort: rowsMax < streamedRowsMin });
+    });
+    yield* batchesOf(opened, run.signal);
+  } catch (thrown) {
+    throwIfAborted(run.signal);
+    throw fromEngine(thrown);
+  } finally {
+    stopTelling();
+    run.signal?.removeEventListener("abort", interrupt);
+    takeBack();
+    connection.close();
+  }
+}
+
+/** Tells regular expressions in JavaScript when they must stop. */
+async function setDeadline(sql: string, connection: EngineConnection, { signal }: QueryRun): Promise<void> {
+  const deadline = sql.includes("tutti_deadline()") ? deadlineOf(signal) : undefined;
+  if (deadline !== undefined) await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(deadline)}`);
+}
+
+/** Runs a statement around the query, such as `COPY (query) TO …`. */
+async function executeWith<T>(
+  plan: ResolvedPlan,
+  execute: (query: string, connection: EngineConnection) => Promise<T>,
+  { run, access: { connect, compile } }: { readonly run: QueryRun; readonly access: Access },
+): Promise<T> {
+  const connection = await connect();
+  const takeBack = await lendAll(run);
+  const interrupt = (): void => connection.interrupt();
+  run.signal?.addEventListener("abort", interrupt, { once: true });
+  const stopTelling = await followProgress(connection, run.onProgress);
+  try {
+    throwIfAborted(run.signal);
+    return await withRoom(async (isWide) => {
+      const sql = await compile(plan, connection, { isWide, run });
+      await setDeadline(sql, connection, run);
+      return await execute(sql, connection);
+    });
+  } catch (thrown) {
+    throwIfAborted(run.signal);
+    throw fromEngine(thrown);
+  } finally {
+    stopTelling();
+    run.signal?.removeEventListener("abort", interrupt);
+    takeBack();
+    connection.close();
+  }
+}
+
+async function profiled(query: string, connection: EngineConnection): Promise<string> {
+  const rows = await connection.rows(`EXPLAIN ANALYZE ${query}`);
+  return rows.map((row) => row[1] as string).join("\n");
+}
+
+interface DescribeParts {
+  readonly connection: EngineConnection;
+  readonly leavesOf: (plan: ResolvedPlan, connection: EngineConnection) => Promise<LeafCompiler>;
+  readonly readsFiles: boolean;
+  readonly local: QueryRun["local"];
+}
+
+/** Returns the columns of an SQL text around frames. Refuses a text that reads anything but those frames. */
+async function describeSql(
+  plan: TextPlan,
+  { connection, leavesOf, readsFiles, local }: DescribeParts,
+): Promise<Schema> {
+  const takeBack = await lendAll({ local });
+  try {
+    await checkSqlText(plan, { connection, readsFiles });
+    const columns = await connection.columns(compileSqlText(plan, await leavesOf(plan, connection)));
+    const schema = columns.map(({ name, type }) => ({ name, type: fromEngineType(type), nullable: true }));
+    checkDistinct(schema.map(({ name }) => name));
+    return schema;
+  } finally {
+    takeBack();
+  }
+}
+
+function scansIn(plan: ResolvedPlan): readonly ScanNode[] {
+  return [...columnsOfScans(plan).keys()];
+}
+
+/** Returns the scans of a plan with the columns that it reads. */
+function columnsOfScans(plan: ResolvedPlan): ReadonlyMap<ScanNode, ReadonlySet<string>> {
+  const scans = new Map<ScanNode, Set<string>>();
+  walkPlan(plan, (node) => {
+    if (node.kind !== "scan") return;
+    const columns = scans.get(node.scan) ?? new Set();
+    for (const { name } of node.schema) columns.add(name);
+    scans.set(node.scan, columns);
+  });
+  return scans;
+}

@@ -1,0 +1,84 @@
+import { createHash } from "node:crypto";
+import { crc32 } from "node:zlib";
+import type { DuckDBScalarFunction } from "@duckdb/node-api";
+import {
+  arrayOf,
+  binaryType,
+  booleanType,
+  doubleType,
+  intType,
+  longType,
+  stringType,
+  type DataType,
+} from "../../plan/data-type.ts";
+import * as decimals from "./long-decimals.ts";
+import * as regex from "./java-regex-functions.ts";
+import * as text from "./java-text.ts";
+import { scalarFunction } from "./js-scalar.ts";
+
+interface BuiltIn {
+  readonly params: readonly DataType[];
+  readonly result: DataType;
+  readonly fn: (...args: never[]) => unknown;
+  /** True if the last argument is the deadline of the query. */
+  readonly canRunAway?: true;
+}
+
+const onText = (result: DataType, fn: BuiltIn["fn"], ...others: readonly DataType[]): BuiltIn => ({
+  params: [stringType, ...others],
+  result,
+  fn,
+});
+
+const onRegex = (result: DataType, fn: BuiltIn["fn"], ...others: readonly DataType[]): BuiltIn => ({
+  params: [stringType, stringType, ...others, doubleType],
+  result,
+  fn,
+  canRunAway: true,
+});
+
+/**
+ * Functions of Spark that the engine lacks and SQL cannot express. They are slower than the engine's own, so that queries call
+ * them only for the values that need them.
+ */
+const builtIns: Readonly<Record<string, BuiltIn>> = {
+  tutti_js_upper: onText(stringType, (value: string) => value.toUpperCase()),
+  tutti_js_lower: onText(stringType, (value: string) => value.toLowerCase()),
+  tutti_js_initcap: onText(stringType, text.initcap),
+  tutti_js_levenshtein: onText(intType, text.levenshtein, stringType),
+  tutti_js_conv: onText(stringType, text.convertBase, intType, intType),
+  tutti_js_add: onText(stringType, decimals.add, stringType, intType),
+  tutti_js_subtract: onText(stringType, decimals.subtract, stringType, intType),
+  tutti_js_divide: onText(stringType, decimals.divide, stringType, intType),
+  tutti_js_multiply: onText(stringType, decimals.multiply, stringType, intType),
+  tutti_js_sha: {
+    params: [binaryType, intType],
+    result: stringType,
+    fn: (bytes: Uint8Array, bits: number) => createHash(`sha${bits}`).update(bytes).digest("hex"),
+  },
+  tutti_js_crc: { params: [binaryType], result: longType, fn: (bytes: Uint8Array) => BigInt(crc32(bytes)) },
+  tutti_js_mask: onText(stringType, text.mask, stringType, stringType, stringType, stringType),
+  tutti_js_is_zone: onText(booleanType, text.isTimeZone),
+  tutti_js_encode: onText(binaryType, text.encode, stringType),
+  tutti_js_decode: { params: [binaryType, stringType], result: stringType, fn: text.decode },
+  tutti_js_matches: onRegex(booleanType, regex.matches),
+  tutti_js_position: onRegex(intType, regex.position),
+  tutti_js_extract: onRegex(stringType, regex.extract, intType),
+  tutti_js_extract_all: onRegex(arrayOf(stringType, false), regex.extractAll, intType),
+  tutti_js_replace: onRegex(stringType, regex.replace, stringType),
+  tutti_js_split: onRegex(arrayOf(stringType, false), regex.split, intType),
+};
+
+/** Returns the names of the built-in functions that an SQL text calls. */
+export function builtInsOf(sql: string): readonly string[] {
+  if (!sql.includes("tutti_js_")) return [];
+  return [...new Set(sql.match(/\btutti_js_[a-z_]+/g))].filter((name) => builtIns[name] !== undefined);
+}
+
+export function createBuiltIn(name: string): DuckDBScalarFunction {
+  const { params, result, fn, canRunAway } = builtIns[name] as BuiltIn;
+  const signature = { id: name, name: name.replace("tutti_js_", ""), params, result };
+  const call = fn as (...args: unknown[]) => unknown;
+  if (canRunAway !== true) return scalarFunction({ signature, fn: call });
+  return scalarFunction({ signature, fn: call }, (deadlineMs, run) => regex.runUntil(deadlineMs as number, run));
+}

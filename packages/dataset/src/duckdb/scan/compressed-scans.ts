@@ -1,0 +1,43 @@
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { expressionsOf } from "../../plan/walk-plan.ts";
+import { someExpression } from "../../plan/walk-expression.ts";
+import { checkCompressed } from "../../formats/compression/decompressed.ts";
+import { throwIfAborted } from "../../frame/query-signal.ts";
+import type { FoundScan } from "./scan-format.ts";
+
+/** Files that were found whole. A file that changes has another description. */
+const whole = new WeakSet<FoundScan>();
+
+/**
+ * Throws `unreadable` if a compressed file ends too early. The engine takes the end of such a file for the end of its data, so
+ * that half of an upload would look like all of it.
+ */
+export async function checkWhole(found: FoundScan, signal: AbortSignal | undefined): Promise<void> {
+  if (whole.has(found)) return;
+  try {
+    for (const file of found.compressed ?? []) await checkCompressed(file, signal);
+  } catch (thrown) {
+    throwIfAborted(signal);
+    throw thrown;
+  }
+  whole.add(found);
+}
+
+/** True if a result with all the rows that its limit allows may have been computed without reading the files to their ends. */
+export function endsAtLimit(plan: ResolvedPlan): boolean {
+  if (plan.kind === "limit") return plan.count !== undefined && isRowByRow(plan.input);
+  return isStep(plan) && endsAtLimit(plan.input);
+}
+
+function isRowByRow(plan: ResolvedPlan): boolean {
+  return plan.kind === "scan" || (isStep(plan) && isRowByRow(plan.input));
+}
+
+function isStep(plan: ResolvedPlan): plan is Extract<ResolvedPlan, { kind: "project" | "filter" }> {
+  return (
+    (plan.kind === "project" || plan.kind === "filter") &&
+    !expressionsOf(plan).some((one) =>
+      someExpression(one, ({ kind }) => kind === "window" || kind === "subquery" || kind === "inSubquery"),
+    )
+  );
+}

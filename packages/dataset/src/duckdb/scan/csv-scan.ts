@@ -1,0 +1,309 @@
+import { plainName } from "../../files/location.ts";
+import { stringType, type DataType } from "../../plan/data-type.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
+import { createTypeGuess } from "../../formats/csv/guess-type.ts";
+import { lineOfRow, type RowSyntax } from "../../formats/text/line-of-row.ts";
+import { sniffCsv, type CsvForm, type CsvHints } from "../../formats/csv/sniff-csv.ts";
+import { hintFor } from "../../formats/text/text-hints.ts";
+import { textFormatOf, type TextFormat } from "../../formats/text/text-format.ts";
+import { readSample } from "../../formats/text/text-sample.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { partitionColumns, partitionOptions } from "./partition-columns.ts";
+import { readError } from "./read-error.ts";
+import {
+  compressedSources,
+  fetchSources,
+  fileList,
+  type FoundColumn,
+  type FoundFormat,
+  type ScanFile,
+} from "./scan-format.ts";
+import type { TextCopies } from "./text-copies.ts";
+import { lineBytesOf, lineOptions } from "./line-bytes.ts";
+
+/** Number of bytes at the beginning of the first file from which types are guessed. */
+const sampleBytes = 512 * 1024;
+/** The same for each other file. */
+const otherSampleBytes = 64 * 1024;
+/** Number of files that are opened at once. */
+const filesAtOnce = 32;
+
+interface CsvFile extends ScanFile {
+  readonly form: CsvForm;
+  readonly quote: string;
+  readonly escape: string;
+  /** Maximum length of a line. */
+  readonly lineBytesMax: number | undefined;
+}
+
+/** Finds the form of each CSV file in its first rows. The engine then reads the files in exactly this form, and all values as texts. */
+export async function findCsv(
+  scan: ScanNode,
+  files: readonly ScanFile[],
+  { engine, copies }: { readonly engine: EngineConnection; readonly copies: TextCopies },
+): Promise<FoundFormat> {
+  const looked: CsvFile[] = [];
+  for (let first = 0; first < files.length; first += filesAtOnce) {
+    const some = files.slice(first, first + filesAtOnce);
+    const forms = await Promise.all(
+      some.map((file, index) => lookAt(file, { scan, copies, isFirst: first + index === 0 })),
+    );
+    looked.push(...forms.filter((file) => file !== undefined));
+  }
+  const [main] = looked;
+  if (main === undefined) return noRows(scan, files);
+  const partitions = partitionColumns(files);
+  const names = main.form.names.filter((name) => name !== undefined);
+  const types = typesOf(scan, looked, names);
+  const format = textFormatOf(scan.options);
+  if (scan.schema === undefined && scan.options["inferSchema"] !== false) warnOfTexts(main, format);
+  const columns = names
+    .map((name, index): FoundColumn => ({
+      name,
+      type: types[index] ?? stringType,
+      sql: nullIf(`v${index}`, scan),
+      format,
+      hasNoNull: false,
+    }))
+    .filter(({ name }) => !partitions.some((one) => one.name.toLowerCase() === name.toLowerCase()));
+  for (const file of looked) {
+    if (file.form.skipLines === 0) continue;
+    await fetchSources([file]);
+    await checkFirstRow(file, { engine, parts: { scan, names, options: [] } });
+  }
+  const byPath = new Map(looked.map((file) => [plainName(file.path), file]));
+  return {
+    files: [...byPath.keys()],
+    columns: [...columns, ...partitions],
+    relationOf: (some) =>
+      unionOf(
+        some.flatMap((file) => byPath.get(file) ?? []),
+        { scan, names, options: partitionOptions(partitions) },
+      ),
+    locate: async (name, position) => {
+      const file = looked.find(({ path, source }) => plainName(source) === name || plainName(path) === name);
+      return (
+        file && { file: plainName(file.path), line: await lineOfRow(file.source, position, rowSyntaxOf(file, scan)) }
+      );
+    },
+    compressed: compressedSources(looked),
+    isCopied: looked.some(({ path, source }) => source !== path),
+    fetch: (_, options) => fetchSources(looked, options),
+  };
+}
+
+/**
+ * The engine counts skipped lines by itself. If it begins at another row than this code, a row would be lost, or the header would be
+ * a row.
+ */
+async function checkFirstRow(
+  file: CsvFile,
+  { engine, parts }: { readonly engine: EngineConnection; readonly parts: UnionParts },
+): Promise<void> {
+  const [row] = file.form.rows;
+  const texts = parts.names.map((name) => row?.values[file.form.names.indexOf(name)] ?? null);
+  const [first] = await engine.rows(`SELECT * FROM ${unionOf([file], parts)} LIMIT 1`);
+  if (JSON.stringify(first ?? parts.names.map(() => null)) === JSON.stringify(texts)) return;
+  throw readError("unreadable", {
+    place: plainName(file.path),
+    what: "it is not clear which row is the first one, because of the lines above it",
+    advice: "remove the lines above the header",
+  });
+}
+
+/** Number of rows that decide if a hint is given. */
+const hintRows = 100;
+
+/** Tells of columns that look like dates or amounts, and are texts because their form is ambiguous. */
+function warnOfTexts({ path, form }: CsvFile, format: TextFormat): void {
+  for (const [index, name] of form.names.entries()) {
+    const texts = form.rows.slice(0, hintRows).flatMap(({ values }) => values[index] || []);
+    const option = hintFor(texts, format);
+    if (name === undefined || option === undefined) continue;
+    const what = `${plainName(path)}, column ${JSON.stringify(name)}: ${JSON.stringify(texts[0])} is read as a text`;
+    process.emitWarning(`${what}; another type needs the option ${option}`, "TuttiWarning");
+  }
+}
+
+function rowSyntaxOf({ form, quote }: CsvFile, { options: { header = true, comment = "" } }: ScanNode): RowSyntax {
+  return {
+    separator: form.separator,
+    quote,
+    comment: String(comment),
+    firstLines: form.skipLines + (header === true ? 1 : 0),
+    hasBlankRows: form.names.length === 1,
+  };
+}
+
+interface LookOptions {
+  readonly scan: ScanNode;
+  readonly copies: TextCopies;
+  readonly isFirst: boolean;
+}
+
+/** Returns the form of a file. undefined: it is empty. */
+async function lookAt(file: ScanFile, options: LookOptions): Promise<CsvFile | undefined> {
+  const { scan, copies, isFirst } = options;
+  for (let bytesMax = isFirst ? sampleBytes : otherSampleBytes; ; bytesMax *= 16) {
+    const sample = await readSample(file, { bytesMax, encoding: scan.options["encoding"] as string | undefined });
+    const hints = hintsOf(scan, sample.text);
+    const form = sniffCsv(sample, hints);
+    const rowCount = form === undefined ? 0 : "what" in form ? 1 : form.rows.length;
+    // The first row is longer than the sample.
+    if (rowCount === 0 && !sample.isWhole) continue;
+    if (form === undefined) return undefined;
+    if ("what" in form) {
+      const place = `${plainName(file.path)}, line ${form.line}`;
+      throw readError("unreadable", { place, what: form.what, advice: form.advice });
+    }
+    const lineEnds = new Set(form.rows.map(({ lineEnd }) => lineEnd).filter((end) => end !== ""));
+    const traits = copies.traitsOf(file);
+    const clearsSpaces = traits.has("linesOfSpaces");
+    const isClean = lineEnds.size <= 1 && !traits.has("mixedLineEnds") && !clearsSpaces;
+    const encoded = { encoding: sample.encoding };
+    const cleaned = isClean ? encoded : { ...encoded, lineEndsOutside: hints.quote, clearsSpaces };
+    const source = sample.encoding === "utf-8" && isClean ? file.source : await copies.copyOf(file, cleaned);
+    return { ...file, source, form, quote: hints.quote, escape: hints.escape, lineBytesMax: lineBytesOf(file, traits) };
+  }
+}
+
+function hintsOf({ options, schema }: ScanNode, text: string): CsvHints {
+  const { header = true, separator, escape, comment = "", skipRows = 0 } = options;
+  const quote = String(options["quote"] ?? quoteIn(text));
+  return {
+    separator: separator as string | undefined,
+    quote,
+    escape: String(escape ?? escapeIn(text, quote)),
+    comment: String(comment),
+    hasHeader: header === true,
+    skipRows: Number(skipRows),
+    declared: schema?.map(({ name }) => name),
+  };
+}
+
+/** Apostrophes are quotes if they stand around all values of the first line. */
+function quoteIn(text: string): string {
+  return /^\ufeff?'[^'\r\n]*'(?:[,;\t|]'[^'\r\n]*')+\r?\n/.test(text) ? "'" : '"';
+}
+
+/** A backslash before a quote in the middle of a value is Spark's way to write it. Others double the quote. */
+function escapeIn(text: string, quote: string): string {
+  return quote === '"' && /\\"[^"\r\n,;|\t]/.test(text) ? "\\" : quote;
+}
+
+function noRows(scan: ScanNode, files: readonly ScanFile[]): FoundFormat {
+  if (scan.schema !== undefined) return { files: [], columns: [], relationOf: () => "", isCopied: false };
+  throw readError("unreadable", {
+    place: files.map(({ path }) => plainName(path)).join(", "),
+    what: "the file is empty, so that it has no names of columns",
+    advice: "declare them with read.schema",
+  });
+}
+
+function nullIf(sql: string, { options: { nullValue } }: ScanNode): string {
+  return nullValue === undefined || nullValue === "" ? sql : `nullif(${sql}, ${sqlText(String(nullValue))})`;
+}
+
+function typesOf(
+  { options, schema }: ScanNode,
+  files: readonly CsvFile[],
+  names: readonly string[],
+): readonly DataType[] {
+  const { inferSchema = true, nullValue } = options;
+  if (schema !== undefined || inferSchema === false) return names.map(() => stringType);
+  const format = textFormatOf(options);
+  return names.map((name) => {
+    const guess = createTypeGuess(format);
+    for (const { form } of files) {
+      const index = form.names.indexOf(name);
+      for (const { values } of form.rows) {
+        const text = values[index];
+        if (text !== undefined && text.trim() !== "" && text !== nullValue) guess.add(text);
+      }
+    }
+    return guess.type;
+  });
+}
+
+interface UnionParts {
+  readonly scan: ScanNode;
+  /** Names of the columns of the first file. */
+  readonly names: readonly string[];
+  /** Options of the engine for all files. */
+  readonly options: readonly string[];
+}
+
+/** Returns the rows of files. Neighbours with the same form are read together. */
+function unionOf(files: readonly CsvFile[], parts: UnionParts): string {
+  const groups: {
+    readonly call: (list: readonly string[]) => string;
+    readonly key: string;
+    readonly sources: string[];
+  }[] = [];
+  for (const file of files) {
+    const call = (list: readonly string[]): string => readCsv(file, { ...parts, list });
+    const key = call([]);
+    const last = groups.at(-1);
+    if (last?.key === key) last.sources.push(plainName(file.source));
+    else groups.push({ call, key, sources: [plainName(file.source)] });
+  }
+  const relations = groups.map(({ call, sources }) => call(sources));
+  return relations.length === 1
+    ? (relations[0] ?? "")
+    : `(${relations.map((one) => `SELECT * FROM ${one}`).join(" UNION ALL ")})`;
+}
+
+/** Returns the rows of files of one form, with the columns `v0`, `v1` … in the order of the first file's names. */
+function readCsv(
+  { form, quote, escape, lineBytesMax, path }: CsvFile,
+  { scan, names, options, list }: UnionParts & { readonly list: readonly string[] },
+): string {
+  const { header = true, comment = "", mode } = scan.options;
+  const isPermissive = mode === "permissive";
+  const columns = form.names.map((name, index) => {
+    const position = name === undefined ? -1 : names.indexOf(name);
+    return position >= 0 ? `v${position}` : `x${index}`;
+  });
+  const missing = names.find((_, index) => !columns.includes(`v${index}`));
+  if (missing !== undefined) {
+    throw readError("schema-mismatch", {
+      place: plainName(path),
+      what: `the file has no column ${JSON.stringify(missing)}, which the first file has`,
+      advice: "read the files apart, and combine them with unionByName",
+    });
+  }
+  const all = [
+    fileList(list),
+    "auto_detect = false",
+    `header = ${header === true}`,
+    `skip = ${form.skipLines}`,
+    `columns = {${columns.map((column) => `${column}: 'VARCHAR'`).join(", ")}}`,
+    `delim = ${sqlText(form.separator)}`,
+    `quote = ${sqlText(quote)}`,
+    `escape = ${sqlText(quote === "" ? "" : escape)}`,
+    `comment = ${sqlText(String(comment))}`,
+    "nullstr = ''",
+    "allow_quoted_nulls = false",
+    ...lineOptions(lineBytesMax),
+    ...options,
+    ...(isPermissive ? ["null_padding = true", "strict_mode = false"] : []),
+    ...(mode === "dropMalformed" ? ["ignore_errors = true"] : []),
+  ];
+  const relation = `read_csv(${all.join(", ")})`;
+  const empty = columns.filter((_, index) => form.names[index] === undefined);
+  if (empty.length === 0 && columns.every((column, index) => column === `v${index}`)) return relation;
+  const checks = empty.map((column) => `(coalesce(${column}, '') = '' OR ${unnamedValue(column, plainName(path))})`);
+  const kept = columns
+    .filter((column) => column.startsWith("v"))
+    .sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)));
+  const extra = options.includes("hive_partitioning = true") ? `* EXCLUDE (${columns.join(", ")})` : undefined;
+  const where = checks.length === 0 ? "" : ` WHERE ${checks.join(" AND ")}`;
+  return `(SELECT ${[...kept, ...(extra === undefined ? [] : [extra])].join(", ")} FROM ${relation}${where})`;
+}
+
+/** Fails for a value to the right of all names. */
+function unnamedValue(column: string, file: string): string {
+  const text = `tutti:unreadable:${file}\nthe column of this value has no name: `;
+  return `error(${sqlText(text)} || ${column} || ${sqlText("\nadd a name to the header")})`;
+}

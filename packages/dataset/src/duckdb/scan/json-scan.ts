@@ -1,0 +1,197 @@
+import { plainName } from "../../files/location.ts";
+import type { DataType, Schema } from "../../plan/data-type.ts";
+import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
+import { guessJsonSchema } from "../../formats/json/guess-json-type.ts";
+import { isJson, readJsonStart, type JsonForm } from "../../formats/json/json-values.ts";
+import { lineOfRow, type RowPosition, type RowSyntax } from "../../formats/text/line-of-row.ts";
+import { textFormatOf } from "../../formats/text/text-format.ts";
+import { readTextLines } from "../../formats/text/text.ts";
+import { readSample } from "../../formats/text/text-sample.ts";
+import { rawType } from "./json-value.ts";
+import { lineBytesOf } from "./line-bytes.ts";
+import { partitionColumns, partitionOptions } from "./partition-columns.ts";
+import { readError } from "./read-error.ts";
+import {
+  compressedSources,
+  fetchSources,
+  fileList,
+  type FoundColumn,
+  type FoundFormat,
+  type ScanFile,
+} from "./scan-format.ts";
+import type { TextCopies } from "./text-copies.ts";
+
+/** Number of bytes at the beginning of the first file from which types are guessed. */
+const sampleBytes = 4 * 1024 * 1024;
+/** The same for each other file. */
+const otherSampleBytes = 256 * 1024;
+
+interface JsonFile extends ScanFile {
+  readonly form: JsonForm;
+  readonly rows: readonly object[];
+  /** True if the values are no objects. */
+  readonly isPlain: boolean;
+  readonly objectBytesMax: number | undefined;
+}
+
+/** Finds the form of JSON files and their columns. The engine then reads scalars as texts, because it rounds numbers to fit a type. */
+export async function findJson(scan: ScanNode, files: readonly ScanFile[], copies: TextCopies): Promise<FoundFormat> {
+  const looked: JsonFile[] = [];
+  for (const file of files) looked.push(await lookAt(file, { scan, copies, isFirst: looked.length === 0 }));
+  const format = textFormatOf(scan.options);
+  const partitions = partitionColumns(files);
+  const schema =
+    scan.schema ??
+    guessJsonSchema(
+      looked.flatMap(({ rows }) => rows),
+      format,
+    );
+  if (schema.length === 0) throw noObjects(files);
+  const stored = schema.filter(({ name }) => !partitions.some((one) => one.name.toLowerCase() === name.toLowerCase()));
+  const byPath = new Map(looked.map((file) => [plainName(file.path), file]));
+  const options = partitionOptions(partitions);
+  return {
+    files: [...byPath.keys()],
+    columns: [
+      ...stored.map(({ name, type }): FoundColumn => ({ name, type, sql: sqlName(name), format, hasNoNull: false })),
+      ...partitions,
+    ],
+    relationOf: (some) =>
+      unionOf(
+        some.flatMap((file) => byPath.get(file) ?? []),
+        { scan, schema: stored, options },
+      ),
+    locate: async (name, position) => {
+      const file = looked.find(({ path, source }) => plainName(source) === name || plainName(path) === name);
+      if (file === undefined) return undefined;
+      return { file: plainName(file.path), line: await lineIn(file, position) };
+    },
+    compressed: compressedSources(looked),
+    isCopied: looked.some(({ path, source }) => source !== path),
+    fetch: (_, options) => fetchSources(looked, options),
+  };
+}
+
+/** The engine's number of a malformed line may be the next one. So this looks for the first line that is no JSON. */
+async function lineIn({ form, source }: JsonFile, position: RowPosition): Promise<number | undefined> {
+  if (form !== "newline_delimited") return undefined;
+  if (position.counts === "rows") return await lineOfRow(source, position, linesOnly);
+  let line = 0;
+  for await (const lines of readTextLines({ path: source, start: 0, end: undefined })) {
+    const bad = lines.findIndex((text) => text.trim() !== "" && !isJson(text));
+    if (bad >= 0) return line + bad + 1;
+    line += lines.length;
+  }
+  return undefined;
+}
+
+const linesOnly: RowSyntax = { separator: "", quote: "", comment: "", firstLines: 0, hasBlankRows: false };
+
+interface LookOptions {
+  readonly scan: ScanNode;
+  readonly copies: TextCopies;
+  readonly isFirst: boolean;
+}
+
+async function lookAt(file: ScanFile, { scan, copies, isFirst }: LookOptions): Promise<JsonFile> {
+  const sample = await readSample(file, {
+    bytesMax: isFirst ? sampleBytes : otherSampleBytes,
+    encoding: scan.options["encoding"] as string | undefined,
+  });
+  const { form, values } = readJsonStart(sample.text);
+  const objects = values.filter(isObject);
+  // Other values are a column of their own.
+  const isPlain = scan.schema === undefined && objects.length === 0 && values.length > 0;
+  const rows = isPlain ? values.map((json) => ({ json })) : objects;
+  const hasLongNumbers = scan.schema?.some(({ type }) => needsDigits(type)) === true;
+  const needsCopy = sample.encoding !== "utf-8" || sample.isMarked || hasLongNumbers;
+  const source = needsCopy
+    ? await copies.copyOf(file, { encoding: sample.encoding, quotesNumbers: hasLongNumbers })
+    : file.source;
+  return { ...file, source, form, rows, isPlain, objectBytesMax: lineBytesOf(file, copies.traitsOf(file)) };
+}
+
+/** The engine reads numbers of JSON as doubles, which keep 15 digits. */
+const doubleDigits = 15;
+
+function needsDigits(type: DataType): boolean {
+  switch (type.kind) {
+    case "decimal":
+      return type.precision > doubleDigits;
+    case "array":
+      return needsDigits(type.element);
+    case "map":
+      return needsDigits(type.value);
+    case "struct":
+      return type.fields.some((field) => needsDigits(field.type));
+    default:
+      return false;
+  }
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function noObjects(files: readonly ScanFile[]): Error {
+  return readError("unreadable", {
+    place: files.map(({ path }) => plainName(path)).join(", "),
+    what: "the beginning of the file has no JSON object",
+    advice: "write one object a line, or an array of objects; or declare the columns with read.schema",
+  });
+}
+
+interface UnionParts {
+  readonly scan: ScanNode;
+  readonly schema: Schema;
+  readonly options: readonly string[];
+}
+
+/** Returns the rows of files. Neighbours with the same form are read together. */
+function unionOf(files: readonly JsonFile[], parts: UnionParts): string {
+  const groups: { readonly file: JsonFile; readonly sources: string[] }[] = [];
+  for (const file of files) {
+    const last = groups.at(-1);
+    if (
+      last?.file.form === file.form &&
+      last.file.isPlain === file.isPlain &&
+      last.file.objectBytesMax === file.objectBytesMax
+    ) {
+      last.sources.push(plainName(file.source));
+    } else groups.push({ file, sources: [plainName(file.source)] });
+  }
+  const relations = groups.map(({ file, sources }) => readJson(file, sources, parts));
+  return relations.length === 1
+    ? (relations[0] ?? "")
+    : `(${relations.map((one) => `SELECT * FROM ${one}`).join(" UNION ALL ")})`;
+}
+
+function readJson(
+  { form, isPlain, objectBytesMax }: JsonFile,
+  sources: readonly string[],
+  { scan, schema, options }: UnionParts,
+): string {
+  const { mode } = scan.options;
+  const size = objectBytesMax === undefined ? [] : [`maximum_object_size = ${objectBytesMax}`];
+  const shared = [`format = '${form}'`, ...size, ...options];
+  if (mode === "dropMalformed" && form === "newline_delimited") {
+    // Only whole objects say which of them are malformed.
+    const columns = schema.map(
+      ({ name, type }) => `CAST(json->${sqlText(`$.${JSON.stringify(name)}`)} AS ${rawType(type)}) AS ${sqlName(name)}`,
+    );
+    const objects = `read_json_objects(${[fileList(sources), ...shared, "ignore_errors = true"].join(", ")})`;
+    const others = options.includes("hive_partitioning = true") ? ["* EXCLUDE (json)"] : [];
+    return `(SELECT ${[...columns, ...others].join(", ")} FROM ${objects} WHERE json IS NOT NULL)`;
+  }
+  const columns = schema.map(({ name, type }) => `${sqlName(name)}: ${sqlText(rawType(type))}`);
+  const isTolerant = (mode === "permissive" || mode === "dropMalformed") && form === "newline_delimited";
+  return `read_json(${[
+    fileList(sources),
+    "auto_detect = false",
+    `columns = {${columns.join(", ")}}`,
+    ...(isPlain ? ["records = 'false'"] : []),
+    ...shared,
+    ...(isTolerant ? ["ignore_errors = true"] : []),
+  ].join(", ")})`;
+}

@@ -1,0 +1,56 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { badRowError, badRowOf, badValueOf, withPlace } from "./read-error.ts";
+import type { FoundScan } from "./scan-format.ts";
+import { sqlText } from "../connection/duckdb.ts";
+
+interface LocateOptions {
+  readonly scans: readonly ScanNode[];
+  readonly find: (scan: ScanNode, connection: EngineConnection) => Promise<FoundScan>;
+  readonly connection: EngineConnection;
+}
+
+/**
+ * Adds the file and the line to an error about a value or a row of a file. Reads the file once more for that, because the engine does
+ * not know the lines of values. Returns other errors as they are.
+ */
+export async function locateError(error: unknown, options: LocateOptions): Promise<unknown> {
+  const found: FoundScan[] = [];
+  const value = badValueOf(error);
+  const row = badRowOf(error);
+  if (!(error instanceof DatasetError) || (value === undefined && row === undefined)) return error;
+  const { paths } = value ?? {};
+  for (const scan of options.scans) {
+    if (paths === undefined || JSON.stringify(scan.paths) === JSON.stringify(paths)) {
+      found.push(await options.find(scan, options.connection));
+    }
+  }
+  for (const scan of found) {
+    if (row !== undefined) {
+      const place = await scan.locate?.(row.file, { number: row.line, counts: "lines" });
+      if (place !== undefined) return badRowError(row, place, error.cause);
+      continue;
+    }
+    const place = value && (await placeOf(value, scan, options.connection));
+    if (place !== undefined) return withPlace(error, place);
+  }
+  return error;
+}
+
+async function placeOf(
+  { column, value }: { readonly column: string; readonly value: string },
+  { columns, files, relationOf, locate }: FoundScan,
+  connection: EngineConnection,
+): Promise<{ readonly file: string; readonly line: number | undefined } | undefined> {
+  const sql = columns.find(({ name }) => name === column)?.sql;
+  if (sql === undefined) return undefined;
+  for (const file of files) {
+    const texts = `SELECT row_number() OVER () AS row, CAST(${sql} AS VARCHAR) AS text FROM ${relationOf([file])}`;
+    const rows = await connection.rows(`SELECT row FROM (${texts}) WHERE text = ${sqlText(value)} LIMIT 1`);
+    const row = rows[0]?.[0];
+    if (row !== undefined)
+      return (await locate?.(file, { number: Number(row), counts: "rows" })) ?? { file, line: undefined };
+  }
+  return undefined;
+}

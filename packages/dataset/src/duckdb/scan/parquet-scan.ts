@@ -1,0 +1,125 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { timestampType } from "../../plan/data-type.ts";
+import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
+import { plainName } from "../../files/location.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { fromEngineType } from "../values/engine-type.ts";
+import { partitionColumns, partitionOptions } from "./partition-columns.ts";
+import { bytesForTask, fetchColumns, fetchFooters } from "./remote-parquet.ts";
+import { fileList, type FoundColumn, type FoundFormat, type ScanFile } from "./scan-format.ts";
+
+export async function findParquet(
+  scan: ScanNode,
+  found: readonly ScanFile[],
+  engine: EngineConnection,
+): Promise<FoundFormat> {
+  await fetchFooters(found);
+  // All but the names in results and messages comes from the sources.
+  const files = found.map(({ source }) => plainName(source));
+  const partitions = partitionColumns(found);
+  const isMerged = scan.options["mergeSchema"] === true;
+  const isDrifting = files.length > 1 && (await hasSeveralTypes(scan, { files, engine }));
+  const options = [...partitionOptions(partitions), `union_by_name = ${isMerged || isDrifting}`];
+  const relationOf = (some: readonly string[]): string => `read_parquet(${[fileList(some), ...options].join(", ")})`;
+  const names = isDrifting && !isMerged ? await namesOf(relationOf(files.slice(0, 1)), engine) : undefined;
+  const present = await engine.columns(`SELECT * FROM ${relationOf(files)}`);
+  const filled = partitions.length > 0 ? new Set<string>() : await columnsWithoutNull(scan, files, engine);
+  const instants = present.some(({ type }) => String(type) === "TIMESTAMP")
+    ? await instantColumns(files.slice(0, 1), engine)
+    : new Set<string>();
+  const columns = present.map(({ name, type: engineType }): FoundColumn => {
+    const partition = partitions.find((one) => one.name === name);
+    if (partition !== undefined) return partition;
+    const sql = sqlName(name);
+    const hasNoNull = filled.has(name);
+    if (instants.has(name)) return { name, type: timestampType, sql: `timezone('UTC', ${sql})`, hasNoNull };
+    const type = fromEngineType(engineType);
+    const isExact = String(engineType).replace("TIMESTAMP WITH TIME ZONE", "TIMESTAMPTZ") === sqlType(type);
+    return { name, type, sql: isExact ? sql : `CAST(${sql} AS ${sqlType(type)})`, hasNoNull };
+  });
+  const remoteFiles = new Map(
+    found.flatMap((file) =>
+      file.remote === undefined ? [] : [[plainName(file.path), { ...file, remote: file.remote }]],
+    ),
+  );
+  const sources = new Map(found.map(({ path, source }) => [plainName(path), plainName(source)]));
+  const sourceOf = (name: string): string => sources.get(name) ?? name;
+  return {
+    files: [...sources.keys()],
+    columns: names === undefined ? columns : columns.filter(({ name }) => names.has(name)),
+    relationOf: (some) => relationOf(some.map(sourceOf)),
+    sourceOf,
+    isCopied: found.some(({ remote }) => remote !== undefined),
+    ...(remoteFiles.size === found.length && {
+      async remoteBytes(name, part) {
+        const file = remoteFiles.get(name);
+        if (file === undefined) throw new DatasetError("invalid-plan", `${name} is no file of this scan`);
+        return await bytesForTask(file, part);
+      },
+    }),
+    fetch: (wanted, options) => fetchColumns(found, wanted, options),
+  };
+}
+
+async function namesOf(relation: string, engine: EngineConnection): Promise<ReadonlySet<string>> {
+  return new Set((await engine.columns(`SELECT * FROM ${relation}`)).map(({ name }) => name));
+}
+
+interface TypesOptions {
+  readonly files: readonly string[];
+  readonly engine: EngineConnection;
+}
+
+/** Types that hold all values of the types before them. */
+const widenings: readonly (readonly string[])[] = [
+  ["TINYINT", "SMALLINT", "INTEGER", "BIGINT"],
+  ["TINYINT", "SMALLINT", "INTEGER", "DOUBLE"],
+  ["TINYINT", "SMALLINT", "FLOAT", "DOUBLE"],
+];
+
+/**
+ * True if a column has different types in different files. The engine would read all files in the types of the first one, and round
+ * what does not fit. Throws if no type holds all values, unless a schema declares one.
+ */
+async function hasSeveralTypes({ schema, paths }: ScanNode, { files, engine }: TypesOptions): Promise<boolean> {
+  // Nested fields may have the name of a column, so that a file has a list of types for a name.
+  const ofFiles = `SELECT file_name, name, string_agg(duckdb_type, ', ' ORDER BY column_id) AS type FROM parquet_schema(${fileList(files)}) WHERE num_children IS NULL GROUP BY ALL`;
+  const types = `SELECT name, type, min(file_name) AS file FROM (${ofFiles}) GROUP BY ALL`;
+  const query = `SELECT name, list(type ORDER BY file), list(file ORDER BY file) FROM (${types}) GROUP BY name HAVING count(*) > 1`;
+  // A damaged file is reported when its rows are read, because a filter may exclude it.
+  const found = (await engine.rows(query).catch(() => [])) as [string, string[], string[]][];
+  const declared = new Set(schema?.map(({ name }) => name.toLowerCase()));
+  const lost = found.find(
+    ([name, all]) =>
+      !declared.has(name.toLowerCase()) && !widenings.some((wide) => all.every((type) => wide.includes(type))),
+  );
+  if (lost === undefined) return found.length > 0;
+  const [name, all, where] = lost;
+  throw new DatasetError(
+    "schema-mismatch",
+    `${paths.join(", ")}, column ${JSON.stringify(name)}\nthe type is ${all[0]} in ${where[0]}, and ${all[1]} in ${where[1]}\ndeclare a type that fits both with read.schema`,
+  );
+}
+
+/** Returns the columns whose timestamps have 96 bits. Spark, Hive and Impala store instants in them. */
+async function instantColumns(files: readonly string[], engine: EngineConnection): Promise<ReadonlySet<string>> {
+  const rows = await engine.rows(`SELECT name FROM parquet_schema(${fileList(files)}) WHERE type = 'INT96'`);
+  return new Set(rows.map(([name]) => name as string));
+}
+
+/**
+ * Returns the columns of Parquet files whose statistics exclude NULL. Partitioned data has none, because statistics would require
+ * opening files that a filter may exclude.
+ */
+async function columnsWithoutNull(
+  { schema }: ScanNode,
+  files: readonly string[],
+  engine: EngineConnection,
+): Promise<ReadonlySet<string>> {
+  if (schema === undefined || schema.every((field) => field.nullable)) return new Set();
+  const rows = await engine.rows(
+    `SELECT path_in_schema FROM parquet_metadata(${fileList(files)}) GROUP BY 1 HAVING bool_and(coalesce(stats_null_count = 0, false))`,
+  );
+  return new Set(rows.map(([name]) => name as string));
+}

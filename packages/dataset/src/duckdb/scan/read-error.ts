@@ -1,0 +1,178 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
+import type { ValuePlace } from "./scan-format.ts";
+import type { FileTrait } from "./text-copies.ts";
+
+/** A text in a file that has no value of the column's type. */
+export interface BadValue {
+  readonly column: string;
+  /** Type of the column, as people write it. */
+  readonly type: string;
+  /** True if the first rows suggested the type, and no schema declares it. */
+  readonly isGuessed: boolean;
+  /** The paths that the caller gave. */
+  readonly paths: readonly string[];
+  readonly value: string;
+}
+
+const mark = "\u0001";
+
+/** An expression that fails and says which text of which column has no value. */
+export function sqlBadValue(text: string, about: Omit<BadValue, "value">): string {
+  return `error(${sqlText(`tutti:invalid-cast:${mark}${JSON.stringify(about)}${mark}`)} || ${text})`;
+}
+
+/** Values whose place in the files is not known yet. */
+const values = new WeakMap<DatasetError, BadValue>();
+
+/** Returns the error for a text that {@link sqlBadValue} made. undefined: another expression made the text. */
+export function badValueError(text: string, cause: unknown): DatasetError | undefined {
+  const [, about, value] = new RegExp(`^${mark}([^${mark}]*)${mark}([\\s\\S]*)$`).exec(text) ?? [];
+  if (about === undefined || value === undefined) return undefined;
+  const bad: BadValue = { ...(JSON.parse(about) as Omit<BadValue, "value">), value };
+  const error = errorOf(bad, { place: undefined, cause });
+  values.set(error, bad);
+  return error;
+}
+
+export function badValueOf(error: unknown): BadValue | undefined {
+  return error instanceof DatasetError ? values.get(error) : undefined;
+}
+
+/** Returns the same error with the place of the value. */
+export function withPlace(error: DatasetError, place: ValuePlace): DatasetError {
+  const bad = values.get(error);
+  return bad === undefined ? error : errorOf(bad, { place, cause: error.cause });
+}
+
+const numbers = /^(byte|short|int|long|decimal)/;
+
+function errorOf(
+  { column, type, isGuessed, paths, value }: BadValue,
+  { place, cause }: { readonly place: ValuePlace | undefined; readonly cause: unknown },
+): DatasetError {
+  const isTooLarge = numbers.test(type) && /^\s*[+-]?\d+\s*$/.test(value);
+  const shown = JSON.stringify(value.length > 100 ? `${value.slice(0, 100)}…` : value);
+  const what = isTooLarge ? `the number ${shown} does not fit into ${type}` : `the text ${shown} is no ${type}`;
+  const advice = isGuessed
+    ? "the first rows suggested this type; declare another one with read.schema, or read texts with inferSchema: false"
+    : 'declare a type that fits, or read such values as NULL with mode: "permissive"';
+  return readError(isTooLarge ? "overflow" : "invalid-cast", {
+    place: `${placeText(place, paths)}, column ${JSON.stringify(column)}`,
+    what,
+    advice,
+    cause,
+  });
+}
+
+function placeText(place: ValuePlace | undefined, paths: readonly string[]): string {
+  if (place === undefined) return paths.join(", ");
+  return place.line === undefined ? place.file : `${place.file}, line ${place.line}`;
+}
+
+interface ReadFault {
+  readonly place: string;
+  readonly what: string;
+  readonly advice: string;
+  readonly cause?: unknown;
+}
+
+/** An error of a read has three lines: the place, the value, and what to do. */
+export function readError(code: DatasetError["code"], { place, what, advice, cause }: ReadFault): DatasetError {
+  return new DatasetError(code, `${place}\n${what}\n${advice}`, cause === undefined ? {} : { cause });
+}
+
+/** For traits that a query meets after its first rows. The next query expects them. */
+const laterAdvice = "read the file again, because this is expected from now on";
+
+/** Faults of CSV and JSON files in the engine's words, and in ours. */
+const faults: readonly (readonly [
+  engine: RegExp,
+  what: (found: RegExpExecArray) => string,
+  advice: string,
+  trait?: FileTrait,
+])[] = [
+  [/^Original Line: +\n.*Found: 1\b/m, () => "the line has only spaces", laterAdvice, "linesOfSpaces"],
+  [
+    /Expected Number of Columns: (\d+) Found: (\d+)/,
+    ([, wanted, found]) => `the row has ${found} values instead of ${wanted}`,
+    'quote values that contain the separator; or pass mode: "permissive" to fill short rows with NULL, or "dropMalformed" to leave them out',
+  ],
+  [
+    /unterminated quote/i,
+    () => "a quote in this row has no end, or text follows it",
+    'double the quotes inside of quoted values; or pass escape: "\\\\" if a backslash stands before them, or quote: "" if quotes are part of the text',
+  ],
+  [/Invalid unicode/i, () => "the row is not UTF-8", 'pass the encoding of the file, such as encoding: "windows-1252"'],
+  [
+    /Maximum line size of (\d+) bytes exceeded/i,
+    ([, bytes]) => `the row has more than ${bytes} bytes`,
+    laterAdvice,
+    "longLines",
+  ],
+  [
+    /Malformed JSON in file .*?: (.*)/,
+    ([, reason]) => `this is no JSON: ${reason?.replace(/\.? *$/, "")}`,
+    'correct the line; or leave such lines out with mode: "dropMalformed"',
+  ],
+  [
+    /column "(.*?)" was read from the original file .* could not be found/,
+    ([, column]) => `the file has no column ${JSON.stringify(column)}, which the first file has`,
+    "pass mergeSchema: true to read it as NULL",
+  ],
+  [
+    /"maximum_object_size" of (\d+) bytes exceeded/,
+    ([, bytes]) => `an object has more than ${bytes} bytes`,
+    laterAdvice,
+    "longLines",
+  ],
+  [
+    /state machine reached an invalid state/i,
+    () => "some lines end with \\r\\n or \\r, and others with \\n",
+    laterAdvice,
+    "mixedLineEnds",
+  ],
+];
+
+/** A malformed row. The engine counts its line without the lines that begin in quotes. */
+export interface BadRow {
+  readonly file: string;
+  readonly line: number;
+  readonly what: string;
+  readonly advice: string;
+  /** undefined: the file cannot be read. */
+  readonly trait: FileTrait | undefined;
+}
+
+const rows = new WeakMap<DatasetError, BadRow>();
+
+export function badRowOf(error: unknown): BadRow | undefined {
+  return error instanceof DatasetError ? rows.get(error) : undefined;
+}
+
+/** Returns the error for a file that the engine cannot read. undefined: the message is about something else. */
+export function badFileError(message: string, cause: unknown): DatasetError | undefined {
+  const file =
+    /^\s*file = (.*)$/m.exec(message)?.[1] ?? /(?:JSON in|reading|read) file "(.*?)"[,: ]/.exec(message)?.[1];
+  if (file === undefined) return undefined;
+  const line = Number(/(?:CSV Error on Line:|at byte \d+ in (?:line|record\/value)) (\d+)/.exec(message)?.[1] ?? 0);
+  for (const [pattern, describe, advice, trait] of faults) {
+    const found = pattern.exec(message);
+    if (found === null) continue;
+    const original = /^Original Line: (.*)$/m.exec(message)?.[1];
+    const what = `${describe(found)}${original === undefined || original === "" ? "" : `: ${JSON.stringify(original.slice(0, 100))}`}`;
+    const row = { file, line, what, advice, trait };
+    const error = badRowError(row, { file, line: line || undefined }, cause);
+    rows.set(error, row);
+    return error;
+  }
+  return undefined;
+}
+
+export function badRowError(
+  { what, advice }: Pick<BadRow, "what" | "advice">,
+  place: ValuePlace,
+  cause: unknown,
+): DatasetError {
+  return readError("unreadable", { place: placeText(place, []), what, advice, cause });
+}

@@ -1,0 +1,103 @@
+import type { DataType } from "../../plan/data-type.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { fetchRanges, type FetchOptions } from "./fetch-ranges.ts";
+import type { ByteRange, RemoteCopy } from "../../files/remote-copies.ts";
+import type { FoundFile } from "../../files/find-files.ts";
+import { isCompressed } from "../../formats/compression/decompressed.ts";
+import type { RowPosition } from "../../formats/text/line-of-row.ts";
+import type { TextFormat } from "../../formats/text/text-format.ts";
+
+/** The place of a value in a file. */
+export interface ValuePlace {
+  readonly file: string;
+  readonly line: number | undefined;
+}
+
+/** A file of a scan. */
+export interface ScanFile extends FoundFile {
+  /** The file that the engine reads: the file itself, a copy in UTF-8, or the copy of a file in another store. */
+  readonly source: string;
+  readonly remote: RemoteCopy | undefined;
+}
+
+/** The part of a file that a task reads. */
+export interface FilePart {
+  readonly engine: EngineConnection;
+  readonly columns: readonly string[];
+  /** undefined: all rows. */
+  readonly rows: RowSpan | undefined;
+}
+
+/** The rows [from, to) of a file. */
+export interface RowSpan {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface RemoteBytes {
+  readonly copy: RemoteCopy;
+  /** Size of the whole file. */
+  readonly bytes: number;
+  readonly ranges: readonly ByteRange[];
+}
+
+export interface ColumnFetchOptions extends FetchOptions {
+  readonly engine: EngineConnection;
+}
+
+/** Brings the sources of text files to this machine, as far as they are copies of files in other stores. */
+export async function fetchSources(files: readonly ScanFile[], options?: FetchOptions): Promise<void> {
+  const wanted = files.flatMap(({ source, remote: copy, bytes }) =>
+    copy !== undefined && source === copy.path ? [{ copy, ranges: [{ start: 0, end: bytes }] }] : [],
+  );
+  await fetchRanges(wanted, options);
+}
+
+/** Returns the names of the sources that the engine decompresses. */
+export function compressedSources(files: readonly ScanFile[]): readonly string[] {
+  return files.map(({ source }) => source).filter(isCompressed);
+}
+
+/** The result of a format's reader: columns, and SQL for the rows. */
+export interface FoundFormat {
+  /** Paths on this machine, in order. */
+  readonly files: readonly string[];
+  readonly columns: readonly FoundColumn[];
+  /** Returns SQL for the rows of some of the files, to stand after FROM. */
+  readonly relationOf: (files: readonly string[]) => string;
+  /** Finds the place of a row, by the name of its file or of the copy. undefined: the format has no lines, or the file is not one of these. */
+  readonly locate?: (file: string, position: RowPosition) => Promise<ValuePlace | undefined>;
+  /** The files on this machine that the engine decompresses: the same ones, or copies of files in other stores. Not for Parquet. */
+  readonly compressed?: readonly string[];
+  /** True if the engine reads copies, which other machines do not see. */
+  readonly isCopied: boolean;
+  /** Returns the name by which the engine reads a file. Only for Parquet. */
+  readonly sourceOf?: (file: string) => string;
+  /** Returns the bytes that a task needs of a file in another store. undefined: tasks cannot read the files by themselves. */
+  readonly remoteBytes?: (file: string, part: FilePart) => Promise<RemoteBytes>;
+  /** Brings columns to this machine, before a query reads them. */
+  readonly fetch?: (columns: readonly string[], options: ColumnFetchOptions) => Promise<void>;
+}
+
+/** The files of a scan, as they are on disk now. */
+export interface FoundScan extends FoundFormat {
+  /** Total size of the files. */
+  readonly bytes: number;
+}
+
+export interface FoundColumn {
+  readonly name: string;
+  readonly type: DataType;
+  /** The column in the relation, exactly in the engine's type for `type`; or its text, if there is a `format`. */
+  readonly sql: string;
+  /** How texts of the file become values. undefined: the format of the file has types. */
+  readonly format?: TextFormat;
+  /** True if the statistics of the files exclude NULL. */
+  readonly hasNoNull: boolean;
+}
+
+/** Returns a list of files for a table function. Escapes what the engine would take for a pattern. */
+export function fileList(paths: readonly string[]): string {
+  return `[${paths.map((path) => sqlText(path.replaceAll(/[*?[]/g, "[$&]"))).join(", ")}]`;
+}

@@ -1,0 +1,217 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { checkCast } from "../../plan/cast-rules.ts";
+import { isIntegral, isSameType, typeText, type DataType, type Field, type Schema } from "../../plan/data-type.ts";
+import { sqlError, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
+import { compileCast } from "../../plan/functions/compile-cast.ts";
+import { suggest } from "../../plan/nearest-names.ts";
+import type { RemoteCopies } from "../../files/remote-copies.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
+import { fileNameColumn } from "../../plan/resolved-plan.ts";
+import { findFilesDeep } from "../../files/find-files.ts";
+import { findCsv } from "./csv-scan.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { fromEngine } from "../connection/engine-error.ts";
+import { findJson } from "./json-scan.ts";
+import { valueOfJson } from "./json-value.ts";
+import { findParquet } from "./parquet-scan.ts";
+import { sqlBadValue } from "./read-error.ts";
+import type { FoundColumn, FoundFormat, FoundScan, ScanFile } from "./scan-format.ts";
+import type { TextCopies } from "./text-copies.ts";
+import { findText } from "./text-scan.ts";
+import { valueOfText, type TextRule } from "./text-value.ts";
+
+export interface ScanTools {
+  readonly engine: EngineConnection;
+  readonly copies: TextCopies;
+  readonly remoteCopies: RemoteCopies;
+}
+
+/** Finds the files of a scan and their columns. Reads only headers, footers and first rows. */
+export async function findScan(scan: ScanNode, tools: ScanTools): Promise<FoundScan> {
+  const found = await findFilesDeep(scan.paths);
+  const files = await Promise.all(
+    found.map(async (file): Promise<ScanFile> => {
+      const remote = await tools.remoteCopies.copyOf(file);
+      return { ...file, source: remote?.path ?? file.path, remote };
+    }),
+  );
+  const bytes = found.reduce((sum, file) => sum + file.bytes, 0);
+  if (files.length === 0 && scan.schema === undefined) {
+    throw new DatasetError(
+      "not-found",
+      `there are no files in ${scan.paths.join(", ")}; declare a schema to read them as an empty frame`,
+    );
+  }
+  if (files.length === 0) return { files: [], bytes, columns: [], relationOf: () => "", isCopied: false };
+  try {
+    return { bytes, ...(await findFormat(scan, files, tools)) };
+  } catch (thrown) {
+    throw unreadable(scan, thrown);
+  }
+}
+
+async function findFormat(scan: ScanNode, files: readonly ScanFile[], tools: ScanTools): Promise<FoundFormat> {
+  switch (scan.format) {
+    case "parquet":
+      return await findParquet(scan, files, tools.engine);
+    case "csv":
+      return await findCsv(scan, files, tools);
+    case "json":
+      return await findJson(scan, files, tools.copies);
+    case "text":
+      return await findText(scan, files, tools.copies);
+    case "external":
+      throw new DatasetError(
+        "unknown-table",
+        `this engine has no ${scan.provider ?? "catalog"}: ${scan.paths.join(", ")}`,
+      );
+  }
+}
+
+function unreadable(scan: ScanNode, thrown: unknown): DatasetError {
+  if (thrown instanceof DatasetError) return thrown;
+  const { code, message } = fromEngine(thrown);
+  const text = message.replace(/^\[[a-z-]+\] /, "");
+  return new DatasetError(code === "query-failed" ? "unreadable" : code, `${scan.paths.join(", ")}: ${text}`, {
+    cause: thrown,
+  });
+}
+
+/** Returns the columns of the files, all of them nullable. */
+export function schemaOfScan({ columns }: FoundScan): Schema {
+  return columns.map(({ name, type }): Field => ({ name, type, nullable: true }));
+}
+
+/** Returns a query for columns of a scan, in the types of the plan. `files`: a part of the files of the scan. */
+export function scanSql(
+  scan: ScanNode,
+  found: FoundScan,
+  { fields, files = found.files }: { readonly fields: Schema; readonly files?: readonly string[] },
+): string {
+  if (files.length === 0) {
+    const columns = fields.map((field, index) => `CAST(NULL AS ${sqlType(field.type)}) AS c${index}`);
+    return `SELECT ${columns.join(", ")} WHERE false`;
+  }
+  const parts = { scan, found, fields };
+  if (!fields.some(({ name }) => name === fileNameColumn)) return selectFrom(found.relationOf(files), parts);
+  // The engine knows the names of Parquet files. Other formats may have several relations, and copies have other names.
+  if (scan.format === "parquet" && !found.isCopied)
+    return selectFrom(found.relationOf(files), { ...parts, fileName: "filename" });
+  return files
+    .map((file) => selectFrom(found.relationOf([file]), { ...parts, fileName: sqlText(file) }))
+    .join(" UNION ALL ");
+}
+
+interface ScanParts {
+  readonly scan: ScanNode;
+  readonly found: FoundScan;
+  readonly fields: Schema;
+  /** SQL for the name of the file. */
+  readonly fileName?: string;
+}
+
+/** Selects columns of a relation that has the columns of the files. */
+export function selectFrom(relation: string, { scan, found, fields, fileName }: ScanParts): string {
+  const columns = fields.map((field, index) => {
+    const sql = field.name === fileNameColumn && fileName !== undefined ? fileName : columnSql(scan, found, field);
+    return `${sql} AS c${index}`;
+  });
+  const query = `SELECT ${columns.length === 0 ? "1" : columns.join(", ")} FROM ${relation}`;
+  const conditions = scan.options["mode"] === "dropMalformed" ? conditionsOf(scan, found) : [];
+  return conditions.length === 0 ? query : `${query} WHERE ${conditions.join(" AND ")}`;
+}
+
+/** Conditions that exclude rows with malformed values, in whichever columns they are. */
+function conditionsOf(scan: ScanNode, found: FoundScan): string[] {
+  return (scan.schema ?? schemaOfScan(found)).flatMap((field) => {
+    const { column } = columnFor(scan, found, field);
+    if (column.format === undefined || field.type.kind === "string") return [];
+    return [`(trim(coalesce(${column.sql}::VARCHAR, '')) = '' OR ${valueIn(scan, column, field)} IS NOT NULL)`];
+  });
+}
+
+function columnFor(scan: ScanNode, { columns }: FoundScan, field: Field): { readonly column: FoundColumn } {
+  const column = columns.find((one) => one.name.toLowerCase() === field.name.toLowerCase());
+  if (column !== undefined) return { column };
+  const names = columns.map(({ name }) => name);
+  throw new DatasetError(
+    "schema-mismatch",
+    `${scan.paths.join(", ")} has no column ${JSON.stringify(field.name)}; ${suggest(field.name, names)}`,
+  );
+}
+
+function columnSql(scan: ScanNode, found: FoundScan, field: Field): string {
+  const { column } = columnFor(scan, found, field);
+  const cast = castSql(scan, column, field);
+  if (field.nullable || (column.hasNoNull && scan.options["mode"] !== "permissive")) return cast;
+  const message = `the column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")} is declared without NULL, but contains one`;
+  return `coalesce(${cast}, ${sqlError("schema-mismatch", message)})`;
+}
+
+function valueIn(scan: ScanNode, column: FoundColumn, { type }: Field): string {
+  const rule = ruleOf(scan, column);
+  return scan.format === "json" ? valueOfJson(column.sql, type, rule) : valueOfText(column.sql, type, rule);
+}
+
+/** Rows with malformed values are dropped by a condition, so that their values need no error. */
+function ruleOf(scan: ScanNode, column: FoundColumn): TextRule {
+  const { mode } = scan.options;
+  return {
+    column: column.name,
+    paths: scan.paths,
+    format: column.format ?? { decimal: ".", thousands: "", date: undefined, timestamp: undefined },
+    isGuessed: scan.schema === undefined,
+    isJson: scan.format === "json",
+    isTry: mode === "permissive" || mode === "dropMalformed",
+  };
+}
+
+function castSql(scan: ScanNode, column: FoundColumn, field: Field): string {
+  const { sql, type } = column;
+  if (column.format !== undefined) return valueIn(scan, column, field);
+  if (isSameType(type, field.type)) return sql;
+  try {
+    checkCast(type, field.type);
+  } catch (thrown) {
+    const what = thrown instanceof Error ? thrown.message.replace(/^\[[a-z-]+\] /, "") : "";
+    throw new DatasetError(
+      "schema-mismatch",
+      `the column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")}: ${what}`,
+      {
+        cause: thrown,
+      },
+    );
+  }
+  const cast = compileCast(sql, { from: type, to: field.type, isTry: scan.options["mode"] === "permissive" });
+  return hasFraction(type) && isIntegral(field.type) ? exactly(cast, { scan, column, field }) : cast;
+}
+
+function hasFraction({ kind }: DataType): boolean {
+  return kind === "double" || kind === "float" || kind === "decimal";
+}
+
+/** A declared whole number does not cut the fraction of a stored one. */
+function exactly(
+  cast: string,
+  { scan, column, field }: { readonly scan: ScanNode; readonly column: FoundColumn; readonly field: Field },
+): string {
+  const bad = sqlBadValue(`${column.sql}::VARCHAR`, {
+    column: column.name,
+    type: typeText(field.type),
+    isGuessed: false,
+    paths: scan.paths,
+  });
+  const other = scan.options["mode"] === "permissive" ? "NULL" : bad;
+  return `CASE WHEN trunc(${column.sql}) <> ${column.sql} THEN ${other} ELSE ${cast} END`;
+}
+
+/** True if a part of the files has the same columns and types as all files together. */
+export function isSplittable({ format, options }: ScanNode): boolean {
+  return format !== "parquet" || options["mergeSchema"] !== true;
+}
+
+/** Returns a text that changes if a file of the scan changes. */
+export async function scanVersion(scan: ScanNode): Promise<string> {
+  const files = await findFilesDeep(scan.paths);
+  return files.map((file) => `${file.path}:${file.bytes}:${file.modifiedMs}`).join("|");
+}

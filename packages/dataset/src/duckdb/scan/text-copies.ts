@@ -1,0 +1,80 @@
+import path from "node:path";
+import { openSharedDirectory, type FragmentDirectory } from "../../files/fragment-directory.ts";
+import { localFiles } from "../../files/local-files.ts";
+import { directoriesBetween, plainName } from "../../files/location.ts";
+import type { FoundFile } from "../../files/find-files.ts";
+import { writeUtf8, type Utf8Options } from "../../formats/text/utf8-file.ts";
+import { badRowOf } from "./read-error.ts";
+
+/** Copies of text files that the engine cannot read as they are. */
+export interface TextCopies {
+  /** Returns a copy in UTF-8. Writes it if there is none of the present file. */
+  copyOf(file: FoundFile, options: Utf8Options): Promise<string>;
+  /** Remembers a trait that an error reveals. True if the file can then be read. */
+  learnFrom(error: unknown): boolean;
+  traitsOf(file: FoundFile): ReadonlySet<FileTrait>;
+  close(): Promise<void>;
+}
+
+/** Traits of a file that its first rows may not show. */
+export type FileTrait = "mixedLineEnds" | "longLines" | "linesOfSpaces";
+
+interface Copy {
+  readonly version: string;
+  readonly path: Promise<string>;
+}
+
+export function createTextCopies(): TextCopies {
+  const copies = new Map<string, Copy>();
+  let opening: Promise<FragmentDirectory> | undefined;
+  const traits = new Map<string, Set<FileTrait>>();
+  /** The files of which there are copies, by the names of the copies. */
+  const originals = new Map<string, string>();
+  let count = 0;
+
+  const write = async (file: FoundFile, options: Utf8Options, old: Copy | undefined): Promise<string> => {
+    const directory = await (opening ??= openSharedDirectory());
+    count += 1;
+    const target = path.join(
+      directory.path,
+      String(count),
+      ...directoriesBetween(file.directory, file.path),
+      "copy.txt",
+    );
+    await localFiles.makeDirectory(path.dirname(target));
+    await writeUtf8(file.path, target, options);
+    originals.set(target, plainName(file.path));
+    // A query that still reads the old copy has it open.
+    const stale = await old?.path.catch(() => undefined);
+    if (stale !== undefined) await directory.removeFile(stale);
+    return target;
+  };
+
+  return {
+    learnFrom(error) {
+      const { file, trait } = badRowOf(error) ?? {};
+      if (file === undefined || trait === undefined) return false;
+      const original = originals.get(file) ?? file;
+      const known = traits.get(original) ?? new Set();
+      if (known.has(trait)) return false;
+      traits.set(original, known.add(trait));
+      return true;
+    },
+    traitsOf: ({ path: name }) => traits.get(plainName(name)) ?? new Set(),
+    async copyOf(file, options) {
+      const key = JSON.stringify([file.path, options]);
+      const version = `${file.bytes}:${file.modifiedMs}`;
+      const known = copies.get(key);
+      if (known?.version === version) return await known.path;
+      const made = { version, path: write(file, options, known) };
+      copies.set(key, made);
+      made.path.catch(() => copies.delete(key));
+      return await made.path;
+    },
+    async close() {
+      copies.clear();
+      await (await opening)?.remove();
+      opening = undefined;
+    },
+  };
+}

@@ -1,0 +1,53 @@
+import { plainName } from "../../files/location.ts";
+import { stringType } from "../../plan/data-type.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
+import { readSample } from "../../formats/text/text-sample.ts";
+import { lineBytesOf, lineOptions } from "./line-bytes.ts";
+import { compressedSources, fetchSources, fileList, type FoundFormat, type ScanFile } from "./scan-format.ts";
+import type { TextCopies } from "./text-copies.ts";
+
+/** Unicode keeps this code point for programs, so that no text has it. */
+const noSeparator = "\u{10ffff}";
+
+const sampleBytes = 64 * 1024;
+
+/** Reads the lines of text files as CSV with one column, which the engine does in parallel and piece by piece. */
+export async function findText(scan: ScanNode, found: readonly ScanFile[], copies: TextCopies): Promise<FoundFormat> {
+  const looked: ScanFile[] = [];
+  const sources = new Map<string, string>();
+  let lineBytesMax: number | undefined;
+  const encoding = scan.options["encoding"] as string | undefined;
+  for (const file of found) {
+    const sample = await readSample(file, { bytesMax: sampleBytes, encoding });
+    const source = sample.encoding === "utf-8" ? file.source : await copies.copyOf(file, { encoding: sample.encoding });
+    const lineBytes = lineBytesOf(file, copies.traitsOf(file));
+    if (lineBytes !== undefined) lineBytesMax = Math.max(lineBytesMax ?? 0, lineBytes);
+    looked.push({ ...file, source });
+    sources.set(plainName(file.path), plainName(source));
+  }
+  const options = [
+    "auto_detect = false",
+    "header = false",
+    "columns = {value: 'VARCHAR'}",
+    `delim = ${sqlText(noSeparator)}`,
+    "quote = ''",
+    "escape = ''",
+    "comment = ''",
+    "nullstr = ''",
+    // Lines may end in different ways.
+    "strict_mode = false",
+    "hive_partitioning = false",
+  ];
+  return {
+    files: [...sources.keys()],
+    columns: [{ name: "value", type: stringType, sql: "coalesce(value, '')", hasNoNull: true }],
+    relationOf: (files) => {
+      const list = files.map((file) => sources.get(file) ?? file);
+      return `read_csv(${[fileList(list), ...options, ...lineOptions(lineBytesMax)].join(", ")})`;
+    },
+    compressed: compressedSources(looked),
+    isCopied: looked.some(({ path, source }) => source !== path),
+    fetch: (_, options) => fetchSources(looked, options),
+  };
+}

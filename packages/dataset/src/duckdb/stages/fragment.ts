@@ -1,0 +1,71 @@
+import type { FileForm } from "../write/file-form.ts";
+import type { RemotePart } from "./remote-part.ts";
+import type { JsSignature } from "../../plan/functions/js-call.ts";
+
+/** The program of the tasks of one stage: plain data from the driver. Its texts are SQL. */
+export interface FragmentProgram {
+  readonly timeZone: string;
+  /** Version of the driver's engine. Tasks refuse to run on another one. */
+  readonly engineVersion: string;
+  readonly branches: readonly FragmentBranch[];
+  readonly output: FragmentOutput;
+  /** JavaScript functions that the texts call, in the order of the stage's closures. */
+  readonly functions: readonly JsSignature[];
+}
+
+export interface FragmentBranch {
+  /** First partition of this branch in the stage. */
+  readonly first: number;
+  readonly partitionCount: number;
+  /** The query, and its variant for decimals that overflow in the engine's narrow types. */
+  readonly query: string;
+  readonly wideQuery: string;
+  /** Partial aggregates alone: see {@link UnreducedQuery}. */
+  readonly unreduced?: UnreducedQuery;
+  /** True if the rows are cheap to compute again: see {@link DeferredSlice}. */
+  readonly mayDefer: boolean;
+  /** The name by which the query reads the task's part of a leaf. The part itself is the task's own argument. */
+  readonly leafName?: string;
+  readonly reads: readonly FragmentRead[];
+}
+
+/** Alternative to a partial aggregate. The task runs it if nearly all keys of the first rows differ. */
+export interface UnreducedQuery {
+  readonly keys: string;
+  readonly query: string;
+  readonly wideQuery: string;
+}
+
+/** An input that arrives as blocks: Parquet files in pieces. */
+export interface FragmentRead {
+  readonly name: string;
+  /** Position among the inputs of the stage. */
+  readonly input: number;
+  /** A query with the same columns and no rows. */
+  readonly empty: string;
+}
+
+export type FragmentOutput =
+  /** Files in the pending directory of an output. The driver commits those of the successful attempts. */
+  | { readonly kind: "files"; readonly form: FileForm; readonly directory: string }
+  | { readonly kind: "gather"; readonly columns: string }
+  /** `slice`: an SQL expression for the slice of a row. */
+  | { readonly kind: "slices"; readonly columns: string; readonly slice: string; readonly sliceCount: number }
+  /** The task returns evenly distributed values of the SQL expression `key`. */
+  | { readonly kind: "sample"; readonly key: string }
+  /** The slice of a row is the number of bounds up to its key. The bounds are chosen from the sampled keys of an input. */
+  | {
+      readonly kind: "range";
+      readonly columns: string;
+      readonly key: string;
+      readonly bounds: string;
+      readonly sliceCount: number;
+    };
+
+/** A task's own part of a leaf. */
+export interface LeafPart {
+  /** undefined: the driver sends the rows as blocks of an input. */
+  readonly query?: string;
+  /** Set if the query reads files in other stores. */
+  readonly remote?: RemotePart | undefined;
+}

@@ -1,0 +1,187 @@
+import type { Executor, JobGraph } from "@tutti/runtime";
+import type { ColumnBatch, QueryRun } from "../../frame/frame-engine.ts";
+import type { DataType } from "../../plan/data-type.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { walkPlan } from "../../plan/walk-plan.ts";
+import { cutPlan } from "../../plan/physical/cut-plan.ts";
+import { fixTime } from "../../plan/physical/fix-time.ts";
+import type { LeafPlan, PhysicalPlan } from "../../plan/physical/physical-plan.ts";
+import { fromEngine } from "../connection/engine-error.ts";
+import { openFragmentDirectory } from "../../files/fragment-directory.ts";
+import { parquetOf, writePieces } from "./parquet-pieces.ts";
+import { throwIfAborted } from "../../frame/query-signal.ts";
+import type { EngineHost } from "./engine-host.ts";
+import type { PartitionedOptions } from "./engine-options.ts";
+import { cutRows } from "./cut-rows.ts";
+import { exchangeColumns } from "../sql/exchange-columns.ts";
+import { filesOfTasks, type CopiedFile, type CopyTarget, type WrittenFiles } from "../write/copy-files.ts";
+import { jobOfStages, runStages, type LeafSplit } from "./run-stages.ts";
+import type { LeafPart } from "./fragment.ts";
+import { remotePartOf } from "./remote-part.ts";
+import { splitRange, splitScan } from "./split-leaf.ts";
+
+export interface PartitionedRuns {
+  /** Cuts a plan into stages. undefined: the plan runs as a single stage. */
+  readonly cut: (plan: ResolvedPlan, run: QueryRun) => Promise<PhysicalPlan | undefined>;
+  readonly run: (plan: PhysicalPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;
+  /** The tasks of the last stage write files. */
+  readonly copy: (plan: PhysicalPlan, target: CopyTarget, run: QueryRun) => Promise<WrittenFiles>;
+}
+
+/** Runs plans in stages on an executor. */
+export function createPartitionedRuns(options: PartitionedOptions, host: EngineHost): PartitionedRuns {
+  const sliceCount = (): number => options.partitionCount ?? Math.max(2, options.executor().slotCount);
+
+  const split = async (leaf: LeafPlan, run: QueryRun): Promise<LeafSplit> => {
+    const count = sliceCount();
+    if (leaf.kind === "range") return { kind: "queries", parts: splitRange(leaf, count).map((query) => ({ query })) };
+    if (leaf.kind !== "scan")
+      return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count), run) };
+    const parts = await host.withConnection(async (connection) => {
+      const found = await host.find(leaf.scan, connection);
+      const isFine = options.mode === "always";
+      if (found.isCopied && found.remoteBytes === undefined) return undefined;
+      const reading = { columns: leaf.schema.map(({ name }) => name), engine: connection };
+      return await Promise.all(
+        (await splitScan(leaf, found, { connection, count, isFine })).map(async (part): Promise<LeafPart> => ({
+          query: part.query,
+          remote: await remotePartOf(part, found, reading),
+        })),
+      );
+    });
+    if (parts !== undefined) return { kind: "queries", parts };
+    return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count), run) };
+  };
+
+  const jobOf = async (physical: PhysicalPlan, run: QueryRun, files?: CopyTarget): Promise<JobGraph> => {
+    throwIfAborted(run.signal);
+    return await jobOfStages(
+      physical,
+      {
+        timeZone: host.timeZone,
+        sliceCount: sliceCount(),
+        skewedRowsMin: options.skewedRowsMin,
+        compile: (one, isWide) => host.withConnection((connection) => host.compile(one, connection, { isWide })),
+        split: (leaf) => split(leaf, run),
+      },
+      files,
+    );
+  };
+
+  return {
+    async cut(plan, run) {
+      const isAuto = options.mode === "auto";
+      if (isAuto && !isSpread(options.executor())) return undefined;
+      if (holdsInterval(plan)) return undefined;
+      const sizes = await sizesOf(plan, run, host);
+      const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+      if (isAuto && total < options.bytesMin) return undefined;
+      const { broadcastBytesMax } = options;
+      return cutPlan(fixTime(plan, BigInt(Date.now()) * 1000n), {
+        broadcastBytesMax,
+        bytesOf: (leaf) => sizes.get(keyOf(leaf)) ?? Infinity,
+      });
+    },
+    async *run(physical, run) {
+      const job = await jobOf(physical, run);
+      try {
+        const blocks = await runStages(job, { ...run, executor: options.executor() });
+        yield* readResult(blocks, physical, { run, host });
+      } catch (thrown) {
+        throwIfAborted(run.signal);
+        throw fromEngine(thrown);
+      }
+    },
+    async copy(physical, target, run) {
+      const job = await jobOf(physical, run, target);
+      try {
+        const copied = await runStages(job, { ...run, executor: options.executor() });
+        return filesOfTasks(copied.flat() as CopiedFile[], target.form);
+      } catch (thrown) {
+        throwIfAborted(run.signal);
+        throw fromEngine(thrown);
+      }
+    },
+  };
+}
+
+/** True if tasks run in other processes. On threads, the one engine of this process is faster, because it shuffles no rows. */
+function isSpread({ isRemote, slotCount }: Executor): boolean {
+  return isRemote && slotCount > 1;
+}
+
+interface ResultParts {
+  readonly run: QueryRun;
+  readonly host: EngineHost;
+}
+
+async function* readResult(
+  blocks: readonly (readonly unknown[])[],
+  { stages }: PhysicalPlan,
+  { run, host }: ResultParts,
+): AsyncGenerator<ColumnBatch> {
+  const schema = stages.at(-1)?.schema ?? [];
+  const directory = await openFragmentDirectory();
+  try {
+    const files = await writePieces(blocks, { directory: directory.path, name: "result" });
+    if (files.length === 0) return;
+    yield* host.stream(`SELECT ${exchangeColumns(schema)} FROM ${parquetOf(files)}`, schema, run);
+  } finally {
+    await directory.remove();
+  }
+}
+
+/** Estimates the sizes of leaves without reading them. Leaves without an estimate are missing. */
+async function sizesOf(plan: ResolvedPlan, run: QueryRun, host: EngineHost): Promise<ReadonlyMap<string, number>> {
+  const sizes = new Map<string, number>();
+  const leaves: LeafPlan[] = [];
+  walkPlan(plan, (one) => {
+    if (one.kind === "scan" || one.kind === "local" || one.kind === "range") leaves.push(one);
+  });
+  for (const leaf of leaves) {
+    if (leaf.kind === "scan") sizes.set(keyOf(leaf), await scanBytes(leaf, host));
+    if (leaf.kind === "local")
+      sizes.set(keyOf(leaf), (run.local.get(leaf.attachment.id)?.rowCount ?? 0) * valueBytes * leaf.schema.length);
+    if (leaf.kind === "range")
+      sizes.set(keyOf(leaf), Math.abs((Number(leaf.end) - Number(leaf.start)) / Number(leaf.step)) * valueBytes);
+  }
+  return sizes;
+}
+
+/** Estimated size of a value in memory. */
+const valueBytes = 16;
+
+function keyOf({ schema, ...leaf }: LeafPlan): string {
+  return JSON.stringify([leaf, schema.map(({ name }) => name)]);
+}
+
+/** Estimates the size of the columns that are read. */
+async function scanBytes({ scan, schema }: Extract<ResolvedPlan, { kind: "scan" }>, host: EngineHost): Promise<number> {
+  const { bytes, columns } = await host.withConnection((connection) => host.find(scan, connection));
+  const share = scan.format === "parquet" && columns.length > 0 ? schema.length / columns.length : 1;
+  return bytes * share;
+}
+
+/** True if a column has intervals. Such plans are not cut, because intervals in Parquet have no microseconds. */
+function holdsInterval(plan: ResolvedPlan): boolean {
+  let isFound = false;
+  walkPlan(plan, ({ schema }) => {
+    isFound ||= schema.some(({ type }) => isInterval(type));
+  });
+  return isFound;
+}
+
+function isInterval(type: DataType): boolean {
+  switch (type.kind) {
+    case "interval":
+      return true;
+    case "array":
+      return isInterval(type.element);
+    case "map":
+      return isInterval(type.key) || isInterval(type.value);
+    case "struct":
+      return type.fields.some((field) => isInterval(field.type));
+    default:
+      return false;
+  }
+}

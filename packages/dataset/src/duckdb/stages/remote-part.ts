@@ -1,0 +1,64 @@
+import path from "node:path";
+import type { ByteRange } from "../../files/remote-copies.ts";
+import { openCopy } from "../../files/remote-copies.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { fetchRanges } from "../scan/fetch-ranges.ts";
+import type { FoundScan } from "../scan/scan-format.ts";
+import type { ScanPart } from "./split-leaf.ts";
+
+/** The bytes that a task brings to its machine before it reads its part of files in other stores. Plain data. */
+export interface RemotePart {
+  /** The directory of the driver's copies. The query has their names. */
+  readonly directory: string;
+  readonly files: readonly RemotePartFile[];
+}
+
+interface RemotePartFile {
+  readonly name: string;
+  /** Path of the copy in the directory. */
+  readonly place: string;
+  readonly bytes: number;
+  readonly ranges: readonly ByteRange[];
+}
+
+export interface RemotePartOptions {
+  readonly columns: readonly string[];
+  readonly engine: EngineConnection;
+}
+
+/** Returns what the task of a part needs. undefined: all its files are on this machine. */
+export async function remotePartOf(
+  { files, rows }: ScanPart,
+  { remoteBytes }: FoundScan,
+  options: RemotePartOptions,
+): Promise<RemotePart | undefined> {
+  if (remoteBytes === undefined) return undefined;
+  const parts: RemotePartFile[] = [];
+  let directory = "";
+  for (const file of files) {
+    const { copy, ...needed } = await remoteBytes(file, { ...options, rows });
+    ({ directory } = copy);
+    parts.push({ ...needed, name: copy.name, place: path.relative(directory, copy.path) });
+  }
+  return { directory, files: parts };
+}
+
+export interface OpenPartOptions {
+  /** The directory of the task. */
+  readonly directory: string;
+  readonly signal: AbortSignal;
+}
+
+/** Brings a part to this machine. Returns the query with the names of the files here. */
+export async function openRemotePart(
+  query: string,
+  part: RemotePart,
+  { directory, signal }: OpenPartOptions,
+): Promise<string> {
+  const wanted = [];
+  for (const { name, place, bytes, ranges } of part.files) {
+    wanted.push({ copy: await openCopy({ name, bytes, directory, place }), ranges });
+  }
+  await fetchRanges(wanted, { signal });
+  return query.replaceAll(part.directory, directory);
+}

@@ -1,0 +1,248 @@
+import { hostname } from "node:os";
+import path from "node:path";
+import { version } from "@duckdb/node-api";
+import type { TaskContext, TaskOutput } from "@tutti/runtime";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { connectEngine, registerFunction, sqlText } from "../connection/duckdb.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { fromEngine } from "../connection/engine-error.ts";
+import { openFragmentDirectory } from "../../files/fragment-directory.ts";
+import { locate } from "../../files/location.ts";
+import { attemptName } from "../../files/attempt-name.ts";
+import { copyTo } from "../write/copy-files.ts";
+import { queriesOf, type DeferredSlice } from "./deferred-slice.ts";
+import type { FragmentBranch, FragmentOutput, FragmentProgram, LeafPart } from "./fragment.ts";
+import { scalarFunction } from "../functions/js-scalar.ts";
+import { exchangeFormat } from "./parquet-pieces.ts";
+import { createPieceOutput } from "./piece-output.ts";
+import { openRemotePart } from "./remote-part.ts";
+import { withRoom } from "../sql/with-room.ts";
+
+/**
+ * Runs a task of SQL on the engine of this thread. Its inputs become views, and its result becomes blocks of Parquet, one for each
+ * slice.
+ */
+export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> {
+  const program = context.args as FragmentProgram;
+  const { partition } = context;
+  const branch = program.branches.find(
+    ({ first, partitionCount }) => partition >= first && partition < first + partitionCount,
+  );
+  if (branch === undefined)
+    throw new DatasetError("invalid-plan", `the stage ${context.stageName} has no task ${partition}`);
+  checkVersion(program.engineVersion);
+  for (const [index, signature] of program.functions.entries()) {
+    const fn = context.closures[index] as (...args: unknown[]) => unknown;
+    await registerFunction(signature.id, () => scalarFunction({ signature, fn }));
+  }
+  const directory = await openFragmentDirectory();
+  const connection = await connectEngine();
+  const ended = new AbortController();
+  const stopWatching = watch(context, () => {
+    ended.abort();
+    connection.interrupt();
+  });
+  try {
+    await connection.run(`SET TimeZone = ${sqlText(program.timeZone)}`);
+    const task: FragmentTask = {
+      context,
+      connection,
+      directory: directory.path,
+      signal: ended.signal,
+      output: program.output,
+    };
+    await openInputs(branch, task);
+    const chosen = await chooseQuery(branch, connection);
+    const isReduced = branch.unreduced !== undefined && chosen === branch;
+    // Copies of remote files end with the task.
+    const isHere = (context.partitionArgs as LeafPart | undefined)?.remote === undefined;
+    if (branch.mayDefer && isHere && !isReduced && chosen.query === chosen.wideQuery)
+      return await deferSlices(chosen.query, branch, task);
+    return await withRoom((isWide) => writeOutput(isWide ? chosen.wideQuery : chosen.query, task));
+  } catch (thrown) {
+    // If the job has ended, the task ends with that reason instead of the error of the interrupted query.
+    await context.checkpoint();
+    throw fromEngine(thrown);
+  } finally {
+    stopWatching();
+    connection.close();
+    await directory.remove();
+  }
+}
+
+/** Refuses another version of the engine, because it may hash differently. Equal keys would then be in different slices. */
+function checkVersion(wanted: string): void {
+  const own = version();
+  if (own === wanted) return;
+  throw new DatasetError(
+    "invalid-plan",
+    `the driver has DuckDB ${wanted} and this worker ${own}; install the same version of @tutti/dataset`,
+  );
+}
+
+interface FragmentInputs {
+  readonly context: TaskContext;
+  readonly connection: EngineConnection;
+  readonly directory: string;
+  /** Aborted when the job has ended. */
+  readonly signal: AbortSignal;
+}
+
+interface FragmentTask extends FragmentInputs {
+  readonly output: FragmentOutput;
+}
+
+/** Number of rows that are probed before a partial aggregation, and to estimate the sizes of slices. */
+const probeRows = 20_000;
+/**
+ * With a larger share of distinct keys among the probed rows, partial aggregation does not pay off. This share is expected if
+ * about a million keys are spread evenly, and tasks usually have more rows.
+ */
+const distinctShareMax = 0.99;
+
+/**
+ * Probes the first keys to see if partial aggregation pays off. Each attempt probes the same rows, so that all choose the same
+ * query.
+ */
+async function chooseQuery(
+  branch: FragmentBranch,
+  connection: EngineConnection,
+): Promise<Pick<FragmentBranch, "query" | "wideQuery">> {
+  const { unreduced } = branch;
+  if (unreduced === undefined) return branch;
+  const first = `SELECT * FROM (${unreduced.keys}) LIMIT ${probeRows}`;
+  const result = await connection.rows(
+    `SELECT count(*), (SELECT count(*) FROM (SELECT DISTINCT * FROM (${first}))) FROM (${first})`,
+  );
+  const [[rows = 0, keys = 0] = []] = result.map((row) => row.map(Number));
+  return rows === probeRows && keys > rows * distinctShareMax ? unreduced : branch;
+}
+
+/** Interval at which a task checks if its job has ended. */
+const watchMs = 50;
+
+function watch(context: TaskContext, stop: () => void): () => void {
+  const timer = setInterval(() => {
+    void (async () => await context.checkpoint())().catch(stop);
+  }, watchMs);
+  return () => clearInterval(timer);
+}
+
+/** Creates a view for each name that the query reads. */
+async function openInputs(
+  branch: FragmentBranch,
+  { context, connection, directory, signal }: FragmentInputs,
+): Promise<void> {
+  const views: [name: string, query: string][] = [];
+  const { query, remote } = (context.partitionArgs ?? {}) as LeafPart;
+  if (branch.leafName !== undefined && query !== undefined) {
+    const here = remote === undefined ? query : await openRemotePart(query, remote, { directory, signal });
+    views.push([branch.leafName, here]);
+  }
+  for (const { name, input, empty } of branch.reads) {
+    const queries = await queriesOf(context.inputs[input] ?? [], { directory, name });
+    views.push([name, queries.length === 0 ? empty : queries.join(" UNION ALL ")]);
+  }
+  for (const [name, text] of views) await connection.run(`CREATE OR REPLACE TEMP VIEW "${name}" AS ${text}`);
+}
+
+async function writeOutput(query: string, task: FragmentTask): Promise<TaskOutput> {
+  const { output, connection } = task;
+  switch (output.kind) {
+    case "files":
+      return await copyAside(query, output, task);
+    case "gather":
+      return await writeWhole(`SELECT ${output.columns} FROM (${query})`, task);
+    case "sample":
+      return await writeWhole(sampleSql(query, output.key), task);
+    case "slices":
+      return await writePartitions(slicedSql(query, output.columns, output.slice), output.sliceCount, task);
+    case "range": {
+      await connection.run(`SET VARIABLE tutti_bounds = (${boundsSql(output.bounds, output.sliceCount)})`);
+      const slice = `len(list_filter(getvariable('tutti_bounds'), lambda bound: bound <= ${output.key}))`;
+      return await writePartitions(slicedSql(query, output.columns, slice), output.sliceCount, task);
+    }
+  }
+}
+
+/** Returns the query of each slice instead of its rows. The sizes are estimated from the first rows. */
+async function deferSlices(query: string, branch: FragmentBranch, task: FragmentTask): Promise<TaskOutput> {
+  const { connection, output, context } = task;
+  const { leafName = "" } = branch;
+  const { query: leaf = "" } = context.partitionArgs as LeafPart;
+  if (output.kind !== "slices") throw new DatasetError("invalid-plan", "only slices can be read again");
+  const sliced = slicedSql(query, output.columns, output.slice);
+  const [[total = 0] = []] = await connection.rows(`SELECT count(*) FROM "${leafName}"`);
+  const rowCount = Number(total);
+  const found = await connection.rows(
+    `SELECT tutti_slice::INTEGER, count(*) FROM (SELECT tutti_slice FROM (${sliced}) LIMIT ${probeRows}) GROUP BY ALL`,
+  );
+  const probed = new Map(found.map(([slice, rows]) => [Number(slice), Number(rows)]));
+  const every = Array.from({ length: output.sliceCount }, (_, slice) => slice);
+  const source = `WITH "${leafName}" AS NOT MATERIALIZED (${leaf}) SELECT * EXCLUDE (tutti_slice) FROM (${sliced})`;
+  return {
+    slices: every.map((slice): DeferredSlice[] => [[`(${source} WHERE tutti_slice = ${slice})`]]),
+    rowCount,
+    sliceRows: every.map((slice) =>
+      Math.round(((probed.get(slice) ?? 0) * rowCount) / Math.max(1, Math.min(rowCount, probeRows))),
+    ),
+  };
+}
+
+/** Writes files under the attempt's own name. The driver knows which attempts succeeded, and commits those. */
+async function copyAside(
+  query: string,
+  target: Extract<FragmentOutput, { kind: "files" }>,
+  { context, connection }: FragmentTask,
+): Promise<TaskOutput> {
+  const { files, path: directory } = locate(target.directory);
+  if ((await files.look(directory)) === undefined) {
+    const what = `the directory ${directory} of the driver does not exist on ${hostname()}; workers write the files of frames, so they must see the same directory`;
+    throw new DatasetError("not-found", what);
+  }
+  const copied = await copyTo(query, { ...target, attempt: attemptName(context) }, connection);
+  return { slices: [[copied]], rowCount: copied[1] };
+}
+
+/** Adds the slice of each row. It is computed from the columns after their cast, so that equal keys have equal hashes. */
+function slicedSql(query: string, columns: string, slice: string): string {
+  return `SELECT *, ${slice} AS tutti_slice FROM (SELECT ${columns} FROM (${query}))`;
+}
+
+/** Writes the rows of each slice in one pass. `query` has their slice in `tutti_slice`. */
+async function writePartitions(query: string, sliceCount: number, task: FragmentTask): Promise<TaskOutput> {
+  const target = path.join(task.directory, "slices");
+  const format = `${exchangeFormat}, PARTITION_BY (tutti_slice), OVERWRITE true, RETURN_STATS true`;
+  const files = await task.connection.rows(`COPY (${query}) TO ${sqlText(target)} (${format})`);
+  const output = createPieceOutput(sliceCount, task.context);
+  for (const [name, rows] of files) {
+    const slice = Number(/^tutti_slice=(\d+)$/.exec(path.basename(path.dirname(String(name))))?.[1]);
+    await output.add(slice, String(name), Number(rows));
+  }
+  return output.finish();
+}
+
+/** Writes the rows of a query as the only slice. */
+async function writeWhole(query: string, { context, connection, directory }: FragmentTask): Promise<TaskOutput> {
+  const file = path.join(directory, "output.parquet");
+  const rowCount = await connection.run(`COPY (${query}) TO ${sqlText(file)} (${exchangeFormat})`);
+  const output = createPieceOutput(1, context);
+  if (rowCount > 0) await output.add(0, file, rowCount);
+  return output.finish();
+}
+
+/** Maximum number of sampled keys for each task. Enough to cut hundreds of slices evenly. */
+const sampleRowsMax = 1000;
+
+/** Samples keys at even distances, so that another attempt samples the same ones. */
+function sampleSql(query: string, key: string): string {
+  const numbered = `SELECT ${key} AS c0, row_number() OVER () AS n, count(*) OVER () AS total FROM (${query})`;
+  return `SELECT c0 FROM (${numbered}) WHERE total <= ${sampleRowsMax} OR (n * ${sampleRowsMax}) // total > ((n - 1) * ${sampleRowsMax}) // total`;
+}
+
+/** Chooses the keys that cut the sample into parts of equal size. */
+function boundsSql(name: string, sliceCount: number): string {
+  const sorted = `SELECT list(c0 ORDER BY c0) AS keys FROM "${name}"`;
+  const cuts = `range(1, ${sliceCount})`;
+  return `SELECT coalesce(list_transform(${cuts}, lambda cut: keys[cut * len(keys) // ${sliceCount} + 1]), []) FROM (${sorted})`;
+}

@@ -1,0 +1,64 @@
+import path from "node:path";
+import { openFragmentDirectory } from "../../files/fragment-directory.ts";
+import { entryName, isRemote, plainName } from "../../files/location.ts";
+import type { OutputPart } from "../../files/output-committer.ts";
+import { upload } from "../../files/upload.ts";
+import { partName } from "../../files/output-directory.ts";
+import { sqlText } from "../connection/duckdb.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import type { FileForm } from "./file-form.ts";
+
+/** The name under which an attempt wrote its files, and their number of rows. */
+export type CopiedFile = readonly [attempt: string, rowCount: number];
+
+/** The pending directory in which files are written, and their form. */
+export interface CopyTarget {
+  readonly form: FileForm;
+  readonly directory: string;
+}
+
+/** Writes the rows of a query to a file, or to folders that are named by values. */
+export async function copyTo(
+  query: string,
+  { form, directory, attempt }: CopyTarget & { readonly attempt: string },
+  connection: EngineConnection,
+): Promise<CopiedFile> {
+  const rows = `SELECT ${form.columns} FROM (${query})`;
+  const target = entryName(directory, attempt);
+  const write = (file: string): Promise<number> =>
+    connection.run(`COPY (${rows}) TO ${sqlText(file)} (${form.clauses.join(", ")})`);
+  if (!isRemote(target)) return [attempt, await write(plainName(target))];
+  const local = await openFragmentDirectory();
+  try {
+    const file = path.join(local.path, attempt);
+    const rowCount = await write(file);
+    await upload(file, target);
+    return [attempt, rowCount];
+  } finally {
+    await local.remove();
+  }
+}
+
+/** The files in the pending directory of a write. */
+export interface WrittenFiles {
+  readonly parts: readonly OutputPart[];
+  readonly rowCount: number;
+}
+
+/** Names the files of one query. Files in folders keep the names that the engine gave them. */
+export function filesOfQuery(copied: CopiedFile, form: FileForm): WrittenFiles {
+  const { parts, rowCount } = filesOfTasks([copied], form);
+  return { parts: parts.map((part) => (part.kind === "folder" ? { ...part, name: "part" } : part)), rowCount };
+}
+
+/** Names the files of several tasks. If none has rows, one file stays, because it has the columns. */
+export function filesOfTasks(copied: readonly CopiedFile[], { ending, isPartitioned }: FileForm): WrittenFiles {
+  const full = copied.filter(([, rowCount]) => rowCount > 0);
+  const files = full.length > 0 || isPartitioned ? full : copied.slice(0, 1);
+  const parts = files.map(([attempt], index): OutputPart =>
+    isPartitioned
+      ? { attempt, kind: "folder", name: partName(index) }
+      : { attempt, kind: "file", name: `${partName(index)}.${ending}` },
+  );
+  return { parts, rowCount: full.reduce((sum, [, rowCount]) => sum + rowCount, 0) };
+}

@@ -1,0 +1,56 @@
+import type { TaskContext } from "@tutti/runtime";
+import { attemptName } from "./attempt-name.ts";
+import { entryName, locate } from "./location.ts";
+import type { OutputPart } from "./output-committer.ts";
+import { openWriter } from "./read-file.ts";
+import type { SaveMode } from "../frame/frame-writer.ts";
+
+/** One part of an output directory, while a task writes it. */
+export interface PartFile {
+  append(content: string | Uint8Array): Promise<void>;
+  /** Ends the file. Returns its name, by which the driver commits the part if this attempt succeeds. */
+  finish(): Promise<string>;
+  close(): Promise<void>;
+}
+
+export async function openPartFile(
+  directory: string,
+  context: Pick<TaskContext, "partition" | "attempt">,
+): Promise<PartFile> {
+  const name = attemptName(context);
+  const file = await openWriter(entryName(directory, name));
+  return {
+    append: (content) => file.append(content),
+    async finish() {
+      await file.close();
+      return name;
+    },
+    close: () => file.close(),
+  };
+}
+
+/** Returns the final name of a part, without an extension. */
+export function partName(index: number): string {
+  return `part-${String(index).padStart(5, "0")}`;
+}
+
+/**
+ * Writes a directory whole or not at all. `write` fills the pending directory and returns the parts that count; the name of the
+ * directory has its scheme, so that tasks on any machine find it. undefined: the output exists, and the mode is `ignore`.
+ */
+export async function writeDirectory<W extends { readonly parts: readonly OutputPart[] }>(
+  output: string,
+  mode: SaveMode,
+  write: (pending: string) => Promise<W>,
+): Promise<W | undefined> {
+  const place = locate(output);
+  const pending = await place.outputs.prepare(place.path, mode);
+  if (pending === undefined) return undefined;
+  try {
+    const written = await write(place.nameOf(pending.directory));
+    await pending.commit(written.parts);
+    return written;
+  } finally {
+    await pending.abort();
+  }
+}

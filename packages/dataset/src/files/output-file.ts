@@ -1,0 +1,28 @@
+import path from "node:path";
+import { DatasetError } from "../base/dataset-error.ts";
+import { locate } from "./location.ts";
+import type { SaveMode } from "../frame/frame-writer.ts";
+
+/**
+ * Writes a single file whole or not at all. `write` writes it into a pending directory, and returns its name there and its number of
+ * rows. Returns 0 if the file exists and the mode is `ignore`.
+ */
+export async function writeFile(
+  output: string,
+  mode: SaveMode,
+  write: (pending: string) => Promise<readonly [name: string, rowCount: number]>,
+): Promise<number> {
+  const { files, outputs, path: target, nameOf } = locate(output);
+  if ((await files.look(target))?.kind === "directory" && mode !== "ignore") {
+    throw new DatasetError("output-exists", `${output} is a directory; remove it or choose another name`);
+  }
+  const pending = await outputs.prepare(target, mode);
+  if (pending === undefined) return 0;
+  try {
+    const [name, rowCount] = await write(nameOf(pending.directory));
+    await files.rename(path.join(pending.directory, name), target);
+    return rowCount;
+  } finally {
+    await pending.abort();
+  }
+}

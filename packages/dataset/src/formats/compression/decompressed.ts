@@ -1,0 +1,67 @@
+import { pipeline, Readable, type Transform } from "node:stream";
+import { createGunzip, createZstdDecompress } from "node:zlib";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { baseName } from "../../files/location.ts";
+import { chunksOf, chunksOfWhole, openReader } from "../../files/read-file.ts";
+import { zstdFrames } from "./zstd-frames.ts";
+
+/** True if the name of a file says that it is compressed. */
+export function isCompressed(path: string): boolean {
+  return compressionOf(path) !== undefined;
+}
+
+/** Returns how a file is compressed, by its name. undefined: it is not. */
+export function compressionOf(path: string): "gz" | "zst" | undefined {
+  return /\.(gz|zst)$/.exec(baseName(path))?.[1] as "gz" | "zst" | undefined;
+}
+
+/** Reads a file, and decompresses it if its name says that it is compressed. */
+export function contentOf(path: string): AsyncGenerator<Buffer> {
+  return isCompressed(path) ? decompressed(path) : chunksOfWhole(path);
+}
+
+/** Decompresses a file. Throws `unreadable` if it is damaged or truncated. */
+async function* decompressed(path: string): AsyncGenerator<Buffer> {
+  if (compressionOf(path) === "gz") {
+    yield* inflated(chunksOfWhole(path), createGunzip(), path);
+    return;
+  }
+  const file = await openReader(path);
+  try {
+    for await (const { start, end } of zstdFrames(file, path)) {
+      yield* inflated(chunksOf(file, start, end), createZstdDecompress(), path);
+    }
+  } finally {
+    await file.close();
+  }
+}
+
+/** Reads the first frame of a `.zst` file without a check that the file is complete. Most files have a single frame. */
+export function firstFrameOf(path: string): AsyncGenerator<Buffer> {
+  return inflated(chunksOfWhole(path), createZstdDecompress(), path);
+}
+
+/** Throws `unreadable` if a compressed file is truncated. Decompresses all of a `.gz` file for that. */
+export async function checkCompressed(path: string, signal: AbortSignal | undefined): Promise<void> {
+  if (compressionOf(path) === "gz") {
+    for await (const _ of decompressed(path)) signal?.throwIfAborted();
+    return;
+  }
+  const file = await openReader(path);
+  try {
+    for await (const _ of zstdFrames(file, path)) signal?.throwIfAborted();
+  } finally {
+    await file.close();
+  }
+}
+
+async function* inflated(chunks: AsyncIterable<Buffer>, inflate: Transform, path: string): AsyncGenerator<Buffer> {
+  // The loop below throws the errors of the pipeline, so its callback has nothing to do.
+  const source = pipeline(Readable.from(chunks), inflate, () => undefined);
+  try {
+    for await (const chunk of source) yield chunk as Buffer;
+  } catch (thrown) {
+    if (thrown instanceof DatasetError) throw thrown;
+    throw new DatasetError("unreadable", `${path} cannot be read: ${String(thrown)}`, { cause: thrown });
+  }
+}

@@ -1,0 +1,125 @@
+import {
+  booleanType,
+  dateType,
+  doubleType,
+  longType,
+  stringType,
+  timestampNtzType,
+  timestampType,
+  type DataType,
+} from "../../plan/data-type.ts";
+import { expressionOf, type TextFormat } from "../text/text-format.ts";
+
+/**
+ * Kinds of texts. A `wideLong` has more digits than a double. `NaN` and `Infinity` are `special`: they are numbers among numbers, and
+ * names elsewhere.
+ */
+type TextKind =
+  | "boolean"
+  | "long"
+  | "wideLong"
+  | "double"
+  | "special"
+  | "date"
+  | "timestamp"
+  | "timestampNtz"
+  | "string";
+
+const time = "\\d{2}:\\d{2}(?::\\d{2}(?:\\.\\d{1,6})?)?";
+
+/** Texts of each kind. The order is that of the attempts. Leading zeros and signs of `+` have a meaning, so such texts stay texts. */
+const kinds: readonly (readonly [TextKind, RegExp])[] = [
+  ["long", /^(?:0|-?[1-9]\d{0,14})$/],
+  ["double", /^-?(?:0|[1-9]\d{0,14})?\.\d+$/],
+  ["double", /^-?\d(?:\.\d+)?[eE][+-]\d{1,3}$|^-?\d\.\d+[eE]\d{1,3}$/],
+  ["wideLong", /^-?[1-9]\d{15,18}$/],
+  ["boolean", /^(?:true|false)$/i],
+  ["date", /^\d{4}-\d{2}-\d{2}$/],
+  ["timestampNtz", new RegExp(`^\\d{4}-\\d{2}-\\d{2}[T ]${time}$`)],
+  ["timestamp", new RegExp(`^\\d{4}-\\d{2}-\\d{2}[T ]${time} ?(?:Z|[+-]\\d{2}(?::?\\d{2})?)$`)],
+  ["special", /^(?:nan|[+-]?inf(?:inity)?)$/i],
+];
+
+const types: Readonly<Record<TextKind, DataType>> = {
+  boolean: booleanType,
+  long: longType,
+  wideLong: longType,
+  double: doubleType,
+  special: stringType,
+  date: dateType,
+  timestamp: timestampType,
+  timestampNtz: timestampNtzType,
+  string: stringType,
+};
+
+/** The kind that two kinds have in common. The others have none, and are texts. */
+const wider: Readonly<Record<string, TextKind>> = {
+  "double long": "double",
+  "double special": "double",
+  "long special": "double",
+  "long wideLong": "wideLong",
+  "date timestampNtz": "timestampNtz",
+};
+
+const longMax = 2n ** 63n;
+
+/** Guesses the type of a column from some of its texts. A text of the guessed type has no other meaning: `00017` stays a text. */
+export function createTypeGuess(format: TextFormat): { add(text: string): void; readonly type: DataType } {
+  const dates: (readonly [TextKind, RegExp])[] = [];
+  if (format.date !== undefined) dates.push(["date", expressionOf(format.date)]);
+  if (format.timestamp !== undefined) dates.push(["timestampNtz", expressionOf(format.timestamp)]);
+  let found: TextKind | undefined;
+  let last: RegExp | undefined;
+  const kindOf = (spaced: string): TextKind => {
+    // Spaces around a number or a day mean nothing.
+    const text = spaced.trim();
+    const number = plainNumber(text, format);
+    const [kind = "string", pattern] =
+      dates.find(([, one]) => one.test(text)) ?? kinds.find(([, one]) => one.test(number)) ?? [];
+    last = pattern;
+    if (kind === "wideLong" && !isLong(number)) return "string";
+    if (kind === "date" || kind === "timestamp" || kind === "timestampNtz") {
+      return dates.length > 0 || isDay(text) ? kind : "string";
+    }
+    return kind;
+  };
+  return {
+    add(text) {
+      // Most texts look like the one before.
+      if (found === "string" || ((found === "long" || found === "double") && last?.test(text) === true)) return;
+      const kind = kindOf(text);
+      if (found === undefined || found === kind) found = kind;
+      else found = wider[[found, kind].sort().join(" ")] ?? "string";
+    },
+    get type() {
+      return types[found ?? "string"];
+    },
+  };
+}
+
+/** Returns a number without its separators of thousands and with a decimal point. A text that is no such number has no digits. */
+function plainNumber(text: string, { decimal, thousands }: TextFormat): string {
+  if (decimal === "." && thousands === "") return text;
+  let number = text;
+  if (thousands !== "" && number.includes(thousands)) {
+    const [whole = "", ...rest] = number.split(decimal);
+    const groups = whole.replace(/^-/, "").split(thousands);
+    const isGrouped = groups.every((group, index) => (index === 0 ? /^\d{1,3}$/ : /^\d{3}$/).test(group));
+    if (!isGrouped) return "";
+    number = [whole.replaceAll(thousands, ""), ...rest].join(decimal);
+  }
+  if (decimal === ".") return number;
+  return number.includes(".") ? "" : number.replace(decimal, ".");
+}
+
+function isLong(number: string): boolean {
+  const value = BigInt(number);
+  return value >= -longMax && value < longMax;
+}
+
+/** True if the day exists. 30 February is a text. */
+function isDay(text: string): boolean {
+  const [year = 0, month = 0, day = 0] = text.slice(0, 10).split("-").map(Number);
+  const date = new Date(Date.UTC(year, month - 1, day));
+  return date.getUTCMonth() === month - 1 && date.getUTCDate() === day;
+}

@@ -1,0 +1,79 @@
+import {
+  arrayOf,
+  booleanType,
+  doubleType,
+  longType,
+  mapOf,
+  stringType,
+  type DataType,
+  type Schema,
+} from "../../plan/data-type.ts";
+import { createTypeGuess } from "../csv/guess-type.ts";
+import type { TextFormat } from "../text/text-format.ts";
+
+/** Objects with more names than this are maps, because their names are data. */
+const namesMax = 200;
+
+const longMax = 2 ** 63;
+
+/** Guesses the columns of JSON objects. Texts are dates only in the form of ISO 8601, and never numbers. */
+export function guessJsonSchema(rows: readonly object[], format: TextFormat): Schema {
+  return fieldsOf(rows, format);
+}
+
+function fieldsOf(objects: readonly object[], format: TextFormat): Schema {
+  const values = new Map<string, unknown[]>();
+  for (const object of objects) {
+    for (const [name, value] of Object.entries(object)) {
+      const known = values.get(name);
+      if (known === undefined) values.set(name, [value]);
+      else known.push(value);
+    }
+  }
+  return Array.from(values, ([name, all]) => ({ name, type: typeOf(all, format), nullable: true }));
+}
+
+function typeOf(all: readonly unknown[], format: TextFormat): DataType {
+  const present = all.filter((value) => value !== null);
+  const values = present.some((value) => typeof value === "number") ? present.map(numberIn) : present;
+  const [first] = values;
+  if (first === undefined || values.some((value) => kindOf(value) !== kindOf(first))) return stringType;
+  switch (kindOf(first)) {
+    case "boolean":
+      return booleanType;
+    case "number":
+      return numberType(values as number[]);
+    case "string":
+      return textType(values as string[], format);
+    case "array":
+      return arrayOf(typeOf((values as unknown[][]).flat(), format));
+    default: {
+      const fields = fieldsOf(values as object[], format);
+      if (fields.length === 0) return stringType;
+      const [field] = fields;
+      const isMap = fields.length > namesMax && fields.every(({ type }) => type.kind === field?.type.kind);
+      return isMap && field !== undefined ? mapOf(stringType, field.type) : { kind: "struct", fields };
+    }
+  }
+}
+
+/** Numbers that JSON lacks are written as texts. They are numbers among numbers. */
+function numberIn(value: unknown): unknown {
+  return value === "NaN" || value === "Infinity" || value === "-Infinity" ? Number(value) : value;
+}
+
+function kindOf(value: unknown): string {
+  return Array.isArray(value) ? "array" : typeof value;
+}
+
+/** Numbers beyond 64 bits are texts, because they are ids. */
+function numberType(values: readonly number[]): DataType {
+  if (!values.every(Number.isInteger)) return doubleType;
+  return values.every((value) => Math.abs(value) < longMax) ? longType : stringType;
+}
+
+function textType(values: readonly string[], format: TextFormat): DataType {
+  const guess = createTypeGuess(format);
+  for (const value of values) if (value !== "") guess.add(value);
+  return ["date", "timestamp", "timestampNtz"].includes(guess.type.kind) ? guess.type : stringType;
+}

@@ -1,0 +1,46 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FoundFile } from "../../files/find-files.ts";
+import { readHead } from "../compression/file-head.ts";
+import { createDecoder, detectEncoding, encodingOf, invalidByte } from "./text-encoding.ts";
+
+/** The beginning of a text file. */
+export interface TextSample {
+  readonly text: string;
+  /** True if the file has no more text. */
+  readonly isWhole: boolean;
+  readonly encoding: string;
+  /** True if the file begins with a byte-order mark. */
+  readonly isMarked: boolean;
+}
+
+export interface SampleOptions {
+  readonly bytesMax: number;
+  /** The encoding that the caller named. A byte-order mark is stronger. undefined: it is detected. */
+  readonly encoding: string | undefined;
+}
+
+export async function readSample({ path }: FoundFile, { bytesMax, encoding }: SampleOptions): Promise<TextSample> {
+  const { bytes, isWhole } = await readHead(path, bytesMax);
+  const found = detectEncoding(bytes);
+  const isMarked = (found?.markBytes ?? 0) > 0;
+  const used = isMarked || encoding === undefined ? found?.encoding : encodingOf(encoding);
+  if (used === undefined) throw unknownEncoding(path, bytes);
+  if (used === "utf-32le") {
+    throw new DatasetError("unreadable", `${path}\nthe file is in UTF-32\nsave it in UTF-8`);
+  }
+  return { text: createDecoder(used).decode(bytes, isWhole), isWhole, encoding: used, isMarked };
+}
+
+/** Shows the first word with a letter that is not UTF-8 as the most common code page has it. */
+function unknownEncoding(path: string, bytes: Buffer): DatasetError {
+  const at = invalidByte(bytes) ?? 0;
+  const line = bytes.subarray(0, at).reduce((lines, byte) => (byte === 0x0a ? lines + 1 : lines), 1);
+  const around = createDecoder("windows-1252").decode(bytes.subarray(Math.max(0, at - 20), at + 20), true);
+  const before = Math.min(at, 20);
+  const start = around.slice(0, before).search(/[^\s,;|"\t]*$/);
+  const word = /^[^\s,;|"\t]*/.exec(around.slice(start))?.[0] ?? "";
+  return new DatasetError(
+    "unreadable",
+    `${path}, line ${line}\nthe text is not UTF-8, and would be ${JSON.stringify(word)} in Windows-1252\npass the encoding of the file, such as encoding: "windows-1252"`,
+  );
+}

@@ -1,0 +1,145 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FileReader } from "../../files/file-access.ts";
+import { chunksOf, openReader } from "../../files/read-file.ts";
+import { contentOf, isCompressed } from "../compression/decompressed.ts";
+import { readHead } from "../compression/file-head.ts";
+import { findDirectFiles, type FoundFile } from "../../files/find-files.ts";
+import { createDecoder, detectEncoding, encodingOf } from "./text-encoding.ts";
+
+/** A part of a text file: the lines that start in [start, end). */
+export interface TextSplit {
+  readonly path: string;
+  readonly start: number;
+  /** undefined: the file is read whole, because it is compressed or not in UTF-8. */
+  readonly end: number | undefined;
+  /** Default: UTF-8. */
+  readonly encoding?: string;
+}
+
+const splitBytesMax = 32 * 1024 * 1024;
+/** Maximum length of a line. A file without line ends would otherwise fill the memory. */
+const lineBytesMax = 256 * 1024 * 1024;
+const newline = 0x0a;
+const carriageReturn = 0x0d;
+/** The byte-order mark of UTF-8. */
+const mark = Buffer.from([0xef, 0xbb, 0xbf]);
+
+export interface TextOptions {
+  readonly partitionsMin: number;
+  /** undefined: UTF-8, or UTF-16 if the file looks like it. */
+  readonly encoding?: string | undefined;
+}
+
+/** Cuts files into splits of at most 32 MiB, and into at least `partitionsMin` splits if there are enough bytes. */
+export async function planTextSplits(
+  pattern: string,
+  { partitionsMin, encoding }: TextOptions,
+): Promise<readonly TextSplit[]> {
+  const files = await findDirectFiles(pattern);
+  const totalBytes = files.reduce((sum, file) => sum + file.bytes, 0);
+  const splitBytes = Math.max(1, Math.min(splitBytesMax, Math.ceil(totalBytes / partitionsMin)));
+  const splits: TextSplit[] = [];
+  for (const file of files) {
+    const own = splitsOf(file, { splitBytes, encoding: await encodingOfFile(file, encoding) });
+    for (const split of own) splits.push(split);
+  }
+  return splits;
+}
+
+/** Number of bytes that show a byte-order mark, or the zeros of UTF-16. */
+const markedBytes = 1024;
+
+async function encodingOfFile({ path }: FoundFile, encoding: string | undefined): Promise<string> {
+  const found = detectEncoding((await readHead(path, markedBytes)).bytes);
+  if (found !== undefined && (found.markBytes > 0 || encoding === undefined)) return found.encoding;
+  return encoding === undefined ? "utf-8" : encodingOf(encoding);
+}
+
+function splitsOf(
+  file: FoundFile,
+  { splitBytes, encoding }: { readonly splitBytes: number; readonly encoding: string },
+): TextSplit[] {
+  if (encoding !== "utf-8") return [{ path: file.path, start: 0, end: undefined, encoding }];
+  if (isCompressed(file.path)) return [{ path: file.path, start: 0, end: undefined }];
+  const splits: TextSplit[] = [];
+  for (let start = 0; start < file.bytes; start += splitBytes) {
+    splits.push({ path: file.path, start, end: Math.min(file.bytes, start + splitBytes) });
+  }
+  return splits;
+}
+
+/**
+ * Reads the lines of a split in batches, without their line ends (`\n` or `\r\n`) and without a byte-order mark. Replaces invalid
+ * UTF-8, as Spark does.
+ *
+ * A line belongs to the split in which it starts. A reader skips the rest of a line that started in the split before, and reads past
+ * the end of its split to finish its last line. It decodes only whole lines, so that it never cuts a character.
+ */
+export async function* readTextLines({ path, start, end, encoding }: TextSplit): AsyncGenerator<string[]> {
+  if (end === undefined) {
+    const content = contentOf(path);
+    yield* linesOf(encoding === undefined ? content : inUtf8(content, encoding), { path, isStart: true });
+    return;
+  }
+  const file = await openReader(path);
+  try {
+    const first = start === 0 ? 0 : await lineStartAfter(file, start - 1);
+    const last = await lineStartAfter(file, end - 1);
+    yield* linesOf(chunksOf(file, first, last), { path, isStart: start === 0 });
+  } finally {
+    await file.close();
+  }
+}
+
+/** Returns the start of the first line that begins after the byte at `position`, or the end of the file. */
+async function lineStartAfter(file: FileReader, position: number): Promise<number> {
+  let offset = position;
+  for await (const chunk of chunksOf(file, position, Infinity)) {
+    const found = chunk.indexOf(newline);
+    if (found >= 0) return offset + found + 1;
+    offset += chunk.length;
+  }
+  return offset;
+}
+
+async function* inUtf8(chunks: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
+  const decoder = createDecoder(encoding);
+  for await (const chunk of chunks) yield Buffer.from(decoder.decode(chunk, false));
+  yield Buffer.from(decoder.decode(new Uint8Array(), true));
+}
+
+interface LinesOptions {
+  readonly path: string;
+  /** True if the chunks begin with the file, which may have a byte-order mark. */
+  readonly isStart: boolean;
+}
+
+async function* linesOf(chunks: AsyncIterable<Buffer>, { path, isStart }: LinesOptions): AsyncGenerator<string[]> {
+  let isFirst = isStart;
+  const linesIn = (bytes: Buffer): string[] => {
+    const text = isFirst && bytes.subarray(0, mark.length).equals(mark) ? bytes.subarray(mark.length) : bytes;
+    isFirst = false;
+    return splitLines(text);
+  };
+  let rest: Buffer[] = [];
+  let restBytes = 0;
+  for await (const chunk of chunks) {
+    const lineEnd = chunk.lastIndexOf(newline);
+    if (lineEnd >= 0) {
+      yield linesIn(Buffer.concat([...rest, chunk.subarray(0, lineEnd)]));
+      rest = [];
+      restBytes = 0;
+    }
+    rest.push(chunk.subarray(lineEnd + 1));
+    restBytes += chunk.length - lineEnd - 1;
+    if (restBytes > lineBytesMax)
+      throw new DatasetError("unreadable", `${path} has a line of more than ${lineBytesMax} bytes`);
+  }
+  if (restBytes > 0) yield linesIn(Buffer.concat(rest));
+}
+
+function splitLines(bytes: Buffer): string[] {
+  const lines = bytes.toString("utf8").split("\n");
+  if (!bytes.includes(carriageReturn)) return lines;
+  return lines.map((line) => (line.endsWith("\r") ? line.slice(0, -1) : line));
+}

@@ -1,0 +1,72 @@
+import { openWriter } from "../../files/read-file.ts";
+import { contentOf } from "../compression/decompressed.ts";
+import { createDecoder } from "./text-encoding.ts";
+
+export interface Utf8Options {
+  readonly encoding: string;
+  /** Makes all line ends `\n`, except in values between these quotes. undefined: keeps them. */
+  readonly lineEndsOutside?: string | undefined;
+  /** Makes lines of spaces blank, except in values between quotes. */
+  readonly clearsSpaces?: boolean;
+  /** Puts the long numbers of JSON in quotes, so that readers keep their digits. */
+  readonly quotesNumbers?: boolean;
+}
+
+/** Writes a text file again in UTF-8, decompressed and without a byte-order mark. Its lines keep their numbers. */
+export async function writeUtf8(source: string, target: string, options: Utf8Options): Promise<void> {
+  const decoder = createDecoder(options.encoding);
+  const clean = cleanerOf(options);
+  const writer = await openWriter(target);
+  try {
+    for await (const chunk of contentOf(source)) {
+      await writer.append(clean(decoder.decode(chunk, false), false));
+    }
+    await writer.append(clean(decoder.decode(new Uint8Array(), true), true));
+  } finally {
+    await writer.close();
+  }
+}
+
+/** Changes a text that comes in chunks. It may hold a part of a chunk back until the next one. */
+type Cleaner = (chunk: string, isLast: boolean) => string;
+
+function cleanerOf({ lineEndsOutside, clearsSpaces = false, quotesNumbers = false }: Utf8Options): Cleaner {
+  if (quotesNumbers) return createNumberQuoter();
+  return lineEndsOutside === undefined ? (text) => text : createLineCleaner(lineEndsOutside, clearsSpaces);
+}
+
+/** Puts numbers of 16 and more characters in quotes. Holds a line back until its end has come. */
+function createNumberQuoter(): Cleaner {
+  let rest = "";
+  return (chunk, isLast) => {
+    const end = isLast ? chunk.length : chunk.lastIndexOf("\n") + 1;
+    if (end === 0 && !isLast) {
+      rest += chunk;
+      return "";
+    }
+    const text = rest + chunk.slice(0, end);
+    rest = chunk.slice(end);
+    return text.replaceAll(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]{15,}/g, (found) =>
+      found.startsWith('"') ? found : `"${found}"`,
+    );
+  };
+}
+
+/** Replaces `\r\n` and `\r` outside of quotes. Holds the last line back until its end has come. */
+function createLineCleaner(quote: string, clearsSpaces: boolean): Cleaner {
+  const spaces = clearsSpaces ? "(?: +(?=[\\r\\n]|$))?" : "";
+  const mark = quote === "" ? "" : `${quote.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&")}|`;
+  const pattern = new RegExp(`${mark}(?:\\r\\n?|\\n)${spaces}`, "g");
+  let isQuoted = false;
+  let rest = "";
+  return (chunk, isLast) => {
+    const all = rest + chunk;
+    const end = isLast ? all.length : Math.max(all.lastIndexOf("\n"), 0);
+    const cut = all[end - 1] === "\r" && !isLast ? end - 1 : end;
+    rest = all.slice(cut);
+    return all.slice(0, cut).replaceAll(pattern, (found) => {
+      if (found === quote) isQuoted = !isQuoted;
+      return found === quote || isQuoted ? found : "\n";
+    });
+  };
+}

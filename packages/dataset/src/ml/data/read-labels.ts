@@ -1,0 +1,85 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { Column } from "../../frame/column.ts";
+import type { DataFrame } from "../../frame/data-frame.ts";
+import { planOf } from "../../frame/frame-plan.ts";
+import { arrayPosition } from "../../frame/functions/collection-functions.ts";
+import { col, lit, when } from "../../frame/functions/core-functions.ts";
+import { array, coalesce, concat, raiseError } from "../../frame/functions/special-functions.ts";
+import { t } from "../../frame/schema.ts";
+import { shorten } from "../../base/shorten.ts";
+import { emptyFrame } from "./read-moments.ts";
+import type { FitOptions } from "../stage.ts";
+
+/**
+ * Treatment of NULL, and of labels that the rows of `fit` did not have. `error` fails with `invalid-value`, `null` gives NULL, and `other`
+ * treats them as one more label. Spark: `error`, `skip` and `keep`.
+ */
+export type Unseen = "error" | "null" | "other";
+
+/** More labels are refused, because the query of a model has them all. */
+const labelsMax = 10_000;
+
+export function checkUnseen(operation: string, unseen: unknown): void {
+  if (unseen === "error" || unseen === "null" || unseen === "other") return;
+  throw new DatasetError(
+    "invalid-argument",
+    `${operation} takes "error", "null" or "other" as unseen; it was given ${shorten(unseen)}`,
+  );
+}
+
+/** Reads the labels of a column as texts. The most frequent label comes first, and labels with equal counts are in order. */
+export async function readLabels(
+  frame: unknown,
+  { name, unseen }: { readonly name: string; readonly unseen: Unseen },
+  { signal }: FitOptions,
+): Promise<readonly string[]> {
+  planOf("fit", frame);
+  const text = col<string | null>(name).cast(t.string).as("label");
+  const counts = (frame as DataFrame)
+    .select(text)
+    .groupBy("label")
+    .count()
+    .limit(labelsMax + 2);
+  const rows = await counts.collect(signal && { signal });
+  const labels = rows.filter((row) => row.label !== null) as readonly {
+    readonly label: string;
+    readonly count: bigint;
+  }[];
+  if (rows.length > labels.length && unseen === "error") {
+    throw new DatasetError(
+      "invalid-value",
+      `column ${JSON.stringify(name)} has NULL in a row; remove such rows with na.drop, or set unseen to "null" or "other"`,
+    );
+  }
+  if (labels.length === 0) throw emptyFrame([name]);
+  if (labels.length > labelsMax) {
+    throw new DatasetError(
+      "invalid-value",
+      `column ${JSON.stringify(name)} has more than ${labelsMax} different values, which is too many for labels; group the rare ones first`,
+    );
+  }
+  return labels.toSorted((a, b) => Number(b.count - a.count) || (a.label < b.label ? -1 : 1)).map(({ label }) => label);
+}
+
+/** Returns the index of a column's value in the labels. */
+export function labelIndex(name: string, labels: readonly string[], unseen: Unseen): Column<number | null> {
+  const text = col<string | null>(name).cast(t.string);
+  const position = arrayPosition(array(...labels), text);
+  const known = when(position.gt(0), position.minus(1).cast(t.int)) as Column<number | null>;
+  if (unseen === "null") return known;
+  if (unseen === "other") return known.otherwise(lit(labels.length)) as Column<number>;
+  const message = concat(
+    lit(`column ${JSON.stringify(name)} has the label `),
+    coalesce(text, "NULL"),
+    lit(`, which the model does not know; fit it on rows with this label, or set unseen to "null" or "other"`),
+  );
+  return known.otherwise(raiseError(message as Column<string>)) as Column<number>;
+}
+
+/** Returns the labels from the data of a model. */
+export function labelsOf(data: Readonly<Record<string, unknown>>, field: string = "labels"): readonly string[] {
+  const list = data[field];
+  if (Array.isArray(list) && list.length > 0 && list.every((one) => typeof one === "string"))
+    return list as readonly string[];
+  throw new DatasetError("invalid-argument", `load needs a list of texts as ${field}; it was given ${shorten(list)}`);
+}

@@ -1,0 +1,33 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FeatureBlocks } from "./feature-blocks.ts";
+import { mergeMoments, type Moments } from "../kernels/moments.ts";
+
+/** Computes the moments of all rows. No rows are an error. */
+export async function readMoments(blocks: FeatureBlocks, isDiagonal: boolean = false): Promise<Moments> {
+  const width = blocks.names.length;
+  const moments = mergeMoments(await blocks.run("moments", { width, isDiagonal }), width);
+  if (moments.rowCount === 0) throw emptyFrame(blocks.names);
+  return moments;
+}
+
+export function emptyFrame(names: readonly string[]): DatasetError {
+  return new DatasetError(
+    "empty-collection",
+    `the frame has no rows, so there is nothing to learn from ${namesText(names)}; check the filters before it`,
+  );
+}
+
+export function namesText(names: readonly string[]): string {
+  return names.map((name) => JSON.stringify(name)).join(", ");
+}
+
+/** Returns the error for a column whose coefficient is not unique. */
+export function dependentColumn(features: readonly string[], column: number): DatasetError {
+  const before = features.slice(0, column);
+  const reason =
+    before.length === 0 ? "has the same value in all rows" : `is constant or depends on ${namesText(before)}`;
+  return new DatasetError(
+    "invalid-value",
+    `column ${JSON.stringify(features[column])} ${reason}, so its coefficient is not unique; leave it out, or set ridge above 0`,
+  );
+}

@@ -1,0 +1,80 @@
+import { checkCount, checkFunction, checkSeed } from "../../base/check-argument.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { Shape } from "../../frame/column-types.ts";
+import type { DataFrame } from "../../frame/data-frame.ts";
+import { planOf } from "../../frame/frame-plan.ts";
+import { shorten } from "../../base/shorten.ts";
+import type { AddedBy, Estimator, FitOptions, HasColumns, WithColumns } from "../stage.ts";
+
+/** Options of {@link crossValidate}. */
+export interface CrossValidationOptions<S extends Shape, N, M> extends FitOptions {
+  /** Estimators to compare, such as one for each value of an option. */
+  readonly candidates: readonly Estimator<N, M>[];
+  /** Returns the score of predictions for rows that the model has not seen. */
+  readonly evaluate: (predicted: DataFrame<WithColumns<S, AddedBy<M>>>) => Promise<number>;
+  /** The best score. `lowest`: the score is an error. Default: `highest`. */
+  readonly prefer?: "highest" | "lowest";
+  /** Number of parts of the rows. Each part evaluates models that were fitted on the others. Default: 3. */
+  readonly foldCount?: number;
+  /** The same seed and input give the same parts. Default: 42. */
+  readonly seed?: number;
+}
+
+/** Result of {@link crossValidate}. */
+export interface CrossValidation<M> {
+  /** Index of the best candidate. */
+  readonly best: number;
+  /** Mean score of each candidate. */
+  readonly scores: readonly number[];
+  /** Model of the best candidate, fitted on all rows. */
+  readonly model: M;
+}
+
+/** Compares estimators on rows that they were not fitted on, and fits the best one on all rows. */
+export async function crossValidate<S extends Shape, N, M>(
+  frame: DataFrame<S> & HasColumns<S, N>,
+  options: CrossValidationOptions<S, N, M>,
+): Promise<CrossValidation<M>> {
+  planOf("crossValidate", frame);
+  const { candidates, evaluate, prefer = "highest", foldCount = 3, seed = 42, ...fitOptions } = options;
+  if (!Array.isArray(candidates) || candidates.length === 0)
+    throw new DatasetError(
+      "invalid-argument",
+      `crossValidate needs a list of estimators as candidates; it was given ${shorten(candidates)}`,
+    );
+  checkFunction("crossValidate", evaluate, { mayBeAsync: true });
+  checkCount("crossValidate with foldCount", foldCount);
+  checkSeed("crossValidate", seed);
+  if (foldCount < 2)
+    throw new DatasetError("invalid-argument", `crossValidate needs at least 2 folds; it was given ${foldCount}`);
+  const sums = new Array<number>(candidates.length).fill(0);
+  for (let fold = 0; fold < foldCount; fold += 1) {
+    const { train, test } = splitFold(frame, { fold, foldCount, seed });
+    for (const [index, candidate] of candidates.entries()) {
+      const model: unknown = await (candidate as Estimator<N, M>).fit(train as never, fitOptions);
+      const { transform } = model as { readonly transform: (frame: unknown) => unknown };
+      sums[index] = (sums[index] as number) + (await evaluate(transform(test) as never));
+    }
+  }
+  const scores = sums.map((sum) => sum / foldCount);
+  const best = scores.indexOf(prefer === "highest" ? Math.max(...scores) : Math.min(...scores));
+  if (best === -1)
+    throw new DatasetError("invalid-value", `evaluate returned no number for a candidate: ${shorten(scores)}`);
+  return { best, scores, model: await (candidates[best] as Estimator<N, M>).fit(frame, fitOptions) };
+}
+
+interface Fold {
+  readonly fold: number;
+  readonly foldCount: number;
+  readonly seed: number;
+}
+
+function splitFold<S extends Shape>(
+  frame: DataFrame<S>,
+  { fold, foldCount, seed }: Fold,
+): { readonly train: DataFrame<S>; readonly test: DataFrame<S> } {
+  const parts = frame.randomSplit([fold, 1, foldCount - fold - 1], seed);
+  const [before, test, after] = parts as [DataFrame<S>, DataFrame<S>, DataFrame<S>];
+  const isFirst = fold === 0;
+  return { test, train: isFirst ? after : fold === foldCount - 1 ? before : (before.union(after as never) as never) };
+}

@@ -1,0 +1,83 @@
+import type { Shape } from "../../frame/column-types.ts";
+import type { DataFrame } from "../../frame/data-frame.ts";
+import { checkTwoClasses } from "../data/read-classes.ts";
+import { withBlocks } from "../data/feature-blocks.ts";
+import { mergeMoments } from "../kernels/moments.ts";
+import { joinScores, type ClassScores } from "../kernels/scores.ts";
+import { emptyFrame } from "../data/read-moments.ts";
+import type { FeaturesAndLabel, FitOptions, HasColumns } from "../stage.ts";
+
+/** How far predictions are from the label. */
+export interface RegressionScores {
+  /** Root of the mean squared error. */
+  readonly rmse: number;
+  /** Share of the label's variance that the predictions explain. NaN: all rows have the same label. */
+  readonly r2: number;
+}
+
+/** Compares the column `prediction`, or another one, with the label. */
+export async function evaluateRegression<
+  S extends Shape,
+  const L extends string,
+  const P extends string = "prediction",
+>(
+  frame: DataFrame<S> & HasColumns<S, FeaturesAndLabel<never, L | P>>,
+  options: FitOptions & { readonly label: L; readonly prediction?: P },
+): Promise<RegressionScores> {
+  const names = [options.label, options.prediction ?? "prediction"];
+  return await withBlocks({ frame, numbers: names }, options, async (blocks) => {
+    const { rowCount, means, products } = mergeMoments(await blocks.run("errors", undefined), names.length);
+    if (rowCount === 0) throw emptyFrame(names);
+    const [spread = 0, , , errorSpread = 0] = products;
+    const squares = errorSpread + rowCount * (means[1] as number) ** 2;
+    return { rmse: Math.sqrt(squares / rowCount), r2: spread === 0 ? Number.NaN : 1 - squares / spread };
+  });
+}
+
+/** How well probabilities tell two classes apart. */
+export interface ClassificationScores {
+  /** Area under the ROC curve: the chance that a row of class 1 has a higher probability than one of class 0. */
+  readonly auc: number;
+  /** Share of the rows whose class is the more probable one. */
+  readonly accuracy: number;
+}
+
+/**
+ * Compares the column `probability`, or another one, with the label, which is a boolean, or 0 and 1. This process needs 8 bytes of memory
+ * for each row.
+ */
+export async function evaluateClassification<
+  S extends Shape,
+  const L extends string,
+  const P extends string = "probability",
+>(
+  frame: DataFrame<S> & HasColumns<S, FeaturesAndLabel<never, L | P>>,
+  options: FitOptions & { readonly label: L; readonly probability?: P },
+): Promise<ClassificationScores> {
+  const names = [options.probability ?? "probability", options.label];
+  return await withBlocks({ frame, numbers: names, isKept: true }, options, async (blocks) => {
+    await checkTwoClasses(blocks);
+    const scores = joinScores(await blocks.run("scores", undefined));
+    const { negatives, positives } = scores;
+    const right = countBelow(negatives, 0.5) + positives.length - countBelow(positives, 0.5);
+    return { auc: areaOf(scores), accuracy: right / (negatives.length + positives.length) };
+  });
+}
+
+function countBelow(sorted: Float64Array, limit: number): number {
+  const index = sorted.findIndex((value) => value >= limit);
+  return index === -1 ? sorted.length : index;
+}
+
+/** Counts the pairs of both classes in the right order. Pairs with equal probabilities count half. */
+function areaOf({ negatives, positives }: ClassScores): number {
+  let below = 0;
+  let notAbove = 0;
+  let pairs = 0;
+  for (const score of positives) {
+    while (below < negatives.length && (negatives[below] as number) < score) below += 1;
+    while (notAbove < negatives.length && (negatives[notAbove] as number) <= score) notAbove += 1;
+    pairs += (below + notAbove) / 2;
+  }
+  return pairs / negatives.length / positives.length;
+}

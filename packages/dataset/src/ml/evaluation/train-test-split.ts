@@ -1,0 +1,28 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { Shape } from "../../frame/column-types.ts";
+import type { DataFrame } from "../../frame/data-frame.ts";
+import { planOf } from "../../frame/frame-plan.ts";
+import { shorten } from "../../base/shorten.ts";
+
+/** Options of {@link trainTestSplit}. */
+export interface SplitOptions {
+  /** Probability of each row to be in `test`. Default: 0.25. */
+  readonly testShare?: number;
+  /** The same seed and input give the same parts. Default: 42. */
+  readonly seed?: number;
+}
+
+/** Splits the rows randomly: a part to fit models, and a part to evaluate them. */
+export function trainTestSplit<S extends Shape>(
+  frame: DataFrame<S>,
+  { testShare = 0.25, seed }: SplitOptions = {},
+): { readonly train: DataFrame<S>; readonly test: DataFrame<S> } {
+  planOf("trainTestSplit", frame);
+  if (!(testShare > 0 && testShare < 1))
+    throw new DatasetError(
+      "invalid-argument",
+      `trainTestSplit needs a testShare between 0 and 1; it was given ${shorten(testShare)}`,
+    );
+  const [train, test] = frame.randomSplit([1 - testShare, testShare], seed) as [DataFrame<S>, DataFrame<S>];
+  return { train, test };
+}

@@ -1,0 +1,53 @@
+import type { Int } from "../../frame/schema.ts";
+import { checkModelData, createModel, type ModelData } from "../create-model.ts";
+import { checkUnseen, labelIndex, labelsOf, readLabels, type Unseen } from "../data/read-labels.ts";
+import type { Estimator, FitOptions, Model } from "../stage.ts";
+
+/** Values of a column with labels. */
+export type LabelText = string | number | bigint | boolean;
+
+/** Options of {@link stringIndexer} and `oneHotEncoder`. */
+export interface LabelOptions<C extends string, O extends string, U extends Unseen> {
+  /** Column with the labels. */
+  readonly column: C;
+  /** Name of the new column. */
+  readonly output: O;
+  /** Treatment of NULL, and of labels that the rows of `fit` did not have. Default: `error`. */
+  readonly unseen?: U;
+}
+
+/** NULL, if unseen labels become NULL. */
+export type NullOf<U extends Unseen> = "null" extends U ? null : never;
+
+/** Plain data of a {@link StringIndexerModel}. */
+export interface StringIndexerModelData extends ModelData {
+  readonly kind: "string-indexer";
+  readonly column: string;
+  readonly output: string;
+  /** Labels as texts. The index of a label is its position. */
+  readonly labels: readonly string[];
+}
+
+/** Adds the index of each label. */
+export interface StringIndexerModel<C extends string, O extends string, U extends Unseen>
+  extends
+    StringIndexerModelData,
+    Model<{ readonly [K in C]: LabelText }, { readonly [K in O]: Int | NullOf<U> }, StringIndexerModelData> {}
+
+/** Replaces labels by numbers from 0. The most frequent label is 0. Use it for trees, and for a label that is a text. */
+export function stringIndexer<const C extends string, const O extends string, const U extends Unseen = "error">(
+  options: LabelOptions<C, O, U>,
+): Estimator<{ readonly [K in C]: LabelText }, StringIndexerModel<C, O, U>> {
+  const { column, output, unseen = "error" } = options;
+  checkUnseen("stringIndexer", unseen);
+  const kind = "string-indexer";
+  const modelOf = (labels: readonly string[]): StringIndexerModel<C, O, U> =>
+    createModel({ kind, column, output, labels }, () => ({ [output]: labelIndex(column, labels, unseen) }));
+  const estimator = {
+    fit: async (frame: unknown, fitOptions: FitOptions = {}): Promise<StringIndexerModel<C, O, U>> =>
+      modelOf(await readLabels(frame, { name: column, unseen }, fitOptions)),
+    load: (data: unknown): StringIndexerModel<C, O, U> =>
+      modelOf(labelsOf(checkModelData(data, { kind, column, output }))),
+  };
+  return estimator as unknown as Estimator<{ readonly [K in C]: LabelText }, StringIndexerModel<C, O, U>>;
+}

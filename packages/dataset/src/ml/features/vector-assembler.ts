@@ -1,0 +1,17 @@
+import { array } from "../../frame/functions/special-functions.ts";
+import { createTransformer } from "../create-model.ts";
+import { checkFeatures, numberColumn } from "../data/feature-columns.ts";
+import type { LabelValue, Transformer } from "../stage.ts";
+
+/** Joins columns of numbers to a vector, for a file or another program. Estimators take the columns themselves, too. */
+export function vectorAssembler<const F extends string, const O extends string>({
+  features,
+  output,
+}: {
+  readonly features: readonly F[];
+  /** Name of the new column. */
+  readonly output: O;
+}): Transformer<{ readonly [K in F]: LabelValue }, { readonly [K in O]: readonly number[] }> {
+  const names = checkFeatures("vectorAssembler", features);
+  return createTransformer((frame) => frame.withColumn(output, array(...names.map(numberColumn))));
+}

@@ -1,0 +1,141 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FeatureBlocks } from "../data/feature-blocks.ts";
+import { addLogisticSums, logisticKernel, type LogisticArgs, type LogisticSums } from "../kernels/logistic.ts";
+import { momentsKernel } from "../kernels/moments.ts";
+import { checkTwoClasses } from "../data/read-classes.ts";
+import { dependentColumn } from "../data/read-moments.ts";
+import { readSample, type Sample } from "../data/read-sample.ts";
+import { solveSymmetric } from "../kernels/solve-symmetric.ts";
+
+/** Newton's method needs fewer than ten rounds, unless the classes can be separated. */
+const roundsMax = 100;
+/** The last step would change the loss by less than this part of it. It makes the square of the error that the weights had. */
+const tolerance = 1e-9;
+/** Sums over many rows can differ by this part of them. */
+const roundingShare = 1e-9;
+/** A smaller mean loss is only possible if the classes can be separated. */
+const separatedLoss = 1e-8;
+
+/** The coefficients of a logistic regression. */
+export interface ClassWeights {
+  readonly coefficients: readonly number[];
+  readonly intercept: number;
+}
+
+/** Maximum number of products of two features in a round over the sample, which blocks this thread. */
+const sampleProductsMax = 1e8;
+
+/**
+ * Minimizes the loss by Newton's method, on features with a mean of about 0 and a deviation of about 1. The last column of the blocks is
+ * the label. The weights of a sample are near those of all rows, so that two or three rounds over all rows are enough.
+ */
+export async function fitClasses(blocks: FeatureBlocks, ridge: number): Promise<ClassWeights> {
+  const { names } = blocks;
+  const rowsMax = Math.min(10_000, Math.ceil(sampleProductsMax / names.length ** 2));
+  const sample = await readSample(blocks, { rowsMax });
+  const { rowCount, totalCount } = sample;
+  const isComplete = rowCount === totalCount;
+  if (isComplete) await checkTwoClasses(blocks);
+  const scale = scaleOf(sample);
+  const start = new Float64Array(names.length);
+  const ofSample: Problem = {
+    ...{ names, rowCount, ...scale },
+    ridge: (ridge * rowCount) / totalCount,
+    run: (args) => [logisticKernel([sample], args)],
+  };
+  const found = await minimize(ofSample, start).catch((thrown: unknown) => {
+    // A sample may have only one class. Then the rounds over all rows begin at 0.
+    if (isComplete || !(thrown instanceof DatasetError)) throw thrown;
+    return start;
+  });
+  if (isComplete) return unscale(found, scale);
+  const ofAll: Problem = {
+    ...{ names, ridge, rowCount: totalCount, ...scale },
+    async run(args) {
+      const parts = await blocks.run("logistic", args);
+      const positives = parts.reduce((sum, part) => sum + part.positives, 0);
+      const isSingle = positives === 0 || positives === totalCount;
+      if (isSingle || parts.some(({ others }) => others > 0)) await checkTwoClasses(blocks);
+      return parts;
+    },
+  };
+  return unscale(await minimize(ofAll, found), scale);
+}
+
+type Scale = Pick<LogisticArgs, "means" | "deviations">;
+
+function scaleOf({ width, values, rowCount }: Sample): Scale {
+  const { means, products } = momentsKernel([{ width, values }], { width, isDiagonal: true });
+  const deviations = means.map((_, i) => Math.sqrt((products[i * width + i] as number) / rowCount) || 1);
+  return { means: means.slice(0, -1), deviations: deviations.slice(0, -1) };
+}
+
+/** Returns the coefficients for the features as they are. */
+function unscale(weights: Float64Array, { means, deviations }: Scale): ClassWeights {
+  const coefficients = Array.from(deviations, (deviation, i) => (weights[i] as number) / deviation);
+  const last = weights.at(-1) as number;
+  return { coefficients, intercept: coefficients.reduce((rest, c, i) => rest - c * (means[i] as number), last) };
+}
+
+interface Problem extends Scale {
+  /** The features and the label. */
+  readonly names: readonly string[];
+  readonly ridge: number;
+  readonly rowCount: number;
+  readonly run: (args: LogisticArgs) => Promise<readonly LogisticSums[]> | readonly LogisticSums[];
+}
+
+/** Returns the loss of all rows with its derivatives. */
+async function lossAt(weights: Float64Array, problem: Problem): Promise<LogisticSums> {
+  const { ridge, means, deviations, run } = problem;
+  const sums = addLogisticSums(await run({ means, deviations, weights }), weights.length);
+  return addPenalty(
+    sums,
+    weights,
+    deviations.map((deviation) => ridge / deviation / deviation),
+  );
+}
+
+async function minimize(problem: Problem, start: Float64Array): Promise<Float64Array> {
+  const { names, ridge, rowCount } = problem;
+  let weights = start;
+  let current = await lossAt(weights, problem);
+  for (let round = 0; round < roundsMax; round += 1) {
+    const solution = solveSymmetric(current.curvature, current.gradient);
+    if (!solution.isUnique) throw round === 0 ? dependentColumn(names.slice(0, -1), solution.column) : separated(names);
+    const step = solution.values;
+    const gain = step.reduce((sum, value, i) => sum + value * (current.gradient[i] as number), 0);
+    const weightsAfter = (share: number): Float64Array =>
+      weights.map((weight, i) => weight - share * (step[i] as number));
+    if (gain <= tolerance * current.loss) return weightsAfter(1);
+    let share = 1;
+    let next = await lossAt(weightsAfter(share), problem);
+    // A full step can go too far while the weights are far from the minimum. Near it, only rounding raises the loss.
+    while (!(next.loss <= current.loss * (1 + roundingShare)) && share > tolerance) {
+      share /= 2;
+      next = await lossAt(weightsAfter(share), problem);
+    }
+    weights = weightsAfter(share);
+    current = next;
+    if (ridge === 0 && current.loss < separatedLoss * rowCount) throw separated(names);
+  }
+  throw separated(names);
+}
+
+function addPenalty(sums: LogisticSums, weights: Float64Array, penalties: Float64Array): LogisticSums {
+  const size = weights.length;
+  for (const [i, penalty] of penalties.entries()) {
+    const weight = weights[i] as number;
+    sums.loss += (penalty * weight * weight) / 2;
+    sums.gradient[i] = (sums.gradient[i] as number) + penalty * weight;
+    sums.curvature[i * size + i] = (sums.curvature[i * size + i] as number) + penalty;
+  }
+  return sums;
+}
+
+function separated(names: readonly string[]): DatasetError {
+  return new DatasetError(
+    "invalid-value",
+    `the features separate the classes of column ${JSON.stringify(names.at(-1))} completely, in all rows or in some, so the coefficients have no limit; set ridge above 0`,
+  );
+}

@@ -1,0 +1,138 @@
+import { checkCount, checkFraction, checkSeed } from "../../base/check-argument.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { Column } from "../../frame/column.ts";
+import { lit, when } from "../../frame/functions/core-functions.ts";
+import { arrayMin } from "../../frame/functions/collection-functions.ts";
+import { array, namedStruct } from "../../frame/functions/special-functions.ts";
+import { shorten } from "../../base/shorten.ts";
+import { chooseCenters } from "./choose-centers.ts";
+import { createModel, featuresOf, numbersOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
+import { checkFeatures, doubleOf, featureColumns, sumOfColumns, type FeatureList } from "../data/feature-columns.ts";
+import { withBlocks, type FeatureBlocks } from "../data/feature-blocks.ts";
+import type { AssignedRows } from "../kernels/clusters.ts";
+import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
+
+/** Options of {@link kMeans}. */
+export interface KMeansOptions<F extends string> {
+  readonly features: readonly F[];
+  readonly clusterCount: number;
+  /** The same seed, rows and partitions give the same clusters. Default: 0. */
+  readonly seed?: number;
+  /** Maximum number of rounds. Default: 100. */
+  readonly rounds?: number;
+  /** Stops when a round reduces the cost by less than this part of it. Default: 1e-6. */
+  readonly tolerance?: number;
+}
+
+/** Plain data of a {@link KMeansModel}. */
+export interface KMeansModelData extends FeatureData {
+  readonly kind: "k-means";
+  /** A list for each cluster, in the order of the features. */
+  readonly centers: readonly (readonly number[])[];
+  /** Sum of the squared distances from the nearest center, after each round. */
+  readonly costs: readonly number[];
+}
+
+/** Adds the column `cluster`, the index of the nearest center. */
+export interface KMeansModel<F extends string = string>
+  extends KMeansModelData, Model<FeaturesAndLabel<F>, { readonly cluster: number }, KMeansModelData> {}
+
+/** Finds clusters of rows that are near each other: a start by k-means++, and rounds of Lloyd's algorithm. */
+export function kMeans<const F extends string>(
+  options: KMeansOptions<F>,
+): Estimator<FeaturesAndLabel<F>, KMeansModel<F>> {
+  const features = checkFeatures("kMeans", options.features);
+  const { clusterCount, seed = 0, rounds = 100, tolerance = 1e-6 } = options;
+  if (!Number.isSafeInteger(clusterCount) || clusterCount < 1)
+    throw new DatasetError(
+      "invalid-argument",
+      `kMeans needs a whole number of clusters from 1; it was given ${shorten(clusterCount)}`,
+    );
+  checkSeed("kMeans", seed);
+  checkCount("kMeans with rounds", rounds);
+  checkFraction("kMeans with tolerance", tolerance, 1);
+  const kind = "k-means";
+  const modelOf = (list: FeatureList, { centers, costs }: Pick<KMeansModelData, "centers" | "costs">): KMeansModel<F> =>
+    createModel({ kind, ...list, centers, costs }, () => ({ cluster: clusterColumn(list, centers) }));
+  const estimator = {
+    async fit(frame: unknown, fitOptions: FitOptions = {}): Promise<KMeansModel<F>> {
+      return await withBlocks({ frame, features, isKept: true }, fitOptions, async (blocks) => {
+        const start = await chooseCenters(blocks, { clusterCount, seed });
+        const { centers, costs } = await moveCenters(blocks, start, { rounds, tolerance });
+        const width = blocks.names.length;
+        const lists = Array.from({ length: clusterCount }, (_, i) => [...centers.subarray(i * width, (i + 1) * width)]);
+        return modelOf(blocks.list, { centers: lists, costs });
+      });
+    },
+    load(data: unknown): KMeansModel<F> {
+      const list = featuresOf(data, { kind, features });
+      const { centers, costs } = data as Partial<KMeansModelData>;
+      if (!Array.isArray(centers) || centers.length !== clusterCount)
+        throw new DatasetError(
+          "invalid-argument",
+          `load needs data with ${clusterCount} centers; it was given ${shorten(centers)}`,
+        );
+      return modelOf(list, {
+        centers: centers.map((_, index) => numbersOfFeatures(centers, String(index), list)),
+        costs: numbersOf(data, "costs", Array.isArray(costs) ? costs.length : 1),
+      });
+    },
+  };
+  return estimator as unknown as Estimator<FeaturesAndLabel<F>, KMeansModel<F>>;
+}
+
+/** Moves each center to the mean of its rows, until the cost hardly falls. */
+async function moveCenters(
+  blocks: FeatureBlocks,
+  start: Float64Array,
+  { rounds, tolerance }: { readonly rounds: number; readonly tolerance: number },
+): Promise<{ readonly centers: Float64Array; readonly costs: readonly number[] }> {
+  const width = blocks.names.length;
+  const assign = async (centers: Float64Array): Promise<AssignedRows[]> =>
+    await blocks.run("assign", { width, centers });
+  let centers = start;
+  let assigned = await assign(centers);
+  const costs = [costOf(assigned)];
+  for (let round = 0; round < rounds; round += 1) {
+    const moved = meansOf(assigned, centers, width);
+    assigned = await assign(moved);
+    const before = costs.at(-1) as number;
+    const cost = costOf(assigned);
+    // Only rounding can raise the cost.
+    if (!(cost < before)) break;
+    centers = moved;
+    costs.push(cost);
+    if (before - cost < tolerance * before) break;
+  }
+  return { centers, costs };
+}
+
+function costOf(assigned: readonly AssignedRows[]): number {
+  return assigned.reduce((sum, { cost }) => sum + cost, 0);
+}
+
+/** Returns the means of the rows of each center. A center without rows stays. */
+function meansOf(assigned: readonly AssignedRows[], centers: Float64Array, width: number): Float64Array {
+  return centers.map((value, at) => {
+    const count = assigned.reduce((sum, { counts }) => sum + (counts[Math.floor(at / width)] as number), 0);
+    const offset = assigned.reduce((sum, { offsets }) => sum + (offsets[at] as number), 0);
+    return count === 0 ? value : value + offset / count;
+  });
+}
+
+/** Returns the index of the nearest center. NULL if a feature is NULL. */
+function clusterColumn(list: FeatureList, centers: KMeansModelData["centers"]): Column<number | null> {
+  const columns = featureColumns(list);
+  const distances = centers.map((center) =>
+    sumOfColumns(
+      columns.map((column, index) => {
+        const difference = column.minus(doubleOf(center[index] as number));
+        return difference.times(difference);
+      }),
+    ),
+  );
+  // Structs are ordered by their first field. So the query has each distance once, however many clusters there are.
+  const clusters = distances.map((distance, cluster) => namedStruct({ distance, cluster: lit(cluster) }));
+  const nearest = arrayMin(array(...clusters)).field("cluster");
+  return when((distances[0] as Column<number>).isNotNull(), nearest);
+}

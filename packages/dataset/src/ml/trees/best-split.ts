@@ -1,0 +1,82 @@
+import { statisticCount } from "../kernels/grow-trees.ts";
+
+/** The histograms of one node: one for each feature that may split it. */
+export interface NodeHistogram {
+  /** The statistics of a bin are at `(choice * binCount + bin) * statisticCount(classCount)`. */
+  readonly values: Float64Array;
+  readonly choiceCount: number;
+  readonly binCount: number;
+  /** 0: the label is a number. */
+  readonly classCount: number;
+}
+
+/** Rows in the bins up to `bin` of a feature go below, the others above. */
+export interface BinSplit {
+  /** Position of the feature among those that may split the node. */
+  readonly choice: number;
+  readonly bin: number;
+  /** Statistics of the rows on both sides. */
+  readonly below: Float64Array;
+  readonly above: Float64Array;
+}
+
+/** Returns the split with the least impurity on both sides. undefined: each split would leave a side with fewer than `rowsMin` rows. */
+export function bestSplit(node: NodeHistogram, rowsMin: number): BinSplit | undefined {
+  const { values, choiceCount, binCount, classCount } = node;
+  const size = statisticCount(classCount);
+  const total = totalOf(node);
+  let best: BinSplit | undefined;
+  let bestImpurity = Infinity;
+  for (let choice = 0; choice < choiceCount; choice += 1) {
+    const below = new Float64Array(size);
+    const above = total.slice();
+    for (let bin = 0; bin + 1 < binCount; bin += 1) {
+      const start = (choice * binCount + bin) * size;
+      if (isEmpty(values, start, size)) continue;
+      for (let i = 0; i < size; i += 1) {
+        const own = values[start + i] as number;
+        below[i] = (below[i] as number) + own;
+        above[i] = (above[i] as number) - own;
+      }
+      if (rowCountOf(below, classCount) < rowsMin || rowCountOf(above, classCount) < rowsMin) continue;
+      const impurity = impurityOf(below, classCount) + impurityOf(above, classCount);
+      if (!(impurity < bestImpurity)) continue;
+      bestImpurity = impurity;
+      best = { choice, bin, below: below.slice(), above: above.slice() };
+    }
+  }
+  return best;
+}
+
+/** Returns the statistics of all rows of a node. */
+export function totalOf({ values, binCount, classCount }: NodeHistogram): Float64Array {
+  const size = statisticCount(classCount);
+  const total = new Float64Array(size);
+  for (let at = 0; at < binCount * size; at += 1)
+    total[at % size] = (total[at % size] as number) + (values[at] as number);
+  return total;
+}
+
+export function rowCountOf(statistics: Float64Array, classCount: number): number {
+  return classCount === 0 ? (statistics[0] as number) : statistics.reduce((sum, count) => sum + count, 0);
+}
+
+/** Gini impurity or variance, times the number of rows. */
+function impurityOf(statistics: Float64Array, classCount: number): number {
+  const rowCount = rowCountOf(statistics, classCount);
+  if (rowCount === 0) return 0;
+  if (classCount > 0) return rowCount - statistics.reduce((sum, count) => sum + count * count, 0) / rowCount;
+  const [, sum = 0, squares = 0] = statistics;
+  return squares - (sum * sum) / rowCount;
+}
+
+/** True if all rows have the same label, apart from rounding. */
+export function isPure(statistics: Float64Array, classCount: number): boolean {
+  const scale = classCount === 0 ? (statistics[2] as number) : rowCountOf(statistics, classCount);
+  return impurityOf(statistics, classCount) <= 1e-12 * scale;
+}
+
+function isEmpty(values: Float64Array, start: number, size: number): boolean {
+  for (let i = 0; i < size; i += 1) if (values[start + i] !== 0) return false;
+  return true;
+}

@@ -1,0 +1,40 @@
+import type { ClassColumns } from "../data/class-columns.ts";
+import type { Estimator, FeaturesAndLabel, Model } from "../stage.ts";
+import {
+  createTreeEstimator,
+  type ClassTreeData,
+  type RegressionTreeData,
+  type TreeOptions,
+} from "./tree-estimator.ts";
+
+/** A tree or a forest that predicts classes. Adds their probabilities, and the most probable class. */
+export interface TreeClassifier<F extends string = string>
+  extends ClassTreeData, Model<FeaturesAndLabel<F>, ClassColumns, ClassTreeData> {}
+
+/** A tree or a forest that predicts a number. Adds the column `prediction`. */
+export interface TreeRegressor<F extends string = string>
+  extends RegressionTreeData, Model<FeaturesAndLabel<F>, { readonly prediction: number }, RegressionTreeData> {}
+
+/** Predicts a class by questions such as “is the distance at most 500?”. */
+export function decisionTreeClassifier<const F extends string, const L extends string>(
+  options: TreeOptions<F, L>,
+): Estimator<FeaturesAndLabel<F, L>, TreeClassifier<F>> {
+  return createTreeEstimator({
+    operation: "decisionTreeClassifier",
+    kind: "decision-tree-classifier",
+    options,
+    forest: { isClassifier: true, treeCount: 1, seed: undefined },
+  });
+}
+
+/** Predicts a number by the mean of the rows that give the same answers to questions about the features. */
+export function decisionTreeRegressor<const F extends string, const L extends string>(
+  options: TreeOptions<F, L>,
+): Estimator<FeaturesAndLabel<F, L>, TreeRegressor<F>> {
+  return createTreeEstimator({
+    operation: "decisionTreeRegressor",
+    kind: "decision-tree-regressor",
+    options,
+    forest: { isClassifier: false, treeCount: 1, seed: undefined },
+  });
+}

@@ -1,0 +1,35 @@
+import { checkSeed } from "../../base/check-argument.ts";
+import type { TreeClassifier, TreeRegressor } from "./decision-tree.ts";
+import type { Estimator, FeaturesAndLabel } from "../stage.ts";
+import { createTreeEstimator, type TreeOptions } from "./tree-estimator.ts";
+
+/** Options of {@link randomForestClassifier} and {@link randomForestRegressor}. */
+export interface ForestOptions<F extends string, L extends string> extends TreeOptions<F, L> {
+  /** Default: 20. */
+  readonly treeCount?: number;
+  /** The same seed, rows and partitions give the same trees. Default: 0. */
+  readonly seed?: number;
+}
+
+/** Predicts a class by the mean of many trees. Each has its own sample of the rows, and each split a sample of the features. */
+export function randomForestClassifier<const F extends string, const L extends string>(
+  options: ForestOptions<F, L>,
+): Estimator<FeaturesAndLabel<F, L>, TreeClassifier<F>> {
+  const operation = "randomForestClassifier";
+  const { treeCount = 20, seed = 0 } = options;
+  checkSeed(operation, seed);
+  const choicesOf = (featureCount: number): number => Math.ceil(Math.sqrt(featureCount));
+  const forest = { isClassifier: true, treeCount, choicesOf, seed };
+  return createTreeEstimator({ operation, kind: "random-forest-classifier", options, forest });
+}
+
+/** Predicts a number by the mean of many trees. Each has its own sample of the rows. */
+export function randomForestRegressor<const F extends string, const L extends string>(
+  options: ForestOptions<F, L>,
+): Estimator<FeaturesAndLabel<F, L>, TreeRegressor<F>> {
+  const operation = "randomForestRegressor";
+  const { treeCount = 20, seed = 0 } = options;
+  checkSeed(operation, seed);
+  const forest = { isClassifier: false, treeCount, seed };
+  return createTreeEstimator({ operation, kind: "random-forest-regressor", options, forest });
+}

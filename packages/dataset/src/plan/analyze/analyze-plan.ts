@@ -1,0 +1,261 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { analyzeAggregate } from "./analyze-aggregate.ts";
+import { analyzeExpression, analyzePredicate, analyzeSortKey, type ExpressionContext } from "./analyze-expression.ts";
+import { analyzeJoin } from "./analyze-join.ts";
+import { analyzeProject } from "./analyze-project.ts";
+import { analyzeSetOperation } from "./analyze-set-operation.ts";
+import { conform } from "./conform.ts";
+import { lowerGaps } from "./lower-gaps.ts";
+import { lowerDescribe } from "./lower-describe.ts";
+import { longType, typeText, type Schema } from "../data-type.ts";
+import type { LiteralValue } from "../expression.ts";
+import type { AggregateNode, PlanNode, ScanNode } from "../plan-node.ts";
+import { functionOf } from "../functions/catalogue.ts";
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { someExpression } from "../walk-expression.ts";
+import { indexOfName, type Scope } from "./scope.ts";
+import { lowerUnpivot } from "./lower-unpivot.ts";
+
+/** Facts that the analyzer needs in addition to the plan. */
+export interface AnalyzerEnvironment {
+  /** Returns the columns of an SQL text or of a scan without a declared schema. undefined: they have not been read. */
+  readonly schemaOf: (node: PlanNode) => Schema | undefined;
+  /** Returns the values of a pivot that names none. undefined: they have not been read. */
+  readonly pivotValuesOf: (node: PlanNode) => readonly LiteralValue[] | undefined;
+  /** Analysed plans, so that a chain of steps is not analysed again at each step. */
+  readonly known: WeakMap<PlanNode, ResolvedPlan>;
+}
+
+/** The columns of files or of an SQL text are not known yet, so that the plan cannot be checked. Never leaves the package. */
+export class SchemaUnknown extends Error {
+  override readonly name: string = "SchemaUnknown";
+}
+
+export type SqlNode = Extract<PlanNode, { kind: "sql" }>;
+
+/** Functions that the analysis of each kind of node needs. */
+export interface PlanAnalysis {
+  readonly analyze: (plan: PlanNode) => ResolvedPlan;
+  /** Returns the values that become columns. */
+  readonly pivotValuesOf: (plan: AggregateNode) => readonly LiteralValue[];
+  /** Returns the context of expressions over these columns. */
+  readonly contextOf: (columns: Schema, leftCount?: number) => ExpressionContext;
+}
+
+/**
+ * Resolves names, types and nullability of a whole plan, or throws what is wrong with it. The same errors at
+ * construction and before a run. Steps that are combinations of others become those here.
+ */
+export function analyzePlan(plan: PlanNode, environment: AnalyzerEnvironment, outer?: Scope): ResolvedPlan {
+  // A correlated plan has a meaning only inside of its outer query.
+  if (outer === undefined) analyzeBelow(plan, environment);
+  const known = outer === undefined ? environment.known.get(plan) : undefined;
+  if (known !== undefined) return known;
+  return analyzeOne(plan, environment, outer);
+}
+
+/** Analyses the inputs of a plan from the leaves up. With recursion, a long chain of steps would overflow the stack. */
+function analyzeBelow(plan: PlanNode, environment: AnalyzerEnvironment): void {
+  const { known } = environment;
+  const pending = [plan];
+  for (let node = pending.at(-1); node !== undefined; node = pending.at(-1)) {
+    const missing = known.has(node) ? [] : inputsOf(node).filter((input) => !known.has(input));
+    if (missing.length > 0) {
+      pending.push(...missing.reverse());
+      continue;
+    }
+    pending.pop();
+    if (node !== plan && !known.has(node)) analyzeOne(node, environment, undefined);
+  }
+}
+
+function inputsOf(plan: PlanNode): PlanNode[] {
+  if (plan.kind === "sql") {
+    const frames = plan.holes.flatMap((hole) => (hole.kind === "frame" ? [hole.plan] : []));
+    return [...frames, ...plan.views.map((view) => view.plan)];
+  }
+  if ("left" in plan) return [plan.left, plan.right];
+  return "input" in plan ? [plan.input] : [];
+}
+
+function analyzeOne(plan: PlanNode, environment: AnalyzerEnvironment, outer: Scope | undefined): ResolvedPlan {
+  try {
+    const resolved = analyzeNode(plan, analysisOf(environment, outer), environment);
+    if (outer === undefined) environment.known.set(plan, resolved);
+    return resolved;
+  } catch (thrown) {
+    throw located(thrown, plan);
+  }
+}
+
+function analysisOf(environment: AnalyzerEnvironment, outer: Scope | undefined): PlanAnalysis {
+  return {
+    analyze: (one) => analyzePlan(one, environment, outer),
+    pivotValuesOf: (plan) => {
+      const values = plan.pivot?.values ?? environment.pivotValuesOf(plan);
+      if (values === undefined) throw new SchemaUnknown();
+      return values;
+    },
+    contextOf: (columns, leftCount) => ({
+      scope: { columns, outer, ...(leftCount === undefined ? {} : { leftCount }) },
+      analyzeSubquery: (one, scope) => analyzePlan(one, environment, scope),
+    }),
+  };
+}
+
+const locatedErrors = new WeakSet<object>();
+
+/** Adds the line of the caller's method to an error, once. */
+function located(thrown: unknown, { kind, site }: PlanNode): unknown {
+  if (!(thrown instanceof DatasetError) || site === undefined || locatedErrors.has(thrown)) return thrown;
+  const message = thrown.message.replace(/^\[[a-z-]+\] /, "");
+  const error = new DatasetError(thrown.code, `${message} (in ${kind}, ${site})`, { cause: thrown });
+  locatedErrors.add(error);
+  return error;
+}
+
+function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: AnalyzerEnvironment): ResolvedPlan {
+  const { analyze, contextOf } = analysis;
+  switch (plan.kind) {
+    case "scan":
+      return scanOf(plan, plan.schema ?? environment.schemaOf(plan));
+    case "local":
+      return {
+        kind: "local",
+        attachment: plan.attachment,
+        columns: plan.schema.map((_, index) => index),
+        schema: plan.schema,
+      };
+    case "range":
+      return { ...plan, schema: [{ name: "id", type: longType, nullable: false }] };
+    case "sql":
+      return sqlOf(plan, analysis, environment.schemaOf(plan));
+    case "kept": {
+      const input = analyze(plan.input);
+      return { kind: "kept", attachment: plan.attachment, input, schema: input.schema };
+    }
+    case "project":
+    case "withColumns":
+    case "rename":
+    case "renameAll":
+    case "drop":
+      return analyzeProject(plan, analysis);
+    case "filter": {
+      const input = analyze(plan.input);
+      const predicate = analyzePredicate(plan.predicate, contextOf(input.schema));
+      checkRowByRow("a filter", predicate);
+      return { kind: "filter", input, predicate, schema: input.schema };
+    }
+    case "aggregate":
+      return analyzeAggregate(plan, analysis);
+    case "sort": {
+      const input = analyze(plan.input);
+      const keys = plan.keys.map((key) => analyzeSortKey(key, contextOf(input.schema)));
+      return { kind: "sort", input, keys, schema: input.schema };
+    }
+    case "limit":
+      return limitOf(plan, analyze(plan.input));
+    case "distinct":
+      return distinctOf(plan, analyze(plan.input));
+    case "sample": {
+      const input = analyze(plan.input);
+      return { kind: "sample", input, from: plan.from, to: plan.to, seed: plan.seed, schema: input.schema };
+    }
+    case "join":
+      return analyzeJoin(plan, analysis);
+    case "setOperation":
+      return analyzeSetOperation(plan, analysis);
+    case "unpivot":
+      return lowerUnpivot(plan, analyze(plan.input));
+    case "analyzed":
+      return plan.plan;
+    case "watermark":
+      return analyzeWatermark(plan, analyze(plan.input));
+    case "conform":
+      return conform(analyze(plan.input), plan.schema);
+    case "fillGaps":
+    case "dropGaps":
+    case "replaceValues":
+      return lowerGaps(plan, analyze(plan.input));
+    case "describe":
+      return lowerDescribe(plan, analyze(plan.input));
+  }
+}
+
+function distinctOf(
+  { names, isWithinWatermark }: Extract<PlanNode, { kind: "distinct" }>,
+  input: ResolvedPlan,
+): ResolvedPlan {
+  const on = names?.map((name) => indexOfName(input.schema, name));
+  return {
+    kind: "distinct",
+    input,
+    schema: input.schema,
+    ...(on === undefined ? {} : { on }),
+    ...(isWithinWatermark === undefined ? {} : { isWithinWatermark }),
+  };
+}
+
+function limitOf({ count, offset }: Extract<PlanNode, { kind: "limit" }>, input: ResolvedPlan): ResolvedPlan {
+  return { kind: "limit", input, offset, schema: input.schema, ...(count === undefined ? {} : { count }) };
+}
+
+function analyzeWatermark(
+  { name, delayMs }: Extract<PlanNode, { kind: "watermark" }>,
+  input: ResolvedPlan,
+): ResolvedPlan {
+  const column = indexOfName(input.schema, name);
+  const type = input.schema[column]?.type;
+  if (type?.kind !== "timestamp") {
+    const found = type === undefined ? "unknown" : typeText(type);
+    throw new DatasetError(
+      "type-mismatch",
+      `the event time ${JSON.stringify(name)} must be a timestamp; it is ${found}`,
+    );
+  }
+  return { ...input, watermark: { column, delayMs } };
+}
+
+/** Refuses a condition that depends on other rows, because it decides which rows there are. */
+function checkRowByRow(what: string, expression: Resolved): void {
+  if (!someExpression(expression, seesOtherRows)) return;
+  throw new DatasetError(
+    "invalid-plan",
+    `${what} cannot ask for other rows; add the window or the number as a column first`,
+  );
+}
+
+function seesOtherRows(one: Resolved): boolean {
+  if (one.kind === "window") return true;
+  if (one.kind !== "call") return false;
+  const isNumbered = one.name === "monotonically_increasing_id" || (one.name === "rand" && one.args.length > 0);
+  return isNumbered || functionOf(one.name)?.kind === "aggregate";
+}
+
+function scanOf(scan: ScanNode, schema: Schema | undefined): ResolvedPlan {
+  if (schema === undefined) throw new SchemaUnknown();
+  return { kind: "scan", scan, columns: schema.map((field) => field.name), schema };
+}
+
+/** Analyses the frames in an SQL text whose own columns are not known yet. */
+export function analyzeSqlText(
+  plan: SqlNode,
+  environment: AnalyzerEnvironment,
+): Extract<ResolvedPlan, { kind: "sql" }> {
+  return sqlOf(plan, analysisOf(environment, undefined), []);
+}
+
+function sqlOf(
+  plan: SqlNode,
+  { analyze, contextOf }: PlanAnalysis,
+  schema: Schema | undefined,
+): Extract<ResolvedPlan, { kind: "sql" }> {
+  if (schema === undefined) throw new SchemaUnknown();
+  const holes = plan.holes.map((hole) =>
+    hole.kind === "frame"
+      ? ({ kind: "frame", plan: analyze(hole.plan) } as const)
+      : ({ kind: "value", value: analyzeExpression(hole.value, contextOf([])) } as const),
+  );
+  const views = plan.views.map((view) => ({ name: view.name, plan: analyze(view.plan) }));
+  return { kind: "sql", parts: plan.parts, holes, views, schema };
+}

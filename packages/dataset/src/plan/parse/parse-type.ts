@@ -1,0 +1,101 @@
+import { arrayOf, mapOf, type DataType } from "../data-type.ts";
+
+/** Spark's names of types. */
+const simple: Readonly<Record<string, DataType>> = {
+  boolean: { kind: "boolean" },
+  tinyint: { kind: "byte" },
+  byte: { kind: "byte" },
+  smallint: { kind: "short" },
+  short: { kind: "short" },
+  int: { kind: "int" },
+  integer: { kind: "int" },
+  bigint: { kind: "long" },
+  long: { kind: "long" },
+  float: { kind: "float" },
+  real: { kind: "float" },
+  double: { kind: "double" },
+  string: { kind: "string" },
+  binary: { kind: "binary" },
+  date: { kind: "date" },
+  timestamp: { kind: "timestamp" },
+  timestamp_ltz: { kind: "timestamp" },
+  timestamp_ntz: { kind: "timestampNtz" },
+  interval: { kind: "interval" },
+};
+
+/** Reads a type such as `int`, `decimal(10,2)`, `array<string>` or `struct<a:int>`. undefined: it is none. */
+export function parseType(text: string): DataType | undefined {
+  const name = text.trim().toLowerCase();
+  const known = simple[name];
+  if (known !== undefined) return known;
+  if (/^(?:var)?char\(\d+\)$/.test(name)) return { kind: "string" };
+  const decimal = /^(?:decimal|dec|numeric)(?:\((\d+)(?:,\s*(\d+))?\))?$/.exec(name);
+  if (decimal !== null) {
+    const [precision, scale] = [Number(decimal[1] ?? 10), Number(decimal[2] ?? 0)];
+    return precision >= 1 && precision <= 38 && scale <= precision ? { kind: "decimal", precision, scale } : undefined;
+  }
+  const nested = /^(array|map|struct)\s*<([^]*)>$/i.exec(text.trim());
+  if (nested === null) return undefined;
+  const parts = partsOf(nested[2] ?? "");
+  const [first, second] = parts.map(parseType);
+  switch (nested[1]?.toLowerCase()) {
+    case "array":
+      return parts.length === 1 && first !== undefined ? arrayOf(first) : undefined;
+    case "map":
+      return parts.length === 2 && first !== undefined && second !== undefined ? mapOf(first, second) : undefined;
+    default:
+      return structOf(parts);
+  }
+}
+
+function structOf(parts: readonly string[]): DataType | undefined {
+  const fields = parts.map((part) => {
+    const [, name = "", type = ""] = /^\s*`?([^`:\s]+)`?\s*[:\s]\s*([^]+)$/.exec(part) ?? [];
+    const parsed = parseType(type);
+    return parsed && { name, type: parsed, nullable: true };
+  });
+  const known = fields.filter((field) => field !== undefined);
+  return known.length === fields.length && known.length > 0 ? { kind: "struct", fields: known } : undefined;
+}
+
+/** Writes a type as Spark does: `bigint`, `array<int>`. */
+export function sparkTypeText(type: DataType): string {
+  switch (type.kind) {
+    case "null":
+      return "void";
+    case "byte":
+      return "tinyint";
+    case "short":
+      return "smallint";
+    case "long":
+      return "bigint";
+    case "timestampNtz":
+      return "timestamp_ntz";
+    case "decimal":
+      return `decimal(${type.precision},${type.scale})`;
+    case "array":
+      return `array<${sparkTypeText(type.element)}>`;
+    case "map":
+      return `map<${sparkTypeText(type.key)},${sparkTypeText(type.value)}>`;
+    case "struct":
+      return `struct<${type.fields.map((field) => `${field.name}:${sparkTypeText(field.type)}`).join(",")}>`;
+    default:
+      return type.kind;
+  }
+}
+
+/** Splits at commas that are not inside of brackets. */
+function partsOf(text: string): readonly string[] {
+  const parts: string[] = [];
+  let depth = 0;
+  let start = 0;
+  for (let at = 0; at < text.length; at += 1) {
+    const character = text[at] ?? "";
+    if ("<(".includes(character)) depth += 1;
+    if (">)".includes(character)) depth -= 1;
+    if (character !== "," || depth > 0) continue;
+    parts.push(text.slice(start, at));
+    start = at + 1;
+  }
+  return [...parts, text.slice(start)];
+}

@@ -1,0 +1,41 @@
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { mapExpression, someExpression } from "../walk-expression.ts";
+
+/** Expressions over each side whose values must be equal, in pairs. */
+export interface JoinKeys {
+  readonly left: readonly Resolved[];
+  readonly right: readonly Resolved[];
+}
+
+/** Extracts the equality keys from the condition of a join. */
+export function joinKeys({ condition, left }: Extract<ResolvedPlan, { kind: "join" }>): JoinKeys {
+  const width = left.schema.length;
+  const pairs = conjuncts(condition).flatMap((one): [Resolved, Resolved][] => {
+    if (one.kind !== "call" || (one.name !== "eq" && one.name !== "equal_null")) return [];
+    const [a, b] = one.args;
+    if (a === undefined || b === undefined) return [];
+    if (isOf(a, 0, width) && isOf(b, width, Infinity)) return [[a, moved(b, width)]];
+    return isOf(b, 0, width) && isOf(a, width, Infinity) ? [[b, moved(a, width)]] : [];
+  });
+  return { left: pairs.map(([key]) => key), right: pairs.map(([, key]) => key) };
+}
+
+/** Splits a condition at its ANDs. */
+function conjuncts(condition: Resolved | undefined): readonly Resolved[] {
+  if (condition === undefined) return [];
+  return condition.kind === "call" && condition.name === "and" ? condition.args.flatMap(conjuncts) : [condition];
+}
+
+/** True if an expression reads columns from position `from` up to but not including `to`, and nothing else. */
+function isOf(expression: Resolved, from: number, to: number): boolean {
+  const isColumn = (one: Resolved): boolean => one.kind === "column";
+  const isForeign = (one: Resolved): boolean =>
+    one.kind === "subquery" ||
+    one.kind === "inSubquery" ||
+    (one.kind === "column" && (one.level > 0 || one.index < from || one.index >= to));
+  return someExpression(expression, isColumn) && !someExpression(expression, isForeign);
+}
+
+function moved(expression: Resolved, by: number): Resolved {
+  return mapExpression(expression, (one) => (one.kind === "column" ? { ...one, index: one.index - by } : one));
+}

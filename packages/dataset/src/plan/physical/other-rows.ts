@@ -1,0 +1,30 @@
+import type { Resolved } from "../resolved-plan.ts";
+import { someExpression } from "../walk-expression.ts";
+
+const nondeterministic: ReadonlySet<string> = new Set(["rand", "randn", "monotonically_increasing_id"]);
+
+/** True if the result depends on the rows before this one. */
+export function isNondeterministic(one: Resolved): boolean {
+  return one.kind === "call" && nondeterministic.has(one.name);
+}
+
+/** True if the expression needs more than its own row. */
+export function needsOtherRows(one: Resolved): boolean {
+  return isNondeterministic(one) || one.kind === "window" || one.kind === "subquery" || one.kind === "inSubquery";
+}
+
+/** Partitioning keys shared by all windows of a node. Empty: one task must see all rows. undefined: no windows. */
+export function commonWindowKeys(expressions: readonly Resolved[]): readonly Resolved[] | undefined {
+  const windows: Extract<Resolved, { kind: "window" }>[] = [];
+  for (const expression of expressions) {
+    someExpression(expression, (one) => {
+      if (one.kind === "window") windows.push(one);
+      return false;
+    });
+  }
+  const [first, ...rest] = windows;
+  return first?.partitionBy.filter((key) => {
+    const text = JSON.stringify(key);
+    return rest.every(({ partitionBy }) => partitionBy.some((other) => JSON.stringify(other) === text));
+  });
+}

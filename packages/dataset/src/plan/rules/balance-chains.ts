@@ -1,0 +1,72 @@
+import { callWith } from "../analyze/resolve-call.ts";
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { foldPlan, inputsOf, isUnionAll, mapPlan, subqueriesOf, type SetOperation } from "../walk-plan.ts";
+import { holdsSubquery } from "./merge-projects.ts";
+
+/**
+ * Rewrites unions of unions, and filters of filters, as balanced trees, because a program that adds a table in a loop builds a
+ * plan as deep as the number of rounds. Rows keep their order.
+ */
+export function balanceChains(plan: ResolvedPlan): ResolvedPlan {
+  return foldPlan<ResolvedPlan>(
+    plan,
+    (node, madeOf) => chainOf(node)?.rebuild(madeOf) ?? mapPlan(node, madeOf),
+    (node) => chainOf(node)?.parts ?? [...inputsOf(node), ...subqueriesOf(node)],
+  );
+}
+
+/** Nested nodes of one kind that can be nested in another way. */
+interface Chain {
+  /** Inputs of the chain, in order. */
+  readonly parts: readonly ResolvedPlan[];
+  readonly rebuild: (madeOf: (part: ResolvedPlan) => ResolvedPlan) => ResolvedPlan;
+}
+
+type Filter = Extract<ResolvedPlan, { kind: "filter" }>;
+
+function chainOf(plan: ResolvedPlan): Chain | undefined {
+  if (isUnionAll(plan)) return unionChain(plan);
+  return isPlainFilter(plan) ? filterChain(plan) : undefined;
+}
+
+function unionChain(union: SetOperation): Chain {
+  const parts: ResolvedPlan[] = [];
+  const pending: ResolvedPlan[] = [union];
+  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
+    if (isUnionAll(node)) pending.push(node.right, node.left);
+    else parts.push(node);
+  }
+  // The analyzer gave all parts the same columns. Nullability is declared for the whole union.
+  const unite = (left: ResolvedPlan, right: ResolvedPlan): ResolvedPlan => ({ ...union, left, right });
+  return { parts, rebuild: (madeOf) => pairUp(parts.map(madeOf), unite) };
+}
+
+function isPlainFilter(plan: ResolvedPlan): plan is Filter {
+  return plan.kind === "filter" && !holdsSubquery(plan.predicate);
+}
+
+/** Minimum length of a filter chain. `mergeFilters` merges shorter ones. */
+const filtersMin = 8;
+
+function filterChain(filter: Filter): Chain | undefined {
+  const predicates: Resolved[] = [];
+  let below: ResolvedPlan = filter;
+  for (; isPlainFilter(below); below = below.input) predicates.push(below.predicate);
+  if (predicates.length < filtersMin) return undefined;
+  const predicate = pairUp(predicates.reverse(), (left, right) => callWith("and", [left, right]));
+  return { parts: [below], rebuild: (madeOf) => ({ ...filter, input: madeOf(below), predicate }) };
+}
+
+/** Joins neighbours, then the results of that, until one is left. */
+function pairUp<T>(list: readonly T[], join: (left: T, right: T) => T): T {
+  let level = list;
+  while (level.length > 1) {
+    const next: T[] = [];
+    for (let index = 0; index < level.length; index += 2) {
+      const [left, right] = [level[index] as T, level[index + 1]];
+      next.push(right === undefined ? left : join(left, right));
+    }
+    level = next;
+  }
+  return level[0] as T;
+}

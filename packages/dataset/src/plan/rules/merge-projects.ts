@@ -1,0 +1,54 @@
+import type { Resolved } from "../resolved-plan.ts";
+import { childrenOf, mapExpression, someExpression } from "../walk-expression.ts";
+import type { Rule } from "./rule.ts";
+
+/**
+ * Project(Project(x)) becomes one projection. Valid if this computes no inner column twice, no inner column is random or
+ * depends on other rows, and the outer projection has no subquery, which might read the inner columns.
+ */
+export const mergeProjects: Rule = {
+  name: "mergeProjects",
+  rewrite(plan) {
+    if (plan.kind !== "project" || plan.input.kind !== "project") return undefined;
+    const { input: inner } = plan;
+    if (plan.columns.some(holdsSubquery)) return undefined;
+    const uses = new Array<number>(inner.columns.length).fill(0);
+    for (const column of plan.columns) countUses(column, uses);
+    const isMovable = inner.columns.every(
+      (column, index) => isPlain(column) || ((uses[index] ?? 0) <= 1 && isSteady(column)),
+    );
+    if (!isMovable) return undefined;
+    // Without an unused column, a query that fails because of it would succeed.
+    const isDropping = inner.columns.some((column, index) => uses[index] === 0 && !isPlain(column));
+    if (isDropping) return undefined;
+    const columns = plan.columns.map((column) => replaceColumns(column, inner.columns));
+    return { ...plan, input: inner.input, columns };
+  },
+};
+
+/** Replaces columns of the input by the expressions that compute them. */
+export function replaceColumns(expression: Resolved, by: readonly Resolved[]): Resolved {
+  return mapExpression(expression, (one) => (one.kind === "column" && one.level === 0 ? (by[one.index] ?? one) : one));
+}
+
+export function holdsSubquery(expression: Resolved): boolean {
+  return someExpression(expression, (one) => one.kind === "subquery" || one.kind === "inSubquery");
+}
+
+export function isPlain({ kind }: Resolved): boolean {
+  return kind === "column" || kind === "literal";
+}
+
+const unsteady: ReadonlySet<string> = new Set(["rand", "randn", "monotonically_increasing_id"]);
+
+/** True if an expression depends on its own row alone, so that it may move past other nodes. */
+export function isSteady(expression: Resolved): boolean {
+  return !someExpression(expression, (one) => one.kind === "window" || (one.kind === "call" && unsteady.has(one.name)));
+}
+
+/** Counts the references to each column of the input in `uses`. */
+function countUses(expression: Resolved, uses: number[]): void {
+  if (expression.kind === "column" && expression.level === 0)
+    uses[expression.index] = (uses[expression.index] ?? 0) + 1;
+  for (const child of childrenOf(expression)) countUses(child, uses);
+}
