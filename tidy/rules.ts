@@ -9,7 +9,7 @@ export interface Finding {
 }
 
 /** Folders without clocks, random numbers and I/O. They get these as arguments. */
-const pureFolders: ReadonlySet<string> = new Set(["core", "plan", "rules", "protocol", "pipeline"]);
+const pureFolders: ReadonlySet<string> = new Set(["core", "plan", "protocol", "pipeline"]);
 
 const functionLinesMax = 70;
 const fileLinesMax = 600;

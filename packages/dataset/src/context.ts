@@ -9,7 +9,8 @@ import {
   type JobEvents,
 } from "@tutti/runtime";
 import { warnOfUnknownOptions } from "@tutti/stdx";
-import { checkFunction, checkPartitionCount, checkRdd } from "./base/check-argument.ts";
+import { checkFunction, checkPartitionCount } from "./base/check-argument.ts";
+import { checkRdd } from "./rdd/rdd-handle.ts";
 import { DatasetError } from "./base/dataset-error.ts";
 import { createAccumulator, type Accumulator } from "./rdd/accumulator.ts";
 import { createHandle, createRdd } from "./rdd/create-rdd.ts";

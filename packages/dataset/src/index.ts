@@ -50,14 +50,8 @@ export type {
   ParquetReadOptions,
   TextReadOptions,
 } from "./frame/frame-reader.ts";
-export type {
-  FrameWriter,
-  SaveMode,
-  TableOptions,
-  WriteOptions,
-  WrittenFrame,
-  WrittenTable,
-} from "./frame/frame-writer.ts";
+export type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame/frame-writer.ts";
+export type { SaveMode } from "./files/save-mode.ts";
 export type { OrderKey } from "./frame/order-key.ts";
 export { struct, t, type Int, type LongType, type ShapeOf, type Struct, type Type } from "./frame/schema.ts";
 export { decimal, interval, timestamp, type Decimal, type Interval, type Timestamp } from "./frame/rows/values.ts";

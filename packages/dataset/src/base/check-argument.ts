@@ -1,5 +1,4 @@
 import { DatasetError } from "./dataset-error.ts";
-import { RddHandle } from "../rdd/rdd-handle.ts";
 import { shorten } from "./shorten.ts";
 
 const partitionCountMax = 100_000;
@@ -58,12 +57,6 @@ function notPlain(operation: string, value: unknown): DatasetError {
     "invalid-argument",
     `${operation} needs plain data to begin with (${what}); it was given ${shorten(value)}`,
   );
-}
-
-/** True for an RDD of this package. */
-export function checkRdd(operation: string, other: unknown): RddHandle {
-  if (other instanceof RddHandle) return other;
-  throw new DatasetError("invalid-argument", `${operation} needs another RDD; it was given ${shorten(other)}`);
 }
 
 /** Refuses async functions. Their promises would become elements, and a filter would keep every element. */

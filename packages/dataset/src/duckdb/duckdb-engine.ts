@@ -1,5 +1,6 @@
 import { DatasetError } from "../base/dataset-error.ts";
-import type { ColumnBatch, FrameEngine, QueryRun } from "../frame/frame-engine.ts";
+import type { FrameEngine, QueryRun } from "../frame/frame-engine.ts";
+import type { ColumnBatch } from "../plan/column-batch.ts";
 import { deadlineOf, throwIfAborted } from "../frame/query-signal.ts";
 import { checkDistinct } from "../plan/column-names.ts";
 import type { Schema } from "../plan/data-type.ts";

@@ -1,4 +1,4 @@
-import type { SaveMode } from "../frame/frame-writer.ts";
+import type { SaveMode } from "./save-mode.ts";
 
 /**
  * The port that commits output directories on one kind of store. Readers see a whole output or nothing of it, also if a task

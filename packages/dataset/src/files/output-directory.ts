@@ -3,7 +3,7 @@ import { attemptName } from "./attempt-name.ts";
 import { entryName, locate } from "./location.ts";
 import type { OutputPart } from "./output-committer.ts";
 import { openWriter } from "./read-file.ts";
-import type { SaveMode } from "../frame/frame-writer.ts";
+import type { SaveMode } from "./save-mode.ts";
 
 /** One part of an output directory, while a task writes it. */
 export interface PartFile {

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { DatasetError } from "../base/dataset-error.ts";
 import { locate } from "./location.ts";
-import type { SaveMode } from "../frame/frame-writer.ts";
+import type { SaveMode } from "./save-mode.ts";
 
 /**
  * Writes a single file whole or not at all. `write` writes it into a pending directory, and returns its name there and its number of

@@ -1,15 +1,11 @@
+import type { ColumnBatch } from "../plan/column-batch.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { FileFormat, ScanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import type { FrameSplit } from "../rdd/frame-split.ts";
 import type { QueryOptions } from "./data-frame.ts";
-import type { SaveMode, WriteOptions } from "./frame-writer.ts";
-
-/** Rows of a result, by column. */
-export interface ColumnBatch {
-  readonly columns: readonly ArrayLike<unknown>[];
-  readonly rowCount: number;
-}
+import type { WriteOptions } from "./frame-writer.ts";
+import type { SaveMode } from "../files/save-mode.ts";
 
 /** Rows in memory, by column. */
 export interface RowsInMemory {

@@ -12,7 +12,7 @@ import { optimize } from "../plan/rules/optimize.ts";
 import type { Lineage } from "../rdd/lineage.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";
-import { frameTooDeep, isStackOverflow } from "../too-deep.ts";
+import { frameTooDeep, isStackOverflow } from "../base/too-deep.ts";
 import { callSite } from "./call-site.ts";
 import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
 import { pivotValuesPlan, readPivotValues } from "./pivot-values.ts";

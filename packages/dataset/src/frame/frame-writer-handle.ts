@@ -6,7 +6,8 @@ import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import { shorten } from "../base/shorten.ts";
 import { signalOf } from "./query-signal.ts";
 import type { FrameSession } from "./frame-host.ts";
-import type { FrameWriter, SaveMode, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame-writer.ts";
+import type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame-writer.ts";
+import type { SaveMode } from "../files/save-mode.ts";
 import { checkTexts } from "./frame-arguments.ts";
 
 interface WriterState {

@@ -1,7 +1,5 @@
+import type { SaveMode } from "../files/save-mode.ts";
 import type { QueryOptions } from "./data-frame.ts";
-
-/** Decides how an existing output is handled. Spark: save modes. */
-export type SaveMode = "append" | "overwrite" | "ignore" | "errorIfExists";
 
 /** A written output. */
 export interface WrittenFrame {

@@ -2,7 +2,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { LiteralValue } from "../plan/expression.ts";
 import type { AggregateNode, PlanNode } from "../plan/plan-node.ts";
 import { literalOf } from "./column-handle.ts";
-import type { ColumnBatch } from "./frame-engine.ts";
+import type { ColumnBatch } from "../plan/column-batch.ts";
 
 /** Maximum number of values that become columns. Spark: `spark.sql.pivotMaxValues`. */
 const pivotValuesMax = 10_000;

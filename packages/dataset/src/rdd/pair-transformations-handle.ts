@@ -1,4 +1,5 @@
-import { checkFunction, checkPartitionCount, checkPlainData, checkRdd } from "../base/check-argument.ts";
+import { checkFunction, checkPartitionCount, checkPlainData } from "../base/check-argument.ts";
+import { checkRdd } from "./rdd-handle.ts";
 import type { PartitionerOptions } from "./pair-transformations.ts";
 import { TransformationsHandle, type Grouped } from "./transformations-handle.ts";
 import type { PartitionOptions, SortOptions } from "./transformations.ts";

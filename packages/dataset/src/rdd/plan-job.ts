@@ -1,7 +1,7 @@
 import type { AnyFunction, JobGraph, KeepPlace, OutputSource, Stage, StageInput, TaskModule } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { isStackOverflow, rddTooDeep } from "../too-deep.ts";
+import { isStackOverflow, rddTooDeep } from "../base/too-deep.ts";
 import type { Lineage, NarrowNode, SourceNode, WideNode } from "./lineage.ts";
 import type { Branch, Sink, Source, StageProgram, Step } from "./program.ts";
 

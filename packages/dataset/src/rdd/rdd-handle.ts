@@ -1,5 +1,6 @@
 import { RuntimeError, type AnyFunction, type Executor, type JobResult, type TaskModule } from "@tutti/runtime";
 import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import { planParquetRanges } from "../embedded-engine.ts";
 import { planTextSplits } from "../formats/text/text.ts";
 import { planWholeFiles } from "../formats/text/whole-file.ts";
@@ -113,4 +114,10 @@ async function planSource(source: SourceNode): Promise<readonly unknown[]> {
     case "range":
       return source.partitions;
   }
+}
+
+/** Returns `other` if it is an RDD of this package, and throws otherwise. */
+export function checkRdd(operation: string, other: unknown): RddHandle {
+  if (other instanceof RddHandle) return other;
+  throw new DatasetError("invalid-argument", `${operation} needs another RDD; it was given ${shorten(other)}`);
 }

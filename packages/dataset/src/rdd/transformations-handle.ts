@@ -1,4 +1,5 @@
-import { checkFraction, checkFunction, checkPartitionCount, checkRdd, checkSeed } from "../base/check-argument.ts";
+import { checkFraction, checkFunction, checkPartitionCount, checkSeed } from "../base/check-argument.ts";
+import { checkRdd } from "./rdd-handle.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { PartitionOperator } from "./partition-steps.ts";
 import { RddHandle } from "./rdd-handle.ts";

@@ -1,6 +1,6 @@
 import { tableFromIPC, Type, type Batch } from "@uwdata/flechette";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { ColumnBatch } from "../frame/frame-engine.ts";
+import type { ColumnBatch } from "../plan/column-batch.ts";
 import { createDecimal, createInterval, createTimestamp, plainDate, safeNumber } from "../frame/rows/values.ts";
 import { typeText, type DataType, type Field, type Schema } from "../plan/data-type.ts";
 

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { ColumnBatch, FrameEngine, QueryRun, SaveTarget, TableTarget } from "../frame/frame-engine.ts";
+import type { FrameEngine, QueryRun, SaveTarget, TableTarget } from "../frame/frame-engine.ts";
+import type { ColumnBatch } from "../plan/column-batch.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";

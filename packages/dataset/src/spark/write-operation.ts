@@ -1,7 +1,7 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { SaveTarget, TableTarget } from "../frame/frame-engine.ts";
-import type { SaveMode } from "../frame/frame-writer.ts";
+import type { SaveMode } from "../files/save-mode.ts";
 import { tableIdentifier } from "./expression-message.ts";
 import type { RelationInit } from "./relation.ts";
 import {

@@ -1,5 +1,6 @@
 import { DatasetError } from "../../src/base/dataset-error.ts";
-import type { ColumnBatch, FrameEngine, QueryRun } from "../../src/frame/frame-engine.ts";
+import type { FrameEngine, QueryRun } from "../../src/frame/frame-engine.ts";
+import type { ColumnBatch } from "../../src/plan/column-batch.ts";
 import type { Schema } from "../../src/plan/data-type.ts";
 import type { LiteralValue } from "../../src/plan/expression.ts";
 import type { Resolved, ResolvedPlan } from "../../src/plan/resolved-plan.ts";

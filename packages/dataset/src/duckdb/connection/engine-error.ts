@@ -1,6 +1,6 @@
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 import { badValueError, badFileError } from "../scan/read-error.ts";
-import { frameTooDeep, isStackOverflow } from "../../too-deep.ts";
+import { frameTooDeep, isStackOverflow } from "../../base/too-deep.ts";
 
 /** Converts an error of the engine. The code comes from the text of our own guards, or else from the wording of the engine. */
 export function fromEngine(thrown: unknown): DatasetError {

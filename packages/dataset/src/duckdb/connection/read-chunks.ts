@@ -1,5 +1,5 @@
 import type { DuckDBDataChunk } from "@duckdb/node-api";
-import type { ColumnBatch } from "../../frame/frame-engine.ts";
+import type { ColumnBatch } from "../../plan/column-batch.ts";
 import { throwIfAborted } from "../../frame/query-signal.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ColumnReader } from "../values/column-reader.ts";

@@ -1,5 +1,6 @@
 import type { Executor, JobGraph } from "@tutti/runtime";
-import type { ColumnBatch, QueryRun } from "../../frame/frame-engine.ts";
+import type { QueryRun } from "../../frame/frame-engine.ts";
+import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { DataType } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";

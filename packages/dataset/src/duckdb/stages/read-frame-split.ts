@@ -1,4 +1,4 @@
-import type { ColumnBatch } from "../../frame/frame-engine.ts";
+import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { connectEngine, sqlText } from "../connection/duckdb.ts";
 import { fromEngine } from "../connection/engine-error.ts";

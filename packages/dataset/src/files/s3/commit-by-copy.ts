@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { SaveMode } from "../../frame/frame-writer.ts";
+import type { SaveMode } from "../save-mode.ts";
 import { successName } from "../commit-by-rename.ts";
 import type { OutputCommitter, OutputPart } from "../output-committer.ts";
 import { pauseAfter } from "../pause.ts";

@@ -2,7 +2,7 @@ import type { Data, DataType as ArrowType, Field as ArrowField, RecordBatch, Tab
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { DataType, Field, Schema } from "../../plan/data-type.ts";
 import { arrowLayout, entryOf, type ArrowLayout } from "./arrow-layout.ts";
-import type { ColumnBatch } from "../frame-engine.ts";
+import type { ColumnBatch } from "../../plan/column-batch.ts";
 
 type Arrow = Omit<typeof import("apache-arrow"), "default">;
 

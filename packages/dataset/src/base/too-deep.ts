@@ -1,4 +1,4 @@
-import { DatasetError } from "./base/dataset-error.ts";
+import { DatasetError } from "./dataset-error.ts";
 
 /** True for the error that the runtime throws when recursion leaves no room on the stack. */
 export function isStackOverflow(thrown: unknown): boolean {
