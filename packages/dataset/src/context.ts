@@ -8,7 +8,7 @@ import {
   type Executor,
   type JobEvents,
 } from "@tutti/runtime";
-import { warnOfUnknownOptions } from "@tutti/stdx";
+import { checkOptions } from "@tutti/stdx";
 import { checkFunction, checkPartitionCount } from "./base/check-argument.ts";
 import { checkRdd } from "./rdd/rdd-handle.ts";
 import { DatasetError } from "./base/dataset-error.ts";
@@ -174,7 +174,7 @@ export interface Context extends FrameSource, AsyncDisposable {
  * ```
  */
 export function createContext(options: ContextOptions = {}): Context {
-  warnOfUnknownOptions("createContext", options, optionNames);
+  checkOptions("createContext", options, optionNames);
   const executor = executorFor(options);
   const ownsExecutor = options.ownsExecutor ?? true;
   let isClosed = false;

@@ -4,15 +4,7 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { EventEmitter } from "node:events";
 import { collectUncaughtErrors } from "@tutti/testkit";
-import {
-  assert,
-  ChurningMap,
-  createPrng,
-  guardListeners,
-  InvariantError,
-  linkSignals,
-  warnOfUnknownOptions,
-} from "../src/index.ts";
+import { assert, ChurningMap, createPrng, guardListeners, InvariantError, linkSignals } from "../src/index.ts";
 
 test("a violated invariant is reported with the statement that should be true", () => {
   expect(() => assert(false, "a quorum is never empty")).toThrow(InvariantError);
@@ -148,16 +140,4 @@ test("a listener that throws does not stop the others, and its error is not lost
   expect(received).toEqual(["once", "always", "always"]);
   await new Promise(setImmediate);
   expect(uncaught.errors).toEqual([error]);
-});
-
-test("options that a function does not have are named in one warning", async () => {
-  const warnings: string[] = [];
-  const listener = (warning: Error): void => void warnings.push(`${warning.name}: ${warning.message}`);
-  process.on("warning", listener);
-  const options: { size?: number; color?: string } = Object.assign({ size: 1 }, { colour: "red", weight: 2 });
-  for (let call = 0; call < 2; call += 1) warnOfUnknownOptions("paint", options, { size: true, color: true });
-  warnOfUnknownOptions("paint", { size: 1 } as typeof options, { size: true, color: true });
-  await new Promise(setImmediate);
-  process.off("warning", listener);
-  expect(warnings).toEqual(["TuttiWarning: paint has no option colour or weight; it has size, color"]);
 });

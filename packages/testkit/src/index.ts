@@ -1,4 +1,6 @@
 export { measureCase, type Benchmark, type BenchmarkCase, type CaseResult, type OpenBenchmark } from "./benchmark.ts";
+export { collectWarnings } from "./collect-warnings.ts";
+export { type CallWithOptions, functionsWithOptions, uncheckedOptions } from "./unchecked-options.ts";
 export { fetchFromMaven, type Fetched } from "./fetch-from-maven.ts";
 export { freePorts } from "./free-ports.ts";
 export { startLossyProxy, type LossyProxy, type LostDirection, type ProxyAddress } from "./lossy-proxy.ts";

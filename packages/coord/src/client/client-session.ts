@@ -1,4 +1,4 @@
-import { warnOfUnknownOptions } from "@tutti/stdx";
+import { checkOptions } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { specialPaths } from "../core/zookeeper-path.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -87,7 +87,7 @@ export class ClientSession implements Session {
   }
 
   async create(path: string, data: Data = null, options: ProtectedCreateOptions = {}): Promise<Created> {
-    warnOfUnknownOptions("create", options, createOptionNames);
+    checkOptions("create", options, createOptionNames);
     const { isProtected = false, parents = false, ...rest } = options;
     if (parents) return createWithParents(this, path, data, { ...rest, isProtected });
     if (isProtected) return createProtected(this, path, data, rest);

@@ -1,4 +1,4 @@
-import { warnOfUnknownOptions } from "@tutti/stdx";
+import { checkOptions } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import type { ByteChannel, Dialable } from "../ports/byte-channel.ts";
 import { processClock } from "./client-clock.ts";
@@ -50,7 +50,7 @@ function targetOf(target: string | Dialable, { tls, unref }: ResolvedConnectOpti
 export async function connect(server: string | Dialable, options: ConnectOptions = {}): Promise<Session> {
   const resolved = resolveConnectOptions(options);
   const { auth = [], chroot: below = "/", signal, acl } = options;
-  warnOfUnknownOptions("connect", options, { ...resolved, auth, chroot: below, signal, acl });
+  checkOptions("connect", options, { ...resolved, auth, chroot: below, signal, acl });
   const { chroot, ...target } = targetOf(server, resolved);
   validatePath(below, "connect");
   const root = below === "/" ? chroot : `${chroot}${below}`;

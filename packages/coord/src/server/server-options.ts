@@ -1,4 +1,4 @@
-import { warnOfUnknownOptions } from "@tutti/stdx";
+import { checkOptions } from "@tutti/stdx";
 import { getHashes } from "node:crypto";
 import { CoordError } from "../coord-error.ts";
 import { type FourLetterWord, fourLetterWords } from "../protocol/four-letter-words.ts";
@@ -311,5 +311,5 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
 export function warnOfUnknownServerOptions(what: string, options: ServerOptions, more: object = {}): void {
   const { signal, connectionThrottle, logger, admin, metrics } = options;
   const optional = { signal, connectionThrottle, logger, admin, metrics };
-  warnOfUnknownOptions(what, options, { ...resolveServerOptions({}), ...optional, ...more });
+  checkOptions(what, options, { ...resolveServerOptions({}), ...optional, ...more });
 }

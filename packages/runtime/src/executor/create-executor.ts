@@ -1,4 +1,4 @@
-import { warnOfUnknownOptions } from "@tutti/stdx";
+import { checkOptions } from "@tutti/stdx";
 import type { Executor } from "./executor.ts";
 import { createInProcessExecutor } from "./in-process.ts";
 import { createThreadExecutor, type ThreadExecutorOptions } from "./threads.ts";
@@ -33,7 +33,7 @@ const optionNames: Readonly<Record<keyof ExecutorOptions, true>> = {
  * ```
  */
 export function createExecutor(options: ExecutorOptions = {}): Executor {
-  warnOfUnknownOptions("createExecutor", options, optionNames);
+  checkOptions("createExecutor", options, optionNames);
   const { threads, ...others } = options;
   if (threads === 0) return createInProcessExecutor();
   return createThreadExecutor(threads === undefined ? others : { ...others, threadsMax: threads });
