@@ -395,7 +395,11 @@ importers:
         specifier: 0.26.1
         version: 0.26.1
 
-  packages/link: {}
+  packages/link:
+    devDependencies:
+      '@tutti/stdx':
+        specifier: workspace:*
+        version: link:../stdx
 
   packages/runtime:
     dependencies:

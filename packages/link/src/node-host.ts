@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { connect as connectTcp, createServer as createTcpServer, type AddressInfo, type Server } from "node:net";
 import type * as Tls from "node:tls";
+import { processClock } from "@tutti/stdx";
 import type { SocketServerOptions, LinkAddress, SocketServer, LinkHost } from "./link-host.ts";
 
 /** Returns the module for TLS. It takes 6 MB of memory, which links without TLS do not need. */
@@ -15,17 +16,8 @@ export const nodeHost: LinkHost = {
       ? connectTcp({ host, port })
       : loadTls().connect({ host, port, minVersion: "TLSv1.2", ...tls, servername: tls.servername ?? host }),
   listen,
-  monotonicMs: () => performance.now(),
-  after: (delayMs, run) => {
-    const timer = setTimeout(run, delayMs);
-    return () => clearTimeout(timer);
-  },
-  every: (intervalMs, run) => {
-    const timer = setInterval(run, intervalMs);
-    timer.unref();
-    return () => clearInterval(timer);
-  },
-  soon: (run) => void setImmediate(run),
+  ...processClock,
+  every: (intervalMs, run) => processClock.every(intervalMs, run, { unref: true }),
   randomBytes: (count) => randomBytes(count),
 };
 

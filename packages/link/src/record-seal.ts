@@ -71,7 +71,8 @@ function openChecksum(length: number): Checksum {
   }
   let checksum = 0;
   return {
-    take: (part) => void (checksum = crc32(part, checksum)),
+    // Older releases of Node.js lose the checksum so far for some empty arrays.
+    take: (part) => void (checksum = part.length === 0 ? checksum : crc32(part, checksum)),
     end() {
       const bytes = Buffer.allocUnsafe(checksumBytes);
       bytes.writeUInt32BE(checksum, 0);

@@ -1,3 +1,5 @@
+import { processClock as timers } from "@tutti/stdx";
+
 /** Time and timers. The simulator replaces them. */
 export interface Clock {
   /** Milliseconds since 1970. May jump, so only records use it. */
@@ -9,11 +11,4 @@ export interface Clock {
 }
 
 /** The clock of this process. */
-export const processClock: Clock = {
-  wallMs: () => Date.now(),
-  monotonicMs: () => performance.now(),
-  after(delayMs, run) {
-    const timer = setTimeout(run, delayMs);
-    return () => clearTimeout(timer);
-  },
-};
+export const processClock: Clock = { ...timers, wallMs: timers.nowMs };

@@ -1,3 +1,4 @@
+export { formatAddress, isLoopback, parseAddress, withoutBrackets, type HostPort } from "./address.ts";
 export { assert, InvariantError } from "./assert.ts";
 export { checkOptions, type ForeignOption, type OptionNames, type OptionRules } from "./check-options.ts";
 export { ChurningMap } from "./churning-map.ts";
@@ -5,4 +6,5 @@ export { copyBytes } from "./copy-bytes.ts";
 export { guardListeners, runGuarded } from "./guard-listeners.ts";
 export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
+export { processClock, type ProcessClock } from "./process-clock.ts";
 export { warnOnce } from "./warn-once.ts";

@@ -1,5 +1,5 @@
 import { keepDialing, LinkError, listenForLinks, type Link, type LinkOptions, type LinkServer } from "@tutti/link";
-import { runGuarded } from "@tutti/stdx";
+import { isLoopback, runGuarded } from "@tutti/stdx";
 import type { LinkId } from "../core/effects.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
@@ -80,7 +80,6 @@ const secretBytesMin = 16;
 const guestsMax = 64;
 /** Time that the member with the smaller number waits before it connects itself. */
 const patienceMs = 1000;
-const loopback = /^(127\.|::1$|localhost$|::ffff:127\.)/;
 
 /**
  * Listens for the other members. Rejects with `listen-failed` or `invalid-options`.
@@ -135,7 +134,7 @@ function checkOptions({ id, listen, secret, tls, isNetworkTrusted = false }: Tcp
   if (secret !== undefined && secret.length < secretBytesMin) {
     problems.push(`the secret has ${secret.length} bytes, fewer than ${secretBytesMin}`);
   }
-  if (secret === undefined && tls === undefined && !isNetworkTrusted && !loopback.test(listen.host)) {
+  if (secret === undefined && tls === undefined && !isNetworkTrusted && !isLoopback(listen.host)) {
     problems.push(`${listen.host} is not loopback: give a secret, TLS, or isNetworkTrusted`);
   }
   if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));

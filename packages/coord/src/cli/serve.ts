@@ -1,11 +1,12 @@
 import { unwatchFile, watchFile } from "node:fs";
+import { formatAddress } from "@tutti/stdx";
 import type { AuditEntry } from "../ports/server-event.ts";
 import type { Logger } from "../ports/logger.ts";
 import { hasApacheData } from "../server/import-data.ts";
 import { hasData } from "../server/locate-data.ts";
 import { hexOf } from "../server/server-context.ts";
 import { startMember } from "../server/start-member.ts";
-import { addressText, type CoordServer } from "../server/start-node.ts";
+import type { CoordServer } from "../server/start-node.ts";
 import { startServer } from "../server/start-server.ts";
 import { boundYoungGeneration } from "@tutti/stdx/server";
 import { exitCodes } from "./exit-codes.ts";
@@ -83,9 +84,9 @@ export async function serve(config: string, logger: Logger): Promise<number> {
   }
   const { secureAddress, adminAddress, metricsAddress } = server;
   const scheme = configured.options.admin?.tls === undefined ? "http" : "https";
-  if (adminAddress !== undefined) logger.info(`commands on ${scheme}://${addressText(adminAddress)}/commands`);
-  if (metricsAddress !== undefined) logger.info(`metrics on http://${addressText(metricsAddress)}/metrics`);
-  if (secureAddress !== undefined) logger.info(`serving TLS on ${addressText(secureAddress)}`);
+  if (adminAddress !== undefined) logger.info(`commands on ${scheme}://${formatAddress(adminAddress)}/commands`);
+  if (metricsAddress !== undefined) logger.info(`metrics on http://${formatAddress(metricsAddress)}/metrics`);
+  if (secureAddress !== undefined) logger.info(`serving TLS on ${formatAddress(secureAddress)}`);
   const error = await server.stopped;
   unfollow?.();
   return error === undefined ? exitCodes.ok : exitCodes.failed;

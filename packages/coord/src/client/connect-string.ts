@@ -1,10 +1,6 @@
+import { parseAddress, type HostPort } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { validatePath } from "./client-path.ts";
-
-export interface HostPort {
-  readonly host: string;
-  readonly port: number;
-}
 
 export interface ConnectTarget {
   readonly hosts: readonly HostPort[];
@@ -14,13 +10,6 @@ export interface ConnectTarget {
 
 const portDefault = 2181;
 
-function parseHost(text: string): HostPort | undefined {
-  const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:[\]\s/]+))(?::(\d{1,5}))?$/.exec(text.trim()) ?? [];
-  const host = bracketed ?? plain;
-  const number = port === undefined ? portDefault : Number(port);
-  return host === undefined || number < 1 || number > 65_535 ? undefined : { host, port: number };
-}
-
 /** Parses `host:port,host:port/chroot`. The port is optional. IPv6 addresses need brackets. */
 export function parseConnectString(text: string): ConnectTarget {
   const slash = text.indexOf("/");
@@ -29,8 +18,8 @@ export function parseConnectString(text: string): ConnectTarget {
   const chroot = path === "/" ? "" : path;
   if (chroot !== "") validatePath(chroot, "connect");
   const hosts = list.split(",").map((part) => {
-    const parsed = parseHost(part);
-    if (parsed === undefined) {
+    const parsed = parseAddress(part.trim(), portDefault);
+    if (parsed === undefined || parsed.port === 0) {
       throw new CoordError("invalid-options", `"${part}" in the connect string "${text}" is not host:port`);
     }
     return parsed;

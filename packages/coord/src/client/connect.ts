@@ -1,7 +1,6 @@
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions, formatAddress, processClock } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import type { ByteChannel, Dialable } from "../ports/byte-channel.ts";
-import { processClock } from "./client-clock.ts";
 import { ClientSession } from "./client-session.ts";
 import { validatePath } from "./client-path.ts";
 import { type ConnectOptions, type ResolvedConnectOptions, resolveConnectOptions } from "./connect-options.ts";
@@ -24,10 +23,7 @@ function targetOf(target: string | Dialable, { tls, unref }: ResolvedConnectOpti
     const { host, port } = hosts[index] as (typeof hosts)[number];
     return createSocketChannel({ host, port, tls, unref });
   };
-  const nameOf = (index: number): string => {
-    const { host = "", port = 0 } = hosts[index] ?? {};
-    return `${host.includes(":") ? `[${host}]` : host}:${port}`;
-  };
+  const nameOf = (index: number): string => formatAddress(hosts[index]!);
   return { chroot, hostCount: hosts.length, dial, clock, nameOf };
 }
 

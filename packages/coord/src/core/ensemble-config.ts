@@ -1,3 +1,5 @@
+import { formatAddress, isLoopback, withoutBrackets } from "@tutti/stdx";
+
 /** One server, as in a `server.N` line. */
 export interface ServerSpec {
   readonly id: number;
@@ -30,25 +32,17 @@ export interface ConfigChange {
 const serverPattern =
   /^(\[[^\]]+\]|[^:;]+):(\d+):(\d+)(?::(participant|observer))?(?:;(?:(\[[^\]]+\]|[^:]+):)?(\d+))?$/i;
 
-function unbracketed(host: string | undefined): string | undefined {
-  return host?.replace(/^\[|\]$/g, "");
-}
-
-function bracketed(host: string): string {
-  return host.includes(":") ? `[${host}]` : host;
-}
-
 /** Parses the value of a `server.N` line. undefined if it is not valid. */
 export function parseServerSpec(id: number, text: string): ServerSpec | undefined {
   const [, host, port, electionPort, type, clientHost, clientPort] = serverPattern.exec(text.trim()) ?? [];
   if (host === undefined) return undefined;
   return {
     id,
-    host: unbracketed(host) ?? "",
+    host: withoutBrackets(host ?? ""),
     port: Number(port),
     electionPort: Number(electionPort),
     isObserver: type?.toLowerCase() === "observer",
-    clientHost: unbracketed(clientHost),
+    clientHost: clientHost === undefined ? undefined : withoutBrackets(clientHost),
     clientPort: clientPort === undefined ? undefined : Number(clientPort),
   };
 }
@@ -74,8 +68,8 @@ export function parseConfig(text: string): { readonly servers: EnsembleConfig; r
 
 function formatServer(spec: ServerSpec): string {
   const { id, host, port, electionPort, isObserver, clientHost = "0.0.0.0", clientPort } = spec;
-  const client = clientPort === undefined ? "" : `;${bracketed(clientHost)}:${clientPort}`;
-  return `server.${id}=${bracketed(host)}:${port}:${electionPort}:${isObserver ? "observer" : "participant"}${client}`;
+  const client = clientPort === undefined ? "" : `;${formatAddress({ host: clientHost, port: clientPort })}`;
+  return `server.${id}=${formatAddress({ host, port })}:${electionPort}:${isObserver ? "observer" : "participant"}${client}`;
 }
 
 export function formatConfig(servers: EnsembleConfig, version: bigint): string {
@@ -85,7 +79,7 @@ export function formatConfig(servers: EnsembleConfig, version: bigint): string {
 
 /** True for an address that means another host on each server. ZooKeeper does not compare these, either. */
 function isOwnAddress(host: string): boolean {
-  return host === "0.0.0.0" || host === "::" || host === "::1" || host === "localhost" || host.startsWith("127.");
+  return host === "0.0.0.0" || host === "::" || isLoopback(host);
 }
 
 function hasDuplicateAddress(servers: EnsembleConfig): boolean {

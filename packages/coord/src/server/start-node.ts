@@ -1,5 +1,5 @@
 import type { Replica } from "@tutti/consensus";
-import { assert, guardListeners } from "@tutti/stdx";
+import { assert, formatAddress, guardListeners } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { EventSource } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
@@ -99,8 +99,9 @@ export async function startNode(options: ResolvedOptions, membership: Membership
     };
     for (const change of ["leader", "role", "members"] as const) replica?.events.on(change, reportMode);
     reportMode();
-    logger?.info(`serving clients on ${addressText((ports.plain ?? ports.secure)?.address)}`);
-    return createServer({ pipeline, replica, ports, events, logger, stop });
+    const server = createServer({ pipeline, replica, ports, events, logger, stop });
+    logger?.info(`serving clients on ${server.connectString}`);
+    return server;
   } catch (thrown) {
     stopGrowing?.();
     await replica?.close();
@@ -135,12 +136,6 @@ interface ServerParts {
   readonly stop: () => void;
 }
 
-/** Returns `host:port`, with brackets around an IPv6 address. */
-export function addressText(address: ServerAddress | undefined): string {
-  const { host = "", port = 0 } = address ?? {};
-  return `${host.includes(":") ? `[${host}]` : host}:${port}`;
-}
-
 function createServer({ pipeline, replica, ports, events, logger, stop }: ServerParts): CoordServer {
   const { secure } = ports;
   const address = (ports.plain ?? secure)?.address;
@@ -171,7 +166,7 @@ function createServer({ pipeline, replica, ports, events, logger, stop }: Server
     adminAddress: ports.admin?.address,
     metricsAddress: ports.metrics?.address,
     events,
-    connectString: addressText(address),
+    connectString: formatAddress(address),
     get mode() {
       return modeOf(replica, pipeline);
     },

@@ -1,5 +1,6 @@
 import { Http2SessionManager, createGrpcTransport } from "@connectrpc/connect-node";
 import { createClient, type Client, type Interceptor } from "@connectrpc/connect";
+import { formatAddress } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { SparkConnectService } from "./wire/base_pb.js";
 import { SparkConnectService as service } from "./wire/base_pb.js";
@@ -28,7 +29,7 @@ export function openChannel(
   { host, port, isSecure, headers }: SparkAddress,
   { token, tls }: { readonly token: SparkToken | undefined; readonly tls: SparkTls | undefined },
 ): Channel {
-  const baseUrl = `${isSecure ? "https" : "http"}://${host.includes(":") ? `[${host}]` : host}:${port}`;
+  const baseUrl = `${isSecure ? "https" : "http"}://${formatAddress({ host, port })}`;
   const addHeaders: Interceptor = (next) => async (request) => {
     for (const [name, value] of Object.entries(headers)) request.header.set(name, value);
     const text = typeof token === "function" ? await askFor(token) : token;

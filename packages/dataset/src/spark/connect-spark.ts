@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { env } from "node:process";
+import { isLoopback } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { createFrame } from "../frame/data-frame-handle.ts";
 import type { Row, Shape } from "../frame/column-types.ts";
@@ -9,7 +10,7 @@ import type { Struct } from "../frame/schema.ts";
 import { shorten } from "../base/shorten.ts";
 import { openChannel, type SparkTls, type SparkToken } from "./channel.ts";
 import { clusterFunction, type ClusterFunctions } from "./cluster-function.ts";
-import { isLoopback, parseConnectionString, type SparkAddress } from "./connection-string.ts";
+import { parseConnectionString, type SparkAddress } from "./connection-string.ts";
 import { createSession, type SparkSession } from "./session.ts";
 import { createSparkEngine, noRdds } from "./spark-engine.ts";
 

@@ -1,3 +1,4 @@
+import { isLoopback, withoutBrackets } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 
 /** The parts of a connection string: `sc://host:port/;name=value;…`. */
@@ -28,7 +29,7 @@ export function parseConnectionString(text: string): SparkAddress {
     throw refused("use_ssl takes true or false in an address of Spark Connect");
   checkHeaders(headers);
   return {
-    host: host.replaceAll(/[[\]]/g, ""),
+    host: withoutBrackets(host),
     port: Number(port ?? defaultPort),
     isSecure: use_ssl === "true" || (use_ssl === undefined && token !== undefined && !isLoopback(host)),
     ...(token === undefined ? {} : { token }),
@@ -37,11 +38,6 @@ export function parseConnectionString(text: string): SparkAddress {
     ...(session_id === undefined ? {} : { sessionId: session_id }),
     headers,
   };
-}
-
-/** True if the connection does not leave the machine. A token may then travel without TLS. */
-export function isLoopback(host: string): boolean {
-  return /^(localhost|127(\.\d{1,3}){3}|\[?::1\]?)$/i.test(host);
 }
 
 function parametersOf(text: string): Readonly<Record<string, string>> {

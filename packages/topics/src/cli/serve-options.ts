@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
+import { parseAddress } from "@tutti/stdx";
 import type { KafkaMemberOptions, KafkaMemberServer } from "../server/start-kafka-member.ts";
 import type { KafkaServerOptions } from "../server/start-kafka-server.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -39,9 +40,10 @@ function numberOf(name: string, value: string): number {
 }
 
 function parseServer(text: string): readonly [id: number, server: KafkaMemberServer] {
-  const [, id, host, clientPort, port] = /^(\d+)=\[?([^\]]+?)\]?:(\d+):(\d+)$/.exec(text) ?? [];
-  if (host === undefined) return refuse(`--server ${text} is not N=HOST:CLIENTPORT:LINKPORT`);
-  return [Number(id), { host, clientPort: Number(clientPort), port: Number(port) }];
+  const [, id, clientAddress = "", port] = /^(\d+)=(.+):(\d+)$/.exec(text) ?? [];
+  const client = parseAddress(clientAddress);
+  if (client === undefined) return refuse(`--server ${text} is not N=HOST:CLIENTPORT:LINKPORT`);
+  return [Number(id), { host: client.host, clientPort: client.port, port: Number(port) }];
 }
 
 async function memberOptions(values: Values, onWarning: (message: string) => void): Promise<KafkaMemberOptions> {

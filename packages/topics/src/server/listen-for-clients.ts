@@ -1,4 +1,4 @@
-import { createServer, isIPv6, type Server, type Socket } from "node:net";
+import { createServer, type Server, type Socket } from "node:net";
 import { TopicsError } from "../topics-error.ts";
 import { Connection, type ConnectionOptions } from "./connection.ts";
 
@@ -42,9 +42,4 @@ export async function listenForClients({ host, port, ...options }: ListenOptions
       await ended;
     },
   };
-}
-
-/** Returns an address as clients write it. */
-export function addressText(host: string, port: number): string {
-  return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 }

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { createFileDisk, createTcpTransport, type MemberAddress } from "@tutti/consensus";
+import { formatAddress } from "@tutti/stdx";
 import { checkKind, ensembleDirectory, openMemberIdentity } from "../broker/store-identity.ts";
 import { callMember } from "../cluster/call-member.ts";
 import { readFromMembers } from "../cluster/read-from-members.ts";
@@ -8,7 +9,7 @@ import { idleClock } from "../node/idle-clock.ts";
 import { openFileStore } from "../node/file-store.ts";
 import type { Node } from "../protocol/topic-requests.ts";
 import { TopicsError } from "../topics-error.ts";
-import { addressText, type ClientListener, listenForClients } from "./listen-for-clients.ts";
+import { type ClientListener, listenForClients } from "./listen-for-clients.ts";
 import type { ServedNode } from "./served-node.ts";
 import type { KafkaMember, KafkaMemberOptions, KafkaMemberServer } from "./start-kafka-member.ts";
 
@@ -110,7 +111,7 @@ function handleOf({ id, member, listener, node, own }: MemberParts): KafkaMember
   });
   return {
     id,
-    address: addressText(host, listener.port),
+    address: formatAddress({ host, port: listener.port }),
     get leaderId() {
       return node.identityFor({ host, port: listener.port }).leader?.nodeId;
     },

@@ -1,9 +1,10 @@
+import { parseAddress, formatAddress, type HostPort } from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
 import { brokerOf, openTopics } from "../client/open-topics.ts";
 import type { Topics, TopicsOptions } from "../client/topics.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { ConnectionOptions } from "./connection.ts";
-import { addressText, type ClientListener, listenForClients } from "./listen-for-clients.ts";
+import { type ClientListener, listenForClients } from "./listen-for-clients.ts";
 import type { ServedNode } from "./served-node.ts";
 
 /** Options of `startKafkaServer`. */
@@ -40,9 +41,9 @@ export interface KafkaServer extends AsyncDisposable {
 /** A server without an ensemble is the only node. */
 const nodeId = 1;
 
-function parseAddress(address: string): { readonly host: string; readonly port: number } {
-  const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(address) ?? [];
-  if (host !== undefined && Number(port) > 0 && Number(port) < 65_536) return { host, port: Number(port) };
+function parseAdvertised(address: string): HostPort {
+  const parsed = parseAddress(address);
+  if (parsed !== undefined && parsed.port > 0) return parsed;
   throw new TopicsError("invalid-options", `advertisedAddress must be host:port, not ${JSON.stringify(address)}`);
 }
 
@@ -79,7 +80,7 @@ export async function startInterceptedServer(
 ): Promise<KafkaServer> {
   checkOptions(options);
   const { host = "127.0.0.1", port = 0, partitionsOfNewTopics = 1, advertisedAddress } = options;
-  const advertised = advertisedAddress === undefined ? undefined : parseAddress(advertisedAddress);
+  const advertised = advertisedAddress === undefined ? undefined : parseAdvertised(advertisedAddress);
   const { onWarning: warn = (message) => process.emitWarning(message) } = options;
   const topics = options.topics ?? (await openTopics(options));
   const node = singleNode(brokerOf(topics), partitionsOfNewTopics, advertised);
@@ -96,7 +97,7 @@ export async function startInterceptedServer(
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= listener.close().then(closeTopics));
   return {
-    address: advertisedAddress ?? addressText(host, listener.port),
+    address: advertisedAddress ?? formatAddress({ host, port: listener.port }),
     port: listener.port,
     topics,
     close,

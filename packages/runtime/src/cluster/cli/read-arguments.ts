@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { parseAddress } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { ClusterAddress, ClusterTls } from "../wire/cluster-link.ts";
 
@@ -59,9 +60,9 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
     secret: secretFile === undefined ? undefined : readSecret(secretFile),
     tls: readTls([values["tls-cert"], values["tls-key"], values["tls-ca"]]),
     allowClosures: values["no-closures"] === true ? false : undefined,
-    listen: values.listen === undefined ? undefined : parseAddress("--listen", values.listen),
-    advertise: values.advertise === undefined ? undefined : parseAddress("--advertise", values.advertise),
-    web: values.web === undefined ? undefined : parseAddress("--web", values.web),
+    listen: values.listen === undefined ? undefined : addressOf("--listen", values.listen),
+    advertise: values.advertise === undefined ? undefined : addressOf("--advertise", values.advertise),
+    web: values.web === undefined ? undefined : addressOf("--web", values.web),
     slotCount: countOf("--slots", values.slots),
     sessionTimeoutMs: countOf("--session-timeout-ms", values["session-timeout-ms"]),
     directory: values.directory,
@@ -101,9 +102,9 @@ function readSecret(file: string): Uint8Array {
   throw new RuntimeError("invalid-argument", `others may read ${file}: a secret needs mode 600 (chmod 600 ${file})`);
 }
 
-function parseAddress(name: string, text: string): ClusterAddress {
-  const [, host = "", port = ""] = /^(.*):(\d+)$/.exec(text) ?? [];
-  if (host !== "" && Number(port) < 65_536) return { host: host.replace(/^\[|\]$/g, ""), port: Number(port) };
+function addressOf(name: string, text: string): ClusterAddress {
+  const address = parseAddress(text);
+  if (address !== undefined) return address;
   throw new RuntimeError("invalid-argument", `${name} is ${JSON.stringify(text)}; it must be host:port`);
 }
 

@@ -1,3 +1,4 @@
+import { formatAddress } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { askMaster } from "../driver/ask-master.ts";
 import { defaultListen } from "../wire/cluster-link.ts";
@@ -144,7 +145,7 @@ async function showHistory(file: string, { web }: Arguments, { say }: CommandIo)
   const lines = readLines(file);
   const source = { lines: () => lines, follow: () => () => undefined, report: () => undefined };
   const server = await startWebServer(web ?? defaultListen, source);
-  say(`shows ${lines.length} events at http://${server.address.host}:${server.address.port}`);
+  say(`shows ${lines.length} events at http://${formatAddress(server.address)}`);
   return server;
 }
 

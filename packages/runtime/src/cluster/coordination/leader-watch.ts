@@ -34,7 +34,7 @@ export async function watchElection({ session, masters }: CoordPlace, signal: Ab
     known = undefined;
     if (text === undefined) return;
     const controller = new AbortController();
-    known = { text, address: parseAddress(text), controller, changed: controller.signal };
+    known = { text, address: decodeAddress(text), controller, changed: controller.signal };
     waiting.resolve();
     waiting = Promise.withResolvers();
   };
@@ -65,12 +65,12 @@ export async function watchElection({ session, masters }: CoordPlace, signal: Ab
   };
 }
 
-/** Formats the address that a master stores in its node. */
-export function formatAddress({ host, port }: ClusterAddress): string {
+/** Encodes the address that a master stores in its node. */
+export function encodeAddress({ host, port }: ClusterAddress): string {
   return JSON.stringify({ host, port });
 }
 
-function parseAddress(text: string): ClusterAddress {
+function decodeAddress(text: string): ClusterAddress {
   const { host, port } = JSON.parse(text) as { readonly host?: unknown; readonly port?: unknown };
   return { host: String(host), port: Number(port) };
 }

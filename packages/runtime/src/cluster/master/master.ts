@@ -1,6 +1,7 @@
 import { listenForLinks, type Link } from "@tutti/link";
 import type { Lease } from "@tutti/coord/recipes";
 import { setTimeout as delay } from "node:timers/promises";
+import { formatAddress } from "@tutti/stdx";
 import {
   checkBind,
   defaultListen,
@@ -11,7 +12,7 @@ import {
 import { makeBlobDirectory, openBlobStore } from "./blob-store.ts";
 import { endOf, openCoord, workerNameOf, type CoordOptions, type CoordPlace } from "../coordination/coord-place.ts";
 import { openEventLog, type EventLog } from "./event-log.ts";
-import { formatAddress } from "../coordination/leader-watch.ts";
+import { encodeAddress } from "../coordination/leader-watch.ts";
 import { openMasterLog } from "./master-log.ts";
 import { processClock } from "../../clock.ts";
 import { openMasterTerm, type MasterTerm } from "./master-term.ts";
@@ -139,7 +140,7 @@ export async function startMaster(options: MasterOptions): Promise<ClusterMaster
 async function openWeb({ web, onEvent }: MasterOptions, source: WebSource): Promise<WebServer | undefined> {
   if (web === undefined) return undefined;
   const server = await startWebServer(web, source);
-  onEvent?.(`shows the cluster at http://${server.address.host}:${server.address.port}`);
+  onEvent?.(`shows the cluster at http://${formatAddress(server.address)}`);
   return server;
 }
 
@@ -156,7 +157,7 @@ async function standForElection(parts: StandingParts, closing: AbortSignal): Pro
   const place = await openCoord(options, closing);
   try {
     const { createElection } = await import("@tutti/coord/recipes");
-    const election = createElection(place.session, place.masters, { id: formatAddress(address) });
+    const election = createElection(place.session, place.masters, { id: encodeAddress(address) });
     const until = AbortSignal.any([closing, endOf(place)]);
     parts.options.onEvent?.("stands for election");
     await election.run((lease) => lead(parts, place, lease, until), { signal: until });

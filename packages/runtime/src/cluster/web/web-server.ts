@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { isLoopback } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { ClusterAddress } from "../wire/cluster-link.ts";
 import { metricsOf } from "./metrics.ts";
@@ -22,11 +23,9 @@ export interface WebServer {
 /** Unsent bytes for a browser that does not read. Above this its connection is closed, and the browser reconnects. */
 const unreadBytesMax = 16 * 1024 * 1024;
 
-const loopback = /^(127\.|::1$|localhost$)/;
-
 /** Serves the page, its events and metrics. Read-only, and only to this machine. */
 export async function startWebServer({ host, port }: ClusterAddress, source: WebSource): Promise<WebServer> {
-  if (!loopback.test(host)) {
+  if (!isLoopback(host)) {
     const what = `the web page has no password: ${host} would show it to others; use 127.0.0.1 and a tunnel`;
     throw new RuntimeError("invalid-argument", what);
   }

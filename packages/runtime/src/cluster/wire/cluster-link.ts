@@ -1,10 +1,10 @@
 import type { Identity, LinkOptions } from "@tutti/link";
+import { isLoopback } from "@tutti/stdx";
 import { messageBytesMax } from "./messages.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 
 const secretBytesMin = 32;
 const defaultSilenceMs = 4000;
-const loopback = /^(127\.|::1$|localhost$|::ffff:127\.)/;
 
 /** Address on which a process listens. */
 export interface ClusterAddress {
@@ -38,11 +38,6 @@ export interface ClusterSecurity {
   readonly tls?: ClusterTls;
   /** A process that sends nothing for this long counts as lost. Default: 4,000. */
   readonly silenceMs?: number;
-}
-
-/** True if only this machine reaches the address. */
-export function isLoopback(host: string): boolean {
-  return loopback.test(host);
 }
 
 /** Throws for an address that other machines reach, unless there is a secret or TLS. */

@@ -3,10 +3,10 @@ import { availableParallelism, hostname, tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { listenForLinks } from "@tutti/link";
+import { isLoopback } from "@tutti/stdx";
 import {
   checkBind,
   defaultListen,
-  isLoopback,
   linkOptions,
   type ClusterAddress,
   type ClusterSecurity,
