@@ -7,4 +7,5 @@ export { guardListeners, runGuarded } from "./guard-listeners.ts";
 export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
 export { processClock, type ProcessClock } from "./process-clock.ts";
+export { createBackoff, retry, type Backoff, type RetryPolicy } from "./retry.ts";
 export { warnOnce } from "./warn-once.ts";

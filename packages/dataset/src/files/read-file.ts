@@ -1,9 +1,10 @@
+import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import type { FileReader, FileWriter } from "./file-access.ts";
 import { locate } from "./location.ts";
 
 const chunkBytes = 256 * 1024;
-/** A store on another machine may end a request early. It counts as failed if nothing comes so many times. */
-const attemptsMax = 3;
+/** A remote store may end a response early. These retries start again whenever bytes arrive. */
+const resumeRetries: RetryPolicy = { attemptsMax: 3, firstDelayMs: 20, delayMsMax: 100 };
 
 export async function openReader(name: string): Promise<FileReader> {
   const { files, path } = locate(name);
@@ -32,7 +33,7 @@ export async function* chunksOf(file: FileReader, start: number, end: number): A
 /** Continues where a request ended early. Only an error of the store counts: a reader may also leave with one. */
 async function* resumed(stream: NonNullable<FileReader["stream"]>, start: number, end: number): AsyncGenerator<Buffer> {
   let position = start;
-  let failures = 0;
+  const backoff = createBackoff(resumeRetries);
   let chunks = stream(position, end)[Symbol.asyncIterator]();
   try {
     for (;;) {
@@ -40,13 +41,12 @@ async function* resumed(stream: NonNullable<FileReader["stream"]>, start: number
       try {
         next = await chunks.next();
       } catch (thrown) {
-        failures += 1;
-        if (failures === attemptsMax) throw thrown;
+        if (!(await backoff.wait())) throw thrown;
         chunks = stream(position, end)[Symbol.asyncIterator]();
         continue;
       }
       if (next.done === true) return;
-      failures = 0;
+      backoff.reset();
       position += next.value.length;
       yield next.value;
     }

@@ -1,8 +1,8 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
 import { lastMarked, markOf } from "./batch-marks.ts";
-import { mayPass } from "./client/patience.ts";
+import { isTransient } from "./client/broker-retries.ts";
 import { writerOptionsIn } from "./compression.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";
@@ -31,9 +31,8 @@ export interface KafkaSink {
   close(): Promise<void>;
 }
 
-/** How often a batch is written again after errors that may pass. */
-const attemptsMax = 5;
-const pauseMs = 500;
+/** Retries of a batch after transient errors. */
+const batchRetries: RetryPolicy = { attemptsMax: 5, firstDelayMs: 250, delayMsMax: 2000 };
 
 /**
  * Writes each batch exactly once, in one transaction with its number. So a repeated batch is ignored, and a process that was replaced cannot
@@ -61,7 +60,8 @@ export function topicSink(log: TopicLog, { batchTopic = "tutti-batches", ...opti
       await readLast();
     },
     async write({ batch, rows }) {
-      for (let attempt = 1; batch > last; attempt += 1) {
+      const backoff = createBackoff(batchRetries);
+      while (batch > last) {
         try {
           if (writer === undefined) throw new TypeError("the sink is not open");
           await writer.transact(async (add) => {
@@ -70,8 +70,7 @@ export function topicSink(log: TopicLog, { batchTopic = "tutti-batches", ...opti
           });
           last = batch;
         } catch (thrown) {
-          if (!isWorthRepeating(thrown) || attempt === attemptsMax) throw thrown;
-          if (mayPass(thrown)) await delay(pauseMs);
+          if (!isWorthRepeating(thrown) || !(await backoff.wait())) throw thrown;
           // The transaction may have been committed although its answer was lost.
           await writer?.reset();
           await readLast();
@@ -86,5 +85,5 @@ export function topicSink(log: TopicLog, { batchTopic = "tutti-batches", ...opti
 
 /** Brokers also refuse a transaction as replaced after they have aborted it because it took too long. `reset` tells these apart. */
 function isWorthRepeating(thrown: unknown): boolean {
-  return mayPass(thrown) || (thrown instanceof DatasetError && thrown.code === "output-exists");
+  return isTransient(thrown) || (thrown instanceof DatasetError && thrown.code === "output-exists");
 }

@@ -1,9 +1,10 @@
 import { randomUUID } from "node:crypto";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
+import { createBackoff } from "@tutti/stdx";
 import { throwIfAborted } from "../frame/query-signal.ts";
 import type { QueryOptions } from "../frame/data-frame.ts";
-import { createRetries, type SparkSession } from "./session.ts";
+import type { SparkSession } from "./session.ts";
 import { failureOf, fromSpark } from "./spark-error.ts";
 import type { ExecutePlanResponse, PlanSchema } from "./wire/base_pb.js";
 
@@ -33,7 +34,7 @@ export async function* runOperation(
 ): AsyncGenerator<ExecutePlanResponse> {
   throwIfAborted(signal);
   const operationId = randomUUID();
-  const retries = createRetries(session.reconnectMs);
+  const backoff = createBackoff(session.retries, { signal });
   const stopped = new AbortController();
   const stop = (): void => stopped.abort();
   signal?.addEventListener("abort", stop, { once: true });
@@ -57,7 +58,7 @@ export async function* runOperation(
       try {
         for await (const response of open()) {
           isSilent = false;
-          retries.reset();
+          backoff.reset();
           session.observe(response);
           isKnown = true;
           last = response.responseId;
@@ -71,15 +72,16 @@ export async function* runOperation(
           release(session, operationId, last);
         }
         isKnown = true;
-        if (isSilent && !(await retries.wait(signal)))
+        if (isSilent && !(await backoff.wait()))
           throw new ConnectError("the server sends no results", Code.Unavailable);
       } catch (thrown) {
         throwIfAborted(signal);
         session.checkOpen();
         const { condition, isBroken } = failureOf(thrown);
         if (condition === "INVALID_HANDLE.OPERATION_NOT_FOUND" && last === undefined && isKnown) isKnown = false;
-        else if (isBroken && (await retries.wait(signal))) isKnown = true;
+        else if (isBroken && (await backoff.wait())) isKnown = true;
         else {
+          throwIfAborted(signal);
           isEnded = !isBroken;
           throw fromSpark(thrown);
         }

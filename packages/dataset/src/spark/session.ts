@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { throwIfAborted } from "../frame/query-signal.ts";
 import type { Channel } from "./channel.ts";
@@ -35,8 +36,8 @@ export interface SparkSession {
   readonly send: (request: (fields: SessionFields) => Promise<unknown>) => void;
   /** Stops an operation on the cluster. */
   readonly interrupt: (operationId: string) => void;
-  /** How long a broken connection is tried again. */
-  readonly reconnectMs: number;
+  /** Retries while the connection is broken. */
+  readonly retries: RetryPolicy;
   /** Throws `executor-closed` if the session is closed. */
   readonly checkOpen: () => void;
   readonly close: () => Promise<void>;
@@ -58,6 +59,7 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
   const { client } = channel;
   const own = { sessionId: sessionId ?? randomUUID(), userContext: { userId }, clientType };
   const sent = new Set<Promise<unknown>>();
+  const retries: RetryPolicy = { timeoutMs: reconnectMs, firstDelayMs: 50, delayMsMax: 5000 };
   let serverId = "";
   let isClosed = false;
   const fields = (): SessionFields => (serverId === "" ? own : { ...own, clientObservedServerSideSessionId: serverId });
@@ -68,7 +70,7 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
     if (isClosed) throw new DatasetError("executor-closed", "the connection to Spark is closed; connect again");
   };
   const call: SparkSession["call"] = async (request, signal) => {
-    const retries = createRetries(reconnectMs);
+    const backoff = createBackoff(retries, { signal });
     for (;;) {
       try {
         throwIfAborted(signal);
@@ -79,7 +81,9 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
         throwIfAborted(signal);
         checkOpen();
         // Before the first response nothing is lost, and a wrong address should be reported at once.
-        if (serverId === "" || !failureOf(thrown).isBroken || !(await retries.wait(signal))) throw fromSpark(thrown);
+        if (serverId !== "" && failureOf(thrown).isBroken && (await backoff.wait())) continue;
+        throwIfAborted(signal);
+        throw fromSpark(thrown);
       }
     }
   };
@@ -95,7 +99,7 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
     observe,
     call,
     send,
-    reconnectMs,
+    retries,
     analyze: async (analyze, signal) => {
       const options = signal === undefined ? {} : { signal };
       return (await call((some) => client.analyzePlan({ ...some, analyze }, options), signal)).result;
@@ -119,39 +123,6 @@ export function createSession({ channel, sessionId, userId, clientType, reconnec
       ]);
       timer.abort();
       channel.close();
-    },
-  };
-}
-
-/** Waits between the tries of a broken call. */
-export interface Retries {
-  /** Returns false if the time for tries is over. */
-  readonly wait: (signal?: AbortSignal) => Promise<boolean>;
-  /** Begins anew after a success. */
-  readonly reset: () => void;
-}
-
-const firstWaitMs = 50;
-const waitMsMax = 5000;
-
-/** Each wait is twice as long as the one before, less a random part, so that clients do not return together. */
-export function createRetries(totalMs: number): Retries {
-  let waitMs = firstWaitMs;
-  let since: number | undefined;
-  return {
-    async wait(signal) {
-      since ??= performance.now();
-      const leftMs = totalMs - (performance.now() - since);
-      if (leftMs <= 0) return false;
-      const chosenMs = Math.min(leftMs, waitMs * (0.5 + Math.random() / 2));
-      waitMs = Math.min(waitMs * 2, waitMsMax);
-      await delay(chosenMs, undefined, signal === undefined ? {} : { signal }).catch(() => undefined);
-      throwIfAborted(signal);
-      return true;
-    },
-    reset() {
-      waitMs = firstWaitMs;
-      since = undefined;
     },
   };
 }

@@ -1,10 +1,11 @@
-import { setTimeout } from "node:timers/promises";
+import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { callMember } from "./call-member.ts";
 import type { CopiedRecords, ReadFromOthers } from "./copy-records.ts";
 
 const readBytesMax = 8_388_608;
 const answerMsMax = 10_000;
-const retryMs = 200;
+/** Rounds over the other members go on until one has the records. */
+const roundRetries: RetryPolicy = { firstDelayMs: 100, delayMsMax: 1000 };
 
 export interface OtherMember {
   readonly host: string;
@@ -18,13 +19,14 @@ export function readFromMembers(
   warn: (message: string) => void,
 ): ReadFromOthers {
   return async ({ topic, partition }, offset, signal) => {
+    const backoff = createBackoff(roundRetries, { signal });
     for (let round = 0; !signal.aborted; round += 1) {
       for (const address of others) {
         const found = await readFrom(address, { id, topic, partition, offset, signal }).catch(() => undefined);
         if (found !== undefined && (found.startOffset > offset || found.endOffset > offset)) return found;
       }
       if (round === 0) warn(`waiting for a member that has ${topic}-${partition} from offset ${offset} on`);
-      await setTimeout(retryMs, undefined, { signal }).catch(() => undefined);
+      await backoff.wait();
     }
     return { bytes: new Uint8Array(0), startOffset: 0, endOffset: 0 };
   };

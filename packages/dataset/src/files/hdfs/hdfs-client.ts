@@ -1,5 +1,6 @@
 import { Readable } from "node:stream";
 import { userInfo } from "node:os";
+import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 import {
   bodyOf,
@@ -9,13 +10,12 @@ import {
   type HttpStream,
   type HttpUpload,
 } from "../http/http-client.ts";
-import { pauseAfter } from "../pause.ts";
 import { unreachable } from "../unreachable.ts";
 import { findDelegationToken } from "./delegation-token.ts";
 import { reachableUrl } from "./host-map.ts";
 
-/** Rounds over all NameNodes while none is active. They take about 15 seconds, because a failover takes some. */
-const roundsMax = 8;
+/** Rounds over all NameNodes while none is active, as during a failover. They take 6 to 11 seconds. */
+const failoverRetries: RetryPolicy = { attemptsMax: 8, firstDelayMs: 100, delayMsMax: 5000 };
 
 export interface HdfsOptions {
   /** The scheme of names, for messages. */
@@ -76,11 +76,11 @@ export function createHdfsClient({ scheme, nameNodesOf }: HdfsOptions): HdfsClie
     const [, host = ""] = partsOf(name);
     const file = pathOf(name).split("/").map(encodeURIComponent).join("/");
     const query = new URLSearchParams({ op: operation, ...(await identityFor(host)), ...options });
-    for (let round = 1; ; round += 1) {
+    const backoff = createBackoff(failoverRetries);
+    for (;;) {
       const answer = await openActive(host, question, `/webhdfs/v1${file}?${String(query)}`);
       if (answer !== undefined) return answer;
-      if (round === roundsMax) throw new Error("none of its NameNodes is active");
-      await pauseAfter(round);
+      if (!(await backoff.wait())) throw new Error("none of its NameNodes is active");
     }
   };
   /** A delegation token tells who the user is. */

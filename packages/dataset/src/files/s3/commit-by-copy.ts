@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
+import { createBackoff } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { SaveMode } from "../save-mode.ts";
 import { successName } from "../commit-by-rename.ts";
 import type { OutputCommitter, OutputPart } from "../output-committer.ts";
-import { pauseAfter } from "../pause.ts";
 import { claimOf, claimOutput, findClaim, isClaim, staleMs, type OutputClaim } from "./output-claim.ts";
 import { parseS3Name } from "./s3-client.ts";
 import type { ObjectStore } from "./s3-files.ts";
@@ -102,15 +102,14 @@ async function publish(files: ObjectStore, { output, mode, directory, parts, old
 
 /** Appending and replacing wait for another writer, because they are possible after it. */
 async function waitForClaim(files: ObjectStore, output: string, mode: SaveMode): Promise<OutputClaim> {
-  const startMs = performance.now();
-  for (let attempt = 1; ; attempt += 1) {
+  const backoff = createBackoff({ timeoutMs: 2 * staleMs, firstDelayMs: 100, delayMsMax: 5000 });
+  for (;;) {
     const claim = await claimSettled(files, output);
     if (claim !== undefined) return claim;
     const canWait = mode === "append" || mode === "overwrite";
-    if (!canWait || performance.now() - startMs > 2 * staleMs) {
+    if (!canWait || !(await backoff.wait())) {
       throw isPublished(output, (await findClaim(output))?.staleAt ?? new Date());
     }
-    await pauseAfter(attempt);
   }
 }
 

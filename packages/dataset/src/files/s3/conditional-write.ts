@@ -1,8 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { pauseAfter } from "../pause.ts";
-import { callS3, s3Failure } from "./s3-client.ts";
+import { createBackoff } from "@tutti/stdx";
+import { callS3, s3Failure, s3Retries } from "./s3-client.ts";
 
-const attemptsMax = 5;
 const writerHeader = "x-amz-meta-tutti-writer";
 
 /**
@@ -12,7 +11,8 @@ const writerHeader = "x-amz-meta-tutti-writer";
 export async function writeIf(name: string, content: string, expected?: string): Promise<string | undefined> {
   const writer = randomUUID();
   const condition = expected === undefined ? { "if-none-match": "*" } : { "if-match": expected };
-  for (let attempt = 1; ; attempt += 1) {
+  const backoff = createBackoff(s3Retries);
+  for (;;) {
     const answer = await callS3(name, {
       method: "PUT",
       headers: { ...condition, [writerHeader]: writer },
@@ -27,7 +27,6 @@ export async function writeIf(name: string, content: string, expected?: string):
       return found.headers[writerHeader] === writer ? String(found.headers.etag) : undefined;
     }
     // 409: another request for this name was in progress. It decides which was the first.
-    if (answer.status !== 409 || attempt === attemptsMax) throw s3Failure(name, answer, true);
-    await pauseAfter(attempt);
+    if (answer.status !== 409 || !(await backoff.wait())) throw s3Failure(name, answer, true);
   }
 }

@@ -1,5 +1,6 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { Readable } from "node:stream";
 import { AwsV4Signer } from "aws4fetch";
+import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 import { bodyOf, openHttp, type HttpAnswer, type HttpStream } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
@@ -15,9 +16,9 @@ export interface S3Request {
   readonly isLarge?: boolean;
 }
 
-/** A store answers so if it is busy. */
-const attemptsMax = 4;
-const pauseMs = 100;
+/** Retries after 429, 5xx or a network error. AWS: `max_attempts`. */
+export const s3Retries: RetryPolicy = { attemptsMax: 5, firstDelayMs: 200, delayMsMax: 5000 };
+const redirectsMax = 3;
 
 /** The store that settings lead to. */
 interface Store {
@@ -53,23 +54,25 @@ export async function openS3(name: string, request: S3Request = {}): Promise<Htt
   const { profile, bucket, key } = parseS3Name(name);
   const { settings, regions } = storeOf(profile);
   const found = await settings;
-  for (let attempt = 1; ; attempt += 1) {
+  const backoff = createBackoff(s3Retries);
+  for (let redirectCount = 0; ;) {
     const region = regions.get(bucket) ?? found.region;
     const url = addressOf({ bucket, key, region, endpoint: found.endpoint });
-    const answer = await send(url, request, { found, region }).catch((thrown: unknown) => {
-      if (attempt === attemptsMax || thrown instanceof DatasetError) throw failed(name, request, thrown);
+    const answer = await send(url, request, { found, region }).catch(async (thrown: unknown) => {
+      if (thrown instanceof DatasetError || !(await backoff.wait())) throw failed(name, request, thrown);
     });
-    if (answer === undefined) {
-      await delay(pauseMs * 2 ** attempt);
+    if (answer === undefined) continue;
+    const other = answer.headers["x-amz-bucket-region"];
+    if (answer.status >= 300 && typeof other === "string" && other !== region && redirectCount < redirectsMax) {
+      redirectCount += 1;
+      regions.set(bucket, other);
+      answer.body.resume();
       continue;
     }
-    const other = answer.headers["x-amz-bucket-region"];
-    const isElsewhere = answer.status >= 300 && typeof other === "string" && other !== region;
-    const isBusy = answer.status >= 500 || answer.status === 429;
-    if ((!isElsewhere && !isBusy) || attempt === attemptsMax) return answer;
-    answer.body.resume();
-    if (isElsewhere) regions.set(bucket, other);
-    else await delay(pauseMs * 2 ** attempt);
+    if (answer.status < 500 && answer.status !== 429) return answer;
+    // Reading the body frees the connection during the delay.
+    const reason = await bodyOf(answer.body).catch(() => Buffer.alloc(0));
+    if (!(await backoff.wait())) return { ...answer, body: Readable.from([reason]) };
   }
 }
 

@@ -1,11 +1,11 @@
-import { setTimeout as delay } from "node:timers/promises";
 import type { BaseOptions, ClusterMetadata, Consumer } from "@platformatic/kafka";
+import { createBackoff } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { RecordPlace, RecordRange, RecordReader, RecordReaderOptions, StoredRecord } from "../topic-log.ts";
 import { firstLeft } from "../deleted-records.ts";
 import { explainKafkaError, isAnswer } from "./kafka-error.ts";
 import type { KafkaPackage } from "./load-client.ts";
-import { mayPass, patienceMs, patiently } from "./patience.ts";
+import { brokerRetries, isTransient, withBrokerRetries } from "./broker-retries.ts";
 
 type FetchResponse = Awaited<ReturnType<Consumer["fetch"]>>;
 type RecordBatch = NonNullable<FetchResponse["responses"][number]["partitions"][number]["records"]>[number];
@@ -15,8 +15,6 @@ const bits = { control: 1 << 5, appendTime: 1 << 3 } as const;
 const isolation = { uncommitted: 0, committed: 1 } as const;
 const partitionBytesMax = 4 << 20;
 const fetchBytesMax = 32 << 20;
-/** Pause after a failed or an empty answer. */
-const pauseMs = 100;
 
 /** The times that stand for positions in requests for offsets. */
 const latestTime = -1n;
@@ -53,7 +51,7 @@ export class KafkaReader implements RecordReader {
   }
 
   async offsets(topic: string, place: RecordPlace): Promise<readonly number[]> {
-    return await patiently(async () => {
+    return await withBrokerRetries(async () => {
       try {
         // The client remembers partitions for some seconds. Looking again also finds new ones.
         await this.#metadata([topic], { forceUpdate: true });
@@ -81,9 +79,10 @@ export class KafkaReader implements RecordReader {
 
   async *read(ranges: readonly RecordRange[]): AsyncGenerator<readonly StoredRecord[], void, void> {
     const open = new Map(ranges.filter(({ from, to }) => from < to).map((one) => [placeOf(one), one]));
-    let movedMs = performance.now();
+    const backoff = createBackoff(brokerRetries);
     while (open.size > 0) {
       let hasMoved = false;
+      let failure: unknown;
       try {
         for (const [place, batches] of await this.#fetch([...open.values()])) {
           const range = open.get(place);
@@ -100,14 +99,13 @@ export class KafkaReader implements RecordReader {
         const topics = [...new Set(Array.from(open.values(), ({ topic }) => topic))];
         if (isAnswer(thrown, "OFFSET_OUT_OF_RANGE")) hasMoved = await this.#skipDeleted(open);
         else {
-          const explained = this.#explain(thrown, topics);
-          if (!mayPass(explained) || performance.now() - movedMs > patienceMs) throw explained;
+          failure = this.#explain(thrown, topics);
+          if (!isTransient(failure)) throw failure;
           this.#consumer.clearMetadata();
         }
       }
-      if (hasMoved) movedMs = performance.now();
-      else if (performance.now() - movedMs > patienceMs) throw this.#stalled([...open.values()]);
-      else await delay(pauseMs);
+      if (hasMoved) backoff.reset();
+      else if (!(await backoff.wait())) throw failure ?? this.#stalled([...open.values()]);
     }
   }
 
@@ -183,7 +181,7 @@ export class KafkaReader implements RecordReader {
     const places = open.map(({ topic, partition, from }) => `${topic}, partition ${partition}, offset ${from}`);
     return new DatasetError(
       "timeout",
-      `no records have arrived for ${patienceMs / 1000} seconds from ${places.slice(0, 3).join("; ")}; ` +
+      `no records have arrived for ${brokerRetries.timeoutMs / 1000} seconds from ${places.slice(0, 3).join("; ")}; ` +
         "a transaction may be open there",
     );
   }

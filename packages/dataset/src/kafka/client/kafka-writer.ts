@@ -3,7 +3,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { AddRecords, NewRecord, RecordWriter, RecordWriterOptions } from "../topic-log.ts";
 import { explainKafkaError, isAnswer } from "./kafka-error.ts";
 import type { KafkaPackage } from "./load-client.ts";
-import { patiently } from "./patience.ts";
+import { withBrokerRetries } from "./broker-retries.ts";
 
 type Transaction = Awaited<ReturnType<Producer["beginTransaction"]>>;
 
@@ -86,7 +86,7 @@ export class KafkaWriter implements RecordWriter {
    */
   async reset(): Promise<void> {
     this.#isLost = true;
-    await patiently(async () => {
+    await withBrokerRetries(async () => {
       try {
         await this.#producer.close(true);
         this.#producer = this.#createProducer();
