@@ -1,8 +1,8 @@
 import { runJson } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { slotPlants } from "../../bench/slot-plants.ts";
-import { textsOf } from "../../bench/text-plants.ts";
-import { zabPlants } from "../../bench/zab-plants.ts";
+import { slotPlants } from "../../tools/slot-plants.ts";
+import { textsOf } from "../../tools/text-plants.ts";
+import { zabPlants } from "../../tools/zab-plants.ts";
 
 interface Summary {
   readonly planted: number;
@@ -15,7 +15,7 @@ interface Summary {
  * `npm run sim:catalogue -- --write-scripts`.
  */
 test("the script of every planted mistake shows it, and passes without the mistake", async () => {
-  const catalogue = new URL("../../bench/catalogue.ts", import.meta.url);
+  const catalogue = new URL("../../tools/catalogue.ts", import.meta.url);
   const { planted, notByScript } = (await runJson(catalogue, ["--scripts", "--json"])) as Summary;
   expect(notByScript).toEqual([]);
   expect(planted).toBeGreaterThan(100);

@@ -8,7 +8,7 @@ test.each([
   ["refusal-counted", "2", "is accepted by a majority of disks"],
   ["last-value-adopted", "3", "one value is chosen for 0:1, noop noop 2 or noop noop 1"],
 ])("a mistake in slot-paxos is found: %s", (plant, elections, detail) => {
-  const script = fileURLToPath(new URL("../../bench/explore.ts", import.meta.url));
+  const script = fileURLToPath(new URL("../../tools/explore.ts", import.meta.url));
   const bounds = [
     "--protocol",
     "slot-paxos",

@@ -1,4 +1,4 @@
-// Runs tests with mutants of the core. bench/mutants.ts starts this process, and kills it if the tests do not end.
+// Runs tests with mutants of the core. tools/mutants.ts starts this process, and kills it if the tests do not end.
 import { fileURLToPath } from "node:url";
 import { createVitest } from "vitest/node";
 import type { TestsOrder, TestsOutcome } from "./mutants/tests.ts";

@@ -3,7 +3,7 @@
  *
  *   npm run mutants [-- --sample 150] [--base 1] [--files GLOB] [--seeds 30] [--mutant ID,ID] [--no-tests] [--json]
  *
- * Strings, assertions, and changes that TypeScript refuses are left out. The mutants of bench/mutants/equivalent.ts are
+ * Strings, assertions, and changes that TypeScript refuses are left out. The mutants of tools/mutants/equivalent.ts are
  * not counted.
  */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";

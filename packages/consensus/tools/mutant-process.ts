@@ -1,4 +1,4 @@
-// Runs the simulator with mutants of the core. bench/mutants.ts starts this process, and kills it if a run does not
+// Runs the simulator with mutants of the core. tools/mutants.ts starts this process, and kills it if a run does not
 // end.
 import { readFileSync } from "node:fs";
 import { loadOtherTexts } from "@tutti/testkit";
