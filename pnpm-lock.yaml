@@ -428,7 +428,11 @@ importers:
 
   packages/stdx: {}
 
-  packages/testkit: {}
+  packages/testkit:
+    dependencies:
+      '@platformatic/kafka':
+        specifier: 2.15.0
+        version: 2.15.0(supports-color@7.2.0)
 
   packages/topics:
     dependencies:

@@ -1,7 +1,8 @@
 import { availableParallelism } from "node:os";
-import { env } from "node:process";
+import { env, platform } from "node:process";
 import { fileURLToPath } from "node:url";
-import { defineConfig } from "vitest/config";
+import { configDefaults, defineConfig } from "vitest/config";
+import { createNoSkipsReporter } from "./scripts/no-skips-reporter.ts";
 
 const conditions = ["@tutti/source"];
 const packages = ["stdx", "link", "testkit", "consensus", "coord", "topics", "runtime", "dataset"];
@@ -11,6 +12,24 @@ const plants = "packages/*/test/**/*.plants.test.ts";
 /** Ends a test that hangs. A slow or busy machine never reaches it. */
 const hangMs = 600_000;
 
+/** The kind of coordination server that `npm run test:interop -- zookeeper` tests. */
+const target = env["TUTTI_TARGET"];
+/** Tests that need Java, Python or a compiler, and whether they apply to the target. */
+const interop = {
+  "apache-data": target === "apache",
+  curator: target !== undefined,
+  kazoo: target !== undefined,
+  "moving-in": target === "standalone",
+  "others-clients": target === "standalone",
+};
+const otherTargets = Object.entries(interop).flatMap(([name, applies]) =>
+  applies ? [] : [`test/interop/${name}.test.ts`],
+);
+/** Apache ZooKeeper 3.5 has no multiRead. */
+const inapplicable = target === "apache old" ? ["each read of a multiRead has its own result or error"] : [];
+/** Other systems skip the tests that need Linux. */
+const forbidsSkips = Boolean(env["CI"]) && platform === "linux";
+
 // Processes and threads that tests start load the sources from here, in half the time.
 env["NODE_COMPILE_CACHE"] ??= fileURLToPath(new URL("node_modules/.cache/compiled", import.meta.url));
 
@@ -19,6 +38,7 @@ export default defineConfig({
   ssr: { resolve: { conditions } },
   test: {
     pool: "forks",
+    ...(forbidsSkips ? { reporters: [...configDefaults.reporters, createNoSkipsReporter(inapplicable)] } : {}),
     // More than there are cores, because many tests wait for other processes.
     maxWorkers: availableParallelism() + 1,
     testTimeout: hangMs,
@@ -31,16 +51,17 @@ export default defineConfig({
           name,
           root: `packages/${name}`,
           include: ["test/**/*.test.ts"],
-          exclude: ["**/*.long.test.ts", "**/*.plants.test.ts"],
+          exclude: ["**/*.long.test.ts", "**/*.plants.test.ts", ...otherTargets],
           // Saves a third of the time. Tests of settings that apply to a whole process belong to the long ones. Servers of others are
           // started once for each process, and end with its file.
-          isolate: process.env["TUTTI_TARGET"] !== undefined,
+          isolate: target !== undefined,
         },
       })),
       { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
       { extends: true as const, test: { name: "long", include: [long] } },
       { extends: true as const, test: { name: "plants", include: [plants] } },
     ],
-    coverage: { provider: "v8", include: ["packages/*/src/**"] },
+    // With `--project`, the pattern is relative to the folder of the package.
+    coverage: { provider: "v8", include: ["**/src/**/*.ts"], exclude: ["**/examples/**", "**/spark/wire/**"] },
   },
 });

@@ -44,6 +44,7 @@ ${result.note === undefined ? "" : `  ${result.note}\n`}`);
   for (const note of (await open.notes?.()) ?? []) console.log(note);
   await open.close?.();
 }
+if (results.length === 0) throw new RangeError(`no case of ${wanted} has "${values.case}" in its name`);
 const mean = (ratios: readonly number[]): string =>
   Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length).toFixed(2);
 const shares = `${mean(results.map(({ ratio }) => ratio))}x the time, ${mean(results.map(({ cpuRatio }) => cpuRatio))}x the CPU time`;
@@ -51,6 +52,7 @@ if (results.length > 1) console.log(`geometric mean of ${results.length} cases: 
 const machine = `${cpus().length} × ${cpus()[0]?.model ?? "unknown"}, Node ${process.versions.node}`;
 console.log(`medians of ${roundCount} rounds; ${machine}`);
 if (values.json) console.log(JSON.stringify({ benchmark: wanted, machine, roundCount, results }));
+console.log(`${results.length} passed, 0 failed`);
 
 function perSecond(count: number): string {
   return Math.round(count).toLocaleString("en-US");

@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { chooseNames, createTally } from "@tutti/testkit";
 
 const folder = path.join(import.meta.dirname, "../examples");
 const timeoutMs = 120_000;
@@ -27,22 +28,20 @@ function run(example: string): Promise<Ran> {
   });
 }
 
-let failedCount = 0;
-for (const example of readdirSync(folder).toSorted()) {
-  const expectedFile = path.join(folder, example, "expected.txt");
-  if (names.length > 0 ? !names.includes(example) : !existsSync(expectedFile)) continue;
+const tally = createTally();
+const expectedFileOf = (example: string): string => path.join(folder, example, "expected.txt");
+const all = readdirSync(folder).toSorted();
+const chosen =
+  names.length > 0 ? chooseNames(all, names.join(",")) : all.filter((one) => existsSync(expectedFileOf(one)));
+for (const example of chosen) {
+  const expectedFile = expectedFileOf(example);
   const from = performance.now();
   const { output, status } = await run(example);
   const seconds = ((performance.now() - from) / 1000).toFixed(1);
   if (writes && status === 0) writeFileSync(expectedFile, output);
   const expected = existsSync(expectedFile) ? readFileSync(expectedFile, "utf8") : "";
-  if (status === 0 && output === expected) {
-    console.log(`${example}: as expected, ${seconds} s`);
-    continue;
-  }
-  failedCount += 1;
-  console.log(
-    `${example}: FAILED with status ${status}, ${seconds} s\n--- expected\n${expected}--- printed\n${output}`,
-  );
+  const problem = `status ${status}\n--- expected\n${expected}--- printed\n${output}`;
+  tally.record(example, status === 0 && output === expected ? undefined : problem);
+  console.log(`${example}: ${seconds} s`);
 }
-process.exitCode = failedCount === 0 ? 0 : 1;
+process.exitCode = tally.finish();

@@ -1,12 +1,12 @@
-// Opens the built site in Chromium, as on a desktop and on a phone, and names pages that are wider than the window. All pages but
-// those of the API, and every tenth of these; `-- guide/rdd.html` opens only this one. `--pictures FOLDER` stores pictures of the
-// named pages in both themes.
-import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+// Opens the built site in Chromium, as on a desktop and on a phone, and names pages that are wider than the window:
+// `npm run test:stress -- site [guide/rdd.html] [--pictures FOLDER]`. Without names it opens every tenth page of the API and all other
+// pages. `--pictures` stores pictures of the named pages in both themes.
+import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { openBrowser, type BrowserPage } from "@tutti/testkit";
+import { createTally, openBrowser, type BrowserPage } from "@tutti/testkit";
 
 const site = path.resolve(import.meta.dirname, "../docs/.vitepress/dist");
 const sizes = [
@@ -19,6 +19,8 @@ const types: Readonly<Record<string, string>> = {
   ".css": "text/css",
   ".svg": "image/svg+xml",
 };
+
+if (!existsSync(site)) throw new Error("the site is not built: run `npm run docs` first");
 
 const server = createServer((request, response) => {
   const { pathname } = new URL(request.url ?? "/", "http://site");
@@ -46,6 +48,7 @@ try {
 }
 
 async function show(page: BrowserPage, name: string): Promise<void> {
+  if (!existsSync(path.join(site, name))) throw new Error(`the site has no page ${name}`);
   await page.open(`${origin}/${name}`);
   await page.until(`location.href === "${origin}/${name}" && document.readyState === "complete"`);
 }
@@ -58,7 +61,7 @@ function sampledPages(): readonly string[] {
 
 async function checkWidths(page: BrowserPage): Promise<void> {
   const checked = positionals.length > 0 ? positionals : sampledPages();
-  let wideCount = 0;
+  const tally = createTally();
   for (const size of sizes) {
     await page.look({ theme: "light", ...size });
     for (const file of checked) {
@@ -69,13 +72,10 @@ async function checkWidths(page: BrowserPage): Promise<void> {
         const over = [...document.querySelectorAll(".vp-doc *")].find((one) => one.getBoundingClientRect().right > limit);
         return "its " + (over?.tagName ?? "page") + " " + (over?.textContent ?? "").slice(0, 60);
       })()`);
-      if (wide === "") continue;
-      wideCount += 1;
-      console.log(`${file} is wider than ${size.width} pixels: ${wide}`);
+      tally.record(`${file} fits into ${size.width} pixels`, wide === "" ? undefined : wide);
     }
   }
-  console.log(`${checked.length} pages in ${sizes.length} sizes, ${wideCount} too wide`);
-  process.exitCode = wideCount === 0 ? 0 : 1;
+  process.exitCode = tally.finish();
 }
 
 async function takePictures(page: BrowserPage, folder: string): Promise<void> {

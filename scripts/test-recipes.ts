@@ -1,9 +1,11 @@
 // Tries the settings of the guide's page "In your project": installs the packages as a release would, with the tools, in a
-// temporary project. `-- esbuild jest` runs only these; `--project FOLDER` uses an installed project again.
+// temporary project. `npm run test:interop -- recipes esbuild jest` runs only these; `--project FOLDER` uses an installed
+// project again.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
+import { chooseNames, createTally } from "@tutti/testkit";
 import { packPackages } from "./pack-packages.ts";
 import { installation, projectIn, type Project } from "./recipes/project.ts";
 import { recipes, writeProgram } from "./recipes/recipes.ts";
@@ -26,25 +28,23 @@ const tools = [
 ];
 
 const { values, positionals } = parseArgs({ options: { project: { type: "string" } }, allowPositionals: true });
+const chosen = chooseNames(Object.keys(recipes), positionals.length > 0 ? positionals.join(",") : undefined);
 const folder = values.project ?? mkdtempSync(path.join(tmpdir(), "tutti-recipes-"));
 const project = projectIn(folder);
-let failedCount = 0;
+const tally = createTally();
 try {
   if (values.project === undefined) install(project);
   writeProgram(project);
   for (const [name, recipe] of Object.entries(recipes)) {
-    if (positionals.length > 0 && !positionals.includes(name)) continue;
+    if (!chosen.includes(name)) continue;
     const startedMs = performance.now();
-    const outcome = await Promise.resolve(project)
-      .then(recipe)
-      .catch((thrown: unknown) => `FAILED: ${String(thrown)}`);
-    if (outcome?.startsWith("FAILED") === true) failedCount += 1;
-    console.log(`${name}: ${outcome ?? "as the guide says"}, ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
+    await tally.check(name, () => recipe(project));
+    console.log(`${name}: ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
   }
 } finally {
   if (values.project === undefined) rmSync(folder, { recursive: true, force: true });
 }
-process.exitCode = failedCount === 0 ? 0 : 1;
+process.exitCode = tally.finish();
 
 function install(project: Project): void {
   const tarballs = packPackages(path.join(folder, "packs")).map(({ tarball }) => tarball);

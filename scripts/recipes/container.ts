@@ -1,13 +1,12 @@
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
 
 /**
  * Runs a program as in a container: it is process 1, can write only to an empty `/tmp`, and gets SIGTERM after it has printed two
- * lines. Returns its output. undefined: the system does not allow that, as others than Linux.
+ * lines. Returns its output. Needs Linux with user namespaces; otherwise the output is the error of unshare.
  */
-export async function runAsContainer(folder: string, command: readonly string[]): Promise<string | undefined> {
-  if (spawnSync("unshare", ["--map-root-user", "--mount", "--pid", "--fork", "true"]).status !== 0) return undefined;
+export async function runAsContainer(folder: string, command: readonly string[]): Promise<string> {
   // The mounts exist in this namespace only. The project lies below /tmp, so it is first mounted elsewhere.
   const [program = "", ...args] = command;
   const start = [

@@ -6,8 +6,8 @@ import { shownCommand, shownFile } from "./guide-page.ts";
 import { answerOfNext } from "./next.ts";
 import { installation, type Project } from "./project.ts";
 
-/** Tries a setting of the guide's page "In your project". Returns "skipped" if the system does not allow it. */
-export type Recipe = (project: Project) => Promise<"skipped" | void> | "skipped" | void;
+/** Tries a setting of the guide's page "In your project". */
+export type Recipe = (project: Project) => Promise<void> | void;
 
 /** A function with a variable and an import, on threads. Settings that are wrong break one of them. */
 const program = `import { createContext } from "@tutti/dataset";
@@ -82,7 +82,6 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     assert.ok(shownCommand("docker").join(" ").includes("--read-only --tmpfs /tmp"));
     project.write("container/main.mjs", readFileSync(path.join(import.meta.dirname, "service.mjs"), "utf8"));
     const output = await runAsContainer(path.join(project.folder, "container"), JSON.parse(command) as string[]);
-    if (output === undefined) return "skipped";
     assert.equal(output, "process 1\n1000 keys\nclosed\n");
   },
 

@@ -1,11 +1,11 @@
 /**
  * Measures how long an ensemble of three processes commits nothing after its leader is killed, stopped or cut off:
  *
- *   npm run failover -- --fault kill|stop|cut [--rounds 50] [--outstanding 64] [--protocol zab] [--json]
+ *   npm run bench -- failover --fault kill|stop|cut [--rounds 50] [--outstanding 64] [--protocol zab] [--json]
  *
  * or counts the elections while one follower after another is stopped for two seconds, which should cause none:
  *
- *   npm run failover -- --fault stall [--minutes 10]
+ *   npm run bench -- failover --fault stall [--minutes 10]
  *
  * This process is an observer that keeps `--outstanding` requests in flight. It measures the time from the fault to the
  * first commit of another leader.

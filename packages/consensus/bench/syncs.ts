@@ -1,7 +1,7 @@
 /**
  * Checks with strace that a majority has synced every write before it is acknowledged:
  *
- *   npm run syncs -- [--writes 300] [--outstanding 1] [--protocol zab]
+ *   npm run test:stress -- syncs [--writes 300] [--outstanding 1] [--protocol zab]
  *
  * Each of the three members runs under strace. Between the call of a write and its answer, at least two of them must
  * start and end an fdatasync, or a write to a file that was opened with O_DSYNC.

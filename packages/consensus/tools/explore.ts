@@ -1,7 +1,7 @@
 /**
  * Visits every state within the given bounds:
  *
- *   npm run explore -- [--protocol zab|paxos|slot-paxos] [--servers 3] [--proposals 1] [--crashes 1] [--cuts 0]
+ *   npm run sim -- explore [--protocol zab|paxos|slot-paxos] [--servers 3] [--proposals 1] [--crashes 1] [--cuts 0]
  *     [--elections 2] [--joins 1] [--late-writes] [--plant NAME] [--states 1000000]
  */
 import { parseArgs } from "node:util";

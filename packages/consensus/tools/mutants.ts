@@ -1,7 +1,7 @@
 /**
  * Makes small changes in the core (mutants), one at a time, and checks whether the simulator or a test fails:
  *
- *   npm run mutants [-- --sample 150] [--base 1] [--files GLOB] [--seeds 30] [--mutant ID,ID] [--no-tests] [--json]
+ *   npm run sim -- mutants [--sample 150] [--base 1] [--files GLOB] [--seeds 30] [--mutant ID,ID] [--no-tests] [--json]
  *
  * Strings, assertions, and changes that TypeScript refuses are left out. The mutants of tools/mutants/equivalent.ts are
  * not counted.

@@ -57,15 +57,10 @@ async function openJavaScript(connectString: string): Promise<OtherClient> {
   return { name: "node-zookeeper-client", call, close: () => client.close() };
 }
 
-async function openNative(connectString: string): Promise<OtherClient | undefined> {
+async function openNative(connectString: string): Promise<OtherClient> {
   installNativeClient();
   const Native = loadNativeClient();
-  if (Native === undefined) {
-    console.error(
-      "the npm package zookeeper is not compared, because it could not be installed; it needs a C compiler and cmake",
-    );
-    return undefined;
-  }
+  if (Native === undefined) throw new Error("npm installed the package zookeeper, but did not compile it");
   const client = await connectNative(Native, connectString, sessionTimeoutMs);
   const call: Call = (operation, path) =>
     new Promise((resolve, reject) => {
@@ -88,9 +83,7 @@ export const benchmark: Benchmark = {
     const [line] = (await once(server.stdout, "data")) as [Uint8Array];
     const connectString = String(line).trim();
     const session = await connect(connectString, { sessionTimeoutMs });
-    const others = [await openJavaScript(connectString), await openNative(connectString)].filter(
-      (other) => other !== undefined,
-    );
+    const others = [await openJavaScript(connectString), await openNative(connectString)];
     for (let index = 0; index < 100; index += 1) await session.createOrSet(`/bench${index}`, payload);
     const ours: Call = (operation, path) => (operation === "get" ? session.get(path) : session.set(path, payload));
     const cases: BenchmarkCase[] = others.flatMap((other) =>

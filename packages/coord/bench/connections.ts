@@ -1,7 +1,7 @@
 /**
  * Measures the memory of many idle connections, and their effect on the latency of another client.
  *
- * `npm run connections -- --count 10000 --seconds 60`
+ * `npm run bench -- connections --count 10000 --seconds 60`
  *
  * The server and the idle clients are separate processes. The system must allow `count` open files per process.
  */

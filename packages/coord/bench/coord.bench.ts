@@ -1,8 +1,8 @@
-// Compares Tutti's server with Apache ZooKeeper from Debian's package, standalone and as an ensemble of three. All
+// Compares Tutti's server with Apache ZooKeeper from Maven, standalone and as an ensemble of three. All
 // servers are processes that sync every write. The load comes from this process.
 import { type Benchmark, type BenchmarkCase, memoryOfProcess } from "@tutti/testkit";
 import { Load } from "./load.ts";
-import { isApacheHere, startApache, startOurs, type ServersUnderLoad } from "./server-under-load.ts";
+import { startApache, startOurs, type ServersUnderLoad } from "./server-under-load.ts";
 import { compareDigests } from "./tree-digest.ts";
 
 /** Connections, requests in flight on each, and operations per round. An ensemble gets a third of the sets. */
@@ -121,7 +121,6 @@ async function notesOf(servers: number, { ours, apache }: Both): Promise<string[
 export const benchmark: Benchmark = {
   name: "coord",
   open: async () => {
-    if (!isApacheHere()) throw new Error("Apache ZooKeeper is not installed: apt-get install zookeeper");
     const closers: (() => Promise<void>)[] = [];
     const close = async (): Promise<void> => {
       for (const one of closers.splice(0).toReversed()) await one();

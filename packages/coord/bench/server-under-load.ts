@@ -1,15 +1,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@tutti/testkit";
 import { connect } from "../src/index.ts";
 import { buildCommand } from "@tutti/testkit/build-command";
+import { apacheClassPath } from "@tutti/testkit/zookeeper";
 
 const command = buildCommand("coord");
-/** Path of Apache ZooKeeper in Debian's package `libzookeeper-java`. */
-const apacheJar = "/usr/share/java/zookeeper.jar";
 
 /** One or three server processes that sync every write. */
 export interface ServersUnderLoad {
@@ -20,17 +18,15 @@ export interface ServersUnderLoad {
   close(): Promise<void>;
 }
 
-export function isApacheHere(): boolean {
-  return existsSync(apacheJar);
-}
-
 /** Returns the command that starts a server with a configuration file. */
 export type Command = (config: string) => readonly [command: string, args: readonly string[]];
 
 export const ours: Command = (config) => [process.execPath, [command, "serve", "--config", config]];
+/** Fetched here, so that the download is not part of a measured start. */
+const classPath = apacheClassPath();
 export const apache: Command = (config) => {
   const options = ["-Xmx1000m", "-Dzookeeper.admin.enableServer=false", "-Djava.net.preferIPv4Stack=true"];
-  return ["java", [...options, "-cp", apacheJar, "org.apache.zookeeper.server.quorum.QuorumPeerMain", config]];
+  return ["java", [...options, "-cp", classPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain", config]];
 };
 
 async function start(commandOf: Command, count: number): Promise<ServersUnderLoad> {

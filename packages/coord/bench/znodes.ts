@@ -1,8 +1,8 @@
 /**
  * Measures a tree of many nodes: the time to create it, its memory, and the time until a restarted server has it again.
- * Compares Tutti with Apache ZooKeeper, if Debian's package `zookeeper` is installed.
+ * Compares Tutti with Apache ZooKeeper from Maven.
  *
- * `npm run znodes -- --count 1000000`
+ * `npm run bench -- znodes --count 1000000`
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { freePorts, memoryOfProcess } from "@tutti/testkit";
 import { connect, type Session } from "../src/index.ts";
-import { apache, type Command, isApacheHere, ours } from "./server-under-load.ts";
+import { apache, type Command, ours } from "./server-under-load.ts";
 
 const { values } = parseArgs({
   options: { count: { type: "string", default: "1000000" }, window: { type: "string", default: "1000" } },
@@ -129,7 +129,7 @@ async function measure(command: Command): Promise<Record<string, number>> {
   }
 }
 
-const found = { ours: await measure(ours), ...(isApacheHere() ? { apache: await measure(apache) } : {}) };
+const found = { ours: await measure(ours), apache: await measure(apache) };
 for (const [name, figures] of Object.entries(found)) {
   console.log(name);
   for (const [what, figure] of Object.entries(figures))

@@ -51,7 +51,6 @@ const rows = { unit: "rows", unitCount: rowCount };
 
 async function openHdfs(): Promise<Part> {
   const hdfs = await startHdfs();
-  if ("missing" in hdfs) throw new Error(hdfs.missing);
   const name = `webhdfs://${hdfs.address}/bench/numbers.parquet`;
   await writeNumbers(name);
   const base = { ...rows, reference: "curl", targetRatioMax: 1.25 };
@@ -81,7 +80,6 @@ async function openHdfs(): Promise<Part> {
 
 async function openS3(): Promise<Part> {
   const s3 = await startS3("bench", []);
-  if ("missing" in s3) throw new Error(s3.missing);
   Object.assign(process.env, {
     AWS_ENDPOINT_URL_S3: s3.fastAddress,
     AWS_ACCESS_KEY_ID: "test",

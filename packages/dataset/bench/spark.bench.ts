@@ -15,7 +15,6 @@ export const benchmark: Benchmark = {
   name: "spark",
   async open() {
     const server = await startSpark({}, []);
-    if ("missing" in server) throw new Error(server.missing);
     const python = process.env["PYSPARK_PYTHON"] ?? "python3";
     const script = path.join(import.meta.dirname, "spark-client.py");
     const client = spawn(python, [script, server.address, String(rowCount)], { stdio: ["pipe", "pipe", "inherit"] });

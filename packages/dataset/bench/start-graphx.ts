@@ -20,7 +20,6 @@ export async function startGraphX(edgeFile: string): Promise<GraphX> {
   const fetched = fetchFromMaven(`spark-graphx-${version}`, [
     { group: "org.apache.spark", name: "spark-graphx_2.13", version },
   ]);
-  if ("missing" in fetched) throw new Error(`GraphX is not available: ${fetched.missing}`);
   const program = path.join(import.meta.dirname, "graph-on-spark.java");
   const child = spawn("java", ["-Xmx4g", ...openedForSpark, "-cp", fetched.classPath, program, edgeFile], {
     env: { ...process.env, SPARK_LOCAL_IP: "127.0.0.1" },

@@ -1,10 +1,9 @@
-import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { fileURLToPath } from "node:url";
+import { cachedDirectory } from "./cached-directory.ts";
+import { runTool } from "./run-tool.ts";
 
-const cache = fileURLToPath(new URL("../../../node_modules/.cache/", import.meta.url));
-const fetchMsMax = 300_000;
+const fetchMsMax = 600_000;
 
 interface Artifact {
   readonly group: string;
@@ -30,31 +29,20 @@ function pomOf(artifacts: readonly Artifact[]): string {
 <dependencies>${dependencies.join("")}</dependencies></project>`;
 }
 
-/** `missing`: the reason, for the message of a skipped test. */
-export type Fetched = { readonly classPath: string } | { readonly missing: string };
+export interface Fetched {
+  readonly classPath: string;
+}
 
 /**
  * Fetches Java programs with their dependencies, so that tests can start the real servers. `title` names the directory in
- * `node_modules/.cache` that keeps them for the next run.
+ * `node_modules/.cache` that keeps them for the next run. Throws with the output of Maven if it fails.
  */
 export function fetchFromMaven(title: string, artifacts: readonly Artifact[]): Fetched {
-  for (const program of ["java", "mvn"]) {
-    if (spawnSync(program, ["-version"]).status !== 0) return { missing: `there is no ${program} here` };
-  }
-  const directory = path.join(cache, title);
-  const lib = path.join(directory, "lib");
-  if (!existsSync(lib)) {
-    const staging = `${directory}-${process.pid}`;
-    mkdirSync(staging, { recursive: true });
-    writeFileSync(path.join(staging, "pom.xml"), pomOf(artifacts));
-    const goal = ["dependency:copy-dependencies", "-DoutputDirectory=fetched", "-DincludeScope=runtime"];
-    const { status } = spawnSync("mvn", ["-q", "-B", ...goal], { cwd: staging, timeout: fetchMsMax, stdio: "ignore" });
-    const fetched = path.join(staging, "fetched");
-    if (status === 0 && existsSync(fetched) && readdirSync(fetched).length > 0) {
-      mkdirSync(directory, { recursive: true });
-      renameSync(fetched, lib);
-    }
-    rmSync(staging, { recursive: true, force: true });
-  }
-  return existsSync(lib) ? { classPath: `${lib}/*` } : { missing: `Maven could not fetch ${title}: no network?` };
+  const pom = pomOf(artifacts);
+  const fill = (directory: string): void => {
+    writeFileSync(path.join(directory, "pom.xml"), pom);
+    const goal = ["dependency:copy-dependencies", "-DoutputDirectory=lib", "-DincludeScope=runtime"];
+    runTool(["mvn", "-q", "-B", ...goal], { cwd: directory, timeout: fetchMsMax });
+  };
+  return { classPath: path.join(cachedDirectory(title, { contents: pom, fill }), "lib/*") };
 }

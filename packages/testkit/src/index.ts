@@ -1,7 +1,11 @@
 export { measureCase, type Benchmark, type BenchmarkCase, type CaseResult, type OpenBenchmark } from "./benchmark.ts";
 export { collectWarnings } from "./collect-warnings.ts";
 export { type CallWithOptions, functionsWithOptions, uncheckedOptions } from "./unchecked-options.ts";
+export { cachedDirectory } from "./cached-directory.ts";
+export { chooseNames } from "./choose-names.ts";
 export { fetchFromMaven, type Fetched } from "./fetch-from-maven.ts";
+export { fetchFromPypi } from "./fetch-from-pypi.ts";
+export { keepOutput } from "./keep-output.ts";
 export { freePorts } from "./free-ports.ts";
 export { startLossyProxy, type LossyProxy, type LostDirection, type ProxyAddress } from "./lossy-proxy.ts";
 export { type Authority, createAuthority } from "./create-authority.ts";
@@ -12,5 +16,7 @@ export { importPlanted, type PlantBed, type SourceChange, type SourcePlant, text
 export { memoryInStatus, memoryOfProcess, type ResidentMemory } from "./process-status.ts";
 export { quickJavaOptions } from "./quick-java-options.ts";
 export { runJson } from "./run-json.ts";
+export { runTool } from "./run-tool.ts";
+export { createTally, type Tally } from "./tally.ts";
 export { collectUncaughtErrors, type UncaughtErrors } from "./uncaught-errors.ts";
 export { unpackStored } from "./stored-directory.ts";

@@ -28,8 +28,15 @@ export async function openBrowser(program: string = "chromium"): Promise<Browser
   const profile = await mkdtemp(path.join(tmpdir(), "tutti-browser-"));
   const args = [
     "--headless=new",
-    "--no-sandbox",
+    // Chromium does not start as root with its sandbox.
+    ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
     "--disable-gpu",
+    // The pages are on this machine, and Chromium must call no other.
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-quic",
+    "--disable-sync",
+    "--no-first-run",
     "--remote-debugging-port=0",
     `--user-data-dir=${profile}`,
   ];

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { buildCommand, buildProgram } from "@tutti/testkit/build-command";
-import { type KafkaCluster, startKafka } from "../../dataset/test/kafka/start-kafka.ts";
+import { type KafkaCluster, startKafka } from "@tutti/testkit/kafka";
 
 const command = buildCommand("topics");
 const embedding = buildProgram(new URL("embedded-server.ts", import.meta.url));
@@ -55,7 +55,5 @@ async function startProgram(argsFor: (directory: string) => readonly string[]): 
 }
 
 export async function startApache(): Promise<KafkaCluster> {
-  const kafka = await startKafka(1, { brokerJavaOptions });
-  if ("missing" in kafka) throw new Error(kafka.missing);
-  return kafka;
+  return await startKafka(1, { brokerJavaOptions });
 }

@@ -58,7 +58,6 @@ function buildLibrdkafkaDriver(): string {
 export function openDrivers(): readonly Driver[] {
   const librdkafka = buildLibrdkafkaDriver();
   const java = findJavaClient();
-  if ("missing" in java) throw new Error(java.missing);
   return [
     openDriver("Java", "java", ["-cp", java.classPath, path.join(import.meta.dirname, "DriveJava.java")]),
     openDriver("librdkafka", librdkafka, []),

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
 import { type Admin, Kafka, logLevel } from "kafkajs";
-import type { KafkaCluster } from "../../dataset/test/kafka/start-kafka.ts";
+import type { KafkaCluster } from "@tutti/testkit/kafka";
 import { loads, unreadCount } from "./loads.ts";
 import { startApache, startOurs } from "./measured-servers.ts";
 import { type Driver, openDrivers } from "./open-drivers.ts";

@@ -3,7 +3,7 @@ import { createMemoryDisk, type Protocol } from "../../src/index.ts";
 import { Ensemble } from "./ensemble.ts";
 import { bytesOf, textOf } from "./ledger.ts";
 
-/** Tests that every protocol must pass. Tests that need primary order are skipped for protocols without it. */
+/** Tests that every protocol must pass. Only protocols with primary order get the tests that need it. */
 export function describeConformance(name: string, protocol: () => Protocol): void {
   const { primaryOrder } = protocol().capabilities;
   describe(`${name} conforms`, () => {
@@ -59,16 +59,18 @@ export function describeConformance(name: string, protocol: () => Protocol): voi
     });
 
     const prepared = "prepare sees the state that the transaction will change, also with many requests in flight";
-    test.skipIf(!primaryOrder)(`${prepared}: primary order`, async () => {
-      await using ensemble = new Ensemble([1, 2, 3], { protocol: protocol() });
-      await ensemble.startAll();
-      const leader = ensemble.member(await ensemble.leader());
-      await leader.replica.propose(bytesOf("10"));
-      const withdrawals = Array.from({ length: 30 }, () => leader.replica.propose(bytesOf("-1")));
-      const ended = await Promise.allSettled(withdrawals);
-      expect(ended.filter(({ status }) => status === "fulfilled").length).toBe(10);
-      expect(leader.ledger.balance).toBe(0);
-    });
+    if (primaryOrder) {
+      test(`${prepared}: primary order`, async () => {
+        await using ensemble = new Ensemble([1, 2, 3], { protocol: protocol() });
+        await ensemble.startAll();
+        const leader = ensemble.member(await ensemble.leader());
+        await leader.replica.propose(bytesOf("10"));
+        const withdrawals = Array.from({ length: 30 }, () => leader.replica.propose(bytesOf("-1")));
+        const ended = await Promise.allSettled(withdrawals);
+        expect(ended.filter(({ status }) => status === "fulfilled").length).toBe(10);
+        expect(leader.ledger.balance).toBe(0);
+      });
+    }
 
     test("a repeated request gets the same answer and is applied once", async () => {
       await using ensemble = new Ensemble([1, 2, 3], { protocol: protocol() });

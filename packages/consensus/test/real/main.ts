@@ -2,7 +2,7 @@
  * Runs three processes with a replicated state machine, and kills them (`kill -9`), stops them and cuts their links.
  * Their disks lose all data that was not synced.
  *
- *   npm run test:real -- --minutes 10 --seed 1 [--protocol zab|paxos|slot-paxos] [--plant]
+ *   npm run test:stress -- real --minutes 10 --seed 1 [--protocol zab|paxos|slot-paxos] [--plant]
  *
  * `--plant` uses disks that report a sync without doing it. The run must then fail.
  */

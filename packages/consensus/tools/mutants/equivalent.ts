@@ -20,7 +20,7 @@ const equal = "the two are equal, so either can be used";
 const differ = "the two values always differ here";
 const searched = "the search finds nothing: slower, but the same result";
 
-/** `npm run mutants` does not count these mutants, and reports those that do not exist in the code. */
+/** `npm run sim -- mutants` does not count these mutants, and reports those that do not exist in the code. */
 export const equivalents: readonly Equivalent[] = [
   {
     file: "zab/zab-state.ts",

@@ -1,6 +1,6 @@
 /**
  * Tests three server processes with kill -9, pauses, lost connections and rolling restarts. Their disks lose data that
- * was not synced. Run it with `npm run test:chaos -- --minutes 10 --seed 1`.
+ * was not synced. Run it with `npm run test:stress -- chaos --minutes 10 --seed 1`.
  */
 import { parseArgs } from "node:util";
 import { runChaos } from "./run-chaos.ts";

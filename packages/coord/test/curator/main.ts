@@ -1,25 +1,22 @@
 /**
  * Runs Curator's own tests with servers of Tutti.
  *
- *     npm run test:curator -- [--all] [--apache] [--only TestReaper,TestLeaderLatch] [--jobs 3] [--logs DIRECTORY]
+ *     npm run test:interop -- curator [--all] [--apache] [--only TestReaper,TestLeaderLatch] [--jobs 3] [--logs DIRECTORY]
  *
  * Without `--all` or `--only`, the classes in `chosen-classes.ts` run. A test that fails runs with Apache ZooKeeper, too, and
- * counts as failed only if it passes there. `--apache` runs all tests with Apache ZooKeeper. `--logs` keeps the logs. If a JDK,
- * Maven or Curator is missing, the exit status is 77.
+ * counts as failed only if it passes there. `--apache` runs all tests with Apache ZooKeeper. `--logs` keeps the logs.
  */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
+import { chooseNames, createTally } from "@tutti/testkit";
 import { fetchCuratorTests } from "../interop/fetch-apache.ts";
 import { chosenClasses } from "./chosen-classes.ts";
 import { CuratorRun, type ServerKind } from "./curator-run.ts";
-import { hasJdk, prepareTests } from "./prepare-tests.ts";
+import { prepareTests } from "./prepare-tests.ts";
 import { refusals } from "./refusals.ts";
 import type { Outcome } from "./run-class.ts";
-
-/** The exit status for a skipped test, as in automake. */
-const skippedExitCode = 77;
 
 const { values } = parseArgs({
   options: {
@@ -32,7 +29,7 @@ const { values } = parseArgs({
 });
 
 const server: ServerKind = values.apache ? "apache" : "tutti";
-const counts = { passed: 0, failed: 0 };
+const tally = createTally();
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
@@ -43,7 +40,7 @@ function simpleNameOf(className: string): string {
 }
 
 function choose(classes: readonly string[]): string[] {
-  const wanted = values.only === undefined ? chosenClasses : new Set(values.only.split(","));
+  const wanted = new Set(chooseNames(classes.map(simpleNameOf), values.only ?? [...chosenClasses].join(",")));
   return classes.filter((name) => {
     const title = simpleNameOf(name);
     if (values.only === undefined && server === "tutti" && refusals.has(title)) return false;
@@ -68,15 +65,17 @@ async function judge(run: CuratorRun, className: string): Promise<void> {
   const failed = outcomes.filter(({ result }) => result === "failed");
   const blamed = await passedByApache(run, title, failed);
   const passed = outcomes.filter(({ result }) => result === "passed");
-  counts.passed += passed.length;
-  counts.failed += blamed.size;
+  for (const { name } of passed) tally.record(name, undefined);
+  // A broken harness fails with both servers. Only `--all` includes classes that have no enabled test.
+  if (passed.length + blamed.size === 0 && (failed.length > 0 || !values.all)) tally.record(title, "no test passed");
   const seconds = ((performance.now() - startMs) / 1000).toFixed(0);
   print(`${title}: ${passed.length} passed, ${blamed.size} failed, ${seconds} s`);
   for (const { name, failures } of passed) {
     if (failures.length > 0) print(`  passed at attempt ${failures.length + 1}: ${name}: ${failures.join("; ")}`);
   }
   for (const { id, name, reason } of failed) {
-    print(`  ${blamed.has(id) ? "FAILED" : "fails with Apache ZooKeeper, too:"} ${name}: ${reason}`);
+    if (blamed.has(id)) tally.record(`${title}: ${name}`, reason);
+    else print(`  fails with Apache ZooKeeper, too: ${name}: ${reason}`);
   }
 }
 
@@ -89,20 +88,14 @@ async function runAll(classPath: string, directory: string): Promise<void> {
   };
   await Promise.all(Array.from({ length: Number(values.jobs) }, worker));
   if (server === "tutti") for (const [title, reason] of refusals) print(`${title} does not run: it ${reason}`);
-  print(`${counts.passed} passed, ${counts.failed} failed`);
-  process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;
+  process.exitCode = tally.finish();
 }
 
-const found = hasJdk() ? fetchCuratorTests() : { missing: "there is no Java compiler here" };
-if ("missing" in found) {
-  print(`SKIPPED: ${found.missing}`);
-  process.exitCode = skippedExitCode;
-} else {
-  const directory = values.logs ?? mkdtempSync(path.join(tmpdir(), "tutti-curator-"));
-  mkdirSync(directory, { recursive: true });
-  try {
-    await runAll(found.classPath, directory);
-  } finally {
-    if (values.logs === undefined) rmSync(directory, { recursive: true, force: true });
-  }
+const { classPath } = fetchCuratorTests();
+const directory = values.logs ?? mkdtempSync(path.join(tmpdir(), "tutti-curator-"));
+mkdirSync(directory, { recursive: true });
+try {
+  await runAll(classPath, directory);
+} finally {
+  if (values.logs === undefined) rmSync(directory, { recursive: true, force: true });
 }

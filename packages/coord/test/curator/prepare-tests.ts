@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { buildCommand } from "@tutti/testkit/build-command";
@@ -17,10 +17,6 @@ export interface PreparedTests {
 
 /** Tools of the JDK. A runtime without them cannot compile. */
 const tools = { javac: "jdk.compiler/com.sun.tools.javac.Main", jar: "jdk.jartool/sun.tools.jar.Main" } as const;
-
-export function hasJdk(): boolean {
-  return spawnSync("java", ["-m", tools.javac, "-version"]).status === 0;
-}
 
 function javaFile(name: string): string {
   return path.join(import.meta.dirname, `${name}.java`);

@@ -1,21 +1,18 @@
 /**
  * Sends the same random requests to Apache ZooKeeper and Tutti, and prints all differences.
  *
- *     npm run test:differential -- --operations 100000 --seed 1 [--servers 3] [--apache 3.8]
+ *     npm run test:interop -- differential --operations 100000 --seed 1 [--servers 3] [--apache 3.8]
  *
- * `--servers 3` compares ensembles whose sessions move between servers. Apache ZooKeeper 3.9 comes from
- * ZOOKEEPER_CLASSPATH or Maven, and 3.8 from Debian's package. If it is missing, the exit status is 77.
+ * `--servers 3` compares ensembles whose sessions move between servers. Apache ZooKeeper comes from Maven.
+ * ZOOKEEPER_CLASSPATH replaces version 3.9.
  */
 import { parseArgs } from "node:util";
+import { apacheClassPath, startApache, startApacheEnsemble } from "@tutti/testkit/zookeeper";
 import { startEnsemble, startServer } from "../../src/server/index.ts";
-import { apacheClassPath, startApache, startApacheEnsemble } from "../interop/apache-server.ts";
-import { fetchApache, type Fetched } from "../interop/fetch-apache.ts";
 import { compareServers, type Comparison } from "./compare-servers.ts";
 import type { Oracle } from "./generator.ts";
 import { documentedOutcomes } from "./documented-outcomes.ts";
 
-/** The exit status for a skipped test, as in automake. */
-const skippedExitCode = 77;
 /** Long enough that no session expires on a busy machine. */
 const tickTimeMs = 2000;
 /** Failed requests test less, because many fail in the same way. */
@@ -60,12 +57,6 @@ function oracleOf(version: string): Oracle {
   return version;
 }
 
-function find(oracle: Oracle): Fetched {
-  if (oracle === "3.9") return fetchApache();
-  const classPath = apacheClassPath();
-  return classPath === undefined ? { missing: "Debian's package zookeeper is not installed" } : { classPath };
-}
-
 function report({ counts, operations, succeeded, differences }: Comparison): number {
   const lines = [...counts].toSorted(([left], [right]) => left.localeCompare(right));
   process.stdout.write(lines.map(([key, count]) => `${key}: ${count}\n`).join(""));
@@ -83,25 +74,20 @@ function rareOutcomes(counts: Comparison["counts"]): readonly string[] {
 }
 
 const oracle = oracleOf(values.apache);
-const found = find(oracle);
-if ("missing" in found) {
-  process.stdout.write(`SKIPPED: ${found.missing}\n`);
-  process.exitCode = skippedExitCode;
-} else {
-  const count = Number(values.servers);
-  const [theirs, ours] = await Promise.all([startTheirs(found.classPath, count), startOurs(count)]);
-  try {
-    process.exitCode = report(
-      await compareServers({
-        ports: [theirs.ports, ours.ports],
-        oracle,
-        seed: Number(values.seed),
-        operations: Number(values.operations),
-        print: (line) => process.stdout.write(`${line}\n`),
-      }),
-    );
-  } finally {
-    await theirs.close();
-    await ours.close();
-  }
+const classPath = oracle === "3.9" ? apacheClassPath() : apacheClassPath("3.8.0");
+const count = Number(values.servers);
+const [theirs, ours] = await Promise.all([startTheirs(classPath, count), startOurs(count)]);
+try {
+  process.exitCode = report(
+    await compareServers({
+      ports: [theirs.ports, ours.ports],
+      oracle,
+      seed: Number(values.seed),
+      operations: Number(values.operations),
+      print: (line) => process.stdout.write(`${line}\n`),
+    }),
+  );
+} finally {
+  await theirs.close();
+  await ours.close();
 }

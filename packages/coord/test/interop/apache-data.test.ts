@@ -7,7 +7,7 @@ import { runBackup } from "../../src/cli/data-commands.ts";
 import { connect, type Session } from "../../src/index.ts";
 import { importDataDirectory, startServer } from "../../src/server/index.ts";
 import { fillTree, pictureOf } from "../apache/tree-picture.ts";
-import { apacheClassPath, startApache } from "./apache-server.ts";
+import { apacheClassPath, startApache } from "@tutti/testkit/zookeeper";
 
 /** These tests start their own servers. They run only with TUTTI_TARGET=apache. */
 const classPath = process.env["TUTTI_TARGET"] === "apache" ? apacheClassPath() : undefined;

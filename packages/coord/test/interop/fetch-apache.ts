@@ -1,28 +1,8 @@
 import { fetchFromMaven, type Fetched } from "@tutti/testkit";
+import { apacheClassPath, apacheVersion } from "@tutti/testkit/zookeeper";
 
-export type { Fetched };
-
-/** The version whose behaviour Tutti follows. */
-const version = "3.9.4";
-
-/** Apache ZooKeeper 3.9 from ZOOKEEPER_CLASSPATH or Maven. */
 export function fetchApache(): Fetched {
-  const given = process.env["ZOOKEEPER_CLASSPATH"];
-  if (given !== undefined) return { classPath: given };
-  return fetchFromMaven(`zookeeper-${version}`, [
-    { group: "org.apache.zookeeper", name: "zookeeper", version },
-    { group: "io.dropwizard.metrics", name: "metrics-core", version: "4.1.12.1" },
-    { group: "org.xerial.snappy", name: "snappy-java", version: "1.1.10.5" },
-  ]);
-}
-
-/** The last release line without persistent watches. */
-const oldVersion = "3.5.10";
-
-export function fetchOldApache(): Fetched {
-  return fetchFromMaven(`zookeeper-${oldVersion}`, [
-    { group: "org.apache.zookeeper", name: "zookeeper", version: oldVersion },
-  ]);
+  return { classPath: apacheClassPath() };
 }
 
 const curatorVersion = "5.9.0";
@@ -42,7 +22,7 @@ export function fetchCuratorTests(): Fetched {
     ...modules.map((name) => ({ group, name, version: curatorVersion })),
     ...modules.map((name) => ({ group, name, version: curatorVersion, classifier: "tests" })),
     { group, name: "curator-test", version: curatorVersion },
-    { group: "org.apache.zookeeper", name: "zookeeper", version },
+    { group: "org.apache.zookeeper", name: "zookeeper", version: apacheVersion },
     { group: "io.dropwizard.metrics", name: "metrics-core", version: "4.1.12.1" },
     { group: "org.xerial.snappy", name: "snappy-java", version: "1.1.10.5" },
     { group: "com.google.guava", name: "guava", version: "32.0.0-jre" },

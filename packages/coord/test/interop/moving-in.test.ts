@@ -8,10 +8,10 @@ import { fileURLToPath } from "node:url";
 import { type Certificate, freePorts, hasOpenssl, makeCertificate } from "@tutti/testkit";
 import { afterEach, describe, expect, test } from "vitest";
 import { acls, connect, type ConnectOptions, type Session, text } from "../../src/index.ts";
-import { runApache } from "./apache-server.ts";
+import { runApache } from "@tutti/testkit/zookeeper";
 import { fetchApache } from "./fetch-apache.ts";
 
-/** Java and Maven are slow, so this runs only once with `npm run test:interop`. */
+/** Java and Maven are slow, so this runs only once with `npm run test:interop -- zookeeper`. */
 const fetched = process.env["TUTTI_TARGET"] === "standalone" ? fetchApache() : { missing: "not asked for" };
 const classPath = "classPath" in fetched ? fetched.classPath : "";
 const main = fileURLToPath(new URL("../../src/cli/main.ts", import.meta.url));

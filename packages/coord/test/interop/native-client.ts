@@ -1,8 +1,8 @@
-import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
+import { runTool } from "@tutti/testkit";
 
 /**
  * The npm package `zookeeper`: ZooKeeper's C client with a binding. It is compiled during the installation, so it is
@@ -40,26 +40,25 @@ export function loadNativeClient(): NativeModule | undefined {
   return installed() ? (createRequire(cache)("zookeeper") as NativeModule) : undefined;
 }
 
-/** Installs the client into a cache. npm downloads it and compiles it for the running Node.js. */
+/** Installs the client into a cache. npm downloads it and compiles it for the running Node.js, with cc and cmake. */
 export function installNativeClient(): void {
   if (installed()) return;
+  rmSync(cache, { recursive: true, force: true });
   mkdirSync(cache, { recursive: true });
   const manifest = { private: true, dependencies: { zookeeper: version }, allowScripts: { zookeeper: true } };
   writeFileSync(path.join(cache, "package.json"), JSON.stringify(manifest));
   const bin = path.dirname(process.execPath);
   const home = path.dirname(bin);
   const hasHeaders = existsSync(path.join(home, "include/node/node.h"));
-  const { status } = spawnSync("npm", ["install", "--no-audit", "--no-fund"], {
+  runTool(["npm", "install", "--no-audit", "--no-fund"], {
     cwd: cache,
     timeout: installMsMax,
-    stdio: "ignore",
     env: {
       ...process.env,
       PATH: `${bin}${path.delimiter}${process.env["PATH"] ?? ""}`,
       ...(hasHeaders ? { npm_config_nodedir: home } : {}),
     },
   });
-  if (status !== 0) rmSync(cache, { recursive: true, force: true });
 }
 
 /** Returns a connected client. The C client does not report failed attempts. */

@@ -1,7 +1,6 @@
+import { apacheClassPath, startApache, startApacheEnsemble } from "@tutti/testkit/zookeeper";
 import { connect, type ConnectOptions, type Session } from "../../src/index.ts";
 import { startEnsemble, startServer } from "../../src/server/index.ts";
-import { apacheClassPath, startApache, startApacheEnsemble } from "./apache-server.ts";
-import { type Fetched, fetchOldApache } from "./fetch-apache.ts";
 
 /** Servers for the tests of the client and the recipes. Each test has its own chroot. */
 export interface Target {
@@ -17,20 +16,11 @@ export const isOldTarget: boolean = process.env["TUTTI_TARGET"] === "apache old"
 
 const tickTimeMs = 50;
 
-/** `apache old` is a version without persistent watches. */
-export type ApacheTarget = "apache" | "apache ensemble" | "apache old";
+/** The last release line without persistent watches. */
+const oldVersion = "3.5.10";
 
-function isApacheTarget(kind: string): kind is ApacheTarget {
-  return kind.startsWith("apache");
-}
-
-/** Returns the class path of the servers, or the reason why it is missing. */
-export function classPathOf(kind: ApacheTarget): Fetched {
-  if (kind === "apache old") return fetchOldApache();
-  const classPath = apacheClassPath();
-  if (classPath !== undefined) return { classPath };
-  return { missing: "Apache ZooKeeper is not installed (apt-get install zookeeper, or ZOOKEEPER_CLASSPATH)" };
-}
+/** The values of TUTTI_TARGET. */
+export const targetKinds = ["standalone", "ensemble", "apache", "apache ensemble", "apache old"] as const;
 
 interface Servers {
   readonly address: { readonly host: string; readonly port: number };
@@ -48,10 +38,9 @@ async function startServers(): Promise<Servers> {
     if (first?.server === undefined) throw new Error("the ensemble has no server");
     return { address: first.server.address, close: () => ensemble.close() };
   }
-  if (isApacheTarget(kind)) {
-    const found = classPathOf(kind);
-    if ("missing" in found) throw new Error(found.missing);
-    apache ??= (kind === "apache ensemble" ? startApacheEnsemble : startApache)(found.classPath, tickTimeMs);
+  if (kind.startsWith("apache")) {
+    const classPath = isOldTarget ? apacheClassPath(oldVersion) : apacheClassPath();
+    apache ??= (kind === "apache ensemble" ? startApacheEnsemble : startApache)(classPath, tickTimeMs);
     const { address } = await apache;
     return { address, close: () => Promise.resolve() };
   }

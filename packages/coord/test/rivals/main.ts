@@ -1,12 +1,13 @@
 /**
  * Tests recipes in processes that are killed, paused for longer than their session timeout, and disconnected.
  *
- * `npm run test:rivals -- --rounds 1000 --seed 1 [--lanes 4] [--work lock,leadership,counter,queue,cache]`
+ * `npm run test:stress -- rivals --rounds 1000 --seed 1 [--lanes 4] [--work lock,leadership,counter,queue,cache]`
  *
  * `--lanes` is the number of independent groups that run at the same time. The variable TUTTI_TARGET selects the
  * servers: standalone, ensemble, apache or apache ensemble.
  */
 import { parseArgs } from "node:util";
+import { chooseNames, createTally } from "@tutti/testkit";
 import { closeApache } from "../interop/target.ts";
 import type { Work } from "./messages.ts";
 import { runRivals } from "./run-rivals.ts";
@@ -16,11 +17,12 @@ const { values } = parseArgs({
     rounds: { type: "string", default: "100" },
     seed: { type: "string", default: "1" },
     lanes: { type: "string", default: "4" },
-    work: { type: "string", default: "lock,leadership,counter,queue,cache" },
+    work: { type: "string" },
   },
 });
-let failed = 0;
-for (const work of values.work.split(",") as readonly Work[]) {
+const works: readonly Work[] = ["lock", "leadership", "counter", "queue", "cache"];
+const tally = createTally();
+for (const work of chooseNames(works, values.work)) {
   const startMs = performance.now();
   const reports = await runRivals({
     work,
@@ -31,7 +33,8 @@ for (const work of values.work.split(",") as readonly Work[]) {
   const seconds = ((performance.now() - startMs) / 1000).toFixed(0);
   process.stdout.write(`${work}: ${seconds} s\n`);
   for (const report of reports) process.stdout.write(`  ${JSON.stringify(report)}\n`);
-  failed += reports.flatMap(({ violations }) => violations).length;
+  const violations = reports.flatMap((report) => report.violations);
+  tally.record(work, violations.length === 0 ? undefined : violations.join("\n"));
 }
 await closeApache();
-process.exitCode = failed === 0 ? 0 : 1;
+process.exitCode = tally.finish();

@@ -4,7 +4,7 @@ import { runRivals } from "./run-rivals.ts";
 
 afterAll(closeApache);
 
-// `npm run test:rivals` runs longer.
+// `npm run test:stress -- rivals` runs longer.
 for (const work of ["lock", "leadership", "counter", "queue", "cache"] as const) {
   test(`${work} works in processes that are killed, paused and disconnected`, async () => {
     const [report] = await runRivals({ work, roundCount: 9, groupCount: 1, seed: 1 });

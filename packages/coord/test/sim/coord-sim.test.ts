@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { simulateServers } from "./simulate-servers.ts";
 
-/** `npm run sim:coord` runs more seeds. */
+/** `npm run sim -- coord` runs more seeds. */
 const seeds = Array.from({ length: 5 }, (_, index) => index + 1);
 
 test("servers and clients with all faults keep ZooKeeper's guarantees, and recover afterwards", async () => {

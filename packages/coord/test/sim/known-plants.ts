@@ -1,5 +1,5 @@
 // The mistakes that an early seed shows, each under that seed, as JSON: part of the tests. All of them are looked for by
-// `npm run sim:coord -- --plants`.
+// `npm run sim -- coord --plants`.
 import { simulateWith, soonSeen } from "./plants.ts";
 import { simulateServers } from "./simulate-servers.ts";
 

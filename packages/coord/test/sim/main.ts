@@ -1,4 +1,4 @@
-// Simulates the released servers and clients: `npm run sim:coord -- [--seeds N] [--base B] [--json]`.
+// Simulates the released servers and clients: `npm run sim -- coord [--seeds N] [--base B] [--json]`.
 // - `--seed N --trace` repeats one run and prints its trace.
 // - `--twice` runs each seed twice and compares the traces.
 // - `--plants` puts known mistakes into the code, and checks that N seeds find each. `--plant NAME` uses only one.

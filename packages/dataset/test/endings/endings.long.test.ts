@@ -16,7 +16,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true }));
 
-/** `npm run test:endings` runs all scenarios many times, next to busy processes. */
+/** `npm run test:stress -- endings` runs all scenarios many times, next to busy processes. */
 const sentences = {
   "endless-function": "a query that waits for an endless function is ended by its timeout, and the process lives on",
   exit: "process.exit() while threads read files ends the process with its status",

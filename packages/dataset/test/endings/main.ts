@@ -1,10 +1,11 @@
-// Ends tasks, threads and processes during queries, next to busy processes, and checks how each process ends: `main.ts
-// [--rounds N] [--busy N] [--parallel N] [--only NAME,NAME] [--nodes PATH,PATH]`.
+// Ends tasks, threads and processes during queries, next to busy processes, and checks how each process ends:
+// `npm run test:stress -- endings [--rounds N] [--busy N] [--parallel N] [--only NAME,NAME] [--nodes PATH,PATH]`.
 import { spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
+import { chooseNames, createTally } from "@tutti/testkit";
 import { createContext } from "../../src/index.ts";
 import { runScenario, type ScenarioRun } from "./run-scenario.ts";
 import { scenarios } from "./scenarios.ts";
@@ -14,7 +15,7 @@ const { values } = parseArgs({
     rounds: { type: "string", default: "20" },
     busy: { type: "string", default: "8" },
     parallel: { type: "string", default: "4" },
-    only: { type: "string", default: Object.keys(scenarios).join(",") },
+    only: { type: "string" },
     nodes: { type: "string", default: process.execPath },
   },
 });
@@ -35,7 +36,7 @@ await tutti.rangeFrame(0, 4_000_000).write.parquet(file);
 await tutti.close();
 
 const runs = values.nodes.split(",").flatMap((node) =>
-  values.only.split(",").flatMap((name): ScenarioRun[] => {
+  chooseNames(Object.keys(scenarios), values.only).flatMap((name): ScenarioRun[] => {
     // A scenario that ends its process needs a new process for each round.
     const groups = scenarios[name]?.status === undefined ? [delaysMs] : delaysMs.map((delayMs) => [delayMs]);
     return groups.map((group) => ({ name, file, node, delaysMs: group, timeoutMs: timeoutMs * group.length }));
@@ -44,6 +45,7 @@ const runs = values.nodes.split(",").flatMap((node) =>
 const program = `const end = Date.now() + ${busyMsMax}; while (Date.now() < end);`;
 const busy = Array.from({ length: Number(values.busy) }, () => spawn(process.execPath, ["-e", program]));
 const counts = new Map<string, { right: number; wrong: number }>();
+const tally = createTally();
 
 async function runNext(): Promise<void> {
   for (let run = runs.shift(); run !== undefined; run = runs.shift()) {
@@ -51,11 +53,8 @@ async function runNext(): Promise<void> {
     const key = `${run.name} on ${run.node}`;
     const count = counts.get(key) ?? { right: 0, wrong: 0 };
     counts.set(key, count);
-    if (failure === undefined) count.right += run.delaysMs.length;
-    else {
-      count.wrong += run.delaysMs.length;
-      console.log(`${key}, stopped after ${run.delaysMs.join(", ")} ms: ${failure}`);
-    }
+    count[failure === undefined ? "right" : "wrong"] += run.delaysMs.length;
+    tally.record(`${key}, stopped after ${run.delaysMs.join(", ")} ms`, failure);
     if (count.right + count.wrong === delaysMs.length) {
       console.log(`${key}: ${count.right} of ${delaysMs.length} rounds ended as they should`);
     }
@@ -68,4 +67,4 @@ try {
   for (const one of busy) one.kill();
   await rm(directory, { recursive: true });
 }
-process.exitCode = [...counts.values()].some(({ wrong }) => wrong > 0) ? 1 : 0;
+process.exitCode = tally.finish();

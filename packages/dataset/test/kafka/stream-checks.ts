@@ -3,7 +3,8 @@ import { inspect } from "node:util";
 import { count, createContext, struct, t, timestamp, type Context } from "../../src/index.ts";
 import { kafkaSink, kafkaSource, readKafka, writeKafka, type KafkaSourceOptions } from "../../src/kafka/index.ts";
 import { stream, type StreamQuery } from "../../src/streaming/index.ts";
-import { adaPassword, type KafkaPlace } from "./start-kafka.ts";
+import { adaPassword } from "@tutti/testkit/kafka";
+import type { KafkaPlace } from "./topics.ts";
 
 /** Copies a topic until everything that exists is copied. */
 async function copy(

@@ -1,4 +1,11 @@
 import { Admin, Producer } from "@platformatic/kafka";
+import type { KafkaCluster } from "@tutti/testkit/kafka";
+
+/** Everything that a check needs. */
+export interface KafkaPlace {
+  readonly kafka: KafkaCluster;
+  readonly topics: Topics;
+}
 
 /** Creates and fills topics without the code under test. */
 export interface Topics {

@@ -1,10 +1,11 @@
-// Kills, stops or disconnects a process of a cluster in each phase of a job, and checks the result: `main.ts [--rounds
-// N] [--seed S] [--coord host:port] [--victims server] [--means deaf,mute]`. Without `--rounds`, tries each combination
-// once.
+// Kills, stops or disconnects a process of a cluster in each phase of a job, and checks the result:
+// `npm run test:stress -- kills [--rounds N] [--seed S] [--coord host:port] [--victims server] [--means deaf,mute]`.
+// Without `--rounds`, tries each combination once.
 import { strict as assert } from "node:assert";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
+import { chooseNames, createTally } from "@tutti/testkit";
 import {
   startMembers,
   type Member,
@@ -210,12 +211,13 @@ const { values } = parseArgs({
   },
 });
 const all = combinations(values.coord === undefined)
-  .filter((one) => values.means?.includes(one.means) ?? true)
-  .filter((one) => values.victims?.includes(one.victim) ?? true);
+  .filter((one) => chooseNames(means, values.means).includes(one.means))
+  .filter((one) => chooseNames(victims, values.victims).includes(one.victim));
 const alone = createContext();
 const directory = path.join(process.env["TMPDIR"] ?? "/tmp", `tutti-kills-${process.pid}`);
 const expected = await count(alone, directory);
 await alone.close();
+rmSync(directory, { recursive: true });
 
 let state = Number(values.seed ?? 1);
 const below = (limit: number): number => {
@@ -224,20 +226,16 @@ const below = (limit: number): number => {
 };
 const rounds =
   values.rounds === undefined ? all : Array.from({ length: Number(values.rounds) }, () => all[below(all.length)]);
-let failedCount = 0;
+const tally = createTally();
 for (const blow of rounds) {
   if (blow === undefined) continue;
   const name = `${blow.victim} ${blow.means} at ${blow.phase}`;
-  try {
+  await tally.check(name, async () => {
     const { tookMs, ranAgain, lostCount, takeoverMs } = await play(blow, expected, values.coord);
     const takeover = takeoverMs === undefined ? "" : `, takeover after ${(takeoverMs / 1000).toFixed(1)} s`;
     console.log(
       `${name}: the same answer in ${(tookMs / 1000).toFixed(1)} s, ${ranAgain} tasks ran again${lostCount > 0 ? `, ${lostCount} workers lost` : ""}${takeover}`,
     );
-  } catch (thrown) {
-    failedCount += 1;
-    console.log(`${name}: FAILED: ${String(thrown)}`);
-  }
+  });
 }
-console.log(`${rounds.length} rounds, ${failedCount} failed`);
-process.exitCode = failedCount === 0 ? 0 : 1;
+process.exitCode = tally.finish();

@@ -2,7 +2,7 @@ import { test } from "vitest";
 import { checkPlans } from "../rules/check-plans.ts";
 import { planPlaces } from "./plan-places.ts";
 
-// `npm run test:plans` applies each rule a hundred times, which takes minutes.
+// `npm run test:stress -- plans` applies each rule a hundred times, which takes minutes.
 test.each(Object.entries(planPlaces).filter(([name]) => name.startsWith("in parts")))(
   "random plans give the rows of a plain array, rewritten or not: %s",
   async (_, open) => {

@@ -1,4 +1,5 @@
 import { strict as assert } from "node:assert";
+import { createTally, type Tally } from "@tutti/testkit";
 import { col, createContext, sum, type Context, type ContextOptions } from "../../src/index.ts";
 
 export type Check = (tutti: Context, folder: string) => Promise<void>;
@@ -82,24 +83,18 @@ export interface Place {
   readonly root: string;
 }
 
-/** Runs all checks at each place, and those of its store. Returns how many passed and failed. */
+/** Runs all checks at each place, and those of its store. */
 export async function runChecks(
   places: readonly Place[],
   others: Readonly<Record<string, Check>> = {},
-): Promise<{ passed: number; failed: number }> {
-  const counts = { passed: 0, failed: 0 };
+): Promise<Tally> {
+  const tally = createTally();
   for (const { where, options, root } of places) {
     const tutti = createContext(options);
     for (const [name, check] of Object.entries({ ...checks, ...others })) {
-      try {
-        await check(tutti, root);
-        counts.passed += 1;
-      } catch (thrown) {
-        counts.failed += 1;
-        console.log(`${name}, ${where}: ${String(thrown)}`);
-      }
+      await tally.check(`${name}, ${where}`, () => check(tutti, root));
     }
     await tutti.close();
   }
-  return counts;
+  return tally;
 }

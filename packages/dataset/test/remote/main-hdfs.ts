@@ -1,4 +1,4 @@
-// Reads and writes files of a real HDFS cluster: `npm run test:hdfs`. Exits with 77 if Java or Maven is missing.
+// Reads and writes files of a real HDFS cluster: `npm run test:interop -- hdfs`.
 import { startTestCluster } from "../../../runtime/test/cluster/worker-processes.ts";
 import { runChecks } from "./checks.ts";
 import { hdfsChecks } from "./hdfs-checks.ts";
@@ -6,15 +6,11 @@ import { startHdfs } from "./start-hdfs.ts";
 import { writeConfiguration } from "./write-configuration.ts";
 
 const hdfs = await startHdfs();
-if ("missing" in hdfs) {
-  console.log(hdfs.missing);
-  process.exit(77);
-}
 const configuration = await writeConfiguration(hdfs.address);
 process.env["HADOOP_CONF_DIR"] = configuration.directory;
 const cluster = await startTestCluster({ workerCount: 2 });
 const onWorkers = { executor: cluster.executor, partitionedPlans: "always" } as const;
-const { passed, failed } = await runChecks(
+const tally = await runChecks(
   [
     { where: "in process", options: {}, root: `webhdfs://${hdfs.address}/in-process` },
     { where: "on threads, by a nameservice", options: { threads: 2 }, root: "hdfs://tutti/on-threads" },
@@ -25,5 +21,4 @@ const { passed, failed } = await runChecks(
 await cluster.close();
 await configuration.close();
 await hdfs.stop();
-console.log(`${passed} passed, ${failed} failed`);
-process.exit(failed === 0 ? 0 : 1);
+process.exit(tally.finish());

@@ -1,4 +1,4 @@
-// Reads and writes objects of Adobe's S3Mock: `npm run test:s3`. Exits with 77 if Java or Maven is missing.
+// Reads and writes objects of Adobe's S3Mock: `npm run test:interop -- s3`.
 import { strict as assert } from "node:assert";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -9,10 +9,6 @@ import { runChecks, type Check } from "./checks.ts";
 import { startS3 } from "./start-s3.ts";
 
 const s3 = await startS3("tutti");
-if ("missing" in s3) {
-  console.log(s3.missing);
-  process.exit(77);
-}
 Object.assign(process.env, {
   AWS_ENDPOINT_URL_S3: s3.address,
   AWS_ACCESS_KEY_ID: "test",
@@ -61,7 +57,7 @@ const checks: Readonly<Record<string, Check>> = {
 };
 const cluster = await startTestCluster({ workerCount: 2 });
 const onWorkers = { executor: cluster.executor, partitionedPlans: "always" } as const;
-const { passed, failed } = await runChecks(
+const tally = await runChecks(
   [
     { where: "in process", options: {}, root: "s3://tutti/in process" },
     { where: "on threads", options: { threads: 2 }, root: "s3://tutti/on-threads" },
@@ -72,5 +68,4 @@ const { passed, failed } = await runChecks(
 await cluster.close();
 await rm(folder, { recursive: true });
 await s3.stop();
-console.log(`${passed} passed, ${failed} failed`);
-process.exit(failed === 0 ? 0 : 1);
+process.exit(tally.finish());

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { fetchFromMaven, freePorts, type Fetched } from "@tutti/testkit";
+import { fetchFromMaven, freePorts, keepOutput, type Fetched } from "@tutti/testkit";
 
 /** A small HDFS cluster in one Java process. */
 export interface Hdfs {
@@ -14,6 +14,7 @@ export interface Hdfs {
 }
 
 const version = "3.4.2";
+const startMsMax = 180_000;
 
 /** Entries in a page of a listing. Real clusters have 1,000. */
 export const listingPageLength = 20;
@@ -28,10 +29,9 @@ export function fetchHadoop(): Fetched {
   ]);
 }
 
-/** Starts HDFS. Returns the reason if that is not possible. */
-export async function startHdfs(): Promise<Hdfs | { readonly missing: string }> {
+/** Starts HDFS. Throws with the end of its output if it does not start. */
+export async function startHdfs(): Promise<Hdfs> {
   const fetched = fetchHadoop();
-  if ("missing" in fetched) return fetched;
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-hdfs-"));
   const [port = 0] = await freePorts(1);
   const details = path.join(directory, "details.json");
@@ -41,17 +41,22 @@ export async function startHdfs(): Promise<Hdfs | { readonly missing: string }> 
   const properties = settings.flatMap((setting) => ["-D", setting]);
   const child = spawn("java", ["-Xmx384m", ...program, ...options, ...properties], {
     cwd: directory,
-    stdio: "ignore",
+    stdio: ["ignore", "pipe", "pipe"],
   });
+  const output = keepOutput(child);
   const exited = once(child, "exit");
   const stop = async (): Promise<void> => {
     child.kill();
     await exited;
     await rm(directory, { recursive: true });
   };
+  const endMs = Date.now() + startMsMax;
   // The cluster writes the file when its data node has registered.
   for (let text = ""; text === ""; text = await readFile(details, "utf8").catch(() => "")) {
-    if (child.exitCode !== null) return { missing: "HDFS did not start" };
+    if (child.exitCode !== null || Date.now() > endMs) {
+      await stop();
+      throw new Error(`HDFS did not start\n${output()}`);
+    }
     await delay(100);
   }
   return { address: `127.0.0.1:${port}`, stop };

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { pipeline } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { fetchFromMaven, freePorts, quickJavaOptions } from "@tutti/testkit";
+import { fetchFromMaven, freePorts, keepOutput, quickJavaOptions } from "@tutti/testkit";
 
 /** An object store that honours conditional writes. It does not check signatures. */
 export interface S3 {
@@ -20,17 +20,13 @@ export interface S3 {
 const version = "4.11.0";
 const startMsMax = 120_000;
 
-/** Starts S3Mock with an empty bucket. Returns the reason if that is not possible. */
-export async function startS3(
-  bucket: string,
-  javaOptions: readonly string[] = quickJavaOptions,
-): Promise<S3 | { readonly missing: string }> {
+/** Starts S3Mock with an empty bucket. Throws with the end of its output if it does not start. */
+export async function startS3(bucket: string, javaOptions: readonly string[] = quickJavaOptions): Promise<S3> {
   const fetched = fetchFromMaven(`s3mock-${version}`, [
     { group: "com.adobe.testing", name: "s3mock", version },
     // Maven would choose an older one.
     { group: "org.slf4j", name: "slf4j-api", version: "2.0.17" },
   ]);
-  if ("missing" in fetched) return fetched;
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-s3-"));
   const [port = 0, securePort = 0] = await freePorts(2);
   const options = [
@@ -41,8 +37,9 @@ export async function startS3(
   ];
   const program = "com.adobe.testing.s3mock.S3MockApplication";
   const child = spawn("java", ["-Xmx384m", ...javaOptions, "-cp", fetched.classPath, program, ...options], {
-    stdio: "ignore",
+    stdio: ["ignore", "pipe", "pipe"],
   });
+  const output = keepOutput(child);
   const exited = once(child, "exit");
   const stop = async (): Promise<void> => {
     child.kill();
@@ -53,7 +50,7 @@ export async function startS3(
   for (const end = Date.now() + startMsMax; !(await isReady(`${address}/${bucket}`)); await delay(100)) {
     if (child.exitCode === null && Date.now() < end) continue;
     await stop();
-    return { missing: "S3Mock did not start" };
+    throw new Error(`S3Mock did not start\n${output()}`);
   }
   const front = await oneConditionalWriteAtATime(address);
   return {

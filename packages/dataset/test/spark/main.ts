@@ -1,8 +1,8 @@
-// Runs frames on a real Spark server: `npm run test:spark`. It starts one unless SPARK_REMOTE names one; TPC-H and files then need an
-// empty SPARK_DIRECTORY that the server sees, too. `-- --sample` asks for a part of the conformance cases. Exits with 77 if Java or
-// Maven is missing.
+// Runs frames on a real Spark server: `npm run test:interop -- spark`. It starts one unless SPARK_REMOTE names one; TPC-H and files then need an
+// empty SPARK_DIRECTORY that the server sees, too. `--sample` asks for a part of the conformance cases.
 import { parseArgs } from "node:util";
 import { env } from "node:process";
+import { createTally } from "@tutti/testkit";
 import { connectSpark, type SparkOptions } from "../../src/spark/index.ts";
 import { casesOf, runCases } from "./conformance-checks.ts";
 import { clusterChecks } from "./cluster-checks.ts";
@@ -20,18 +20,7 @@ const settings = {
   "spark.connect.execute.reattachable.senderMaxStreamSize": "1m",
 };
 const server = given === undefined ? await startSpark(settings) : undefined;
-if (server !== undefined && "missing" in server) {
-  console.log(server.missing);
-  process.exit(77);
-}
-
-let passed = 0;
-let failed = 0;
-const report = (name: string, problem: string | undefined): void => {
-  if (problem === undefined) passed += 1;
-  else failed += 1;
-  if (problem !== undefined) console.log(`${name}\n  ${problem.split("\n").join("\n  ")}`);
-};
+const tally = createTally();
 
 const target = { address: given ?? server?.address ?? "", directory: server?.directory ?? env["SPARK_DIRECTORY"] };
 const options: SparkOptions = given === undefined ? { token } : {};
@@ -41,25 +30,18 @@ console.log(`Spark ${spark.version} at ${given ?? "a server of this test"}`);
 /** Runs checks in turn, because some of them end queries, or the server. */
 const run = async (checks: Readonly<Record<string, () => Promise<void>>>): Promise<void> => {
   for (const [name, check] of Object.entries(checks)) {
-    if (values.only !== undefined && !name.includes(values.only)) continue;
-    try {
-      await check();
-      report(name, undefined);
-    } catch (thrown) {
-      report(name, thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown));
-    }
+    if (name.includes(values.only ?? "")) await tally.check(name, check);
   }
 };
 
 await run(await answerChecks(spark, target));
 if (values.only === undefined) {
   const berlin = await connectSpark(target.address, { ...options, timeZone: "Europe/Berlin" });
-  await runCases(berlin, casesOf("berlin", 1), report);
+  await runCases(berlin, casesOf("berlin", 1), tally.record);
   await berlin.close();
-  await runCases(spark, casesOf(".", values.sample ? 24 : 1), report);
+  await runCases(spark, casesOf(".", values.sample ? 24 : 1), tally.record);
 }
 await run(clusterChecks(spark, { ...target, options, stop: server?.stop }));
 await spark.close().catch(() => undefined);
 await server?.stop();
-console.log(`${passed} passed, ${failed} failed`);
-process.exit(failed === 0 ? 0 : 1);
+process.exit(tally.finish());

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { env } from "node:process";
-import { fetchFromMaven, quickJavaOptions } from "@tutti/testkit";
+import { fetchFromMaven, keepOutput, quickJavaOptions } from "@tutti/testkit";
 
 /** A Spark Connect server in one Java process. */
 export interface SparkServer {
@@ -34,11 +34,11 @@ export const openedForSpark: readonly string[] = [
   ...["nio.ch", "nio.cs", "security.action", "util.calendar"].map((name) => `java.base/sun.${name}`),
 ].map((name) => `--add-opens=${name}=ALL-UNNAMED`);
 
-/** Starts Spark with more settings. Returns the reason if that is not possible. */
+/** Starts Spark with more settings. Throws with the end of its output if it does not start. */
 export async function startSpark(
   settings: Readonly<Record<string, string>> = {},
   javaOptions: readonly string[] = quickJavaOptions,
-): Promise<SparkServer | { readonly missing: string }> {
+): Promise<SparkServer> {
   const fetched = fetchFromMaven(`spark-connect-${version}`, [
     { group: "org.apache.spark", name: "spark-connect_2.13", version },
     // RocksDB has 72 MB, and only streams with state use it.
@@ -46,7 +46,6 @@ export async function startSpark(
     // The end of a session needs one of its classes, but none of its dependencies.
     { group: "org.apache.spark", name: "spark-mllib_2.13", version, without: ["*:*"] },
   ]);
-  if ("missing" in fetched) return fetched;
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-spark-"));
   const all = {
     "spark.master": "local[2]",
@@ -68,6 +67,7 @@ export async function startSpark(
     env: { ...env, SPARK_LOCAL_IP: "127.0.0.1" },
     stdio: ["ignore", "ignore", "pipe"],
   });
+  const output = keepOutput(child);
   const exited = once(child, "exit");
   const stop = async (): Promise<void> => {
     child.kill("SIGKILL");
@@ -85,7 +85,7 @@ export async function startSpark(
   });
   if (port === undefined) {
     await stop();
-    return { missing: "Spark did not start" };
+    throw new Error(`Spark did not start\n${output()}`);
   }
   return { address: `sc://127.0.0.1:${port}`, directory, stop };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { killPoints, runKilled, runPaused } from "./kills/kill-run.ts";
 
-/** `npm run test:streams` kills each kind of query in each batch. */
+/** `npm run test:stress -- streams` kills each kind of query in each batch. */
 test.each(killPoints)("a query that is killed continues without lost or repeated rows: %s", async (point) => {
   expect(await runKilled({ point, sink: "files", hasState: true, batch: 2, killCount: 2 })).toBeUndefined();
 });

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { apacheClassPath, startApacheEnsemble } from "../../../coord/test/interop/apache-server.ts";
+import { apacheClassPath, startApacheEnsemble } from "@tutti/testkit/zookeeper";
 
 const example = path.resolve(import.meta.dirname, "../../../../examples/streams-on-zookeeper");
 const classPath = apacheClassPath();

@@ -1,6 +1,6 @@
 // Tests the masters' page in a real browser. During jobs, a worker is killed, a worker without a disk is excluded, and
-// a speculative attempt overtakes a slow task. The page must show the same as the event log. Usage: `main.ts [folder
-// for screenshots]`. Needs chromium.
+// a speculative attempt overtakes a slow task. The page must show the same as the event log. Needs Chromium.
+// `npm run test:stress -- browser [FOLDER]` also stores screenshots.
 import { strict as assert } from "node:assert";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";

@@ -1,4 +1,4 @@
-// npm run sim:cluster -- [--seeds N] [--base B] [--plant name] [--trace]: simulates masters, drivers and worker pools
+// npm run sim -- cluster [--seeds N] [--base B] [--plant name] [--trace]: simulates masters, drivers and worker pools
 // with seeded faults. With --plants, checks that each planted mistake is found within that number of seeds.
 import { parseArgs } from "node:util";
 import { plantByName, plantIn, plants } from "./plants.ts";

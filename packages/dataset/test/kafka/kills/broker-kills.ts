@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import type { KafkaPlace } from "../start-kafka.ts";
+import type { KafkaPlace } from "../topics.ts";
 import { endOf, startProgram, withDirectory } from "./kill-query.ts";
 import { differenceOf, idsByRun } from "./written-ids.ts";
 

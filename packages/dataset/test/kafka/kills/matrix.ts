@@ -1,4 +1,4 @@
-import type { KafkaPlace } from "../start-kafka.ts";
+import type { KafkaPlace } from "../topics.ts";
 import { killPoints, runKilled, runPaused, type QueryToKill } from "./kill-query.ts";
 import { differenceOf, idsByRun } from "./written-ids.ts";
 

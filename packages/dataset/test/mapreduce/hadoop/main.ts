@@ -1,19 +1,16 @@
-// Runs four jobs here and on Hadoop's own engine, and compares their files: `npm run test:hadoop`. Exits with 77 without Java or Maven.
+// Runs four jobs here and on Hadoop's own engine, and compares their files: `npm run test:interop -- hadoop`.
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createPrng } from "@tutti/stdx";
+import { createTally } from "@tutti/testkit";
 import { createContext } from "../../../src/index.ts";
 import { mapReduce, type Emit } from "../../../src/mapreduce/index.ts";
 import { fetchHadoop } from "../../remote/start-hdfs.ts";
 
 const fetched = fetchHadoop();
-if ("missing" in fetched) {
-  console.log(fetched.missing);
-  process.exit(77);
-}
 const directory = await mkdtemp(path.join(tmpdir(), "tutti-hadoop-"));
 const file = path.join(directory, "lines.txt");
 const prng = createPrng(11);
@@ -83,18 +80,15 @@ const jobs: Readonly<Record<string, (output: string) => Promise<unknown>>> = {
     }),
 };
 
-let failed = 0;
+const tally = createTally();
 for (const [name, run] of Object.entries(jobs)) {
   const output = path.join(directory, "tutti", name);
   await run(output);
   const [ours, theirs] = await Promise.all(
     [output, path.join(directory, "hadoop", name)].map((one) => readFile(path.join(one, "part-r-00000"), "utf8")),
   );
-  if (ours === theirs) continue;
-  failed += 1;
-  console.log(`${name}: the files differ`);
+  tally.record(name, ours === theirs ? undefined : "the files differ");
 }
 await tutti.close();
 await rm(directory, { recursive: true });
-console.log(`${Object.keys(jobs).length - failed} passed, ${failed} failed`);
-process.exit(failed === 0 ? 0 : 1);
+process.exit(tally.finish());

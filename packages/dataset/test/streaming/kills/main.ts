@@ -1,17 +1,10 @@
-// Kills queries on streams at each point of a batch and checks their output: `npm run test:streams -- [--rounds N]`.
+// Kills queries on streams at each point of a batch and checks their output: `npm run test:stress -- streams [--rounds N]`.
 import { parseArgs } from "node:util";
+import { createTally } from "@tutti/testkit";
 import { killPoints, runKilled, runPaused, sinkKinds } from "./kill-run.ts";
 
 const { values } = parseArgs({ options: { rounds: { type: "string", default: "3" } } });
-let passed = 0;
-let failed = 0;
-const judge = (what: string, problem: string | undefined): void => {
-  if (problem === undefined) passed += 1;
-  else {
-    failed += 1;
-    console.log(`${what}: ${problem}`);
-  }
-};
+const tally = createTally();
 for (let round = 0; round < Number(values.rounds); round += 1) {
   for (const point of killPoints) {
     for (const sink of sinkKinds) {
@@ -21,17 +14,16 @@ for (let round = 0; round < Number(values.rounds); round += 1) {
         // The first two batches remove nothing.
         const batch = point === "clearing" ? 2 + (round % 2) : round % 4;
         const what = `${point}, ${sink}, ${hasState ? "with" : "without"} state, batch ${batch}`;
-        judge(what, await runKilled({ point, sink, hasState, batch, killCount: 1 + (round % 4) }));
+        tally.record(what, await runKilled({ point, sink, hasState, batch, killCount: 1 + (round % 4) }));
       }
     }
   }
   for (const sink of ["files", "znodes"] as const) {
     const batch = round % 4;
-    judge(
+    tally.record(
       `paused, ${sink}, batch ${batch}`,
       await runPaused({ point: "before-sink", sink, hasState: true, batch, killCount: 1 }),
     );
   }
 }
-console.log(`${passed} passed, ${failed} failed`);
-process.exitCode = failed === 0 ? 0 : 1;
+process.exitCode = tally.finish();

@@ -5,15 +5,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
-import { fetchFromMaven, freePorts, quickJavaOptions } from "@tutti/testkit";
 import { Admin } from "@platformatic/kafka";
-import type { Topics } from "./topics.ts";
-
-/** Everything that a check needs. */
-export interface KafkaPlace {
-  readonly kafka: KafkaCluster;
-  readonly topics: Topics;
-}
+import { fetchFromMaven } from "./fetch-from-maven.ts";
+import { freePorts } from "./free-ports.ts";
+import { quickJavaOptions } from "./quick-java-options.ts";
 
 /** Real brokers, which are their own controllers. */
 export interface KafkaCluster {
@@ -47,17 +42,16 @@ interface KafkaOptions {
   readonly brokerJavaOptions?: readonly string[];
 }
 
-/** Starts Kafka. Returns the reason if that is not possible. */
+/** Starts Kafka. Throws with the end of the logs if it does not start. */
 export async function startKafka(
   brokerCount: number,
   { settings = {}, brokerJavaOptions = javaOptions }: KafkaOptions = {},
-): Promise<KafkaCluster | { readonly missing: string }> {
+): Promise<KafkaCluster> {
   const fetched = fetchFromMaven(`kafka-${version}`, [
     { group: "org.apache.kafka", name: "kafka_2.13", version },
     { group: "org.apache.kafka", name: "kafka-tools", version },
     { group: "org.slf4j", name: "slf4j-simple", version: "1.7.36" },
   ]);
-  if ("missing" in fetched) return fetched;
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-kafka-"));
   const ports = await freePorts(brokerCount * 3);
   const addressOf = (index: number): string => `127.0.0.1:${ports[index]}`;
@@ -136,7 +130,7 @@ export async function startKafka(
       brokers.map((one) => readFile(path.join(folderOf(one), "log"), "utf8").catch(() => "")),
     );
     await stop();
-    return { missing: `${String(thrown)}\n${logs.join("\n").slice(-2000)}` };
+    throw new Error(`Kafka did not start\n${logs.join("\n").slice(-4000)}`, { cause: thrown });
   }
   const valuesIn = ({ source }: RegExp): readonly string[] => {
     const consumer = ["-cp", fetched.classPath, "org.apache.kafka.tools.consumer.ConsoleConsumer"];
@@ -169,5 +163,5 @@ async function untilServing(servers: string, brokerCount: number): Promise<void>
   } finally {
     await admin.close();
   }
-  throw new Error("Kafka did not start");
+  throw new Error(`${brokerCount} brokers were not in sync within ${startMsMax} ms`);
 }

@@ -1,21 +1,29 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { freePorts } from "@tutti/testkit";
+import { fetchFromMaven } from "./fetch-from-maven.ts";
+import { freePorts } from "./free-ports.ts";
+import { keepOutput } from "./keep-output.ts";
 
-const debianJars = ["/usr/share/java/zookeeper.jar", "/usr/share/java/slf4j-simple.jar"];
+/** The version whose behaviour Tutti follows. */
+export const apacheVersion = "3.9.4";
 
-/**
- * Returns the class path of Apache ZooKeeper: ZOOKEEPER_CLASSPATH or Debian's package `zookeeper`. undefined if there
- * is none.
- */
-export function apacheClassPath(): string | undefined {
+/** Returns the class path of Apache ZooKeeper from Maven. ZOOKEEPER_CLASSPATH replaces the default version. */
+export function apacheClassPath(version: string = apacheVersion): string {
   const given = process.env["ZOOKEEPER_CLASSPATH"];
-  if (given !== undefined) return given;
-  return debianJars.every((jar) => existsSync(jar)) ? debianJars.join(":") : undefined;
+  if (given !== undefined && version === apacheVersion) return given;
+  // Without a configuration file, these loggers write every debug message.
+  const without = ["ch.qos.logback:*", "org.slf4j:slf4j-log4j12", "org.slf4j:slf4j-reload4j"];
+  return fetchFromMaven(`zookeeper-${version}`, [
+    { group: "org.apache.zookeeper", name: "zookeeper", version, without },
+    { group: "io.dropwizard.metrics", name: "metrics-core", version: "4.1.12.1" },
+    { group: "org.xerial.snappy", name: "snappy-java", version: "1.1.10.5" },
+    { group: "org.slf4j", name: "slf4j-api", version: "1.7.36" },
+    { group: "org.slf4j", name: "slf4j-simple", version: "1.7.36" },
+  ]).classPath;
 }
 
 export interface ApacheServer {
@@ -72,14 +80,15 @@ export function runApache(
     "org.apache.zookeeper.server.quorum.QuorumPeerMain",
     config,
   ];
-  const child = spawn("java", given, { stdio: "ignore" });
+  const child = spawn("java", given, { stdio: ["ignore", "pipe", "pipe"] });
+  const output = keepOutput(child);
   const exited = once(child, "exit");
   return {
     serving: async () => {
       const givenUpMs = performance.now() + startMsMax;
       while (!(await isServing(port))) {
         if (child.exitCode !== null || performance.now() > givenUpMs)
-          throw new Error("Apache ZooKeeper does not start");
+          throw new Error(`Apache ZooKeeper did not start\n${output()}`);
         await new Promise((resolve) => setTimeout(resolve, 100));
       }
     },

@@ -1,17 +1,23 @@
+// Commits transactions with librdkafka and the Java client on three servers, and kills the leader meanwhile:
+// `npm run test:stress -- kafka-failover`.
 import { strict as assert } from "node:assert";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import type { ForeignClient } from "../clients/find-clients.ts";
+import { createTally } from "@tutti/testkit";
+import { findClient, type ForeignClient } from "../clients/find-clients.ts";
 import { RealServers } from "./real-servers.ts";
 
 const seconds = 8;
 const kills = 3;
 
-/** Programs that send pairs of records in transactions, by the name of their client. */
-const programs: Readonly<Record<string, string>> = { librdkafka: "pairs.py", java: "Pairs.java" };
+/** Programs that send pairs of records in transactions, with the name of their client. */
+const programs = [
+  ["librdkafka", "pairs.py"],
+  ["java", "Pairs.java"],
+] as const;
 
 /** Kills leaders while a client of others commits transactions. Each of them must be there as a whole, and once. */
 async function killUnder({ name, command, args }: ForeignClient, program: string): Promise<string> {
@@ -34,6 +40,7 @@ async function killUnder({ name, command, args }: ForeignClient, program: string
     await exited;
     const [committed = [], left, right] = lines.slice(1).map((line) => line.split(" ").slice(1));
     assert.equal(client.exitCode, 0, `${name} has failed`);
+    assert.ok(committed.length > 0, `${name} committed no transaction`);
     assert.deepEqual(left, right, `${name}: a transaction is half there`);
     assert.equal(new Set(left).size, left?.length, `${name}: a transaction is there twice`);
     const stored = new Set(left);
@@ -48,10 +55,8 @@ async function killUnder({ name, command, args }: ForeignClient, program: string
   }
 }
 
-/** Runs both programs, one after the other. */
-export async function killUnderClients(clients: readonly ForeignClient[]): Promise<void> {
-  for (const client of clients) {
-    const program = programs[client.name];
-    if (program !== undefined) console.log(await killUnder(client, program));
-  }
+const tally = createTally();
+for (const [name, program] of programs) {
+  await tally.check(name, async () => console.log(await killUnder(findClient(name), program)));
 }
+process.exit(tally.finish());

@@ -1,0 +1,58 @@
+import type { Tool } from "./install-tools.ts";
+import { scriptOf, suites, type Suite } from "./suites.ts";
+
+/** A step of `.ci/run`. */
+export interface Check {
+  readonly name: string;
+  readonly group: string;
+  /** They run in turn until one fails. */
+  readonly commands: readonly (readonly string[])[];
+  readonly tools?: readonly Tool[];
+}
+
+/** The groups of `.ci/run` without an argument. Each is a job of .github/workflows/ci.yml. */
+export const defaultGroups: readonly string[] = ["quick", "long", "packages", "samples"];
+/** The groups of `.ci/run nightly`. Each is a job of .github/workflows/nightly.yml. */
+export const nightlyGroups: readonly string[] = ["interop", "stress", "sim", "extras", "node22"];
+
+function script(name: string, flags: string = ""): readonly string[] {
+  return ["npm", "run", "--silent", name, "--", ...flags.split(" ").filter((flag) => flag !== "")];
+}
+
+function suiteCheck(suite: Suite, { group, flags }: { readonly group: string; readonly flags: string }): Check {
+  const before = suite.before === undefined ? [] : [script(suite.before)];
+  return {
+    name: `${group}:${suite.name}`,
+    group,
+    commands: [...before, script(scriptOf[suite.kind], `${suite.name} ${flags}`)],
+    tools: suite.tools ?? [],
+  };
+}
+
+/** Returns all checks in the order in which they run. */
+export function listChecks({ isShort }: { readonly isShort: boolean }): readonly Check[] {
+  const samples = suites.flatMap((suite) =>
+    suite.sample === undefined ? [] : [suiteCheck(suite, { group: "samples", flags: suite.sample })],
+  );
+  const nightly = suites.flatMap((suite) => {
+    if (suite.nightly === undefined) return [];
+    return [suiteCheck(suite, { group: suite.kind, flags: isShort ? (suite.short ?? suite.nightly) : suite.nightly })];
+  });
+  return [
+    { name: "tests", group: "quick", commands: [script("test")], tools: ["openssl"] },
+    { name: "types", group: "quick", commands: [script("typecheck")] },
+    { name: "lint", group: "quick", commands: [script("lint")] },
+    { name: "format", group: "quick", commands: [script("format", "--check")] },
+    { name: "tidy", group: "quick", commands: [script("tidy")] },
+    { name: "doctest", group: "quick", commands: [script("doctest")] },
+    { name: "api", group: "quick", commands: [script("api")] },
+    { name: "long", group: "long", commands: [script("test:long")], tools: ["javac", "mvn"] },
+    { name: "tarballs", group: "packages", commands: [script("check:packages")] },
+    { name: "start", group: "packages", commands: [script("start")] },
+    ...samples,
+    ...nightly,
+    { name: "plants", group: "extras", commands: [script("test:plants")] },
+    { name: "examples", group: "extras", commands: [script("examples")] },
+    { name: "node22", group: "node22", commands: [["node", "scripts/test-on-node.ts", "22.18.0"]], tools: ["openssl"] },
+  ];
+}

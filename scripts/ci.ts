@@ -1,0 +1,114 @@
+// The program of .ci/run: runs groups of checks or single checks in turn, and ends with `N passed, N failed`.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { defaultGroups, listChecks, nightlyGroups, type Check } from "./checks.ts";
+import { commandsToInstall } from "./install-tools.ts";
+
+/** Ends a command that hangs. The longest, all of Curator's tests, takes half an hour. */
+const commandMsMax = 90 * 60_000;
+const outputLengthMax = 1 << 20;
+const repeatedLineCount = 60;
+
+const words = process.argv.slice(2);
+const checks = listChecks({ isShort: words.includes("--short") });
+const aliases: Readonly<Record<string, readonly string[]>> = { default: defaultGroups, nightly: nightlyGroups };
+const given = words.filter((word) => word !== "--short" && word !== "--list");
+const wanted = (given.length === 0 ? ["default"] : given).flatMap((word) => aliases[word] ?? [word]);
+const unknown = wanted.find((word) => !checks.some(({ name, group }) => word === name || word === group));
+const chosen = checks.filter(({ name, group }) => wanted.includes(name) || wanted.includes(group));
+
+if (unknown !== undefined) {
+  console.error(`unknown group or check "${unknown}"\nusage: .ci/run [GROUP | CHECK]... [--short] [--list]\n`);
+  for (const [alias, groups] of Object.entries(aliases)) {
+    console.error(alias);
+    for (const group of groups) {
+      const names = checks.filter((check) => check.group === group).map(({ name }) => name);
+      console.error(`  ${group.padEnd(9)} ${names.join(" ")}`);
+    }
+  }
+  process.exitCode = 2;
+} else if (words.includes("--list")) {
+  for (const { name, commands } of chosen) console.log(`${name}: ${commands.map((one) => one.join(" ")).join(" && ")}`);
+} else {
+  await runAll();
+}
+
+interface Result {
+  readonly name: string;
+  readonly seconds: number;
+  /** The end of the output of the command that failed. undefined: the check has passed. */
+  readonly failure: string | undefined;
+}
+
+async function runAll(): Promise<void> {
+  const results: Result[] = [];
+  for (const check of chosen) {
+    console.log(`── ${check.name}`);
+    const startedMs = performance.now();
+    const failure = await runCheck(check);
+    const result = { name: check.name, seconds: Math.round((performance.now() - startedMs) / 1000), failure };
+    console.log(`── ${describe(result)}`);
+    results.push(result);
+  }
+  // Repeats the failures, because a log is often cut at its beginning.
+  for (const { name, failure } of results) {
+    if (failure === undefined) continue;
+    const lines = failure.trimEnd().split("\n");
+    const telling = lines.slice(0, -repeatedLineCount).filter((line) => /FAIL|Error|✗|×|failed|timed out/.test(line));
+    console.log(
+      [`── FAILED: ${name}`, ...telling.slice(-repeatedLineCount), ...lines.slice(-repeatedLineCount)].join("\n"),
+    );
+  }
+  const failedCount = results.filter(({ failure }) => failure !== undefined).length;
+  console.log(["── summary", ...results.map(describe)].join("\n"));
+  console.log(`all checks in ${Math.round(performance.now() / 1000)} s`);
+  console.log(`${results.length - failedCount} passed, ${failedCount} failed`);
+  process.exitCode = failedCount === 0 ? 0 : 1;
+}
+
+function describe({ name, seconds, failure }: Result): string {
+  return `${name}: ${failure === undefined ? "passed" : "FAILED"} in ${seconds} s`;
+}
+
+async function runCheck({ tools = [], commands }: Check): Promise<string | undefined> {
+  for (const command of [...commandsToInstall(tools), ...commands]) {
+    const failure = await runCommand(command);
+    if (failure !== undefined) return failure;
+  }
+  return undefined;
+}
+
+/** Returns the end of the output if the command fails. Every exit status but 0 is a failure. */
+async function runCommand([program = "", ...args]: readonly string[]): Promise<string | undefined> {
+  // The command has its own process group, so that servers that it leaves behind end with it.
+  const child = spawn(program, args, { detached: true, stdio: ["ignore", "pipe", "pipe"] });
+  let output = "";
+  const print = (text: string): void => {
+    process.stdout.write(text);
+    output = (output + text).slice(-outputLengthMax);
+  };
+  const killGroup = (): void => {
+    try {
+      if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
+    } catch (thrown) {
+      // ESRCH: the group is empty. EPERM: it has only processes of sudo.
+      if (!["ESRCH", "EPERM"].includes((thrown as NodeJS.ErrnoException).code ?? "")) throw thrown;
+    }
+  };
+  const interrupt = (): void => {
+    killGroup();
+    process.exit(1);
+  };
+  const timer = setTimeout(() => {
+    print(`timed out after ${commandMsMax / 60_000} minutes\n`);
+    killGroup();
+  }, commandMsMax);
+  for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", print);
+  child.once("exit", killGroup);
+  const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+  for (const signal of signals) process.on(signal, interrupt);
+  await once(child, "close").catch((thrown: unknown) => print(`${String(thrown)}\n`));
+  for (const signal of signals) process.off(signal, interrupt);
+  clearTimeout(timer);
+  return child.exitCode === 0 ? undefined : output;
+}
