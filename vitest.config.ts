@@ -57,6 +57,7 @@ export default defineConfig({
           isolate: target !== undefined,
         },
       })),
+      { extends: true as const, test: { name: "scripts", root: "scripts", include: ["test/*.test.ts"] } },
       { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
       { extends: true as const, test: { name: "long", include: [long] } },
       { extends: true as const, test: { name: "plants", include: [plants] } },

@@ -1,6 +1,6 @@
-// Packs the published packages as a release does, checks the tarballs, and installs them with plain npm in empty projects:
-// each package alone, all together, and the whole repository from its git URL. The first programs of the documents run there
-// unchanged, on this Node.js and on others given by --node PATH.
+// Packs the published packages as a release does, checks the tarballs, and publishes them with --dry-run. Installs them with plain npm
+// in empty projects: each package alone, all together, and the whole repository from its git URL. The first programs of the
+// documents run there unchanged, on this Node.js and on others given by --node PATH.
 import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -17,20 +17,21 @@ const repository = repositoryUrl() ?? "https://git.example.org/tutti/tutti";
 const patience = ["--fetch-timeout=10000", "--fetch-retries=6", "--fetch-retry-mintimeout=200"];
 const install = ["install", "--loglevel=error", "--no-audit", "--no-fund", "--prefer-offline", ...patience];
 
-const packs = mkdtempSync(path.join(tmpdir(), "tutti-packs-"));
+const release = mkdtempSync(path.join(tmpdir(), "tutti-packs-"));
 try {
-  const packages = packPackages(packs, repository);
+  const packages = packPackages(path.join(release, "packs"), repository);
   for (const { manifest, tarball } of packages) {
     run("publint", ["--strict", tarball]);
     run("attw", ["--profile", "esm-only", tarball]);
-    run("npm", ["publish", "--dry-run", "--loglevel=error", tarball]);
     console.log(`packed and checked ${manifest.name}: ${Math.ceil(statSync(tarball).size / 1024)} KiB`);
   }
+  const tag = `v${packages[0]?.manifest.version}`;
+  console.log(run(process.execPath, [path.join(root, "scripts/publish.ts"), tag, "--dry-run"], release).trim());
   for (const one of packages) inProject((project) => installAlone(project, one, packages));
   inProject((project) => installTogether(project, packages));
   inProject(installFromGit);
 } finally {
-  rmSync(packs, { recursive: true, force: true });
+  rmSync(release, { recursive: true, force: true });
 }
 
 function inProject(use: (project: string) => void): void {

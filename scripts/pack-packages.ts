@@ -10,14 +10,19 @@ export interface Manifest {
   readonly private?: boolean;
   readonly files: readonly string[];
   readonly exports: Readonly<Record<string, unknown>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly bin?: Readonly<Record<string, string>>;
   readonly publishConfig: { readonly exports: Readonly<Record<string, unknown>>; readonly access: string };
 }
 
-export interface PackedPackage {
+export interface PublishedPackage {
   readonly manifest: Manifest;
   /** Relative to the root of the repository. */
   readonly folder: string;
+}
+
+export interface PackedPackage extends PublishedPackage {
   readonly tarball: string;
 }
 
@@ -40,13 +45,26 @@ export function repositoryUrl(): string | undefined {
   return host === undefined || path_ === undefined ? undefined : `https://${host}/${path_}`;
 }
 
-export function packPackages(target: string, repository?: string): readonly PackedPackage[] {
-  mkdirSync(target, { recursive: true });
-  return globSync("packages/*/package.json", { cwd: root })
+/** Returns the packages that are not private, each after its dependencies and peers. */
+export function publishedPackages(): readonly PublishedPackage[] {
+  const all = globSync("packages/*/package.json", { cwd: root })
     .sort()
     .map((file) => ({ folder: path.dirname(file), manifest: readManifest(file) }))
-    .filter(({ manifest }) => manifest.private !== true)
-    .map(({ folder, manifest }) => ({ folder, manifest, tarball: packPackage(folder, manifest, target, repository) }));
+    .filter(({ manifest }) => manifest.private !== true);
+  const withDependencies = (one: PublishedPackage): readonly PublishedPackage[] => {
+    const needed = { ...one.manifest.dependencies, ...one.manifest.peerDependencies };
+    return [...all.filter(({ manifest }) => manifest.name in needed).flatMap(withDependencies), one];
+  };
+  return [...new Set(all.flatMap(withDependencies))];
+}
+
+export function packPackages(target: string, repository?: string): readonly PackedPackage[] {
+  mkdirSync(target, { recursive: true });
+  return publishedPackages().map(({ folder, manifest }) => ({
+    folder,
+    manifest,
+    tarball: packPackage(folder, manifest, target, repository),
+  }));
 }
 
 function readManifest(file: string): Manifest {

@@ -6,15 +6,10 @@ on:
 permissions:
   contents: read
 jobs:
-  check:
-    runs-on: ubuntu-latest
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
-      - run: .ci/run
+  checks:
+    uses: ./.github/workflows/checks.yml
+    with:
+      groups: '["quick", "long", "packages", "samples", "node22"]'
   # These systems run the tests of the packages without native code. Nobody has tried more on them.
   others:
     strategy:

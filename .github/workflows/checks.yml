@@ -1,0 +1,49 @@
+# Runs each of the given groups of .ci/run as a job. The other workflows call this one.
+name: checks
+on:
+  workflow_call:
+    inputs:
+      groups:
+        description: The groups, as a JSON array
+        type: string
+        required: true
+      minutes:
+        description: The time limit of each job
+        type: number
+        default: 30
+permissions:
+  contents: read
+jobs:
+  group:
+    name: ${{ matrix.group }}
+    strategy:
+      fail-fast: false
+      matrix:
+        group: ${{ fromJSON(inputs.groups) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.minutes }}
+    steps:
+      - uses: actions/checkout@v4
+      # This Node.js only installs the workspace, which has its own. The group node22 fetches Node.js 22 and tests on it.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.11"
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.m2/repository
+            ~/.npm
+            ~/.local/share/pnpm/store
+          key: ${{ matrix.group }}-${{ hashFiles('pnpm-lock.yaml') }}
+      - name: Allow user namespaces, in which tests play containers
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: .ci/run "$GROUP"
+        env:
+          GROUP: ${{ matrix.group }}

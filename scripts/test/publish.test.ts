@@ -1,0 +1,45 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { publishedPackages } from "../pack-packages.ts";
+
+const program = path.join(import.meta.dirname, "../publish.ts");
+const version = publishedPackages()[0]?.manifest.version ?? "";
+const inOrder = ["consensus", "coord", "runtime", "dataset", "topics"];
+const tarballOf = (name: string): string => `./packs/tutti-${name}-${version}.tgz`;
+
+/** Runs a release with empty tarballs. The only npm on the path is a script that records its arguments, and knows consensus. */
+function publish(args: readonly string[]): { readonly status: number | null; stderr: string; calls: string[] } {
+  const cwd = mkdtempSync(path.join(tmpdir(), "tutti-publish-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  mkdirSync(path.join(cwd, "packs"));
+  for (const file of ["calls", ...inOrder.map(tarballOf)]) writeFileSync(path.join(cwd, file), "");
+  const npm = `#!/bin/sh
+case "$1 $2" in
+publish*) echo "$@" >> calls ;;
+"view @tutti/consensus@"*) echo ${version} ;;
+esac
+`;
+  writeFileSync(path.join(cwd, "npm"), npm, { mode: 0o755 });
+  const env = { PATH: cwd };
+  const { status, stderr } = spawnSync(process.execPath, [program, ...args], { cwd, env, encoding: "utf8" });
+  return { status, stderr, calls: readFileSync(path.join(cwd, "calls"), "utf8").split("\n").slice(0, -1) };
+}
+
+test("a dry run passes each tarball to npm after its dependencies", () => {
+  const { calls } = publish([`v${version}`, "--dry-run"]);
+  expect(calls).toEqual(inOrder.map((name) => `publish ${tarballOf(name)} --provenance --dry-run --force`));
+});
+
+test("a release leaves out the packages that are already published", () => {
+  const { calls } = publish([`v${version}`]);
+  expect(calls).toEqual(inOrder.slice(1).map((name) => `publish ${tarballOf(name)} --provenance`));
+});
+
+test("a tag that is not the version publishes nothing", () => {
+  const { status, stderr, calls } = publish(["v99.0.0"]);
+  expect([status, calls]).toEqual([1, []]);
+  expect(stderr).toContain(`the tag must be v${version}`);
+});
