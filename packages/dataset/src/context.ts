@@ -8,7 +8,6 @@ import {
   type Executor,
   type JobEvents,
 } from "@tutti/runtime";
-import { checkOptions } from "@tutti/stdx";
 import { checkFunction, checkPartitionCount } from "./base/check-argument.ts";
 import { checkRdd } from "./rdd/rdd-handle.ts";
 import { DatasetError } from "./base/dataset-error.ts";
@@ -20,9 +19,11 @@ import { openEmbeddedEngine } from "./embedded-engine.ts";
 import { engineSettings, type PartitionedPlans } from "./engine-settings.ts";
 import { createFrameSource, type Frames, type FrameSource } from "./frame/frame-source.ts";
 import { shorten } from "./base/shorten.ts";
+import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
 import { cutRange } from "./rdd/number-range.ts";
 import { encodingOf } from "./formats/text/text-encoding.ts";
 import { workerModule } from "./worker-module.ts";
+import { checkPartitionOptions, partitionAliases } from "./rdd/rdd-options.ts";
 
 /** Options of a context: the place where jobs and queries run, and their memory. */
 export interface ContextOptions {
@@ -79,7 +80,7 @@ export interface ContextOptions {
 
 /** Options of sources that are split into partitions. */
 export interface SourceOptions {
-  /** Minimum number of partitions. Default: the number of tasks that run at once. */
+  /** Minimum number of partitions. Default: the number of tasks that run at once. Spark: `numSlices`, `minPartitions`. */
   readonly partitionCount?: number;
 }
 
@@ -103,22 +104,44 @@ export interface ParquetOptions extends SourceOptions {
   readonly columns?: readonly string[];
 }
 
-const optionNames: Readonly<Record<keyof ContextOptions, true>> = {
-  threads: true,
-  memoryBytesMax: true,
-  heapBytesMax: true,
-  spillDirectory: true,
-  executor: true,
-  ownsExecutor: true,
-  engineMemoryBytesMax: true,
-  timeZone: true,
-  partitionedPlans: true,
-  partitionCount: true,
-  partitionedBytesMin: true,
-  broadcastBytesMax: true,
-  skewedRowsMin: true,
-  sqlReadsFiles: true,
-};
+const checkContextOptions: OptionChecker<ContextOptions> = optionChecker<ContextOptions>(
+  {
+    threads: true,
+    memoryBytesMax: true,
+    heapBytesMax: true,
+    spillDirectory: true,
+    executor: true,
+    ownsExecutor: true,
+    engineMemoryBytesMax: true,
+    timeZone: true,
+    partitionedPlans: true,
+    partitionCount: true,
+    partitionedBytesMin: true,
+    broadcastBytesMax: true,
+    skewedRowsMin: true,
+    sqlReadsFiles: true,
+  },
+  { bare: "threads", flags: ["sqlReadsFiles"], aliases: { master: "threads" } },
+);
+
+const checkTextOptions: OptionChecker<TextFileOptions> = optionChecker<TextFileOptions>(
+  { partitionCount: true, encoding: true },
+  { bare: "partitionCount", aliases: partitionAliases },
+);
+
+const checkWholeTextOptions: OptionChecker<Pick<TextFileOptions, "encoding">> = optionChecker<
+  Pick<TextFileOptions, "encoding">
+>({ encoding: true });
+
+const checkParquetOptions: OptionChecker<ParquetOptions> = optionChecker<ParquetOptions>(
+  { partitionCount: true, columns: true },
+  { bare: "partitionCount", aliases: partitionAliases },
+);
+
+const checkRangeOptions: OptionChecker<RangeOptions> = optionChecker<RangeOptions>(
+  { step: true, partitionCount: true },
+  { bare: "step", aliases: partitionAliases },
+);
 
 /** Creates RDDs and frames. */
 export interface Context extends FrameSource, AsyncDisposable {
@@ -174,7 +197,7 @@ export interface Context extends FrameSource, AsyncDisposable {
  * ```
  */
 export function createContext(options: ContextOptions = {}): Context {
-  checkOptions("createContext", options, optionNames);
+  checkContextOptions("createContext", options);
   const executor = executorFor(options);
   const ownsExecutor = options.ownsExecutor ?? true;
   let isClosed = false;
@@ -221,21 +244,23 @@ export function createContext(options: ContextOptions = {}): Context {
   return {
     ...frames.source,
     events: executor.events,
-    parallelize<T>(elements: Iterable<T>, { partitionCount }: SourceOptions = {}) {
-      const count = partitionsOf("parallelize", partitionCount);
+    parallelize<T>(elements: Iterable<T>, options?: SourceOptions) {
+      const count = checkPartitionOptions("parallelize", options).partitionCount ?? executor.slotCount;
       return createRdd<T>(host, { kind: "rows", partitions: cutEvenly(elements, count) });
     },
-    textFile(path, { partitionCount, encoding } = {}) {
+    textFile(path, options) {
+      const { partitionCount, encoding } = checkTextOptions("textFile", options);
       const partitionsMin = partitionsOf("textFile", partitionCount);
       return createRdd<string>(host, { kind: "text", path, partitionsMin, ...checkEncoding(encoding) });
     },
-    parquetRows<Row extends object>(path: string, { partitionCount, columns }: ParquetOptions = {}) {
+    parquetRows<Row extends object>(path: string, options?: ParquetOptions) {
+      const { partitionCount, columns } = checkParquetOptions("parquetRows", options);
       const partitionsMin = partitionsOf("parquetRows", partitionCount);
       return createRdd<Row>(host, { kind: "parquet", path, columns, partitionsMin });
     },
     range(first: number, second?: number | RangeOptions, third?: RangeOptions) {
       const [start, end, options] = typeof second === "number" ? [first, second, third] : [0, first, second];
-      const { step = 1, partitionCount } = options ?? {};
+      const { step = 1, partitionCount } = checkRangeOptions("range", options);
       const partitions = cutRange({ start, end, step }, partitionsOf("range", partitionCount));
       return createRdd<number>(host, { kind: "range", partitions });
     },
@@ -258,8 +283,15 @@ export function createContext(options: ContextOptions = {}): Context {
       return createRdd<T>(host, { kind: "union", inputs: rdds.map((rdd) => checkRdd("union", rdd).lineage) });
     },
     objectFile: <T>(path: string) => createRdd<T>(host, { kind: "objects", path }),
-    wholeTextFiles: (path, { encoding } = {}) =>
-      createRdd<readonly [string, string]>(host, { kind: "files", path, as: "text", ...checkEncoding(encoding) }),
+    wholeTextFiles(path, options) {
+      const { encoding } = checkWholeTextOptions("wholeTextFiles", options);
+      return createRdd<readonly [string, string]>(host, {
+        kind: "files",
+        path,
+        as: "text",
+        ...checkEncoding(encoding),
+      });
+    },
     binaryFiles: (path) => createRdd<readonly [string, Uint8Array]>(host, { kind: "files", path, as: "bytes" }),
     close,
     [Symbol.asyncDispose]: close,

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import type { Rdd } from "../rdd/rdd.ts";
@@ -12,9 +13,14 @@ import { DStream, type BatchNumber, type StreamGraph } from "./dstream.ts";
 
 /** Options of a {@link StreamingContext}. */
 export interface StreamingContextOptions {
-  /** The batch interval. */
+  /** The batch interval. Spark: `batchDuration`. */
   readonly everyMs: number;
 }
+
+const checkContextOptions: OptionChecker<StreamingContextOptions> = optionChecker<StreamingContextOptions>(
+  { everyMs: true },
+  { bare: "everyMs", aliases: { batchDuration: "everyMs" } },
+);
 
 /**
  * Runs RDD operations on streams, like `StreamingContext` of Spark. New programs are simpler with `@tutti/dataset/streaming`, which also
@@ -52,7 +58,8 @@ export class StreamingContext {
   #keptCount = 1;
   #running: Promise<void> | undefined;
 
-  constructor(tutti: Context, { everyMs }: StreamingContextOptions) {
+  constructor(tutti: Context, options: StreamingContextOptions) {
+    const { everyMs } = checkContextOptions("StreamingContext", options);
     if (!Number.isFinite(everyMs) || everyMs <= 0)
       throw new DatasetError("invalid-argument", `everyMs must be above 0; it is ${everyMs}`);
     this.#tutti = tutti;

@@ -22,6 +22,7 @@ import { computedPlan } from "./computed-rows.ts";
 import { createGroupedFrame, type GroupedHandle } from "./grouped-frame-handle.ts";
 import { columnsProxy } from "./columns-proxy.ts";
 import { callWith, checkTexts, itemExpression, namedColumns } from "./frame-arguments.ts";
+import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNames } from "./frame-options.ts";
 
 const dayMs = 86_400_000;
 
@@ -210,11 +211,8 @@ class FrameHandle extends FrameActions implements Methods {
     return this.groupBy().agg(make) as FrameHandle;
   }
 
-  unpivot(
-    ids: readonly string[],
-    values: readonly string[],
-    { variable = "variable", value = "value" }: { readonly variable?: string; readonly value?: string } = {},
-  ): FrameHandle {
+  unpivot(ids: readonly string[], values: readonly string[], names?: UnpivotNames): FrameHandle {
+    const { variable = "variable", value = "value" } = checkUnpivotNames("unpivot", names);
     checkTexts("unpivot", [...ids, ...values, variable, value]);
     return this.derive({ kind: "unpivot", input: this.plan, ids, values, variableName: variable, valueName: value });
   }
@@ -242,10 +240,8 @@ class FrameHandle extends FrameActions implements Methods {
     return this.#set("union", other, { isAll: true });
   }
 
-  unionByName(
-    other: unknown,
-    { allowMissingColumns = false }: { readonly allowMissingColumns?: boolean } = {},
-  ): FrameHandle {
+  unionByName(other: unknown, options?: UnionOptions): FrameHandle {
+    const { allowMissingColumns = false } = checkUnionOptions("unionByName", options);
     return this.#set("union", other, { isAll: true, byName: true, allowMissing: allowMissingColumns });
   }
 

@@ -18,6 +18,13 @@ import { jsonText } from "./rows/json-rows.ts";
 import { signalOf } from "./query-signal.ts";
 import type { Struct } from "./schema.ts";
 import { shorten } from "../base/shorten.ts";
+import {
+  checkArrowOptions,
+  checkCollectOptions,
+  checkExplainOptions,
+  checkQueryOptions,
+  checkShowOptions,
+} from "./frame-options.ts";
 
 type AnyRow = Record<string, unknown>;
 
@@ -37,7 +44,8 @@ export abstract class FrameActions {
 
   protected abstract derive(shape: PlanShape): FrameActions;
 
-  async schema(): Promise<Schema> {
+  async schema(options?: QueryOptions): Promise<Schema> {
+    checkQueryOptions("schema", options);
     return (await this.session.analyze(this.plan)).schema;
   }
 
@@ -47,7 +55,8 @@ export abstract class FrameActions {
     return text;
   }
 
-  async explain({ sql = false, analyze = false, ...options }: ExplainOptions = {}): Promise<string> {
+  async explain(given?: ExplainOptions): Promise<string> {
+    const { sql = false, analyze = false, ...options } = checkExplainOptions("explain", given);
     const analyzed = await this.session.analyze(this.plan);
     const resolved = await this.session.resolve(this.plan);
     const parts = [`== Analyzed ==\n${explainPlan(analyzed)}`, `== Optimized ==\n${explainPlan(resolved)}`];
@@ -66,7 +75,8 @@ export abstract class FrameActions {
     return parts.join("\n\n");
   }
 
-  async show({ rows = 20, truncate = 20, print = console.log, ...options }: ShowOptions = {}): Promise<void> {
+  async show(given?: ShowOptions): Promise<void> {
+    const { rows = 20, truncate = 20, print = console.log, ...options } = checkShowOptions("show", given);
     checkCount("show", rows);
     const { schema } = await this.session.analyze(this.plan);
     const found = await this.derive({ kind: "limit", input: this.plan, count: rows + 1, offset: 0 }).collect(options);
@@ -75,7 +85,8 @@ export abstract class FrameActions {
     print(drawTable({ schema, rows: shown, truncate }) + (isCut ? `\nonly the first ${rows} rows` : ""));
   }
 
-  async collect({ rowsMax = Infinity, ...options }: CollectOptions = {}): Promise<AnyRow[]> {
+  async collect(given?: CollectOptions): Promise<AnyRow[]> {
+    const { rowsMax = Infinity, ...options } = checkCollectOptions("collect", given);
     const rows: AnyRow[] = [];
     let hasWarned = false;
     for await (const batch of this.batches(options)) {
@@ -99,43 +110,50 @@ export abstract class FrameActions {
 
   async take(count: number, options?: QueryOptions): Promise<AnyRow[]> {
     checkCount("take", count);
-    return await this.derive({ kind: "limit", input: this.plan, count, offset: 0 }).collect(options);
+    return await this.derive({ kind: "limit", input: this.plan, count, offset: 0 }).collect(
+      checkQueryOptions("take", options),
+    );
   }
 
   async head(count: number, options?: QueryOptions): Promise<AnyRow[]> {
-    return await this.take(count, options);
+    return await this.take(count, checkQueryOptions("head", options));
   }
 
   async tail(count: number, options?: QueryOptions): Promise<AnyRow[]> {
     checkCount("tail", count);
     let last: AnyRow[] = [];
-    for await (const batch of this.batches(options)) last = [...last, ...batch].slice(-count);
+    for await (const batch of this.batches(checkQueryOptions("tail", options)))
+      last = [...last, ...batch].slice(-count);
     return count === 0 ? [] : last;
   }
 
   async first(options?: QueryOptions): Promise<AnyRow | undefined> {
-    return (await this.take(1, options))[0];
+    return (await this.take(1, checkQueryOptions("first", options)))[0];
   }
 
   async count(options?: QueryOptions): Promise<number> {
     const aggregates = [{ kind: "alias", name: "count", input: { kind: "call", name: "count", args: [] } }] as const;
     const total = this.derive({ kind: "aggregate", input: this.plan, keys: [], groupingSets: [[]], aggregates });
-    return Number((await total.collect(options))[0]?.["count"] ?? 0);
+    return Number((await total.collect(checkQueryOptions("count", options)))[0]?.["count"] ?? 0);
   }
 
   async isEmpty(options?: QueryOptions): Promise<boolean> {
-    return (await this.take(1, options)).length === 0;
+    return (await this.take(1, checkQueryOptions("isEmpty", options))).length === 0;
   }
 
   toLocalIterator(options?: QueryOptions): AsyncIterableIterator<AnyRow> {
-    return oneByOne(this.batches(options));
+    return oneByOne(this.batches(checkQueryOptions("toLocalIterator", options)));
   }
 
   [Symbol.asyncIterator](): AsyncIterator<AnyRow> {
     return oneByOne(this.batches());
   }
 
-  async *batches(options: QueryOptions = {}): AsyncGenerator<AnyRow[]> {
+  batches(options?: QueryOptions): AsyncGenerator<AnyRow[]> {
+    return this.#batches(checkQueryOptions("batches", options));
+  }
+
+  async *#batches(options: QueryOptions): AsyncGenerator<AnyRow[]> {
     const signal = signalOf(options);
     const plan = await this.session.resolve(this.plan, signal);
     const build = objectBuilder(plan.schema.map(({ name }) => name));
@@ -150,15 +168,17 @@ export abstract class FrameActions {
 
   async foreach(fn: (row: AnyRow) => void | Promise<void>, options?: QueryOptions): Promise<void> {
     checkFunction("foreach", fn, { mayBeAsync: true });
-    for await (const batch of this.batches(options)) for (const row of batch) await fn(row);
+    for await (const batch of this.batches(checkQueryOptions("foreach", options)))
+      for (const row of batch) await fn(row);
   }
 
   async foreachPartition(fn: (rows: readonly AnyRow[]) => void | Promise<void>, options?: QueryOptions): Promise<void> {
     checkFunction("foreachPartition", fn, { mayBeAsync: true });
-    for await (const batch of this.batches(options)) await fn(batch);
+    for await (const batch of this.batches(checkQueryOptions("foreachPartition", options))) await fn(batch);
   }
 
-  async toColumns(options: QueryOptions = {}): Promise<Record<string, ArrayLike<unknown>>> {
+  async toColumns(given?: QueryOptions): Promise<Record<string, ArrayLike<unknown>>> {
+    const options = checkQueryOptions("toColumns", given);
     const signal = signalOf(options);
     const plan = await this.session.resolve(this.plan, signal);
     const parts: ArrayLike<unknown>[][] = plan.schema.map(() => []);
@@ -168,13 +188,19 @@ export abstract class FrameActions {
     return Object.fromEntries(plan.schema.map(({ name }, index) => [name, joined(parts[index] ?? [])]));
   }
 
-  async toJSON(options?: QueryOptions): Promise<string> {
+  async toJSON(given?: QueryOptions): Promise<string> {
+    // JSON.stringify passes the name of the property.
+    const options = checkQueryOptions("toJSON", typeof given === "string" ? undefined : given);
     let text = "";
     for await (const piece of this.jsonPieces(options)) text += piece;
     return text;
   }
 
-  async *jsonPieces(options?: QueryOptions): AsyncGenerator<string> {
+  jsonPieces(options?: QueryOptions): AsyncGenerator<string> {
+    return this.#jsonPieces(checkQueryOptions("jsonPieces", options));
+  }
+
+  async *#jsonPieces(options: QueryOptions): AsyncGenerator<string> {
     let before = "[";
     for await (const batch of this.batches(options)) {
       if (batch.length > 0) yield `${before}${batch.map(jsonText).join(",")}`;
@@ -183,7 +209,8 @@ export abstract class FrameActions {
     yield before === "[" ? "[]" : "]";
   }
 
-  async toArrow({ arrow, ...options }: ArrowOptions = {}): Promise<unknown> {
+  async toArrow(given?: ArrowOptions): Promise<unknown> {
+    const { arrow, ...options } = checkArrowOptions("toArrow", given);
     const { arrowTable } = await import("./rows/arrow-table.ts");
     const signal = signalOf(options);
     const plan = await this.session.resolve(this.plan, signal);
@@ -204,7 +231,8 @@ export abstract class FrameActions {
     return await engine.split(plan, host.slotCount(), { local: rowsOf(plan), signal });
   }
 
-  async toLocal(context: Pick<FrameSource, "createDataFrame">, options?: QueryOptions): Promise<unknown> {
+  async toLocal(context: Pick<FrameSource, "createDataFrame">, given?: QueryOptions): Promise<unknown> {
+    const options = checkQueryOptions("toLocal", given);
     if (typeof context?.createDataFrame !== "function")
       throw new DatasetError("invalid-argument", `toLocal needs a context; it was given ${shorten(context)}`);
     const struct = { schema: await this.schema() } as Struct<AnyRow>;
@@ -212,7 +240,7 @@ export abstract class FrameActions {
   }
 
   async toRdd(options?: QueryOptions): Promise<Rdd<unknown>> {
-    return this.session.host.toRdd(await this.collect(options));
+    return this.session.host.toRdd(await this.collect(checkQueryOptions("toRdd", options)));
   }
 }
 

@@ -2,6 +2,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { FileFormat } from "../plan/plan-node.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { shorten } from "../base/shorten.ts";
+import { optionChecker } from "../base/option-checker.ts";
 import { encodingOf } from "../formats/text/text-encoding.ts";
 import { textFormatOf } from "../formats/text/text-format.ts";
 import type { Row, Shape } from "./column-types.ts";
@@ -32,7 +33,7 @@ export interface TextReadOptions {
 export interface CsvReadOptions extends TextReadOptions {
   /** True if the first line has the names of the columns. Default: true (Spark: false). */
   readonly header?: boolean;
-  /** Between values. Default: detected as comma, semicolon, tab or `|`. */
+  /** Between values. Default: detected as comma, semicolon, tab or `|`. Spark: `sep`. */
   readonly separator?: string;
   /** Around values that contain separators. Default: `"`. Empty: quotes are part of the text. */
   readonly quote?: string;
@@ -98,7 +99,7 @@ export function createFrameReader(session: FrameSession, schema?: Schema): Frame
         kind: "scan",
         format,
         paths: checkPaths(format, paths),
-        options: checkOptions(format, options),
+        options: checkReadOptions(`read.${format}`, { format, options }),
         ...(format === "text" ? { schema: textSchema } : schema === undefined ? {} : { schema }),
       }),
     );
@@ -121,12 +122,12 @@ const textSchema: Schema = [{ name: "value", type: { kind: "string" }, nullable:
 /** Returns true if a value is allowed for an option. */
 type OptionCheck = readonly [isAllowed: (value: unknown) => boolean, wanted: string];
 
-const flag: OptionCheck = [(value) => typeof value === "boolean", "true or false"];
-const text: OptionCheck = [(value) => typeof value === "string", "a text"];
+const flag: OptionCheck = [(value) => typeof value === "boolean", "a boolean"];
+const text: OptionCheck = [(value) => typeof value === "string", "a string"];
 const character: OptionCheck = [(value) => typeof value === "string" && /^[^\r\n]$/u.test(value), "a single character"];
 const characterOrNone: OptionCheck = [
   (value) => value === "" || character[0](value),
-  "a single character, or an empty text",
+  "a single character or an empty string",
 ];
 const modes: readonly unknown[] = ["failFast", "permissive", "dropMalformed"];
 
@@ -135,7 +136,7 @@ const valueOptions: Readonly<Record<string, OptionCheck>> = {
   ...textOptions,
   dateFormat: text,
   timestampFormat: text,
-  mode: [(value) => modes.includes(value), modes.join(", ")],
+  mode: [(value) => modes.includes(value), `one of ${modes.join(", ")}`],
 };
 
 const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCheck>>>> = {
@@ -146,9 +147,9 @@ const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCh
     quote: characterOrNone,
     escape: characterOrNone,
     comment: characterOrNone,
-    skipRows: [(value) => Number.isSafeInteger(value) && Number(value) >= 0, "a number of lines"],
+    skipRows: [(value) => Number.isSafeInteger(value) && Number(value) >= 0, "a non-negative integer"],
     nullValue: text,
-    decimal: [(value) => value === "." || value === ",", "a point or a comma"],
+    decimal: [(value) => value === "." || value === ",", '"." or ","'],
     thousands: character,
     inferSchema: flag,
     ...valueOptions,
@@ -168,25 +169,45 @@ function checkPaths(format: FileFormat, paths: Paths): readonly string[] {
   throw new DatasetError("invalid-argument", `read.${format} needs a path or several; it was given ${shorten(paths)}`);
 }
 
-function checkOptions(format: FileFormat, options: object): Readonly<Record<string, string | number | boolean>> {
+/** Our options by the names that Spark and pandas use. */
+const peerNames: Readonly<Record<string, string>> = {
+  sep: "separator",
+  delimiter: "separator",
+  charset: "encoding",
+  na_values: "nullValue",
+  maxFilesPerTrigger: "filesPerBatch",
+};
+
+interface ReadOptionParts {
+  readonly format: FileFormat;
+  readonly options: object;
+  /** Further options of the caller, which checks their values itself. */
+  readonly otherNames?: Readonly<Record<string, true>>;
+}
+
+/** Throws for an unknown option or an invalid value. Returns the options of the format. */
+export function checkReadOptions(
+  caller: string,
+  { format, options, otherNames }: ReadOptionParts,
+): Readonly<Record<string, string | number | boolean>> {
   const known = knownOptions[format];
-  const refuse = (what: string): never => {
-    throw new DatasetError("invalid-argument", what);
-  };
-  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  const names = { ...known, ...otherNames };
+  const aliases = Object.fromEntries(Object.entries(peerNames).filter(([, name]) => name in names));
+  const foreign = { schema: { remedy: "call schema(…) first" } };
+  optionChecker<Record<string, unknown>>(names, { isStrict: true, aliases, foreign })(
+    caller,
+    options as Record<string, unknown>,
+  );
+  const invalid = (rule: string): DatasetError => new DatasetError("invalid-argument", `${caller}: ${rule}`);
+  const given = Object.entries(options).filter(([name, value]) => value !== undefined && name in known);
   for (const [name, value] of given) {
-    const check = Object.hasOwn(known, name) ? known[name] : undefined;
-    if (check === undefined) {
-      return refuse(`read.${format} has no option ${shorten(name)}; it has ${Object.keys(known).join(", ")}`);
-    }
-    const [isAllowed, wanted] = check;
-    if (!isAllowed(value))
-      refuse(`the option ${name} of read.${format} takes ${wanted}; it was given ${shorten(value)}`);
+    const [isAllowed, wanted] = known[name] as OptionCheck;
+    if (!isAllowed(value)) throw invalid(`${name} must be ${wanted}, got ${shorten(value)}`);
   }
   const checked = Object.fromEntries(given) as Readonly<Record<string, string | number | boolean>>;
   if (typeof checked["encoding"] === "string") encodingOf(checked["encoding"]);
   const { decimal = ".", thousands } = checked;
-  if (decimal === thousands) refuse(`the options decimal and thousands of read.${format} are both ${shorten(decimal)}`);
+  if (decimal === thousands) throw invalid(`decimal and thousands must differ, got ${shorten(decimal)} for both`);
   textFormatOf(checked);
   return checked;
 }

@@ -4,6 +4,7 @@ import { shorten } from "../base/shorten.ts";
 import { createColumn, toExpression } from "./column-handle.ts";
 import type { Column } from "./column.ts";
 import type { QueryOptions } from "./data-frame.ts";
+import { checkQueryOptions } from "./frame-options.ts";
 
 /** Methods of a frame that statistics use. */
 interface FrameToMeasure {
@@ -37,21 +38,25 @@ export function createFrameStatistics(frame: unknown): unknown {
   const one = async (column: Column<never>, options: QueryOptions | undefined): Promise<unknown> =>
     (await measured.agg(() => ({ value: column })).first(options))?.["value"] ?? null;
   return {
-    corr: (a: string, b: string, options?: QueryOptions) => one(call("corr", asDouble(a), asDouble(b)), options),
-    cov: (a: string, b: string, options?: QueryOptions) => one(call("covar_samp", asDouble(a), asDouble(b)), options),
+    corr: (a: string, b: string, options?: QueryOptions) =>
+      one(call("corr", asDouble(a), asDouble(b)), checkQueryOptions("corr", options)),
+    cov: (a: string, b: string, options?: QueryOptions) =>
+      one(call("covar_samp", asDouble(a), asDouble(b)), checkQueryOptions("cov", options)),
     async approxQuantile(name: string, shares: readonly number[], options?: QueryOptions): Promise<number[]> {
       for (const share of shares) checkFraction("approxQuantile", share, 1);
       const columns = shares.map((share, index) => [
         `q${index}`,
         call("percentile_approx", asDouble(name), asShare(share)),
       ]);
-      const row = await measured.agg(() => Object.fromEntries(columns)).first(options);
+      const row = await measured
+        .agg(() => Object.fromEntries(columns))
+        .first(checkQueryOptions("approxQuantile", options));
       return shares
         .map((_, index) => row?.[`q${index}`])
         .filter((value): value is number => value !== null && value !== undefined);
     },
     async crosstab(a: string, b: string, options?: QueryOptions): Promise<unknown> {
-      const rows = await measured.select(b).distinct().orderBy(b).collect(options);
+      const rows = await measured.select(b).distinct().orderBy(b).collect(checkQueryOptions("crosstab", options));
       const values = rows.map((row) => row[b]).filter((value) => value !== null);
       if (values.length > crosstabColumnsMax) {
         throw new DatasetError(
@@ -69,8 +74,9 @@ export function createFrameStatistics(frame: unknown): unknown {
     async freqItems(
       names: readonly string[],
       support: number = 0.01,
-      options?: QueryOptions,
+      given?: QueryOptions,
     ): Promise<Record<string, unknown[]>> {
+      const options = checkQueryOptions("freqItems", given);
       checkFraction("freqItems", support, 1);
       const total = Number(await one(call("count"), options));
       const frequent: Record<string, unknown[]> = {};

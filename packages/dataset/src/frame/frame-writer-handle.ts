@@ -4,19 +4,21 @@ import type { PlanNode } from "../plan/plan-node.ts";
 import type { FileFormat } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import { shorten } from "../base/shorten.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { signalOf } from "./query-signal.ts";
 import type { FrameSession } from "./frame-host.ts";
 import type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame-writer.ts";
 import type { SaveMode } from "../files/save-mode.ts";
 import { checkTexts } from "./frame-arguments.ts";
+import { checkQueryOptions, checkTableOptions } from "./frame-options.ts";
 
 interface WriterState {
   readonly mode: SaveMode;
   readonly partitionBy: readonly string[];
 }
 
-/** The values of each option. undefined: another check looks at them. */
-const knownOptions: Readonly<Record<string, readonly unknown[] | undefined>> = {
+/** The values of each option. undefined: they are checked elsewhere. */
+export const writeOptionValues: Readonly<Record<keyof WriteOptions, readonly unknown[] | undefined>> = {
   compression: ["none", "snappy", "gzip", "zstd"],
   header: [true, false],
   separator: undefined,
@@ -28,22 +30,20 @@ const knownOptions: Readonly<Record<string, readonly unknown[] | undefined>> = {
   onProgress: undefined,
 };
 
-function checkOptions(format: FileFormat, options: WriteOptions): void {
-  for (const [name, value] of Object.entries(options) as [string, unknown][]) {
-    if (value === undefined) continue;
-    if (!Object.hasOwn(knownOptions, name)) {
-      const names = Object.keys(knownOptions).join(", ");
-      throw new DatasetError("invalid-argument", `write.${format} has no option ${shorten(name)}; it has ${names}`);
-    }
-    const isPacked = name === "compression" && format !== "parquet";
-    const values = isPacked ? ["none", "gzip", "zstd"] : knownOptions[name];
-    if (values !== undefined && !values.includes(value)) {
-      const wanted = values.map((one) => JSON.stringify(one)).join(", ");
-      throw new DatasetError(
-        "invalid-argument",
-        `the option ${name} of write.${format} takes ${wanted}; it was given ${shorten(value)}`,
-      );
-    }
+const checkNames: OptionChecker<WriteOptions> = optionChecker<WriteOptions>(writeOptionValues, {
+  isStrict: true,
+  aliases: { sep: "separator", delimiter: "separator", codec: "compression" },
+  foreign: { mode: { remedy: "call write.mode(…)" }, partitionBy: { remedy: "call write.partitionBy(…)" } },
+});
+
+/** Throws if an option has a value that the format does not support. */
+export function checkWriteValues(caller: string, format: FileFormat, options: WriteOptions): void {
+  for (const [name, allowed] of Object.entries(writeOptionValues)) {
+    const value = options[name as keyof WriteOptions];
+    const values = name === "compression" && format !== "parquet" ? ["none", "gzip", "zstd"] : allowed;
+    if (value === undefined || values === undefined || values.includes(value)) continue;
+    const wanted = values.map((one) => JSON.stringify(one)).join(", ");
+    throw new DatasetError("invalid-argument", `${caller}: ${name} must be one of ${wanted}, got ${shorten(value)}`);
   }
 }
 
@@ -82,8 +82,11 @@ interface TableParts extends Omit<WriteParts, "format"> {
 async function writeTable(
   { session, plan, state, isInsert }: TableParts,
   table: string,
-  { format, ...options }: TableOptions,
+  given: TableOptions,
 ): Promise<WrittenTable> {
+  const { format, ...options } = isInsert
+    ? checkQueryOptions("insertInto", given)
+    : checkTableOptions("saveAsTable", given);
   checkTexts(isInsert ? "insertInto" : "saveAsTable", [table, format ?? ""]);
   const engine = await session.host.engine();
   if (engine.saveTable === undefined) {
@@ -117,7 +120,8 @@ async function writeFrame(
   directory: string,
   options: WriteOptions,
 ): Promise<WrittenFrame> {
-  checkOptions(format, options);
+  checkNames(`write.${format}`, options);
+  checkWriteValues(`write.${format}`, format, options);
   if (options.singleFile === true && (state.partitionBy.length > 0 || state.mode === "append")) {
     throw new DatasetError(
       "invalid-argument",

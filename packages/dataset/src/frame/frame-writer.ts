@@ -26,7 +26,7 @@ export interface WriteOptions extends QueryOptions {
   readonly compression?: "none" | "snappy" | "gzip" | "zstd";
   /** CSV: true if the first line has the names of the columns. Default: true. */
   readonly header?: boolean;
-  /** CSV: between values. Default: a comma. */
+  /** CSV: between values. Default: a comma. Spark: `sep`. */
   readonly separator?: string;
   /** CSV: before a quote in a value. Default: another quote, as Excel and pandas read it. Spark reads a backslash. */
   readonly escape?: '"' | "\\";

@@ -1,6 +1,7 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import type { PlanNode, PlanShape } from "../plan/plan-node.ts";
 import { shorten } from "../base/shorten.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { literalOf } from "./column-handle.ts";
 
 interface DropOptions {
@@ -9,10 +10,16 @@ interface DropOptions {
   readonly columns?: readonly string[];
 }
 
+const checkDropOptions: OptionChecker<DropOptions> = optionChecker<DropOptions>(
+  { how: true, presentMin: true, columns: true },
+  { bare: "how", aliases: { subset: "columns", thresh: "presentMin", minNonNulls: "presentMin" } },
+);
+
 /** Implements `frame.na`. */
 export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknown): unknown {
   return {
-    drop({ how = "any", presentMin, columns }: DropOptions = {}): unknown {
+    drop(options?: DropOptions): unknown {
+      const { how = "any", presentMin, columns } = checkDropOptions("na.drop", options);
       if (how !== "any" && how !== "all") {
         throw new DatasetError("invalid-argument", `na.drop knows "any" and "all"; it was given ${shorten(how)}`);
       }

@@ -2,6 +2,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { RddHandle } from "../rdd/rdd-handle.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import { shorten } from "../base/shorten.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { EdgeRow } from "./edge-part.ts";
 import { GraphHandle } from "./graph-handle.ts";
 import type { Graph } from "./graph.ts";
@@ -18,6 +19,13 @@ export interface GraphSource<K extends VertexId, V, E> {
   /** Vertices, with any value. Edges may name no others. Default: the vertices of the edges, without values. */
   readonly vertices?: GraphRows<{ readonly id: K | null; readonly value?: V }>;
 }
+
+type SourceFields = Partial<Record<keyof GraphSource<VertexId, unknown, unknown>, unknown>>;
+
+const checkSource: OptionChecker<SourceFields> = optionChecker<SourceFields>(
+  { edges: true, vertices: true },
+  { aliases: { nodes: "vertices" } },
+);
 
 /**
  * Describes a graph of two frames or RDDs. Nothing runs before its first algorithm.
@@ -41,7 +49,7 @@ export interface GraphSource<K extends VertexId, V, E> {
 export function createGraph<K extends VertexId, V = undefined, E = undefined>(
   source: GraphSource<K, V, E>,
 ): Graph<K, V, E> {
-  const { edges, vertices } = source;
+  const { edges, vertices } = checkSource("createGraph", source);
   const graph = new GraphHandle(
     rowsOf(edges, "edges") as Rdd<EdgeRow>,
     vertices === undefined ? undefined : (rowsOf(vertices, "vertices") as Rdd<VertexRow>),

@@ -25,6 +25,13 @@ import { findPaths, pathArgs, type ShortestPathsOptions } from "./shortest-paths
 import { toolFinder, type TaskTools } from "./task-tools.ts";
 import type { VertexId } from "./vertex-id.ts";
 import type { VertexRow } from "./vertex-part.ts";
+import {
+  checkLabelOptions,
+  checkPathOptions,
+  checkPregelOptions,
+  checkRankOptions,
+  checkRunOptions,
+} from "./graph-options.ts";
 
 /** Returns the values of a state: one for each vertex, or one for each of some places. */
 type ReadState<S> = (
@@ -43,20 +50,20 @@ export class GraphHandle {
     this.#vertexRows = vertexRows;
   }
 
-  async vertexCount(options: GraphRunOptions = {}): Promise<number> {
+  async vertexCount(given?: GraphRunOptions): Promise<number> {
+    const options = checkRunOptions("vertexCount", given);
     const { vertices } = await this.#open(options);
     return await vertices.map(({ count }) => count).sum(options);
   }
 
-  async edgeCount(options: GraphRunOptions = {}): Promise<number> {
+  async edgeCount(given?: GraphRunOptions): Promise<number> {
+    const options = checkRunOptions("edgeCount", given);
     const { edges } = await this.#open(options);
     return await edges.map(({ sources }) => sources.length).sum(options);
   }
 
-  async degrees(
-    direction: Direction = "both",
-    options: GraphRunOptions = {},
-  ): Promise<VertexValues<VertexId, unknown>> {
+  async degrees(direction: Direction = "both", given?: GraphRunOptions): Promise<VertexValues<VertexId, unknown>> {
+    const options = checkRunOptions("degrees", given);
     if (!["in", "out", "both"].includes(direction)) {
       throw new DatasetError(
         "invalid-argument",
@@ -70,8 +77,9 @@ export class GraphHandle {
 
   async aggregateMessages(
     { send, merge }: MessageFunctions<VertexId, unknown, unknown, unknown>,
-    options: GraphRunOptions = {},
+    given?: GraphRunOptions,
   ): Promise<VertexValues<VertexId, unknown>> {
+    const options = checkRunOptions("aggregateMessages", given);
     for (const fn of [send, merge]) checkFunction("aggregateMessages", fn);
     const run = async (parts: GraphParts): Promise<StateKey> => {
       const round = { name: "aggregateMessages", kernel: "aggregate", functions: [send, merge] } as const;
@@ -86,6 +94,7 @@ export class GraphHandle {
   async pregel(
     options: PregelOptions<VertexId, unknown, unknown, unknown, unknown>,
   ): Promise<VertexValues<VertexId, unknown>> {
+    checkPregelOptions("pregel", options);
     const { start, send, merge, update, roundsMax = Infinity } = options;
     for (const fn of [start, send, merge, update]) checkFunction("pregel", fn);
     if (!(roundsMax >= 0)) {
@@ -106,6 +115,7 @@ export class GraphHandle {
   }
 
   async pageRank(options: PageRankOptions = {}): Promise<VertexValues<VertexId, unknown>> {
+    checkRankOptions("pageRank", options);
     checkPageRankOptions(options);
     let scale = 1;
     const run = async (parts: GraphParts): Promise<StateKey> => {
@@ -116,24 +126,25 @@ export class GraphHandle {
     return (await this.#result<RankState>(options, run, ({ ranks }) => ({ values: ranks }))).mapValues(scaleBy(scale));
   }
 
-  async connectedComponents(options: GraphRunOptions = {}): Promise<VertexValues<VertexId, unknown>> {
+  async connectedComponents(given?: GraphRunOptions): Promise<VertexValues<VertexId, unknown>> {
+    const options = checkRunOptions("connectedComponents", given);
     const name = "connectedComponents";
     const rounds = (): Iterable<Round> =>
       repeatRound({ name, kernel: "componentStart" }, { name, kernel: "componentRound" });
     return await this.#labels(rounds, options);
   }
 
-  async labelPropagation({ rounds = 5, ...options }: LabelPropagationOptions = {}): Promise<
-    VertexValues<VertexId, unknown>
-  > {
+  async labelPropagation(given?: LabelPropagationOptions): Promise<VertexValues<VertexId, unknown>> {
     const name = "labelPropagation";
+    const { rounds = 5, ...options } = checkLabelOptions(name, given);
     checkCount(name, rounds);
     const all = (): Iterable<Round> =>
       repeatRound({ name, kernel: "componentStart" }, { name, kernel: "labelRound" }, rounds);
     return await this.#labels(all, options);
   }
 
-  async triangleCount(options: GraphRunOptions = {}): Promise<VertexValues<VertexId, unknown>> {
+  async triangleCount(given?: GraphRunOptions): Promise<VertexValues<VertexId, unknown>> {
+    const options = checkRunOptions("triangleCount", given);
     const name = "triangleCount";
     const run = async (parts: GraphParts): Promise<StateKey> => {
       const args = { partCount: parts.partCount };
@@ -148,6 +159,7 @@ export class GraphHandle {
   }
 
   async shortestPaths(options: ShortestPathsOptions<VertexId>): Promise<VertexValues<VertexId, unknown>> {
+    checkPathOptions("shortestPaths", options);
     const args = pathArgs(options);
     const { ends } = args;
     const run = async (parts: GraphParts): Promise<StateKey> => await findPaths(parts, args, options);

@@ -25,13 +25,13 @@ export interface PregelOptions<K extends VertexId, V, E, S, M> extends GraphRunO
   readonly merge: MergeFunction<M>;
   /** Returns the next state of a vertex that has received a message. */
   readonly update: (state: S, message: M) => S;
-  /** Stops after this number of rounds. Default: when no vertex receives a message. */
+  /** Stops after this number of rounds. Default: when no vertex receives a message. GraphX: `maxIterations`. */
   readonly roundsMax?: number;
 }
 
 /** Options of `labelPropagation`. */
 export interface LabelPropagationOptions extends GraphRunOptions {
-  /** Default: 5. More rounds can make the communities larger, or let labels change places for ever. */
+  /** Default: 5. More rounds can make the communities larger, or let labels change places for ever. GraphX: `maxSteps`. */
   readonly rounds?: number;
 }
 

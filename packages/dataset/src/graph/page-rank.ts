@@ -6,11 +6,11 @@ import { releaseState, runRound, type GraphRunOptions, type StateKey } from "./r
 
 /** Options of `pageRank`. */
 export interface PageRankOptions extends GraphRunOptions {
-  /** Probability to follow an edge instead of starting anywhere. Default: 0.85. */
+  /** Probability to follow an edge instead of starting anywhere. Default: 0.85. GraphX: `1 - resetProb`. */
   readonly damping?: number;
-  /** Runs exactly this number of rounds. Default: as many as `tolerance` needs. */
+  /** Runs exactly this number of rounds. Default: as many as `tolerance` needs. GraphX: `numIter`. */
   readonly rounds?: number;
-  /** Stops when no rank changes by more than this part of the mean rank. Default: 1e-6. */
+  /** Stops when no rank changes by more than this part of the mean rank. Default: 1e-6. GraphX: `tol`. */
   readonly tolerance?: number;
   /** True if a vertex gives its rank by the values of its edges, which must not be negative. Default: in equal parts. */
   readonly isWeighted?: boolean;

@@ -9,6 +9,7 @@ import { openLog } from "./open-log.ts";
 import { targetIn, type RecordTarget } from "./record-of-row.ts";
 import type { RecordWriter, RecordWriterOptions, TopicLog } from "./topic-log.ts";
 import { addRows } from "./add-rows.ts";
+import { checkSinkOptions } from "./check-kafka-options.ts";
 
 /** The topics and records that a sink writes. */
 export interface TopicSinkOptions extends RecordTarget, RecordWriterOptions {
@@ -39,6 +40,7 @@ const batchRetries: RetryPolicy = { attemptsMax: 5, firstDelayMs: 250, delayMsMa
  * write any more. Readers must ignore rows of open transactions: Spark and Java's consumer need `isolation.level=read_committed`.
  */
 export function kafkaSink(options: KafkaSinkOptions): KafkaSink {
+  checkSinkOptions("kafkaSink", options);
   return topicSink(openLog(options), options);
 }
 

@@ -2,6 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Struct } from "../frame/schema.ts";
 import { shorten } from "../base/shorten.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { StreamSource } from "../streaming/stream-source.ts";
 import { createdAgain } from "./deleted-records.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
@@ -9,6 +10,7 @@ import { openLog } from "./open-log.ts";
 import { recordRows, type RecordFormat, type RecordShape } from "./record-format.ts";
 import { offsetsAt, topicsIn, type TopicOffset } from "./record-places.ts";
 import type { RecordRange, RecordReader } from "./topic-log.ts";
+import { checkDeletedRecords, connectionNames, readAliases } from "./check-kafka-options.ts";
 
 /** The records of a batch: for each partition of a topic the first offset, and the one after the last. */
 type KafkaOffset = Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
@@ -38,6 +40,11 @@ const lookMs = 100;
 
 type Ends = Readonly<Record<string, readonly number[]>>;
 
+const checkNames: OptionChecker<Partial<KafkaSourceOptions>> = optionChecker<Partial<KafkaSourceOptions>>(
+  { ...connectionNames, topic: true, start: true, recordsPerBatch: true, deletedRecords: true, key: true, value: true },
+  { aliases: { ...readAliases, maxOffsetsPerTrigger: "recordsPerBatch" } },
+);
+
 /** Reads the records of topics. The checkpoint of the query has the offsets, so no group of consumers is needed. */
 export function kafkaSource<K = "text", V = "text">({
   topic,
@@ -48,7 +55,8 @@ export function kafkaSource<K = "text", V = "text">({
   value,
   ...options
 }: KafkaSourceOptions<K, V>): KafkaSource<K, V> {
-  const log = openLog(options);
+  const log = openLog(checkNames("kafkaSource", options));
+  checkDeletedRecords("kafkaSource", deletedRecords);
   const topics = topicsIn(topic);
   if (!Number.isSafeInteger(recordsPerBatch) || recordsPerBatch < 1)
     throw new DatasetError("invalid-argument", `recordsPerBatch must be at least 1; it is ${shorten(recordsPerBatch)}`);

@@ -1,3 +1,4 @@
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { Context } from "../context.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
@@ -8,6 +9,7 @@ import { openLog } from "./open-log.ts";
 import { recordRows, type RecordFormat, type RecordShape } from "./record-format.ts";
 import { offsetsAt, topicsIn, type FindOffsets, type TopicOffset } from "./record-places.ts";
 import type { RecordRange, RecordReader } from "./topic-log.ts";
+import { checkDeletedRecords, connectionNames, readAliases } from "./check-kafka-options.ts";
 
 /** Options of a frame with the records of topics. */
 export interface KafkaReadOptions<K = "text", V = "text"> extends KafkaOptions, RecordFormat<K, V> {
@@ -17,9 +19,14 @@ export interface KafkaReadOptions<K = "text", V = "text"> extends KafkaOptions, 
   readonly start?: TopicOffset;
   /** The end, which is not included. Default: `latest`. Spark: `endingOffsets`, `endingTimestamp`. */
   readonly end?: TopicOffset;
-  /** Decides about records from `start` on that were deleted: `fail` is the error `not-found`. Default: `fail`. */
+  /** Decides about records from `start` on that were deleted: `fail` is the error `not-found`. Default: `fail`. Spark: `failOnDataLoss`. */
   readonly deletedRecords?: "fail" | "skip";
 }
+
+const checkNames: OptionChecker<Partial<KafkaReadOptions>> = optionChecker<Partial<KafkaReadOptions>>(
+  { ...connectionNames, topic: true, start: true, end: true, deletedRecords: true, key: true, value: true },
+  { aliases: { ...readAliases, endingOffsets: "end", endingTimestamp: "end" } },
+);
 
 /** Returns a frame with the records of topics. The first query on it reads them, and they stay in memory. */
 export function readKafka<K = "text", V = "text">(
@@ -34,7 +41,8 @@ export function readKafka<K = "text", V = "text">(
     ...options
   }: KafkaReadOptions<K, V>,
 ): DataFrame<RecordShape<K, V>> {
-  const log = openLog(options);
+  const log = openLog(checkNames("readKafka", options));
+  checkDeletedRecords("readKafka", deletedRecords);
   const topics = topicsIn(topic);
   const places = { start: offsetsAt("start", start), end: offsetsAt("end", end) };
   const { columns, rowsOf } = recordRows<K, V>({

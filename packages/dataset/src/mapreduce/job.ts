@@ -1,3 +1,4 @@
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { Context } from "../context.ts";
 import type { ActionOptions } from "../rdd/actions.ts";
 import type { Key } from "../rdd/key.ts";
@@ -39,11 +40,29 @@ export interface JobOptions<T, K extends Key & SortKey, V, K2, V2> extends Actio
   readonly output: string;
 }
 
+type AnyOptions = Partial<Record<keyof JobOptions<never, never, never, never, never>, unknown>>;
+
+const checkJobOptions: OptionChecker<AnyOptions> = optionChecker<AnyOptions>(
+  {
+    input: true,
+    mapper: true,
+    combiner: true,
+    reducer: true,
+    reducers: true,
+    group: true,
+    output: true,
+    signal: true,
+    timeoutMs: true,
+  },
+  { aliases: { map: "mapper", combine: "combiner", reduce: "reducer", numReduceTasks: "reducers" } },
+);
+
 /** A job of classes, as Hadoop's. {@link mapReduce} does the same with functions. */
 export class Job<T, K extends Key & SortKey, V, K2, V2> {
   readonly #options: JobOptions<T, K, V, K2, V2>;
 
   constructor(options: JobOptions<T, K, V, K2, V2>) {
+    checkJobOptions("Job", options);
     this.#options = options;
   }
 

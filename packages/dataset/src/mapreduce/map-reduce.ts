@@ -1,6 +1,7 @@
 import { checkFunction } from "../base/check-argument.ts";
 import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { Accumulator } from "../rdd/accumulator.ts";
 import type { ActionOptions } from "../rdd/actions.ts";
 import type { ActionsHandle } from "../rdd/actions-handle.ts";
@@ -29,7 +30,7 @@ export interface MapReduceOptions<T, K extends Key & SortKey, V, K2, V2> extends
   readonly combine?: ReduceFunction<K, V, K, V>;
   /** Receives each key once, in order, with all its values. */
   readonly reduce: ReduceFunction<K, V, K2, V2>;
-  /** Number of output files. Default: 1. */
+  /** Number of output files. Default: 1. Hadoop: `setNumReduceTasks`. */
   readonly reducers?: number;
   /**
    * Keys with the same group go to one call of `reduce`, in the order of the whole keys. With keys such as `[user, time]` and the group
@@ -48,6 +49,23 @@ export interface MapReduceResult {
 
 /** Values that wait for the combiner in a task. */
 const bufferSize = 100_000;
+
+type AnyOptions = Partial<Record<keyof MapReduceOptions<never, never, never, never, never>, unknown>>;
+
+const checkJobOptions: OptionChecker<AnyOptions> = optionChecker<AnyOptions>(
+  {
+    input: true,
+    map: true,
+    combine: true,
+    reduce: true,
+    reducers: true,
+    group: true,
+    output: true,
+    signal: true,
+    timeoutMs: true,
+  },
+  { aliases: { mapper: "map", combiner: "combine", reducer: "reduce", numReduceTasks: "reducers" } },
+);
 
 /**
  * Runs a job as Hadoop's MapReduce does: map, combine, sort by key, reduce, write.
@@ -79,7 +97,7 @@ export async function mapReduce<T, K extends Key & SortKey, V, K2, V2>(
   tutti: Context,
   options: MapReduceOptions<T, K, V, K2, V2>,
 ): Promise<MapReduceResult> {
-  const { map, combine, reduce, ...others } = options;
+  const { map, combine, reduce, ...others } = checkJobOptions("mapReduce", options);
   checkFunction("mapReduce", map);
   checkFunction("mapReduce", reduce);
   if (combine !== undefined) checkFunction("mapReduce", combine);
@@ -114,7 +132,7 @@ export interface JobParts extends ActionOptions {
 
 /** Maps, sorts, reduces and writes. */
 export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduceResult> {
-  const { input, openMapper, openCombiner, openReducer, reducers = 1, group, output, ...options } = parts;
+  const { input, openMapper, openCombiner, openReducer, reducers = 1, group, output, signal, timeoutMs } = parts;
   if (!Number.isInteger(reducers) || reducers < 1) {
     throw new DatasetError("invalid-argument", `reducers must be a whole number from 1 on; it is ${String(reducers)}`);
   }
@@ -125,7 +143,7 @@ export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduce
   const sorted = mapped.repartitionAndSortWithinPartitions(reducers, partitioner);
   const reduced = operate(sorted, reduceSide({ openReducer, group, report }));
   const lines = reduced.map(([key, value]) => `${String(key)}\t${String(value)}`);
-  await (lines as unknown as ActionsHandle).saveTextAs(output, nameOf, options);
+  await (lines as unknown as ActionsHandle).saveTextAs(output, nameOf, { signal, timeoutMs });
   return { counters: totals.value(), output };
 }
 

@@ -2,6 +2,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { checkVersion, modelVersion, type ModelData } from "./create-model.ts";
 import type { AddedBy, Estimator, FitOptions, Model, ModelOf, NeededBy, WithColumns } from "./stage.ts";
+import { checkFitOptions } from "./ml-options.ts";
 
 /** Columns that a frame needs for all stages, without those that earlier stages add. */
 type NeededByAll<T> = T extends readonly [infer First, ...infer Rest]
@@ -62,6 +63,7 @@ export function createPipeline<const T extends readonly Stage[]>(...stages: T): 
   const all = stages as readonly unknown[] as readonly AnyStage[];
   const pipeline = {
     async fit(frame: unknown, options: FitOptions = {}): Promise<unknown> {
+      checkFitOptions("fit", options);
       const models: AnyModel[] = [];
       let current = frame;
       for (const stage of all) {

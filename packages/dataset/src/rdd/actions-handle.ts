@@ -13,6 +13,7 @@ import { countPartitions, planJob, type ActionSink } from "./plan-job.ts";
 import { PairTransformationsHandle } from "./pair-transformations-handle.ts";
 import { compareKeys } from "./sort-order.ts";
 import { addToMoments, mergeMoments, noMoments, statisticsOf, type Moments, type Statistics } from "./statistics.ts";
+import { checkActionOptions, checkCollectOptions } from "./rdd-options.ts";
 
 type Call = (...args: unknown[]) => unknown;
 type Pair = readonly [key: unknown, value: unknown];
@@ -28,7 +29,8 @@ export class ActionsHandle extends PairTransformationsHandle {
     return this.host.toFrame(this, schema);
   }
 
-  async collect({ rowsMax = Infinity, ...options }: RddCollectOptions = {}): Promise<unknown[]> {
+  async collect(given?: RddCollectOptions): Promise<unknown[]> {
+    const { rowsMax = Infinity, ...options } = checkCollectOptions("collect", given);
     if (rowsMax === Infinity) {
       const { partitions } = await this.runJob("collect", { sink: { kind: "collect" }, options });
       return partitions.flat();
@@ -44,7 +46,11 @@ export class ActionsHandle extends PairTransformationsHandle {
     }
   }
 
-  async *toLocalIterator(options?: ActionOptions): AsyncIterableIterator<unknown> {
+  toLocalIterator(options?: ActionOptions): AsyncIterableIterator<unknown> {
+    return this.#iterate(checkActionOptions("toLocalIterator", options));
+  }
+
+  async *#iterate(options: ActionOptions): AsyncIterableIterator<unknown> {
     const partitionCount = await this.getNumPartitions();
     for (let partition = 0; partition < partitionCount; partition += 1) {
       const only = this.derive({ kind: "partition", input: this.lineage, partition });
@@ -52,7 +58,8 @@ export class ActionsHandle extends PairTransformationsHandle {
     }
   }
 
-  async take(count: number, options?: ActionOptions): Promise<unknown[]> {
+  async take(count: number, given?: ActionOptions): Promise<unknown[]> {
+    const options = checkActionOptions("take", given);
     checkCount("take", count);
     if (count === 0) return [];
     const sink = { kind: "collect", rowsMax: count } as const;
@@ -61,17 +68,21 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async first(options?: ActionOptions): Promise<unknown> {
-    const rows = await this.take(1, options);
+    const rows = await this.take(1, checkActionOptions("first", options));
     if (rows.length === 0) throw nothingFor("first");
     return rows[0];
   }
 
   async takeOrdered(count: number, key: Call = (element) => element, options?: ActionOptions): Promise<unknown[]> {
-    return await this.#extremes("takeOrdered", { count, key, direction: 1 }, options);
+    return await this.#extremes(
+      "takeOrdered",
+      { count, key, direction: 1 },
+      checkActionOptions("takeOrdered", options),
+    );
   }
 
   async top(count: number, key: Call = (element) => element, options?: ActionOptions): Promise<unknown[]> {
-    return await this.#extremes("top", { count, key, direction: -1 }, options);
+    return await this.#extremes("top", { count, key, direction: -1 }, checkActionOptions("top", options));
   }
 
   async takeSample(count: number, seed: number = 0, options?: ActionOptions): Promise<unknown[]> {
@@ -84,23 +95,25 @@ export class ActionsHandle extends PairTransformationsHandle {
       const prng = createPrng(mixSeed(seed, index));
       return choose(elements.map((element) => [prng.nextUnit(), element]));
     });
-    const drawn = (await drawing.collect(options)) as (readonly [number, unknown])[];
+    const drawn = (await drawing.collect(checkActionOptions("takeSample", options))) as (readonly [number, unknown])[];
     return choose(drawn).map(([, element]) => element);
   }
 
-  async count(options?: ActionOptions): Promise<number> {
+  async count(given?: ActionOptions): Promise<number> {
+    const options = checkActionOptions("count", given);
     return sumOf((await this.runJob("count", { sink: { kind: "count" }, options })).partitions.flat());
   }
 
   async isEmpty(options?: ActionOptions): Promise<boolean> {
-    return (await this.take(1, options)).length === 0;
+    return (await this.take(1, checkActionOptions("isEmpty", options))).length === 0;
   }
 
   async countByValue(options?: ActionOptions): Promise<Map<unknown, number>> {
-    return await this.map((element) => [element, null]).countByKey(options);
+    return await this.map((element) => [element, null]).countByKey(checkActionOptions("countByValue", options));
   }
 
-  async countApproxDistinct(options?: ActionOptions): Promise<number> {
+  async countApproxDistinct(given?: ActionOptions): Promise<number> {
+    const options = checkActionOptions("countApproxDistinct", given);
     const sketch = await this.aggregate(
       emptySketch(),
       { add: addToSketch as Call, merge: mergeSketches as Call },
@@ -109,7 +122,8 @@ export class ActionsHandle extends PairTransformationsHandle {
     return estimateDistinct(sketch as Uint8Array);
   }
 
-  async reduce(fn: Call, options?: ActionOptions): Promise<unknown> {
+  async reduce(fn: Call, given?: ActionOptions): Promise<unknown> {
+    const options = checkActionOptions("reduce", given);
     checkFunction("reduce", fn);
     const { partitions } = await this.runJob("reduce", { sink: { kind: "reduce", fn }, options });
     const parts = partitions.flat();
@@ -118,10 +132,11 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async fold(zero: unknown, fn: Call, options?: ActionOptions): Promise<unknown> {
-    return await this.aggregate(zero, { add: fn, merge: fn }, options);
+    return await this.aggregate(zero, { add: fn, merge: fn }, checkActionOptions("fold", options));
   }
 
-  async aggregate(zero: unknown, { add, merge }: Aggregation, options?: ActionOptions): Promise<unknown> {
+  async aggregate(zero: unknown, { add, merge }: Aggregation, given?: ActionOptions): Promise<unknown> {
+    const options = checkActionOptions("aggregate", given);
     checkFunction("aggregate", add);
     checkFunction("aggregate", merge);
     checkPlainData("aggregate", zero);
@@ -130,14 +145,16 @@ export class ActionsHandle extends PairTransformationsHandle {
     return partitions.flat().reduce((left, right) => merge(left, right), structuredClone(zero));
   }
 
-  async treeReduce(fn: Call, options?: ActionOptions): Promise<unknown> {
+  async treeReduce(fn: Call, given?: ActionOptions): Promise<unknown> {
+    const options = checkActionOptions("treeReduce", given);
     checkFunction("treeReduce", fn);
     return await (
       await this.#inFewer((rows) => (rows.length === 0 ? [] : [rows.reduce((left, right) => fn(left, right))]))
     ).reduce(fn, options);
   }
 
-  async treeAggregate(zero: unknown, { add, merge }: Aggregation, options?: ActionOptions): Promise<unknown> {
+  async treeAggregate(zero: unknown, { add, merge }: Aggregation, given?: ActionOptions): Promise<unknown> {
+    const options = checkActionOptions("treeAggregate", given);
     checkFunction("treeAggregate", add);
     checkFunction("treeAggregate", merge);
     checkPlainData("treeAggregate", zero);
@@ -145,7 +162,8 @@ export class ActionsHandle extends PairTransformationsHandle {
     return await parts.fold(zero, merge, options);
   }
 
-  async foreach(fn: Call, options?: ActionOptions): Promise<void> {
+  async foreach(fn: Call, given?: ActionOptions): Promise<void> {
+    const options = checkActionOptions("foreach", given);
     checkFunction("foreach", fn);
     const effects = this.element("flatMap", (element: unknown) => {
       fn(element);
@@ -154,7 +172,8 @@ export class ActionsHandle extends PairTransformationsHandle {
     await effects.runJob("foreach", { sink: { kind: "count" }, options, hasEffects: true });
   }
 
-  async foreachPartition(fn: Call, options?: ActionOptions): Promise<void> {
+  async foreachPartition(fn: Call, given?: ActionOptions): Promise<void> {
+    const options = checkActionOptions("foreachPartition", given);
     checkFunction("foreachPartition", fn, { mayBeAsync: true });
     const effects = this.element("mapPartitions", async (elements: readonly unknown[]) => {
       await fn(elements);
@@ -164,35 +183,46 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async min(options?: ActionOptions): Promise<unknown> {
-    return await this.reduce((left, right) => (compareKeys(right, left) < 0 ? right : left), options);
+    return await this.reduce(
+      (left, right) => (compareKeys(right, left) < 0 ? right : left),
+      checkActionOptions("min", options),
+    );
   }
 
   async max(options?: ActionOptions): Promise<unknown> {
-    return await this.reduce((left, right) => (compareKeys(right, left) > 0 ? right : left), options);
+    return await this.reduce(
+      (left, right) => (compareKeys(right, left) > 0 ? right : left),
+      checkActionOptions("max", options),
+    );
   }
 
   async sum(options?: ActionOptions): Promise<number> {
-    return (await this.fold(0, (left, right) => (left as number) + (right as number), options)) as number;
+    return (await this.fold(
+      0,
+      (left, right) => (left as number) + (right as number),
+      checkActionOptions("sum", options),
+    )) as number;
   }
 
   async mean(options?: ActionOptions): Promise<number> {
-    return (await this.#someStats("mean", options)).mean;
+    return (await this.#someStats("mean", checkActionOptions("mean", options))).mean;
   }
 
   async variance(options?: ActionOptions): Promise<number> {
-    return (await this.#someStats("variance", options)).variance;
+    return (await this.#someStats("variance", checkActionOptions("variance", options))).variance;
   }
 
   async stdev(options?: ActionOptions): Promise<number> {
-    return (await this.#someStats("stdev", options)).stdev;
+    return (await this.#someStats("stdev", checkActionOptions("stdev", options))).stdev;
   }
 
   async stats(options?: ActionOptions): Promise<Statistics> {
     const functions = { add: addToMoments as Call, merge: mergeMoments as Call };
-    return statisticsOf((await this.aggregate(noMoments, functions, options)) as Moments);
+    return statisticsOf((await this.aggregate(noMoments, functions, checkActionOptions("stats", options))) as Moments);
   }
 
-  async histogram(buckets: number | readonly number[], options?: ActionOptions): Promise<Histogram> {
+  async histogram(buckets: number | readonly number[], given?: ActionOptions): Promise<Histogram> {
+    const options = checkActionOptions("histogram", given);
     const bounds =
       typeof buckets === "number"
         ? boundsOf(await this.#someStats("histogram", options), buckets)
@@ -210,28 +240,32 @@ export class ActionsHandle extends PairTransformationsHandle {
 
   async countByKey(options?: ActionOptions): Promise<Map<unknown, number>> {
     const ones = this.map((pair) => [(pair as Pair)[0], 1]);
-    return (await ones.reduceByKeyLocally((left, right) => (left as number) + (right as number), options)) as Map<
-      unknown,
-      number
-    >;
+    return (await ones.reduceByKeyLocally(
+      (left, right) => (left as number) + (right as number),
+      checkActionOptions("countByKey", options),
+    )) as Map<unknown, number>;
   }
 
   async collectAsMap(options?: ActionOptions): Promise<Map<unknown, unknown>> {
-    return new Map((await this.collect(options)) as Pair[]);
+    return new Map((await this.collect(checkActionOptions("collectAsMap", options))) as Pair[]);
   }
 
   async lookup(key: unknown, options?: ActionOptions): Promise<unknown[]> {
     const wanted = canonicalKey(key);
     const found = this.element("filter", (pair: Pair) => canonicalKey(pair[0]) === wanted);
-    return await found.element("map", (pair: Pair) => pair[1]).collect(options);
+    return await found.element("map", (pair: Pair) => pair[1]).collect(checkActionOptions("lookup", options));
   }
 
   async reduceByKeyLocally(fn: Call, options?: ActionOptions): Promise<Map<unknown, unknown>> {
-    return await this.reduceByKey(fn).collectAsMap(options);
+    return await this.reduceByKey(fn).collectAsMap(checkActionOptions("reduceByKeyLocally", options));
   }
 
   async saveAsTextFile(directory: string, options?: ActionOptions): Promise<SavedFiles> {
-    return await this.#save("saveAsTextFile", { kind: "file", as: "text", directory }, options);
+    return await this.#save(
+      "saveAsTextFile",
+      { kind: "file", as: "text", directory },
+      checkActionOptions("saveAsTextFile", options),
+    );
   }
 
   /** Like `saveAsTextFile`, with other names of the files. For other modules of this package. */
@@ -240,16 +274,24 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async saveAsObjectFile(directory: string, options?: ActionOptions): Promise<SavedFiles> {
-    return await this.#save("saveAsObjectFile", { kind: "file", as: "objects", directory }, options);
+    return await this.#save(
+      "saveAsObjectFile",
+      { kind: "file", as: "objects", directory },
+      checkActionOptions("saveAsObjectFile", options),
+    );
   }
 
   async saveAsJson(directory: string, options?: ActionOptions): Promise<SavedFiles> {
     const lines = this.element("map", (element: unknown) => jsonOf(element));
-    return await lines.#save("saveAsJson", { kind: "file", as: "text", directory }, options);
+    return await lines.#save(
+      "saveAsJson",
+      { kind: "file", as: "text", directory },
+      checkActionOptions("saveAsJson", options),
+    );
   }
 
   async checkpoint(directory: string, options?: ActionOptions): Promise<this> {
-    await this.saveAsObjectFile(directory, options);
+    await this.saveAsObjectFile(directory, checkActionOptions("checkpoint", options));
     return this.derive({ kind: "objects", path: directory });
   }
 

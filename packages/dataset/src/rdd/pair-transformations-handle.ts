@@ -3,6 +3,7 @@ import { checkRdd } from "./rdd-handle.ts";
 import type { PartitionerOptions } from "./pair-transformations.ts";
 import { TransformationsHandle, type Grouped } from "./transformations-handle.ts";
 import type { PartitionOptions, SortOptions } from "./transformations.ts";
+import { checkPartitionerOptions, checkPartitionOptions, checkSortOptions } from "./rdd-options.ts";
 
 type Call = (...args: unknown[]) => unknown;
 type Pair = readonly [key: unknown, value: unknown];
@@ -29,72 +30,77 @@ export class PairTransformationsHandle extends TransformationsHandle {
     );
   }
 
-  reduceByKey(fn: Call, options: PartitionOptions = {}): this {
+  reduceByKey(fn: Call, options?: PartitionOptions): this {
     checkFunction("reduceByKey", fn);
-    return this.combined(options, { merge: fn });
+    return this.combined(checkPartitionOptions("reduceByKey", options), { merge: fn });
   }
 
-  foldByKey(zero: unknown, fn: Call, options: PartitionOptions = {}): this {
+  foldByKey(zero: unknown, fn: Call, options?: PartitionOptions): this {
     checkFunction("foldByKey", fn);
     checkPlainData("foldByKey", zero);
     const create = (value: unknown): unknown => fn(structuredClone(zero), value);
-    return this.combined(options, { create, merge: fn });
+    return this.combined(checkPartitionOptions("foldByKey", options), { create, merge: fn });
   }
 
   aggregateByKey(
     zero: unknown,
     functions: { readonly add: Call; readonly merge: Call },
-    options: PartitionOptions = {},
+    options?: PartitionOptions,
   ): this {
     checkPlainData("aggregateByKey", zero);
     const { add, merge } = functions;
     checkFunction("aggregateByKey", add);
     checkFunction("aggregateByKey", merge);
     const create = (value: unknown): unknown => add(structuredClone(zero), value);
-    return this.combined(options, { create, merge: add, mergeCombiners: merge });
+    return this.combined(checkPartitionOptions("aggregateByKey", options), {
+      create,
+      merge: add,
+      mergeCombiners: merge,
+    });
   }
 
   combineByKey(
     functions: { readonly create: Call; readonly add: Call; readonly merge: Call },
-    options: PartitionOptions = {},
+    options?: PartitionOptions,
   ): this {
     const { create, add, merge } = functions;
     for (const fn of [create, add, merge]) checkFunction("combineByKey", fn);
-    return this.combined(options, { create, merge: add, mergeCombiners: merge });
+    return this.combined(checkPartitionOptions("combineByKey", options), { create, merge: add, mergeCombiners: merge });
   }
 
-  groupByKey(options: PartitionOptions = {}): this {
-    return this.gathered(options);
+  groupByKey(options?: PartitionOptions): this {
+    return this.gathered(checkPartitionOptions("groupByKey", options));
   }
 
-  cogroup(other: unknown, options: PartitionOptions = {}): this {
-    return this.cogrouped(checkRdd("cogroup", other), options);
+  cogroup(other: unknown, options?: PartitionOptions): this {
+    return this.cogrouped(checkRdd("cogroup", other), checkPartitionOptions("cogroup", options));
   }
 
-  join(other: unknown, options: PartitionOptions = {}): this {
-    return this.cogrouped(checkRdd("join", other), options).element("flatMap", ([key, [left, right]]: Grouped) =>
-      left.flatMap((one) => right.map((two) => [key, [one, two]])),
+  join(other: unknown, options?: PartitionOptions): this {
+    return this.cogrouped(checkRdd("join", other), checkPartitionOptions("join", options)).element(
+      "flatMap",
+      ([key, [left, right]]: Grouped) => left.flatMap((one) => right.map((two) => [key, [one, two]])),
     );
   }
 
-  leftOuterJoin(other: unknown, options: PartitionOptions = {}): this {
-    return this.cogrouped(checkRdd("leftOuterJoin", other), options).element(
+  leftOuterJoin(other: unknown, options?: PartitionOptions): this {
+    return this.cogrouped(checkRdd("leftOuterJoin", other), checkPartitionOptions("leftOuterJoin", options)).element(
       "flatMap",
       ([key, [left, right]]: Grouped) =>
         left.flatMap((one) => (right.length === 0 ? [undefined] : right).map((two) => [key, [one, two]])),
     );
   }
 
-  rightOuterJoin(other: unknown, options: PartitionOptions = {}): this {
-    return this.cogrouped(checkRdd("rightOuterJoin", other), options).element(
+  rightOuterJoin(other: unknown, options?: PartitionOptions): this {
+    return this.cogrouped(checkRdd("rightOuterJoin", other), checkPartitionOptions("rightOuterJoin", options)).element(
       "flatMap",
       ([key, [left, right]]: Grouped) =>
         (left.length === 0 ? [undefined] : left).flatMap((one) => right.map((two) => [key, [one, two]])),
     );
   }
 
-  fullOuterJoin(other: unknown, options: PartitionOptions = {}): this {
-    return this.cogrouped(checkRdd("fullOuterJoin", other), options).element(
+  fullOuterJoin(other: unknown, options?: PartitionOptions): this {
+    return this.cogrouped(checkRdd("fullOuterJoin", other), checkPartitionOptions("fullOuterJoin", options)).element(
       "flatMap",
       ([key, [left, right]]: Grouped) =>
         (left.length === 0 ? [undefined] : left).flatMap((one) =>
@@ -103,30 +109,31 @@ export class PairTransformationsHandle extends TransformationsHandle {
     );
   }
 
-  subtractByKey(other: unknown, options: PartitionOptions = {}): this {
-    return this.cogrouped(checkRdd("subtractByKey", other), options).element(
+  subtractByKey(other: unknown, options?: PartitionOptions): this {
+    return this.cogrouped(checkRdd("subtractByKey", other), checkPartitionOptions("subtractByKey", options)).element(
       "flatMap",
       ([key, [left, right]]: Grouped) => (right.length > 0 ? [] : left.map((value) => [key, value])),
     );
   }
 
   sortByKey(options: SortOptions = {}): this {
-    return this.sortBy((pair: unknown) => (pair as Pair)[0], options);
+    return this.sortBy((pair: unknown) => (pair as Pair)[0], checkSortOptions("sortByKey", options));
   }
 
   partitionBy(partitionCount: number, options: PartitionerOptions = {}): this {
-    return this.#exchanged("partitionBy", { partitionCount, ...options, isSorted: false });
+    return this.#exchanged("partitionBy", { partitionCount, options, isSorted: false });
   }
 
   repartitionAndSortWithinPartitions(partitionCount: number, options: PartitionerOptions = {}): this {
-    return this.#exchanged("repartitionAndSortWithinPartitions", { partitionCount, ...options, isSorted: true });
+    return this.#exchanged("repartitionAndSortWithinPartitions", { partitionCount, options, isSorted: true });
   }
 
   #exchanged(
     operation: string,
-    parts: PartitionerOptions & { readonly partitionCount: number; readonly isSorted: boolean },
+    parts: { readonly partitionCount: number; readonly options: PartitionerOptions; readonly isSorted: boolean },
   ): this {
-    const { partitionCount, partitioner, isSorted } = parts;
+    const { partitionCount, options, isSorted } = parts;
+    const { partitioner } = checkPartitionerOptions(operation, options);
     checkPartitionCount(operation, partitionCount, { isNeeded: true });
     if (partitioner !== undefined) checkFunction(operation, partitioner);
     return this.derive({ kind: "exchange", input: this.lineage, by: partitioner ?? "key", partitionCount, isSorted });

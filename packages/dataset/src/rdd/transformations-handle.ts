@@ -5,6 +5,7 @@ import type { PartitionOperator } from "./partition-steps.ts";
 import { RddHandle } from "./rdd-handle.ts";
 import { keepPlaceOf, type StorageLevel } from "./storage-level.ts";
 import type { PartitionOptions, SampleOptions, SortOptions } from "./transformations.ts";
+import { checkPartitionOptions, checkSampleOptions, checkSortOptions } from "./rdd-options.ts";
 
 type Call = (...args: unknown[]) => unknown;
 type Pair = readonly [unknown, unknown];
@@ -50,10 +51,10 @@ export class TransformationsHandle extends RddHandle {
     return this.element("map", (element: unknown) => [fn(element), element]);
   }
 
-  distinct(options: PartitionOptions = {}): this {
+  distinct(options?: PartitionOptions): this {
     const firstOf = (first: unknown): unknown => first;
     return this.element("map", (element: unknown) => [element, null])
-      .combined(options, { merge: firstOf })
+      .combined(checkPartitionOptions("distinct", options), { merge: firstOf })
       .element("map", (pair: Pair) => pair[0]);
   }
 
@@ -61,15 +62,15 @@ export class TransformationsHandle extends RddHandle {
     return this.derive({ kind: "union", inputs: [this.lineage, checkRdd("union", other).lineage] });
   }
 
-  intersection(other: unknown, options: PartitionOptions = {}): this {
-    const both = this.#grouped("intersection", other, options);
+  intersection(other: unknown, options?: PartitionOptions): this {
+    const both = this.#grouped("intersection", other, checkPartitionOptions("intersection", options));
     return both
       .element("filter", ([, [left, right]]: Grouped) => left.length > 0 && right.length > 0)
       .element("map", ([key]: Grouped) => key);
   }
 
-  subtract(other: unknown, options: PartitionOptions = {}): this {
-    const both = this.#grouped("subtract", other, options);
+  subtract(other: unknown, options?: PartitionOptions): this {
+    const both = this.#grouped("subtract", other, checkPartitionOptions("subtract", options));
     return both.element("flatMap", ([key, [left, right]]: Grouped) => (right.length > 0 ? [] : left.map(() => key)));
   }
 
@@ -89,7 +90,8 @@ export class TransformationsHandle extends RddHandle {
     return this.derive({ kind: "zipWithUniqueId", input: this.lineage });
   }
 
-  sample(fraction: number, { withReplacement = false, seed = 0 }: SampleOptions = {}): this {
+  sample(fraction: number, options?: SampleOptions): this {
+    const { withReplacement = false, seed = 0 } = checkSampleOptions("sample", options);
     checkFraction("sample", fraction, withReplacement ? Infinity : 1);
     checkSeed("sample", seed);
     return this.derive({ kind: "sample", input: this.lineage, from: 0, to: fraction, withReplacement, seed });
@@ -110,15 +112,18 @@ export class TransformationsHandle extends RddHandle {
     });
   }
 
-  sortBy(key: Call, { ascending = true, partitionCount }: SortOptions = {}): this {
+  sortBy(key: Call, options?: SortOptions): this {
+    const { ascending = true, partitionCount } = checkSortOptions("sortBy", options);
     checkFunction("sortBy", key);
     checkPartitionCount("sortBy", partitionCount);
     return this.derive({ kind: "sortBy", input: this.lineage, key, isAscending: ascending, partitionCount });
   }
 
-  groupBy(fn: Call, options: PartitionOptions = {}): this {
+  groupBy(fn: Call, options?: PartitionOptions): this {
     checkFunction("groupBy", fn);
-    return this.element("map", (element: unknown) => [fn(element), element]).gathered(options);
+    return this.element("map", (element: unknown) => [fn(element), element]).gathered(
+      checkPartitionOptions("groupBy", options),
+    );
   }
 
   pipe(command: string, args: readonly string[] = []): this {
@@ -160,7 +165,6 @@ export class TransformationsHandle extends RddHandle {
 
   /** Combines the values of each key, before the shuffle and after it. */
   protected combined({ partitionCount }: PartitionOptions, functions: Combination): this {
-    checkPartitionCount("a shuffle", partitionCount);
     const { create, merge, mergeCombiners = merge } = functions;
     const node = { kind: "combineByKey", input: this.lineage, create, mergeValue: merge, mergeCombiners } as const;
     return this.derive({ ...node, mapSide: true, partitionCount });
@@ -168,7 +172,6 @@ export class TransformationsHandle extends RddHandle {
 
   /** Collects all values of each key. Combining before the shuffle would not reduce the data. */
   protected gathered({ partitionCount }: PartitionOptions): this {
-    checkPartitionCount("a shuffle", partitionCount);
     const create = (value: unknown): unknown[] => [value];
     const mergeValue = (values: unknown[], value: unknown): unknown[] => {
       values.push(value);
@@ -183,7 +186,6 @@ export class TransformationsHandle extends RddHandle {
   }
 
   protected cogrouped(other: RddHandle, { partitionCount }: PartitionOptions): this {
-    checkPartitionCount("a shuffle", partitionCount);
     return this.derive({ kind: "cogroup", inputs: [this.lineage, other.lineage], partitionCount });
   }
 

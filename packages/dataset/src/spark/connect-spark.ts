@@ -8,6 +8,7 @@ import type { DataFrame } from "../frame/data-frame.ts";
 import { createFrameSource, type FrameSource } from "../frame/frame-source.ts";
 import type { Struct } from "../frame/schema.ts";
 import { shorten } from "../base/shorten.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { openChannel, type SparkTls, type SparkToken } from "./channel.ts";
 import { clusterFunction, type ClusterFunctions } from "./cluster-function.ts";
 import { parseConnectionString, type SparkAddress } from "./connection-string.ts";
@@ -56,6 +57,17 @@ export interface Spark extends FrameSource, ClusterFunctions, AsyncDisposable {
   close(): Promise<void>;
 }
 
+const checkSparkOptions: OptionChecker<SparkOptions> = optionChecker<SparkOptions>(
+  { token: true, tls: true, timeZone: true, settings: true, reconnectMs: true },
+  { aliases: { config: "settings", conf: "settings" } },
+);
+
+const checkTls: OptionChecker<SparkTls> = optionChecker<SparkTls>({ ca: true, cert: true, key: true });
+
+const checkLoadOptions: OptionChecker<Partial<Record<keyof SourceReadOptions<Row>, unknown>>> = optionChecker<
+  Partial<Record<keyof SourceReadOptions<Row>, unknown>>
+>({ schema: true, options: true });
+
 /**
  * Connects to a cluster of Apache Spark 4 through Spark Connect. The frames are those of `createContext`, so that one program runs on
  * both. Default address: the variable `SPARK_REMOTE`.
@@ -67,6 +79,8 @@ export async function connectSpark(
   address: string = env["SPARK_REMOTE"] ?? "",
   options: SparkOptions = {},
 ): Promise<Spark> {
+  const { tls } = checkSparkOptions("connectSpark", options);
+  if (typeof tls === "object") checkTls("the option tls of connectSpark", tls);
   if (address === "")
     throw new DatasetError(
       "invalid-argument",
@@ -150,11 +164,10 @@ function createSpark(session: SparkSession, version: string): Spark {
       if (source.catalog.tableExists(name)) return source.table(name) as F;
       return external<F>({ paths: [name], options: {} }, schema);
     },
-    load: <F>(
-      format: string,
-      paths: string | readonly string[],
-      { schema, options = {} }: SourceReadOptions<Row> = {},
-    ): F => external<F>({ provider: format, paths: typeof paths === "string" ? [paths] : paths, options }, schema),
+    load: <F>(format: string, paths: string | readonly string[], given?: SourceReadOptions<Row>): F => {
+      const { schema, options = {} } = checkLoadOptions("load", given);
+      return external<F>({ provider: format, paths: typeof paths === "string" ? [paths] : paths, options }, schema);
+    },
     function: clusterFunction,
     close,
     [Symbol.asyncDispose]: close,

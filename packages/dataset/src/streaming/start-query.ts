@@ -4,7 +4,6 @@ import { entryName } from "../files/location.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
 import { typeText, type Schema } from "../plan/data-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { shorten } from "../base/shorten.ts";
 import { memoryBatchLog, openBatchLog, type BatchLog } from "./batch-log.ts";
 import { checkStream } from "./check-stream.ts";
 import { checkTexts } from "./check-texts.ts";
@@ -15,8 +14,7 @@ import { analyzeStream, walkStream, type StreamPlan } from "./stream-plan.ts";
 import type { StreamOptions, StreamQuery } from "./stream-query.ts";
 import type { OutputMode, StreamSink } from "./stream-sink.ts";
 import { sinkOf } from "./sinks/sink-of.ts";
-
-const modes: readonly OutputMode[] = ["append", "update", "complete"];
+import { checkStreamOptions, outputModes } from "./check-stream-options.ts";
 
 /** Parts of a query that tests replace. */
 export interface TestHooks {
@@ -32,14 +30,8 @@ export async function startQuery(
   { target, options }: { readonly target: unknown; readonly options: StreamOptions },
   { reached, wholeRowsMax }: TestHooks = {},
 ): Promise<StreamQuery> {
+  checkStreamOptions(options);
   const { mode = "append", checkpoint } = options;
-  if (!modes.includes(mode))
-    throw new DatasetError("invalid-argument", `the mode is ${shorten(mode)}; it must be one of ${modes.join(", ")}`);
-  if (!["smallest", "largest"].includes(options.watermark ?? "smallest"))
-    throw new DatasetError(
-      "invalid-argument",
-      `the option watermark is ${shorten(options.watermark)}; it must be smallest or largest`,
-    );
   const plan = await analyzeStream(session, node);
   checkStream(plan, mode);
   await checkTexts(session, plan);
@@ -71,7 +63,7 @@ function sourcesOf(plan: StreamPlan, checkpoint: string | undefined): readonly Q
   return [...sources.values()];
 }
 
-function checkSink({ modes: supported = modes }: StreamSink, mode: OutputMode): void {
+function checkSink({ modes: supported = outputModes }: StreamSink, mode: OutputMode): void {
   if (supported.includes(mode)) return;
   throw new DatasetError("invalid-plan", `this sink supports only the mode ${supported.join(" or ")}, not ${mode}`);
 }

@@ -15,12 +15,12 @@ export type StreamTrigger =
 
 /** Options of a query on a stream. */
 export interface StreamOptions {
-  /** Default: `append`. */
+  /** Default: `append`. Spark: `outputMode`. */
   readonly mode?: OutputMode;
   readonly trigger?: StreamTrigger;
   /**
    * Directory for the progress and the state of the query. If the program starts again, the query continues where it
-   * stopped. Without it, the query starts from the beginning.
+   * stopped. Without it, the query starts from the beginning. Spark: `checkpointLocation`.
    */
   readonly checkpoint?: string;
   /**

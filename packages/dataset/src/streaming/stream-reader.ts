@@ -4,6 +4,7 @@ import type { AnyFrame, Row, RowOf, Shape } from "../frame/column-types.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import {
+  checkReadOptions,
   createFrameReader,
   type CsvReadOptions,
   type FrameReader,
@@ -15,6 +16,7 @@ import { t, struct, type Struct } from "../frame/schema.ts";
 import type { Timestamp } from "../frame/rows/values.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { shorten } from "../base/shorten.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { fileSource } from "./sources/file-source.ts";
 import { iterableSource } from "./sources/iterable-source.ts";
 import { queueSource } from "./sources/queue-source.ts";
@@ -25,7 +27,7 @@ import type { StreamSource } from "./stream-source.ts";
 
 /** Options of streams from files. */
 export interface FileStreamOptions {
-  /** Maximum number of files in one batch. Default: no limit. */
+  /** Maximum number of files in one batch. Default: no limit. Spark: `maxFilesPerTrigger`. */
   readonly filesPerBatch?: number;
 }
 
@@ -62,6 +64,20 @@ export interface StreamQueue<S extends Shape> {
 
 const lines = struct({ value: t.string });
 const ticks = struct({ timestamp: t.timestamp, value: t.long });
+
+const checkAddress: OptionChecker<SocketAddress> = optionChecker<SocketAddress>(
+  { host: true, port: true },
+  { aliases: { hostname: "host" } },
+);
+
+interface RateOptions {
+  readonly rowsPerSecond: number;
+}
+
+const checkRateOptions: OptionChecker<RateOptions> = optionChecker<RateOptions>(
+  { rowsPerSecond: true },
+  { bare: "rowsPerSecond" },
+);
 
 /**
  * Creates streams for a context.
@@ -104,14 +120,20 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
   };
   const files =
     (format: "json" | "csv" | "parquet" | "text") =>
-    <F>(directory: string, { filesPerBatch = Infinity, ...options }: FileStreamOptions = {}): F => {
+    <F>(directory: string, given: FileStreamOptions = {}): F => {
+      const options = checkReadOptions(`stream(…).${format}`, {
+        format,
+        options: given,
+        otherNames: { filesPerBatch: true },
+      });
+      const { filesPerBatch = Infinity } = given;
       const columns = format === "text" ? lines.schema : declared(format);
       const reader = createFrameReader(session, columns) as FrameReader<Shape>;
       if (filesPerBatch !== Infinity && (!Number.isInteger(filesPerBatch) || filesPerBatch < 1))
         throw new DatasetError("invalid-argument", `filesPerBatch must be at least 1; it is ${shorten(filesPerBatch)}`);
       const open: (paths: readonly string[], own: object) => AnyFrame = reader[format];
       const read = (paths: readonly string[]): AnyFrame => open(paths, options);
-      // Wrong options fail here, not in the first batch.
+      // An invalid path fails here, not in the first batch.
       read([directory]);
       return frameOf(fileSource({ path: directory, filesPerBatch, read }), `${format} files of ${directory}`, columns);
     };
@@ -122,9 +144,9 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
     parquet: files("parquet"),
     text: files("text"),
     socket: (address: SocketAddress) =>
-      frameOf(socketLines(address), `lines of ${address.host}:${address.port}`, lines.schema),
-    rate: ({ rowsPerSecond }: { readonly rowsPerSecond: number }) =>
-      frameOf(rateSource(rowsPerSecond), "rate", ticks.schema),
+      frameOf(socketLines(checkAddress("socket", address)), `lines of ${address.host}:${address.port}`, lines.schema),
+    rate: (options: RateOptions) =>
+      frameOf(rateSource(checkRateOptions("rate", options).rowsPerSecond), "rate", ticks.schema),
     from(rows: AsyncIterable<object> | StreamSource) {
       const own = "columns" in rows ? (rows.columns as Struct<unknown> | undefined) : undefined;
       const columns = schema ?? own?.schema ?? declared("from");

@@ -1,4 +1,5 @@
 import { DatasetError } from "../base/dataset-error.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { jsonText } from "../frame/rows/json-rows.ts";
@@ -24,6 +25,11 @@ export interface ZnodeSink {
 /** Bytes of a request for each node, besides its name and data. */
 const nodeBytes = 64;
 
+const checkSinkOptions: OptionChecker<ZnodeSinkOptions<never>> = optionChecker<ZnodeSinkOptions<never>>(
+  { name: true, value: true, requestBytesMax: true },
+  { bare: "name" },
+);
+
 /**
  * Writes each batch exactly once, in a single transaction. The child `_batch` has the number of the last batch, so a repeated batch
  * is ignored, and a process that was replaced cannot write any more.
@@ -31,8 +37,14 @@ const nodeBytes = 64;
 export function znodeSink<R extends object = Record<string, unknown>>(
   client: ZnodeClient,
   path: string,
-  { name, value = jsonText, requestBytesMax = 1_000_000 }: ZnodeSinkOptions<R>,
+  { name, value, requestBytesMax }: ZnodeSinkOptions<R>,
+): ZnodeSink;
+export function znodeSink<R extends object>(
+  client: ZnodeClient,
+  path: string,
+  options: ZnodeSinkOptions<R>,
 ): ZnodeSink {
+  const { name, value = jsonText, requestBytesMax = 1_000_000 } = checkSinkOptions("znodeSink", options);
   const marker = `${path}/_batch`;
   let version = -1;
   let last = -1;

@@ -1,3 +1,4 @@
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { timestamp } from "../frame/rows/values.ts";
 import { News } from "../streaming/sources/news.ts";
 import type { StreamSource } from "../streaming/stream-source.ts";
@@ -32,6 +33,11 @@ const aheadMax = 1_000;
 /** How many nodes are read at once. */
 const readsMax = 64;
 
+const checkSourceOptions: OptionChecker<ZnodeSourceOptions> = optionChecker<ZnodeSourceOptions>(
+  { deletesRead: true },
+  { bare: "deletesRead", flags: ["deletesRead"] },
+);
+
 /**
  * Reads the children of a node: first all of them, then each child that is created or changed. If a child changes several times
  * between two batches, only its latest data is a row.
@@ -39,8 +45,14 @@ const readsMax = 64;
 export function znodeSource(
   client: ZnodeClient,
   path: string,
-  { deletesRead = false }: ZnodeSourceOptions = {},
+  { deletesRead }?: ZnodeSourceOptions,
+): StreamSource<ZnodeOffset>;
+export function znodeSource(
+  client: ZnodeClient,
+  path: string,
+  options?: ZnodeSourceOptions,
 ): StreamSource<ZnodeOffset> {
+  const { deletesRead = false } = checkSourceOptions("znodeSource", options);
   const closing = new AbortController();
   /** Names of the children that have changed; undefined: all must be read. */
   let changed: Set<string> | undefined;

@@ -241,8 +241,8 @@ test("a line of many megabytes is read", async () => {
 
 test("options are refused by name if they are unknown or have a wrong value", () => {
   const refused = (options: object) => expect(() => tutti.read.csv("x", options));
-  refused({ delimiter: ";" }).toThrow(/\[invalid-argument\].*'delimiter'.*separator/);
-  refused({ skipRows: -1 }).toThrow(/skipRows.*a number of lines/);
+  refused({ delimiter: ";" }).toThrow(/\[invalid-argument\] read.csv has no option delimiter \(use separator\)/);
+  refused({ skipRows: -1 }).toThrow(/skipRows must be a non-negative integer, got -1/);
   refused({ encoding: "klingon" }).toThrow(/'klingon' is no encoding/);
   refused({ decimal: ",", thousands: "," }).toThrow(/both/);
   refused({ dateFormat: "qq" }).toThrow(/the letters "qq"/);

@@ -1,6 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { parseDuration } from "../../plan/parse/parse-duration.ts";
 import { shorten } from "../../base/shorten.ts";
+import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import type { Column } from "../column.ts";
 import type { Int } from "../schema.ts";
 import type { Interval, Timestamp } from "../rows/values.ts";
@@ -252,6 +253,18 @@ export const toUtcTimestamp: Binary<Moment, string, Timestamp> = define("to_utc_
  */
 export const fromUtcTimestamp: Binary<Moment, string, Timestamp> = define("from_utc_timestamp");
 
+interface TimeWindowOptions {
+  readonly offset?: string | Interval;
+}
+
+const checkWindowOptions: OptionChecker<TimeWindowOptions> = optionChecker<TimeWindowOptions>(
+  { offset: true },
+  {
+    aliases: { startTime: "offset" },
+    foreign: { slide: { remedy: "use timeWindows" }, slideDuration: { remedy: "use timeWindows" } },
+  },
+);
+
 /**
  * The window of time that a moment is in, to group by. `width` is a text such as `10 minutes`, or an interval without months. Windows
  * count from 1970 in UTC, or from an `offset` after that. Spark: `window`.
@@ -270,8 +283,14 @@ export const fromUtcTimestamp: Binary<Moment, string, Timestamp> = define("from_
 export function timeWindow<const X extends Arg<Moment>>(
   time: X,
   width: string | Interval,
-  { offset = "0 seconds" }: { readonly offset?: string | Interval } = {},
+  { offset }?: { readonly offset?: string | Interval },
+): Column<TimeWindow | NullOf<X>, "window">;
+export function timeWindow<const X extends Arg<Moment>>(
+  time: X,
+  width: string | Interval,
+  options?: TimeWindowOptions,
 ): Column<TimeWindow | NullOf<X>, "window"> {
+  const { offset = "0 seconds" } = checkWindowOptions("timeWindow", options);
   const size = microsOf(width);
   if (size <= 0n) throw new DatasetError("invalid-argument", `a window of ${shorten(width)} has no width`);
   return call<TimeWindow | NullOf<X>>("time_window", time, size, microsOf(offset)).as("window");

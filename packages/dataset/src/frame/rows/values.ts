@@ -1,5 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
+import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 
 /** An exact decimal number: `unscaled` / 10^`scale`. */
 export interface Decimal {
@@ -183,6 +184,18 @@ function timestampOfText(text: string): Timestamp {
   return createTimestamp(BigInt(seconds) * 1000n + BigInt((match[2] ?? "").padEnd(6, "0")));
 }
 
+type IntervalParts = Parameters<typeof interval>[0];
+
+const checkUnits: OptionChecker<IntervalParts> = optionChecker<IntervalParts>({
+  years: true,
+  months: true,
+  weeks: true,
+  days: true,
+  hours: true,
+  minutes: true,
+  seconds: true,
+});
+
 /**
  * Creates an interval that can be added to dates and timestamps, such as `interval({ months: 1, days: -3 })`.
  *
@@ -210,7 +223,15 @@ export function interval(parts: {
   if (wrong !== undefined) {
     throw new DatasetError("invalid-argument", `an interval of ${shorten(wrong[1])} ${wrong[0]} is no whole number`);
   }
-  const { years = 0, months = 0, weeks = 0, days = 0, hours = 0, minutes = 0, seconds = 0 } = parts;
+  const {
+    years = 0,
+    months = 0,
+    weeks = 0,
+    days = 0,
+    hours = 0,
+    minutes = 0,
+    seconds = 0,
+  } = checkUnits("interval", parts);
   const micros = BigInt(hours * 3600 + minutes * 60) * 1_000_000n + BigInt(Math.round(seconds * 1e6));
   return createInterval({ months: years * 12 + months, days: weeks * 7 + days, micros });
 }

@@ -4,7 +4,9 @@ import type { Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { shorten } from "../../base/shorten.ts";
+import type { OptionChecker } from "../../base/option-checker.ts";
 import type { AddedBy, Estimator, FitOptions, HasColumns, WithColumns } from "../stage.ts";
+import { mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link crossValidate}. */
 export interface CrossValidationOptions<S extends Shape, N, M> extends FitOptions {
@@ -14,7 +16,7 @@ export interface CrossValidationOptions<S extends Shape, N, M> extends FitOption
   readonly evaluate: (predicted: DataFrame<WithColumns<S, AddedBy<M>>>) => Promise<number>;
   /** The best score. `lowest`: the score is an error. Default: `highest`. */
   readonly prefer?: "highest" | "lowest";
-  /** Number of parts of the rows. Each part evaluates models that were fitted on the others. Default: 3. */
+  /** Number of parts of the rows. Each part evaluates models that were fitted on the others. Default: 3. Spark: `numFolds`. */
   readonly foldCount?: number;
   /** The same seed and input give the same parts. Default: 42. */
   readonly seed?: number;
@@ -30,13 +32,36 @@ export interface CrossValidation<M> {
   readonly model: M;
 }
 
+type AnyOptions = Partial<Record<keyof CrossValidationOptions<Shape, unknown, unknown>, unknown>>;
+
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
+  candidates: true,
+  evaluate: true,
+  prefer: true,
+  foldCount: true,
+  seed: true,
+  signal: true,
+});
+
 /** Compares estimators on rows that they were not fitted on, and fits the best one on all rows. */
 export async function crossValidate<S extends Shape, N, M>(
   frame: DataFrame<S> & HasColumns<S, N>,
   options: CrossValidationOptions<S, N, M>,
 ): Promise<CrossValidation<M>> {
   planOf("crossValidate", frame);
-  const { candidates, evaluate, prefer = "highest", foldCount = 3, seed = 42, ...fitOptions } = options;
+  const {
+    candidates,
+    evaluate,
+    prefer = "highest",
+    foldCount = 3,
+    seed = 42,
+    ...fitOptions
+  } = checkNames("crossValidate", options);
+  if (prefer !== "highest" && prefer !== "lowest")
+    throw new DatasetError(
+      "invalid-argument",
+      `crossValidate: prefer must be "highest" or "lowest", got ${shorten(prefer)}`,
+    );
   if (!Array.isArray(candidates) || candidates.length === 0)
     throw new DatasetError(
       "invalid-argument",

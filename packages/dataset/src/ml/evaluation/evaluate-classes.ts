@@ -1,10 +1,12 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { numberColumn } from "../data/feature-columns.ts";
 import { emptyFrame } from "../data/read-moments.ts";
 import type { FeaturesAndLabel, FitOptions, HasColumns } from "../stage.ts";
+import { mlOptionChecker } from "../ml-options.ts";
 
 /** How often the predicted classes are right. */
 export interface ClassesScores {
@@ -14,14 +16,23 @@ export interface ClassesScores {
   readonly f1: number;
 }
 
+type ClassesOptions = FitOptions & { readonly label: string; readonly prediction?: string };
+
+const checkNames: OptionChecker<ClassesOptions> = mlOptionChecker<ClassesOptions>(
+  { label: true, prediction: true, signal: true },
+  { bare: "label" },
+);
+
 /** Compares the column `prediction`, or another one, with the label, for any number of classes. */
 export async function evaluateClasses<S extends Shape, const L extends string, const P extends string = "prediction">(
   frame: DataFrame<S> & HasColumns<S, FeaturesAndLabel<never, L | P>>,
   { label, prediction, signal }: FitOptions & { readonly label: L; readonly prediction?: P },
-): Promise<ClassesScores> {
+): Promise<ClassesScores>;
+export async function evaluateClasses(frame: unknown, options: ClassesOptions): Promise<ClassesScores> {
+  const { label, prediction, signal } = checkNames("evaluateClasses", options);
   planOf("evaluateClasses", frame);
   const names = [label, prediction ?? "prediction"] as const;
-  const pairs = (frame as unknown as DataFrame)
+  const pairs = (frame as DataFrame)
     .select(numberColumn(names[0]).as("label"), numberColumn(names[1]).as("prediction"))
     .groupBy("label", "prediction")
     .count();

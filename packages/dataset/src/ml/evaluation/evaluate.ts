@@ -1,3 +1,4 @@
+import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { checkTwoClasses } from "../data/read-classes.ts";
@@ -6,6 +7,7 @@ import { mergeMoments } from "../kernels/moments.ts";
 import { joinScores, type ClassScores } from "../kernels/scores.ts";
 import { emptyFrame } from "../data/read-moments.ts";
 import type { FeaturesAndLabel, FitOptions, HasColumns } from "../stage.ts";
+import { mlOptionChecker } from "../ml-options.ts";
 
 /** How far predictions are from the label. */
 export interface RegressionScores {
@@ -14,6 +16,13 @@ export interface RegressionScores {
   /** Share of the label's variance that the predictions explain. NaN: all rows have the same label. */
   readonly r2: number;
 }
+
+type RegressionOptions = FitOptions & { readonly label: string; readonly prediction?: string };
+
+const checkRegressionOptions: OptionChecker<RegressionOptions> = mlOptionChecker<RegressionOptions>(
+  { label: true, prediction: true, signal: true },
+  { bare: "label" },
+);
 
 /** Compares the column `prediction`, or another one, with the label. */
 export async function evaluateRegression<
@@ -24,6 +33,7 @@ export async function evaluateRegression<
   frame: DataFrame<S> & HasColumns<S, FeaturesAndLabel<never, L | P>>,
   options: FitOptions & { readonly label: L; readonly prediction?: P },
 ): Promise<RegressionScores> {
+  checkRegressionOptions("evaluateRegression", options);
   const names = [options.label, options.prediction ?? "prediction"];
   return await withBlocks({ frame, numbers: names }, options, async (blocks) => {
     const { rowCount, means, products } = mergeMoments(await blocks.run("errors", undefined), names.length);
@@ -42,6 +52,13 @@ export interface ClassificationScores {
   readonly accuracy: number;
 }
 
+type ClassificationOptions = FitOptions & { readonly label: string; readonly probability?: string };
+
+const checkClassificationOptions: OptionChecker<ClassificationOptions> = mlOptionChecker<ClassificationOptions>(
+  { label: true, probability: true, signal: true },
+  { bare: "label" },
+);
+
 /**
  * Compares the column `probability`, or another one, with the label, which is a boolean, or 0 and 1. This process needs 8 bytes of memory
  * for each row.
@@ -54,6 +71,7 @@ export async function evaluateClassification<
   frame: DataFrame<S> & HasColumns<S, FeaturesAndLabel<never, L | P>>,
   options: FitOptions & { readonly label: L; readonly probability?: P },
 ): Promise<ClassificationScores> {
+  checkClassificationOptions("evaluateClassification", options);
   const names = [options.probability ?? "probability", options.label];
   return await withBlocks({ frame, numbers: names, isKept: true }, options, async (blocks) => {
     await checkTwoClasses(blocks);

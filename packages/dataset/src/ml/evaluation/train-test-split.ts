@@ -3,20 +3,29 @@ import type { Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { shorten } from "../../base/shorten.ts";
+import type { OptionChecker } from "../../base/option-checker.ts";
+import { mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link trainTestSplit}. */
 export interface SplitOptions {
-  /** Probability of each row to be in `test`. Default: 0.25. */
+  /** Probability of each row to be in `test`. Default: 0.25. scikit-learn: `test_size`. */
   readonly testShare?: number;
   /** The same seed and input give the same parts. Default: 42. */
   readonly seed?: number;
 }
 
+const checkNames: OptionChecker<SplitOptions> = mlOptionChecker<SplitOptions>(
+  { testShare: true, seed: true },
+  { bare: "testShare" },
+);
+
 /** Splits the rows randomly: a part to fit models, and a part to evaluate them. */
 export function trainTestSplit<S extends Shape>(
   frame: DataFrame<S>,
-  { testShare = 0.25, seed }: SplitOptions = {},
-): { readonly train: DataFrame<S>; readonly test: DataFrame<S> } {
+  { testShare, seed }?: SplitOptions,
+): { readonly train: DataFrame<S>; readonly test: DataFrame<S> };
+export function trainTestSplit<S extends Shape>(frame: DataFrame<S>, options?: SplitOptions): unknown {
+  const { testShare = 0.25, seed } = checkNames("trainTestSplit", options);
   planOf("trainTestSplit", frame);
   if (!(testShare > 0 && testShare < 1))
     throw new DatasetError(

@@ -1,8 +1,10 @@
+import type { OptionChecker } from "../../base/option-checker.ts";
 import { checkModelData, createModel, numbersOf, type ModelData } from "../create-model.ts";
 import { checkFeatures, doubleOf, numberColumn } from "../data/feature-columns.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
 import { readMoments } from "../data/read-moments.ts";
 import type { Estimator, FitOptions, LabelValue, Model } from "../stage.ts";
+import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Plain data of a {@link ScalerModel}. */
 export interface ScalerModelData extends ModelData {
@@ -18,10 +20,15 @@ export interface ScalerModelData extends ModelData {
 export interface ScalerModel<F extends string = string>
   extends ScalerModelData, Model<{ readonly [K in F]: LabelValue }, { readonly [K in F]: number }, ScalerModelData> {}
 
+const checkNames: OptionChecker<{ readonly features: readonly string[] }> = mlOptionChecker<{
+  readonly features: readonly string[];
+}>({ features: true });
+
 /** Scales columns to a mean of 0 and a standard deviation of 1, and replaces them. Constant columns become 0. */
 export function standardScaler<const F extends string>(options: {
   readonly features: readonly F[];
 }): Estimator<{ readonly [K in F]: LabelValue }, ScalerModel<F>> {
+  checkNames("standardScaler", options);
   const features = checkFeatures("standardScaler", options.features);
   const kind = "standard-scaler";
   const modelOf = (means: readonly number[], deviations: readonly number[]): ScalerModel<F> => {
@@ -32,7 +39,8 @@ export function standardScaler<const F extends string>(options: {
     return createModel({ kind, features, means, deviations }, () => Object.fromEntries(scaled));
   };
   const estimator = {
-    async fit(frame: unknown, fitOptions: FitOptions = {}): Promise<ScalerModel<F>> {
+    async fit(frame: unknown, given?: FitOptions): Promise<ScalerModel<F>> {
+      const fitOptions = checkFitOptions("fit", given);
       const { means, products, rowCount } = await withBlocks({ frame, numbers: features }, fitOptions, (blocks) =>
         readMoments(blocks, true),
       );

@@ -1,18 +1,20 @@
+import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Int } from "../../frame/schema.ts";
 import { checkModelData, createModel, type ModelData } from "../create-model.ts";
 import { checkUnseen, labelIndex, labelsOf, readLabels, type Unseen } from "../data/read-labels.ts";
 import type { Estimator, FitOptions, Model } from "../stage.ts";
+import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Values of a column with labels. */
 export type LabelText = string | number | bigint | boolean;
 
 /** Options of {@link stringIndexer} and `oneHotEncoder`. */
 export interface LabelOptions<C extends string, O extends string, U extends Unseen> {
-  /** Column with the labels. */
+  /** Column with the labels. Spark: `inputCol`. */
   readonly column: C;
-  /** Name of the new column. */
+  /** Name of the new column. Spark: `outputCol`. */
   readonly output: O;
-  /** Treatment of NULL, and of labels that the rows of `fit` did not have. Default: `error`. */
+  /** Treatment of NULL, and of labels that the rows of `fit` did not have. Default: `error`. Spark: `handleInvalid`. */
   readonly unseen?: U;
 }
 
@@ -34,10 +36,15 @@ export interface StringIndexerModel<C extends string, O extends string, U extend
     StringIndexerModelData,
     Model<{ readonly [K in C]: LabelText }, { readonly [K in O]: Int | NullOf<U> }, StringIndexerModelData> {}
 
+const checkNames: OptionChecker<LabelOptions<string, string, Unseen>> = mlOptionChecker<
+  LabelOptions<string, string, Unseen>
+>({ column: true, output: true, unseen: true });
+
 /** Replaces labels by numbers from 0. The most frequent label is 0. Use it for trees, and for a label that is a text. */
 export function stringIndexer<const C extends string, const O extends string, const U extends Unseen = "error">(
   options: LabelOptions<C, O, U>,
 ): Estimator<{ readonly [K in C]: LabelText }, StringIndexerModel<C, O, U>> {
+  checkNames("stringIndexer", options);
   const { column, output, unseen = "error" } = options;
   checkUnseen("stringIndexer", unseen);
   const kind = "string-indexer";
@@ -45,7 +52,7 @@ export function stringIndexer<const C extends string, const O extends string, co
     createModel({ kind, column, output, labels }, () => ({ [output]: labelIndex(column, labels, unseen) }));
   const estimator = {
     fit: async (frame: unknown, fitOptions: FitOptions = {}): Promise<StringIndexerModel<C, O, U>> =>
-      modelOf(await readLabels(frame, { name: column, unseen }, fitOptions)),
+      modelOf(await readLabels(frame, { name: column, unseen }, checkFitOptions("fit", fitOptions))),
     load: (data: unknown): StringIndexerModel<C, O, U> =>
       modelOf(labelsOf(checkModelData(data, { kind, column, output }))),
   };

@@ -1,4 +1,5 @@
 import { checkCount } from "../../base/check-argument.ts";
+import type { OptionChecker } from "../../base/option-checker.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { arrayDistinct, explode } from "../../frame/functions/collection-functions.ts";
@@ -9,6 +10,7 @@ import { checkModelData, createModel, numbersOf, type ModelData } from "../creat
 import { labelsOf } from "../data/read-labels.ts";
 import { emptyFrame } from "../data/read-moments.ts";
 import type { Estimator, FitOptions, Model } from "../stage.ts";
+import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link tfIdf}. */
 export interface TfIdfOptions<C extends string, O extends string> {
@@ -16,7 +18,7 @@ export interface TfIdfOptions<C extends string, O extends string> {
   readonly column: C;
   /** Name of the new column, with a vector. */
   readonly output: O;
-  /** Maximum number of words that count: those that are in most rows. The vectors have as many entries. Default: 1000. */
+  /** Maximum number of words that count: those that are in most rows. The vectors have as many entries. Default: 1000. Spark: `vocabSize`. */
   readonly wordsMax?: number;
 }
 
@@ -37,6 +39,12 @@ export interface TfIdfModel<C extends string, O extends string>
     TfIdfModelData,
     Model<{ readonly [K in C]: readonly string[] }, { readonly [K in O]: readonly number[] }, TfIdfModelData> {}
 
+const checkNames: OptionChecker<TfIdfOptions<string, string>> = mlOptionChecker<TfIdfOptions<string, string>>({
+  column: true,
+  output: true,
+  wordsMax: true,
+});
+
 /**
  * Turns lists of words into vectors: how often each word occurs, times its weight, scaled to length 1. The weight of a word that is in
  * `n` of `N` rows is `ln((1 + N) / (1 + n)) + 1`, as in scikit-learn. The model computes the
@@ -45,6 +53,7 @@ export interface TfIdfModel<C extends string, O extends string>
 export function tfIdf<const C extends string, const O extends string>(
   options: TfIdfOptions<C, O>,
 ): Estimator<{ readonly [K in C]: readonly string[] }, TfIdfModel<C, O>> {
+  checkNames("tfIdf", options);
   const { column, output, wordsMax = 1000 } = options;
   checkCount("tfIdf with wordsMax", wordsMax);
   const kind = "tf-idf";
@@ -54,7 +63,8 @@ export function tfIdf<const C extends string, const O extends string>(
       return { [output]: weigh(col<readonly string[]>(column)) };
     });
   const estimator = {
-    async fit(frame: unknown, { signal }: FitOptions = {}): Promise<TfIdfModel<C, O>> {
+    async fit(frame: unknown, given?: FitOptions): Promise<TfIdfModel<C, O>> {
+      const { signal } = checkFitOptions("fit", given);
       planOf("fit", frame);
       const lists = (frame as DataFrame).select(col<readonly string[]>(column).as("words"));
       const rowCount = await lists.count(signal && { signal });

@@ -1,12 +1,14 @@
 import { checkCount, checkFraction, checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
+import type { OptionChecker } from "../../base/option-checker.ts";
 import { checkModelData, createModelFrom, numbersOf, type ModelData } from "../create-model.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
 import { findFactors } from "./find-factors.ts";
 import { numberRatings, readIds, type RatingId } from "./read-ratings.ts";
 import { addRatings } from "./rating-column.ts";
 import type { Estimator, FitOptions, LabelValue, Model } from "../stage.ts";
+import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link als}. */
 export interface AlsOptions<U extends string, I extends string, R extends string> {
@@ -17,9 +19,9 @@ export interface AlsOptions<U extends string, I extends string, R extends string
   readonly rating: R;
   /** Number of factors that describe each user and item. Default: 10. */
   readonly rank?: number;
-  /** Number of rounds. Each finds the users' factors and then the items'. After ten, one start in ten is still far from the best factors. Default: 20. */
+  /** Number of rounds. Each finds the users' factors and then the items'. After ten, one start in ten is still far from the best factors. Default: 20. Spark: `maxIter`. */
   readonly rounds?: number;
-  /** Penalty on the squares of the factors, above 0, times the number of ratings. Default: 0.1. */
+  /** Penalty on the squares of the factors, above 0, times the number of ratings. Default: 0.1. Spark: `regParam`. */
   readonly ridge?: number;
   /**
    * For counts instead of ratings (implicit feedback), such as how often a user has played a song. Predicts from 0 to 1 whether a user
@@ -53,11 +55,21 @@ export interface AlsModel<U extends string = string, I extends string = string>
   recommend(user: RatingId, count?: number): readonly { readonly item: RatingId; readonly prediction: number }[];
 }
 
+const defaultRidge = 0.1;
+
+const checkNames: OptionChecker<AlsOptions<string, string, string>> = mlOptionChecker<
+  AlsOptions<string, string, string>
+>(
+  { user: true, item: true, rating: true, rank: true, rounds: true, ridge: true, alpha: true, seed: true },
+  { foreign: { regParam: { use: "ridge", isHarmful: (value) => ![0, defaultRidge].includes(Number(value)) } } },
+);
+
 /** Recommends items to users by the ratings of users with a similar taste: alternating least squares. */
 export function als<const U extends string, const I extends string, const R extends string>(
   options: AlsOptions<U, I, R>,
 ): Estimator<Pairs<U, I> & { readonly [K in R]: LabelValue }, AlsModel<U, I>> {
-  const { user, item, rating, rank = 10, rounds = 20, ridge = 0.1, alpha, seed = 0 } = options;
+  checkNames("als", options);
+  const { user, item, rating, rank = 10, rounds = 20, ridge = defaultRidge, alpha, seed = 0 } = options;
   checkSeed("als", seed);
   checkCount("als with rounds", rounds - 1);
   checkCount("als with rank", rank - 1);
@@ -71,7 +83,8 @@ export function als<const U extends string, const I extends string, const R exte
     return Object.freeze({ ...model, recommend: (id: RatingId, count?: number) => recommend(data, id, count) });
   };
   const estimator = {
-    async fit(frame: unknown, fitOptions: FitOptions = {}): Promise<AlsModel<U, I>> {
+    async fit(frame: unknown, given?: FitOptions): Promise<AlsModel<U, I>> {
+      const fitOptions = checkFitOptions("fit", given);
       const users = await readIds(frame, user, fitOptions);
       const items = await readIds(frame, item, fitOptions);
       const read = { frame: numberRatings(frame, { user, item, rating }), numbers: ["user", "item", "rating"] };

@@ -5,22 +5,25 @@ import { lit, when } from "../../frame/functions/core-functions.ts";
 import { arrayMin } from "../../frame/functions/collection-functions.ts";
 import { array, namedStruct } from "../../frame/functions/special-functions.ts";
 import { shorten } from "../../base/shorten.ts";
+import type { OptionChecker } from "../../base/option-checker.ts";
 import { chooseCenters } from "./choose-centers.ts";
 import { createModel, featuresOf, numbersOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
 import { checkFeatures, doubleOf, featureColumns, sumOfColumns, type FeatureList } from "../data/feature-columns.ts";
 import { withBlocks, type FeatureBlocks } from "../data/feature-blocks.ts";
 import type { AssignedRows } from "../kernels/clusters.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
+import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link kMeans}. */
 export interface KMeansOptions<F extends string> {
   readonly features: readonly F[];
+  /** Number of clusters. Spark: `k`. */
   readonly clusterCount: number;
   /** The same seed, rows and partitions give the same clusters. Default: 0. */
   readonly seed?: number;
-  /** Maximum number of rounds. Default: 100. */
+  /** Maximum number of rounds. Default: 100. Spark: `maxIter`. */
   readonly rounds?: number;
-  /** Stops when a round reduces the cost by less than this part of it. Default: 1e-6. */
+  /** Stops when a round reduces the cost by less than this part of it. Default: 1e-6. Spark: `tol`. */
   readonly tolerance?: number;
 }
 
@@ -37,10 +40,19 @@ export interface KMeansModelData extends FeatureData {
 export interface KMeansModel<F extends string = string>
   extends KMeansModelData, Model<FeaturesAndLabel<F>, { readonly cluster: number }, KMeansModelData> {}
 
+const checkNames: OptionChecker<KMeansOptions<string>> = mlOptionChecker<KMeansOptions<string>>({
+  features: true,
+  clusterCount: true,
+  seed: true,
+  rounds: true,
+  tolerance: true,
+});
+
 /** Finds clusters of rows that are near each other: a start by k-means++, and rounds of Lloyd's algorithm. */
 export function kMeans<const F extends string>(
   options: KMeansOptions<F>,
 ): Estimator<FeaturesAndLabel<F>, KMeansModel<F>> {
+  checkNames("kMeans", options);
   const features = checkFeatures("kMeans", options.features);
   const { clusterCount, seed = 0, rounds = 100, tolerance = 1e-6 } = options;
   if (!Number.isSafeInteger(clusterCount) || clusterCount < 1)
@@ -55,7 +67,8 @@ export function kMeans<const F extends string>(
   const modelOf = (list: FeatureList, { centers, costs }: Pick<KMeansModelData, "centers" | "costs">): KMeansModel<F> =>
     createModel({ kind, ...list, centers, costs }, () => ({ cluster: clusterColumn(list, centers) }));
   const estimator = {
-    async fit(frame: unknown, fitOptions: FitOptions = {}): Promise<KMeansModel<F>> {
+    async fit(frame: unknown, given?: FitOptions): Promise<KMeansModel<F>> {
+      const fitOptions = checkFitOptions("fit", given);
       return await withBlocks({ frame, features, isKept: true }, fitOptions, async (blocks) => {
         const start = await chooseCenters(blocks, { clusterCount, seed });
         const { centers, costs } = await moveCenters(blocks, start, { rounds, tolerance });

@@ -1,3 +1,4 @@
+import type { OptionChecker } from "../../base/option-checker.ts";
 import { checkRidge, createModel, featuresOf, numberOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
 import { checkFeatures, linearColumn, type FeatureList } from "../data/feature-columns.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
@@ -5,14 +6,15 @@ import type { Moments } from "../kernels/moments.ts";
 import { dependentColumn, readMoments } from "../data/read-moments.ts";
 import { solveSymmetric } from "../kernels/solve-symmetric.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
+import { checkFitOptions, mlOptionChecker, regParam } from "../ml-options.ts";
 
 /** Options of {@link linearRegression}. */
 export interface LinearRegressionOptions<F extends string, L extends string> {
-  /** Columns to predict from. */
+  /** Columns to predict from. Spark: `featuresCol`. */
   readonly features: readonly F[];
-  /** Column to predict. */
+  /** Column to predict. Spark: `labelCol`. */
   readonly label: L;
-  /** Penalty on the sum of the squared coefficients, as `alpha` of scikit-learn's `Ridge`. Default: 0. */
+  /** Penalty on the sum of the squared coefficients, as `alpha` of scikit-learn's `Ridge`. Default: 0. Spark: `regParam`, on another scale. */
   readonly ridge?: number;
 }
 
@@ -27,6 +29,10 @@ export interface LinearModelData extends FeatureData {
 /** Adds the column `prediction`. */
 export interface LinearModel<F extends string = string>
   extends LinearModelData, Model<FeaturesAndLabel<F>, { readonly prediction: number }, LinearModelData> {}
+
+const checkNames: OptionChecker<LinearRegressionOptions<string, string>> = mlOptionChecker<
+  LinearRegressionOptions<string, string>
+>({ features: true, label: true, ridge: true }, { foreign: { regParam } });
 
 /**
  * Predicts a number as a weighted sum of columns, with the least squared error.
@@ -49,6 +55,7 @@ export interface LinearModel<F extends string = string>
 export function linearRegression<const F extends string, const L extends string>(
   options: LinearRegressionOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, LinearModel<F>> {
+  checkNames("linearRegression", options);
   const { label, ridge = 0 } = options;
   const features = checkFeatures("linearRegression", options.features);
   checkRidge("linearRegression", ridge);
@@ -58,7 +65,8 @@ export function linearRegression<const F extends string, const L extends string>
     return createModel(data, () => ({ prediction: linearColumn(list, data) }));
   };
   const estimator = {
-    async fit(frame: unknown, fitOptions: FitOptions = {}): Promise<LinearModel<F>> {
+    async fit(frame: unknown, given?: FitOptions): Promise<LinearModel<F>> {
+      const fitOptions = checkFitOptions("fit", given);
       return await withBlocks({ frame, features, numbers: [label] }, fitOptions, async (blocks) => {
         const moments = await readMoments(blocks);
         const coefficients = solveLeastSquares(moments, blocks.names.slice(0, -1), ridge);

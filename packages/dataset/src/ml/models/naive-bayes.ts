@@ -2,6 +2,7 @@ import { checkFraction } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Column } from "../../frame/column.ts";
 import { shorten } from "../../base/shorten.ts";
+import type { OptionChecker } from "../../base/option-checker.ts";
 import { addClassesOfLogs, type ClassColumns } from "../data/class-columns.ts";
 import { createModelFrom, featuresOf, numbersOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
 import {
@@ -16,6 +17,7 @@ import { withBlocks } from "../data/feature-blocks.ts";
 import { mergeMoments, type Moments } from "../kernels/moments.ts";
 import { readClasses } from "../data/read-classes.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
+import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /**
  * How the features of a class are distributed. `counts`: numbers from 0 that add up, such as counts of words (multinomial). `normal`: any
@@ -28,6 +30,7 @@ export interface NaiveBayesOptions<F extends string, L extends string> {
   readonly features: readonly F[];
   /** Column with the class, which is a boolean or a number. */
   readonly label: L;
+  /** Spark: `modelType`. */
   readonly distribution: BayesFeatures;
   /**
    * Added to each count, so that a word which a class did not have is possible (`counts`), or the part of the largest variance that is added to
@@ -54,10 +57,15 @@ export interface NaiveBayesModelData extends FeatureData {
 export interface NaiveBayesModel<F extends string = string>
   extends NaiveBayesModelData, Model<FeaturesAndLabel<F>, ClassColumns, NaiveBayesModelData> {}
 
+const checkNames: OptionChecker<NaiveBayesOptions<string, string>> = mlOptionChecker<NaiveBayesOptions<string, string>>(
+  { features: true, label: true, distribution: true, smoothing: true },
+);
+
 /** Predicts classes as if the features did not depend on each other. It reads the rows once. */
 export function naiveBayes<const F extends string, const L extends string>(
   options: NaiveBayesOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, NaiveBayesModel<F>> {
+  checkNames("naiveBayes", options);
   const { label, distribution } = options;
   const features = checkFeatures("naiveBayes", options.features);
   const given: unknown = distribution;
@@ -76,7 +84,8 @@ export function naiveBayes<const F extends string, const L extends string>(
     );
   };
   const estimator = {
-    async fit(frame: unknown, fitOptions: FitOptions = {}): Promise<NaiveBayesModel<F>> {
+    async fit(frame: unknown, given?: FitOptions): Promise<NaiveBayesModel<F>> {
+      const fitOptions = checkFitOptions("fit", given);
       return await withBlocks({ frame, features, numbers: [label], isKept: true }, fitOptions, async (blocks) => {
         const classes = await readClasses(blocks);
         const { names } = blocks;

@@ -1,11 +1,15 @@
+import type { OptionChecker } from "../../base/option-checker.ts";
 import type { ClassColumns } from "../data/class-columns.ts";
 import type { Estimator, FeaturesAndLabel, Model } from "../stage.ts";
 import {
   createTreeEstimator,
+  maxDepth,
+  treeNames,
   type ClassTreeData,
   type RegressionTreeData,
   type TreeOptions,
 } from "./tree-estimator.ts";
+import { mlOptionChecker } from "../ml-options.ts";
 
 /** A tree or a forest that predicts classes. Adds their probabilities, and the most probable class. */
 export interface TreeClassifier<F extends string = string>
@@ -15,10 +19,15 @@ export interface TreeClassifier<F extends string = string>
 export interface TreeRegressor<F extends string = string>
   extends RegressionTreeData, Model<FeaturesAndLabel<F>, { readonly prediction: number }, RegressionTreeData> {}
 
+const checkNames: OptionChecker<TreeOptions<string, string>> = mlOptionChecker<TreeOptions<string, string>>(treeNames, {
+  foreign: { maxDepth },
+});
+
 /** Predicts a class by questions such as “is the distance at most 500?”. */
 export function decisionTreeClassifier<const F extends string, const L extends string>(
   options: TreeOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, TreeClassifier<F>> {
+  checkNames("decisionTreeClassifier", options);
   return createTreeEstimator({
     operation: "decisionTreeClassifier",
     kind: "decision-tree-classifier",
@@ -31,6 +40,7 @@ export function decisionTreeClassifier<const F extends string, const L extends s
 export function decisionTreeRegressor<const F extends string, const L extends string>(
   options: TreeOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, TreeRegressor<F>> {
+  checkNames("decisionTreeRegressor", options);
   return createTreeEstimator({
     operation: "decisionTreeRegressor",
     kind: "decision-tree-regressor",

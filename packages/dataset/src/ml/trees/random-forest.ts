@@ -1,22 +1,29 @@
 import { checkSeed } from "../../base/check-argument.ts";
+import type { OptionChecker } from "../../base/option-checker.ts";
 import type { TreeClassifier, TreeRegressor } from "./decision-tree.ts";
 import type { Estimator, FeaturesAndLabel } from "../stage.ts";
-import { createTreeEstimator, type TreeOptions } from "./tree-estimator.ts";
+import { createTreeEstimator, maxDepth, treeNames, type TreeOptions } from "./tree-estimator.ts";
+import { mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link randomForestClassifier} and {@link randomForestRegressor}. */
 export interface ForestOptions<F extends string, L extends string> extends TreeOptions<F, L> {
-  /** Default: 20. */
+  /** Default: 20. Spark: `numTrees`. */
   readonly treeCount?: number;
   /** The same seed, rows and partitions give the same trees. Default: 0. */
   readonly seed?: number;
 }
+
+const checkNames: OptionChecker<ForestOptions<string, string>> = mlOptionChecker<ForestOptions<string, string>>(
+  { ...treeNames, treeCount: true, seed: true },
+  { foreign: { maxDepth } },
+);
 
 /** Predicts a class by the mean of many trees. Each has its own sample of the rows, and each split a sample of the features. */
 export function randomForestClassifier<const F extends string, const L extends string>(
   options: ForestOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, TreeClassifier<F>> {
   const operation = "randomForestClassifier";
-  const { treeCount = 20, seed = 0 } = options;
+  const { treeCount = 20, seed = 0 } = checkNames(operation, options);
   checkSeed(operation, seed);
   const choicesOf = (featureCount: number): number => Math.ceil(Math.sqrt(featureCount));
   const forest = { isClassifier: true, treeCount, choicesOf, seed };
@@ -28,7 +35,7 @@ export function randomForestRegressor<const F extends string, const L extends st
   options: ForestOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, TreeRegressor<F>> {
   const operation = "randomForestRegressor";
-  const { treeCount = 20, seed = 0 } = options;
+  const { treeCount = 20, seed = 0 } = checkNames(operation, options);
   checkSeed(operation, seed);
   const forest = { isClassifier: false, treeCount, seed };
   return createTreeEstimator({ operation, kind: "random-forest-regressor", options, forest });

@@ -1,3 +1,4 @@
+import type { ForeignOption, OptionNames } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Column } from "../../frame/column.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -18,17 +19,19 @@ import { withBlocks } from "../data/feature-blocks.ts";
 import { growForest, type ForestSettings } from "./grow-forest.ts";
 import type { FitOptions } from "../stage.ts";
 import { treeColumn, treesOf, type TreeNode } from "./tree.ts";
+import { checkFitOptions } from "../ml-options.ts";
 
 /** Options of all trees. */
 export interface TreeOptions<F extends string, L extends string> {
+  /** Columns to predict from. Spark: `featuresCol`. */
   readonly features: readonly F[];
-  /** Column to predict: a number, or a class as a boolean or a number. */
+  /** Column to predict: a number, or a class as a boolean or a number. Spark: `labelCol`. */
   readonly label: L;
-  /** Maximum number of splits from the root to a leaf. Default: 5. */
+  /** Maximum number of splits from the root to a leaf. Default: 5. Spark: `maxDepth`. */
   readonly depthMax?: number;
-  /** Minimum number of rows in a leaf. Default: 1. */
+  /** Minimum number of rows in a leaf. Default: 1. Spark: `minInstancesPerNode`. */
   readonly leafRowsMin?: number;
-  /** Maximum number of thresholds that a feature has, plus one. Default: 32. */
+  /** Maximum number of thresholds that a feature has, plus one. Default: 32. Spark: `maxBins`. */
   readonly binsMax?: number;
 }
 
@@ -52,9 +55,25 @@ interface TreeEstimatorParts {
   readonly forest: Pick<ForestSettings, "isClassifier" | "treeCount" | "choicesOf" | "seed">;
 }
 
+const defaultDepthMax = 5;
+
+export const treeNames: OptionNames<TreeOptions<string, string>> = {
+  features: true,
+  label: true,
+  depthMax: true,
+  leafRowsMin: true,
+  binsMax: true,
+};
+
+/** Spark's name. To ignore it would grow trees of another depth. */
+export const maxDepth: ForeignOption<TreeOptions<string, string>> = {
+  use: "depthMax",
+  isHarmful: (value) => Number(value) !== defaultDepthMax,
+};
+
 /** Creates the estimator of a tree or a forest. The caller has the types. */
 export function createTreeEstimator<E>({ operation, kind, options, forest }: TreeEstimatorParts): E {
-  const { label, depthMax = 5, leafRowsMin = 1, binsMax = 32 } = options;
+  const { label, depthMax = defaultDepthMax, leafRowsMin = 1, binsMax = 32 } = options;
   const features = checkFeatures(operation, options.features);
   const { isClassifier, treeCount } = forest;
   for (const [name, value, limit] of [
@@ -74,7 +93,8 @@ export function createTreeEstimator<E>({ operation, kind, options, forest }: Tre
   const modelOf = (list: FeatureList, fitted: Pick<ClassTreeData, "trees"> & Partial<ClassTreeData>): unknown =>
     createModelFrom({ kind, ...list, ...fitted }, (frame) => addTreeColumns(frame, list, fitted));
   const estimator = {
-    async fit(frame: unknown, fitOptions: FitOptions = {}): Promise<unknown> {
+    async fit(frame: unknown, given?: FitOptions): Promise<unknown> {
+      const fitOptions = checkFitOptions("fit", given);
       return await withBlocks({ frame, features, numbers: [label], isKept: true }, fitOptions, async (blocks) => {
         const { classes, trees } = await growForest(blocks, { ...forest, depthMax, leafRowsMin, binsMax });
         return modelOf(blocks.list, isClassifier ? { classes, trees } : { trees });

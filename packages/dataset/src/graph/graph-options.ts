@@ -1,0 +1,42 @@
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
+import type { LabelPropagationOptions, PregelOptions } from "./graph.ts";
+import type { PageRankOptions } from "./page-rank.ts";
+import type { GraphRunOptions } from "./run-round.ts";
+import type { ShortestPathsOptions } from "./shortest-paths.ts";
+import type { VertexId } from "./vertex-id.ts";
+
+type AnyPregelOptions = PregelOptions<VertexId, unknown, unknown, unknown, unknown>;
+
+export const checkRunOptions: OptionChecker<GraphRunOptions> = optionChecker<GraphRunOptions>({ signal: true });
+
+export const checkPregelOptions: OptionChecker<AnyPregelOptions> = optionChecker<AnyPregelOptions>(
+  { start: true, send: true, merge: true, update: true, roundsMax: true, signal: true },
+  {
+    aliases: { maxIterations: "roundsMax", maxIter: "roundsMax", vprog: "update", sendMsg: "send", mergeMsg: "merge" },
+  },
+);
+
+export const checkRankOptions: OptionChecker<PageRankOptions> = optionChecker<PageRankOptions>(
+  { damping: true, rounds: true, tolerance: true, isWeighted: true, sum: true, signal: true },
+  {
+    bare: "tolerance",
+    flags: ["isWeighted"],
+    aliases: { maxIter: "rounds", numIter: "rounds", tol: "tolerance", alpha: "damping" },
+    foreign: {
+      resetProbability: { remedy: "use damping, which is 1 - resetProbability" },
+      resetProb: { remedy: "use damping, which is 1 - resetProb" },
+    },
+  },
+);
+
+export const checkLabelOptions: OptionChecker<LabelPropagationOptions> = optionChecker<LabelPropagationOptions>(
+  { rounds: true, signal: true },
+  { bare: "rounds", aliases: { maxIter: "rounds", maxSteps: "rounds" } },
+);
+
+export const checkPathOptions: OptionChecker<ShortestPathsOptions<VertexId>> = optionChecker<
+  ShortestPathsOptions<VertexId>
+>(
+  { from: true, to: true, isWeighted: true, signal: true },
+  { bare: "to", flags: ["isWeighted"], aliases: { landmarks: "to" } },
+);

@@ -1,0 +1,53 @@
+import type { ForeignOption, OptionNames } from "@tutti/stdx";
+import { optionChecker, type CheckerRules, type OptionChecker } from "../base/option-checker.ts";
+import type { FitOptions } from "./stage.ts";
+
+/** The names of Spark and scikit-learn for each of our options. */
+const peerNames: Readonly<Record<string, readonly string[]>> = {
+  features: ["featuresCol", "inputCols", "inputCol"],
+  label: ["labelCol"],
+  column: ["inputCol"],
+  output: ["outputCol"],
+  prediction: ["predictionCol"],
+  probability: ["probabilityCol", "rawPredictionCol"],
+  user: ["userCol"],
+  item: ["itemCol"],
+  rating: ["ratingCol"],
+  rounds: ["maxIter", "max_iter"],
+  tolerance: ["tol"],
+  seed: ["random_state"],
+  ridge: ["alpha", "lambda"],
+  alpha: ["implicitPrefs"],
+  clusterCount: ["k", "n_clusters"],
+  treeCount: ["numTrees", "n_estimators"],
+  depthMax: ["max_depth"],
+  leafRowsMin: ["minInstancesPerNode", "min_samples_leaf"],
+  binsMax: ["maxBins"],
+  distribution: ["modelType"],
+  smoothing: ["alpha", "var_smoothing"],
+  unseen: ["handleInvalid", "handle_unknown"],
+  wordsMax: ["numFeatures", "vocabSize", "max_features"],
+  candidates: ["estimator", "estimatorParamMaps"],
+  evaluate: ["evaluator", "scoring"],
+  foldCount: ["numFolds", "cv"],
+  testShare: ["test_size"],
+};
+
+/** Creates a check of options whose hints know the names of Spark and scikit-learn. */
+export function mlOptionChecker<Options extends object>(
+  names: OptionNames<Options>,
+  rules: CheckerRules<Options> = {},
+): OptionChecker<Options> {
+  const ours = Object.keys(names) as (keyof Options & string)[];
+  const aliases = ours.flatMap((use) => (peerNames[use] ?? []).map((name) => [name, use] as const));
+  return optionChecker(names, { ...rules, aliases: Object.fromEntries(aliases) });
+}
+
+export const checkFitOptions: OptionChecker<FitOptions> = optionChecker<FitOptions>({ signal: true });
+
+/** Spark's penalty in linear models. To ignore it would fit a model without a penalty. */
+export const regParam: ForeignOption<{ readonly ridge?: number }> = {
+  use: "ridge",
+  remedy: "use ridge, which has the scale of scikit-learn",
+  isHarmful: (value) => Number(value) !== 0,
+};

@@ -1,0 +1,51 @@
+import { checkPartitionCount } from "../base/check-argument.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
+import type { ActionOptions, RddCollectOptions } from "./actions.ts";
+import type { PartitionerOptions } from "./pair-transformations.ts";
+import type { PartitionOptions, SampleOptions, SortOptions } from "./transformations.ts";
+
+/** Spark's names for the number of partitions. */
+export const partitionAliases: Readonly<Record<string, "partitionCount">> = {
+  numPartitions: "partitionCount",
+  numSlices: "partitionCount",
+  minPartitions: "partitionCount",
+};
+
+export const checkActionOptions: OptionChecker<ActionOptions> = optionChecker({ signal: true, timeoutMs: true });
+
+export const checkCollectOptions: OptionChecker<RddCollectOptions> = optionChecker<RddCollectOptions>(
+  { rowsMax: true, signal: true, timeoutMs: true },
+  { bare: "rowsMax" },
+);
+
+export const checkSampleOptions: OptionChecker<SampleOptions> = optionChecker<SampleOptions>(
+  { withReplacement: true, seed: true },
+  { bare: "seed", flags: ["withReplacement"] },
+);
+
+export const checkSortOptions: OptionChecker<SortOptions> = optionChecker<SortOptions>(
+  { ascending: true, partitionCount: true },
+  {
+    bare: "ascending",
+    flags: ["ascending"],
+    aliases: partitionAliases,
+    foreign: { descending: { remedy: "use ascending: false" } },
+  },
+);
+
+export const checkPartitionerOptions: OptionChecker<PartitionerOptions> = optionChecker<PartitionerOptions>(
+  { partitioner: true },
+  { bare: "partitioner", aliases: { partitionFunc: "partitioner" } },
+);
+
+const checkNames: OptionChecker<PartitionOptions> = optionChecker<PartitionOptions>(
+  { partitionCount: true },
+  { bare: "partitionCount", aliases: partitionAliases },
+);
+
+/** Checks the options of a function that has only `partitionCount`, and the value of that option. */
+export function checkPartitionOptions(caller: string, given: PartitionOptions | undefined): PartitionOptions {
+  const options = checkNames(caller, given);
+  checkPartitionCount(caller, options.partitionCount);
+  return options;
+}

@@ -1,0 +1,53 @@
+import { DatasetError } from "../base/dataset-error.ts";
+import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
+import { shorten } from "../base/shorten.ts";
+import type { StreamOptions } from "./stream-query.ts";
+import type { OutputMode } from "./stream-sink.ts";
+
+export const outputModes: readonly OutputMode[] = ["append", "update", "complete"];
+
+const checkNames: OptionChecker<StreamOptions> = optionChecker<StreamOptions>(
+  { mode: true, trigger: true, checkpoint: true, watermark: true, signal: true, onProgress: true },
+  {
+    bare: "mode",
+    foreign: {
+      checkpointLocation: { use: "checkpoint", isHarmful: Boolean },
+      outputMode: { use: "mode", isHarmful: (value) => typeof value === "string" && value.toLowerCase() !== "append" },
+      queryName: { remedy: "queries have no names; use query.id" },
+      format: { remedy: "pass { directory, format } as the first argument" },
+      path: { remedy: "pass { directory } as the first argument" },
+    },
+  },
+);
+
+interface TriggerFields {
+  readonly everyMs?: unknown;
+  readonly on?: unknown;
+}
+
+const checkTriggerNames: OptionChecker<TriggerFields> = optionChecker<TriggerFields>({ everyMs: true, on: true });
+
+/** Checks the names and the values of the options of `writeTo`. */
+export function checkStreamOptions(options: StreamOptions): void {
+  const { mode = "append", watermark, trigger } = checkNames("writeTo", options);
+  if (!outputModes.includes(mode)) throw invalid(`mode must be one of ${outputModes.join(", ")}`, mode);
+  if (!["smallest", "largest"].includes(watermark ?? "smallest"))
+    throw invalid('watermark must be "smallest" or "largest"', watermark);
+  if (trigger === undefined || trigger === "available-now") return;
+  if (!isTriggerObject(trigger))
+    throw invalid('trigger must be "available-now", { everyMs: milliseconds } or { on: function }', trigger);
+  checkTriggerNames("the trigger of writeTo", trigger);
+}
+
+function isTriggerObject(trigger: unknown): boolean {
+  if (typeof trigger !== "object" || trigger === null) return false;
+  const { everyMs, on }: TriggerFields = trigger;
+  if ("on" in trigger) return typeof on === "function";
+  if (everyMs !== undefined) return typeof everyMs === "number" && everyMs >= 0;
+  // An object without values, such as `{ everyMs: undefined }`, means the default.
+  return Object.values(trigger).every((value) => value === undefined);
+}
+
+function invalid(rule: string, value: unknown): DatasetError {
+  return new DatasetError("invalid-argument", `writeTo: ${rule}, got ${shorten(value)}`);
+}

@@ -1,0 +1,377 @@
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { collectWarnings, functionsWithOptions, uncheckedOptions, type CallWithOptions } from "@tutti/testkit";
+import { openTopics } from "@tutti/topics";
+import { afterAll, describe, expect, test } from "vitest";
+import { StreamingContext } from "../src/dstream/index.ts";
+import { createGraph } from "../src/graph/index.ts";
+import { col, createContext, interval, struct, t, timeWindow } from "../src/index.ts";
+import { kafkaSink, kafkaSource, readKafka, writeKafka } from "../src/kafka/index.ts";
+import { Job, mapReduce } from "../src/mapreduce/index.ts";
+import * as ml from "../src/ml/index.ts";
+import { connectSpark } from "../src/spark/index.ts";
+import { memorySink, stream } from "../src/streaming/index.ts";
+import { znodeSink, znodeSource } from "../src/znodes/index.ts";
+import { openWithFolder } from "./open-with-folder.ts";
+import { playServer } from "./spark/played-server.ts";
+
+const { tutti, directory } = await openWithFolder();
+const servers = await openTopics();
+await servers.openTopic("rows");
+const sparkServer = await playServer({});
+const spark = await connectSpark(sparkServer.address);
+afterAll(async () => {
+  await spark.close();
+  await sparkServer.close();
+  await servers.close();
+});
+
+const file = path.join(directory, "rows.txt");
+await writeFile(file, "a\n");
+let outputCount = 0;
+const output = (): string => path.join(directory, `output-${(outputCount += 1)}`);
+
+const rows = [1, 2, 3, 4].map((x) => ({ x, y: x % 2, name: `n${x}`, words: ["a"] }));
+const frame = tutti.createDataFrame(rows);
+const numbers = tutti.parallelize([1, 2], { partitionCount: 1 });
+const pairs = numbers.map((one) => [one, one] as const);
+const edges = tutti.parallelize([{ source: 1, target: 2 }]);
+const reader = stream(tutti).schema(struct({ n: t.int }));
+const first = (value: unknown): unknown => value;
+const nothing = (): void => undefined;
+const labeled = { features: ["x"], label: "y" };
+const named = { column: "name", output: "out" };
+
+/** Calls a function as a program without types does, and waits for its whole result. */
+async function call(owner: object, name: string, ...args: readonly unknown[]): Promise<unknown> {
+  const result: unknown = await Reflect.apply(Reflect.get(owner, name) as () => unknown, owner, args);
+  if (typeof result !== "object" || result === null || !("next" in result)) return result;
+  const items: unknown[] = [];
+  for await (const item of result as AsyncIterableIterator<unknown>) items.push(item);
+  return items;
+}
+
+function endedStream(): object {
+  const queue = reader.queue();
+  queue.end();
+  return queue.frame;
+}
+
+async function runStream(options: unknown, target: unknown = memorySink()): Promise<void> {
+  const query = (await call(endedStream(), "writeTo", target, options)) as { readonly finished: Promise<void> };
+  await query.finished;
+}
+
+type Calls = Readonly<Record<string, CallWithOptions>>;
+
+/** Calls the methods that the API report lists for `type`. `leading` has the arguments before the options, if there are any. */
+function methodsOf(
+  type: string,
+  ownerOf: (name: string) => object,
+  leading: Readonly<Record<string, readonly unknown[]>> = {},
+): Calls {
+  const names = functionsWithOptions("dataset").filter((name) => name.startsWith(`${type}.`));
+  const callOf =
+    (method: string): CallWithOptions =>
+    (unknown) =>
+      call(ownerOf(method), method, ...(leading[method] ?? []), unknown);
+  return Object.fromEntries(names.map((name) => [name, callOf(name.slice(type.length + 1))]));
+}
+
+/** Calls functions whose options have required fields. */
+function functionsOf(owner: object, required: Readonly<Record<string, readonly unknown[]>>): Calls {
+  const callOf =
+    (name: string, args: readonly unknown[]): CallWithOptions =>
+    (unknown) =>
+      call(owner, name, ...args.slice(0, -1), { ...(args.at(-1) as object), ...unknown });
+  return Object.fromEntries(Object.entries(required).map(([name, args]) => [name, callOf(name, args)]));
+}
+
+const each = (names: string, args: () => readonly unknown[]): Record<string, readonly unknown[]> =>
+  Object.fromEntries(names.split(" ").map((name) => [name, args()]));
+
+function rddCalls(type: string): Calls {
+  const functions = { add: first, merge: first };
+  return methodsOf(
+    type,
+    (name) => (/Key|[jJ]oin|cogroup|lookup|AsMap|[pP]artition(By|And)/.test(name) ? pairs : numbers),
+    {
+      ...each("aggregate treeAggregate aggregateByKey", () => [0, functions]),
+      ...each("checkpoint saveAsJson saveAsObjectFile saveAsTextFile", () => [output()]),
+      ...each("fold foldByKey", () => [0, first]),
+      ...each("foreach foreachPartition reduce treeReduce reduceByKey reduceByKeyLocally groupBy sortBy", () => [
+        first,
+      ]),
+      ...each("histogram lookup take sample partitionBy repartitionAndSortWithinPartitions", () => [1]),
+      ...each("takeOrdered takeSample top", () => [1, undefined]),
+      ...each("cogroup join leftOuterJoin rightOuterJoin fullOuterJoin subtractByKey intersection subtract", () => [
+        pairs,
+      ]),
+      combineByKey: [{ create: first, ...functions }],
+    },
+  );
+}
+
+function frameCalls(): Calls {
+  const texts = frame.select("name");
+  // The engine of this process has no tables, but the check of the options comes first.
+  const toTable =
+    (name: string): CallWithOptions =>
+    (unknown) =>
+      expect(call(texts.write, name, "sales", unknown)).rejects.toThrow("no catalog");
+  return {
+    ...methodsOf("DataFrame", () => texts, {
+      ...each("foreach foreachPartition", () => [nothing]),
+      ...each("head tail take", () => [1]),
+      toLocal: [tutti],
+      unionByName: [texts],
+      unpivot: [[], ["name"]],
+    }),
+    "DataFrame.show": (unknown) => frame.show({ print: nothing, ...unknown }),
+    "DataFrame.writeTo": (unknown) => runStream(unknown),
+    ...methodsOf(
+      "FrameReader",
+      () => tutti.read,
+      each("csv json parquet text", () => [file]),
+    ),
+    ...methodsOf(
+      "FrameWriter",
+      () => texts.write,
+      each("csv json parquet text", () => [output()]),
+    ),
+    "FrameWriter.insertInto": toTable("insertInto"),
+    "FrameWriter.saveAsTable": toTable("saveAsTable"),
+    ...methodsOf("FrameStatistics", () => frame.stat, {
+      ...each("corr cov crosstab", () => ["x", "y"]),
+      approxQuantile: ["x", [0.5]],
+      freqItems: [["x"], 0.5],
+    }),
+    "Gaps.drop": (unknown) => frame.na.drop(unknown),
+    ...functionsOf({ interval, timeWindow }, { interval: [{}], timeWindow: [col("at"), "1 hour", {}] }),
+  };
+}
+
+function streamCalls(): Calls {
+  const kafka = { servers, topic: "rows" };
+  return {
+    ...methodsOf(
+      "StreamReader",
+      () => reader,
+      each("csv json parquet text", () => [directory]),
+    ),
+    "StreamReader.rate": (unknown) => reader.rate({ rowsPerSecond: 1, ...unknown }),
+    "StreamReader.socket": (unknown) => reader.socket({ host: "127.0.0.1", port: 1, ...unknown }),
+    "writeTo's trigger": (unknown) => runStream({ trigger: { everyMs: 1, ...unknown } }),
+    "writeTo's target": (unknown) => runStream({}, { directory: output(), ...unknown }),
+    StreamingContext: (unknown) => new StreamingContext(tutti, { everyMs: 1, ...unknown }),
+    ...functionsOf(
+      { kafkaSink, kafkaSource, readKafka, writeKafka, znodeSink, znodeSource },
+      {
+        ...each("kafkaSink kafkaSource", () => [kafka]),
+        readKafka: [tutti, kafka],
+        writeKafka: [frame, kafka],
+        znodeSink: [{}, "/rows", { name: String }],
+        znodeSource: [{}, "/rows", {}],
+      },
+    ),
+  };
+}
+
+function graphCalls(): Calls {
+  const graph = createGraph({ edges });
+  const messages = { send: nothing, merge: first };
+  return {
+    createGraph: (unknown) => createGraph({ edges, ...unknown }),
+    ...methodsOf("Graph", () => graph, { aggregateMessages: [messages], degrees: ["in"] }),
+    "Graph.pregel": (unknown) => graph.pregel({ ...messages, start: first, update: first, ...unknown }),
+    "Graph.shortestPaths": (unknown) => graph.shortestPaths({ from: [1], ...unknown }),
+  };
+}
+
+const estimators: Readonly<Record<string, readonly [options: object]>> = {
+  als: [{ user: "x", item: "x", rating: "y", rank: 1, rounds: 1 }],
+  decisionTreeClassifier: [labeled],
+  decisionTreeRegressor: [labeled],
+  kMeans: [{ features: ["x"], clusterCount: 1 }],
+  linearRegression: [labeled],
+  logisticRegression: [{ ...labeled, ridge: 1 }],
+  naiveBayes: [{ ...labeled, distribution: "counts" }],
+  oneHotEncoder: [named],
+  randomForestClassifier: [{ ...labeled, treeCount: 1 }],
+  randomForestRegressor: [{ ...labeled, treeCount: 1 }],
+  standardScaler: [{ features: ["x"] }],
+  stringIndexer: [named],
+  tfIdf: [{ column: "words", output: "out" }],
+};
+
+/** Passes the options of `fit` on to a real estimator, and ignores the rows of the fold, which may be none. */
+const candidate = {
+  fit: (_: unknown, options: ml.FitOptions) => ml.standardScaler({ features: ["x"] }).fit(frame, options),
+};
+const validation = { candidates: [candidate], evaluate: async () => 1, foldCount: 2 };
+
+function mlCalls(): Calls {
+  const fits = Object.entries(estimators).map(([name, [options]]): [string, CallWithOptions] => [
+    `${name}.fit`,
+    async (unknown) => await call((await call(ml, name, options)) as object, "fit", frame, unknown),
+  ]);
+  return {
+    ...Object.fromEntries(fits),
+    "Estimator.fit": (unknown) => ml.createPipeline(ml.standardScaler({ features: ["x"] })).fit(frame, unknown),
+    ...functionsOf(ml, {
+      ...estimators,
+      crossValidate: [frame, validation],
+      ...each("evaluateClasses evaluateRegression", () => [frame, { label: "y", prediction: "y" }]),
+      evaluateClassification: [frame, { label: "y", probability: "y" }],
+      tokenizer: [named],
+      trainTestSplit: [frame, {}],
+      vectorAssembler: [{ features: ["x"], output: "out" }],
+    }),
+  };
+}
+
+function otherCalls(): Calls {
+  class Idle {
+    map(): void {}
+    reduce(): void {}
+  }
+  const connect = async (options: object): Promise<void> =>
+    await (await connectSpark(sparkServer.address, options)).close();
+  return {
+    createContext: (unknown) => createContext(unknown).close(),
+    ...methodsOf("Context", () => tutti, {
+      ...each("parquetRows textFile wholeTextFiles", () => [file]),
+      parallelize: [[1]],
+      range: [1],
+    }),
+    mapReduce: (unknown) =>
+      mapReduce(tutti, { input: numbers, map: nothing, reduce: nothing, output: output(), ...unknown }),
+    Job: (unknown) => new Job({ input: numbers, mapper: Idle, reducer: Idle, output: output(), ...unknown }).run(tutti),
+    connectSpark: connect,
+    // The server has no TLS, so the connection fails after the check.
+    "connectSpark's tls": (unknown) => connect({ tls: unknown, reconnectMs: 0 }).catch(nothing),
+    "Spark.load": (unknown) => spark.load("orc", "rows", unknown),
+  };
+}
+
+test("every function with options reports an unknown option once", async () => {
+  const calls: Calls = {
+    ...rddCalls("Rdd"),
+    ...rddCalls("Actions"),
+    ...rddCalls("Transformations"),
+    ...rddCalls("PairTransformations"),
+    ...frameCalls(),
+    ...streamCalls(),
+    ...graphCalls(),
+    ...mlCalls(),
+    ...otherCalls(),
+  };
+  const ofOtherPackages = [
+    "EmbeddedTopics.openProducer",
+    "EmbeddedTopics.openTopic",
+    "ZnodeClient.delete",
+    "ZnodeClient.watch",
+    "ZnodeTransaction.set",
+  ];
+  // Their objects hold values by column and required functions, not options.
+  const withoutOptions = ["Gaps.fill", "udaf"];
+  expect(await uncheckedOptions("dataset", calls, [...ofOtherPackages, ...withoutOptions])).toEqual([]);
+});
+
+describe("an option that would lose data or change a result throws", () => {
+  test.each<[string, () => Promise<unknown>]>([
+    ["writeTo has no option checkpointLocation (use checkpoint)", () => runStream({ checkpointLocation: output() })],
+    ["writeTo has no option outputMode (use mode)", () => runStream({ outputMode: "update" })],
+    ["checkpoint (pass checkpoint in the second argument)", () => runStream({}, { directory, checkpoint: output() })],
+    ["{ on: function }, got 'once'", () => runStream({ trigger: "once" })],
+    [
+      "{ on: function }, got { processingTime: '1 second' }",
+      () => runStream({ trigger: { processingTime: "1 second" } }),
+    ],
+    ["{ on: function }, got { everyMs: '10' }", () => runStream({ trigger: { everyMs: "10" } })],
+    [
+      'prefer must be "highest" or "lowest", got \'max\'',
+      () => call(ml, "crossValidate", frame, { ...validation, prefer: "max" }),
+    ],
+    [
+      "linearRegression has no option regParam (use ridge",
+      () => call(ml, "linearRegression", { ...labeled, regParam: 1 }),
+    ],
+    [
+      "logisticRegression has no option regParam (use ridge",
+      () => call(ml, "logisticRegression", { ...labeled, regParam: 1 }),
+    ],
+    ["als has no option regParam (use ridge)", () => call(ml, "als", { regParam: 1 })],
+    [
+      "decisionTreeRegressor has no option maxDepth (use depthMax)",
+      () => call(ml, "decisionTreeRegressor", { ...labeled, maxDepth: 2 }),
+    ],
+    [
+      "randomForestClassifier has no option maxDepth (use depthMax)",
+      () => call(ml, "randomForestClassifier", { ...labeled, maxDepth: 2 }),
+    ],
+    ["sortBy: ascending must be a boolean, got 'desc'", () => call(numbers, "sortBy", first, { ascending: "desc" })],
+    ["read.csv has no option sep (use separator)", () => call(tutti.read, "csv", file, { sep: ";" })],
+    ["read.csv: the options must be an object, got 'b.csv'", () => call(tutti.read, "csv", file, "b.csv")],
+    [
+      "stream(…).csv has no option maxFilesPerTrigger (use filesPerBatch)",
+      () => call(reader, "csv", directory, { maxFilesPerTrigger: 1 }),
+    ],
+    ["write.csv has no option mode (call write.mode(…))", () => call(frame.write, "csv", output(), { mode: "append" })],
+  ])("%s", async (message, action) => {
+    await expect(action()).rejects.toMatchObject({
+      code: "invalid-argument",
+      message: expect.stringContaining(message),
+    });
+  });
+});
+
+describe("any other option causes one warning", () => {
+  test.each<[string, () => unknown]>([
+    ["writeTo has no option outputMode (use mode)", () => runStream({ outputMode: "append" })],
+    [
+      "writeTo has no option outputMode (use mode) or queryName",
+      () => runStream({ outputMode: "update", queryName: "q", mode: "update" }),
+    ],
+    ["linearRegression has no option regParam", () => call(ml, "linearRegression", { ...labeled, regParam: 0 })],
+    [
+      "logisticRegression has no option regParam",
+      () => call(ml, "logisticRegression", { ...labeled, regParam: 1, ridge: 1 }),
+    ],
+    [
+      "decisionTreeClassifier has no option maxDepth",
+      () => call(ml, "decisionTreeClassifier", { ...labeled, maxDepth: 5 }),
+    ],
+    [
+      "kMeans has no option maxIter (use rounds)",
+      () => call(ml, "kMeans", { features: ["x"], clusterCount: 1, maxIter: 1 }),
+    ],
+    [
+      "pageRank has no option resetProbability (use damping",
+      () => call(createGraph({ edges }), "pageRank", { resetProbability: 0.5 }),
+    ],
+    [
+      "parallelize ignores a number, because its options must be an object; did you mean { partitionCount: … }?",
+      () => call(tutti, "parallelize", [1], 4),
+    ],
+    ["reduceByKey ignores a number", () => call(pairs, "reduceByKey", first, 4)],
+    ["textFile ignores a number", () => call(tutti, "textFile", file, 4)],
+    [
+      "sortByKey ignores a boolean, because its options must be an object; did you mean { ascending: … }?",
+      () => call(pairs, "sortByKey", false),
+    ],
+    ["countByValue has no option signl (did you mean signal?)", () => call(numbers, "countByValue", { signl: 1 })],
+    ["toLocalIterator has no option timeout", () => numbers.toLocalIterator({ timeout: 1 } as object)],
+    ["batches has no option timeout", () => frame.batches({ timeout: 1 } as object)],
+    [
+      'kafkaSource: deletedRecords must be "fail" or "skip", got \'ignore\'',
+      () => call({ kafkaSource }, "kafkaSource", { servers, topic: "rows", deletedRecords: "ignore" }),
+    ],
+  ])("%s", async (message, action) => {
+    expect(await collectWarnings(action)).toEqual([expect.stringContaining(message)]);
+  });
+});
+
+test("a trigger without a value is the default trigger", async () => {
+  expect(await collectWarnings(() => runStream({ trigger: { everyMs: undefined } }))).toEqual([]);
+});
