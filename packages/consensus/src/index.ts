@@ -37,14 +37,9 @@ export {
   type ProposerMessage,
 } from "./core/decree/acceptor.ts";
 export { type Ballot, compareBallots, formatBallot, noBallot } from "./core/decree/ballot.ts";
-export {
-  createDecree,
-  type Decree,
-  type DecreeOptions,
-  type DecreeProposer,
-  type DecreeTrace,
-} from "./core/decree/decree.ts";
-export { createProposer, type DecreeEvent, type Proposer, type ProposerOptions } from "./core/decree/proposer.ts";
+export { type Decree, type DecreeOptions, type DecreeProposer, type DecreeTrace } from "./core/decree/decree.ts";
+export { type DecreeEvent, type Proposer, type ProposerOptions } from "./core/decree/proposer.ts";
+export { createDecree, createProposer } from "./driver/checked-cores.ts";
 export { type RecoveryReport } from "./log/recover.ts";
 export { counterOf, epochOf, formatZxid, type Zxid, zxidOf } from "./core/zxid.ts";
 export { type SlotPaxosOptions } from "./core/slot-paxos/slot-paxos-options.ts";
@@ -89,5 +84,6 @@ export {
   type RecoveredState,
   type ReplicaCore,
 } from "./core/replica-core.ts";
-export { createZabCore, type ZabCoreOptions } from "./core/zab/zab-core.ts";
+export { createZabCore } from "./driver/checked-cores.ts";
+export { type ZabCoreOptions } from "./core/zab/zab-core.ts";
 export { type ZabLimits, type ZabTiming } from "./core/zab/zab-options.ts";

@@ -1,3 +1,4 @@
+import { checkOptions } from "@tutti/stdx";
 import { isFinished, type Model, type Operation } from "./history.ts";
 import { Search } from "./search.ts";
 
@@ -50,8 +51,15 @@ export function checkLinearizability<State, Input, Output>(
   model: Model<State, Input, Output>,
   // The model defines the types of calls. Literals in a history must not widen them.
   history: readonly Operation<NoInfer<Input>, NoInfer<Output>>[],
-  { stepsMax = 5_000_000 }: LinearizabilityOptions = {},
+  { stepsMax }?: LinearizabilityOptions,
+): Linearizability<Input, Output>;
+export function checkLinearizability<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  history: readonly Operation<Input, Output>[],
+  options: LinearizabilityOptions = {},
 ): Linearizability<Input, Output> {
+  checkOptions("checkLinearizability", options, { stepsMax: true });
+  const { stepsMax = 5_000_000 } = options;
   const searches = partitionsOf(model, history).map(([name, operations]) => ({
     name,
     search: new Search(model, operations),

@@ -1,3 +1,4 @@
+import { checkOptions, type OptionNames } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
 import { type Members, membersOf } from "../core/configuration.ts";
 import { ConsensusError } from "../consensus-error.ts";
@@ -13,6 +14,22 @@ import { processClock } from "./process-clock.ts";
 import type { Protocol } from "./protocol.ts";
 import type { Replica } from "./replica.ts";
 import { ReplicaDriver, type DriverSettings } from "./replica-driver.ts";
+
+const optionNames: OptionNames<ReplicaOptions> = {
+  id: true,
+  members: true,
+  protocol: true,
+  machine: true,
+  storage: true,
+  transport: true,
+  bootstrap: true,
+  tickMs: true,
+  snapshotEntries: true,
+  snapshotBytes: true,
+  requestBytesMax: true,
+  segmentBytes: true,
+  clock: true,
+};
 
 /** Options of {@link openReplica}. */
 export interface ReplicaOptions {
@@ -74,6 +91,7 @@ const snapshotBytesDefault = 64 * 1024 * 1024;
  * ```
  */
 export async function openReplica(options: ReplicaOptions): Promise<Replica> {
+  checkOptions("openReplica", options, optionNames);
   const settings = parseOptions(options);
   try {
     const held = await holdDisk(options.storage);

@@ -1,3 +1,4 @@
+import { checkOptions } from "@tutti/stdx";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { Members } from "../core/configuration.ts";
@@ -45,6 +46,7 @@ export interface Protocol {
  * ```
  */
 export function zab(options: Partial<ZabOptions> = {}): Protocol {
+  checkOptions("zab", options, zabDefaults);
   const settings = parseSettings(options);
   return {
     name: "zab",
@@ -70,6 +72,7 @@ export function zab(options: Partial<ZabOptions> = {}): Protocol {
  * ```
  */
 export function paxos(options: Partial<ZabOptions> = {}): Protocol {
+  checkOptions("paxos", options, zabDefaults);
   const settings = parseSettings(options);
   return {
     name: "paxos",
@@ -98,6 +101,7 @@ export function paxos(options: Partial<ZabOptions> = {}): Protocol {
  * ```
  */
 export function slotPaxos(options: Partial<SlotPaxosOptions> = {}): Protocol {
+  checkOptions("slotPaxos", options, slotPaxosDefaults);
   const settings: SlotPaxosOptions = { ...slotPaxosDefaults, ...options };
   const problems = problemsOf(settings);
   if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));

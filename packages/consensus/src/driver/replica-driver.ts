@@ -31,6 +31,7 @@ import type {
 } from "./replica.ts";
 import { type SnapshotLimits, SnapshotSchedule } from "./snapshot-schedule.ts";
 import { waitForAnswer, type Waiting, type WaitingOptions } from "./wait-for-answer.ts";
+import { checkProposeOptions, checkReadOptions } from "./call-options.ts";
 
 export interface DriverSettings extends SnapshotLimits {
   readonly members: Members;
@@ -154,6 +155,7 @@ export class ReplicaDriver implements Replica {
     { voters, observers }: Members,
     options: ProposeOptions = {},
   ): Promise<{ readonly position: Zxid }> {
+    checkProposeOptions("replica.reconfigure", options);
     const members: Members = { voters: [...voters], observers: [...observers] };
     const problems = problemsOfMembers(members, this.#memberMax);
     if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
@@ -184,6 +186,7 @@ export class ReplicaDriver implements Replica {
   }
 
   propose(request: Uint8Array, options: ProposeOptions = {}): Promise<ProposeResult> {
+    checkProposeOptions("replica.propose", options);
     return this.#propose(request, options, undefined);
   }
 
@@ -238,6 +241,7 @@ export class ReplicaDriver implements Replica {
   }
 
   async read<Result>(query: () => Result, options: CallOptions = {}): Promise<Result> {
+    checkReadOptions(options);
     if (this.#reads.size >= openReadsMax) {
       throw new ConsensusError("overloaded", `${openReadsMax} reads are open at this replica`);
     }

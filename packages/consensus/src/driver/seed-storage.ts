@@ -1,3 +1,4 @@
+import { checkOptions, type OptionNames } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { NodeId } from "../core/entry.ts";
 import { zxidOf } from "../core/zxid.ts";
@@ -5,6 +6,8 @@ import { openWal } from "../log/wal.ts";
 import type { Disk } from "../ports/disk.ts";
 import { AnswerTable } from "./answer-table.ts";
 import { holdDisk } from "./hold-disk.ts";
+
+const optionNames: OptionNames<SeedOptions> = { id: true, storage: true, chunks: true };
 
 /** Options of {@link seedStorage}. */
 export interface SeedOptions {
@@ -44,7 +47,10 @@ const firstEpoch = 1;
  * await replica.close();
  * ```
  */
-export async function seedStorage({ id, storage, chunks }: SeedOptions): Promise<void> {
+export async function seedStorage({ id, storage, chunks }: SeedOptions): Promise<void>;
+export async function seedStorage(options: SeedOptions): Promise<void> {
+  checkOptions("seedStorage", options, optionNames);
+  const { id, storage, chunks } = options;
   const { disk, release } = await holdDisk(storage);
   try {
     await seed(disk, id, chunks);

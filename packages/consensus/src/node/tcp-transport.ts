@@ -1,5 +1,5 @@
 import { keepDialing, LinkError, listenForLinks, type Link, type LinkOptions, type LinkServer } from "@tutti/link";
-import { isLoopback, runGuarded } from "@tutti/stdx";
+import { checkOptions, isLoopback, type OptionNames, runGuarded } from "@tutti/stdx";
 import type { LinkId } from "../core/effects.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
@@ -97,12 +97,13 @@ const patienceMs = 1000;
  * ```
  */
 export function createTcpTransport(options: TcpTransportOptions): Promise<TcpTransport> {
+  checkOptions("createTcpTransport", options, optionNames);
   return openTcpTransport(options, wireVersion);
 }
 
 /** Opens a transport that uses an older version, like a member that is not upgraded yet. For tests. */
 export async function openTcpTransport(options: TcpTransportOptions, version: number): Promise<TcpTransport> {
-  checkOptions(options);
+  checkValues(options);
   const hub = new LinkHub(options, {}, version);
   try {
     await hub.listen();
@@ -128,7 +129,21 @@ export function createHubTransport(
   return { transport: hub, listening: hub.listen() };
 }
 
-function checkOptions({ id, listen, secret, tls, isNetworkTrusted = false }: TcpTransportOptions): void {
+const optionNames: OptionNames<TcpTransportOptions> = {
+  id: true,
+  listen: true,
+  addressOf: true,
+  cluster: true,
+  secret: true,
+  tls: true,
+  isNetworkTrusted: true,
+  silenceMs: true,
+  messageBytesMax: true,
+  unsentBytesMax: true,
+  onProblem: true,
+};
+
+function checkValues({ id, listen, secret, tls, isNetworkTrusted = false }: TcpTransportOptions): void {
   const problems: string[] = [];
   if (!Number.isSafeInteger(id) || id < 1) problems.push(`id ${id} is not a positive integer`);
   if (secret !== undefined && secret.length < secretBytesMin) {

@@ -1,9 +1,13 @@
+import { checkOptions, type OptionNames } from "@tutti/stdx";
 import { plantedFaults } from "./faults.ts";
 import { shrink, type Scenario, type ShrinkOptions } from "./shrink.ts";
 import type { Machine } from "../driver/machine.ts";
-import { simulate, type SimulationOptions } from "./simulate.ts";
+import { runSimulation, type SimulationOptions } from "./simulate.ts";
 import { stackFaults } from "./stack-plants.ts";
-import { simulateStack, type StackOptions } from "./simulate-stack.ts";
+import { runStackSimulation, type StackOptions } from "./simulate-stack.ts";
+
+const replayNames: OptionNames<ReplayOptions> = { trace: true, zab: true, wire: true };
+const shrinkNames: OptionNames<ShrinkOptions> = { run: true, runsMax: true };
 
 /** Result of {@link replayScenario}. */
 export interface Replay {
@@ -29,6 +33,7 @@ export type ReplayOptions = Pick<SimulationOptions, "trace" | "zab"> & Pick<Stac
  * @throws RangeError if the scenario names an unknown planted fault.
  */
 export async function replayScenario(scenario: Scenario, options: ReplayOptions = {}): Promise<Replay> {
+  checkOptions("replayScenario", options, replayNames);
   const { level, protocol, seed, voters, observers, durationMs } = scenario;
   const plant = (level === "A" ? plantedFaults : stackFaults).find(({ name }) => name === scenario.plant);
   if (scenario.plant !== undefined && plant === undefined) {
@@ -37,7 +42,7 @@ export async function replayScenario(scenario: Scenario, options: ReplayOptions 
   const planted = plant === undefined ? {} : { plant };
   const shared = { protocol, seed, voters, observers, durationMs, script: scenario, ...options, ...planted };
   const run = { ...shared, reconfigures: scenario.reconfigures === true };
-  return level === "A" ? simulate(run) : simulateStack(run);
+  return level === "A" ? runSimulation(run) : runStackSimulation(run);
 }
 
 /**
@@ -55,6 +60,7 @@ export async function replayScenario(scenario: Scenario, options: ReplayOptions 
  * @throws RangeError if the scenario does not fail.
  */
 export function shrinkScenario(scenario: Scenario, options: Partial<ShrinkOptions> = {}): Promise<Scenario> {
+  checkOptions("shrinkScenario", options, shrinkNames);
   const run = async (candidate: Scenario): Promise<string | undefined> => (await replayScenario(candidate)).violation;
   return shrink(scenario, { run, ...options });
 }

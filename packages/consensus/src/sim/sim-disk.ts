@@ -1,4 +1,4 @@
-import { createPrng, type Prng } from "@tutti/stdx";
+import { checkOptions, createPrng, type Prng } from "@tutti/stdx";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 
 /** A simulated disk that can fail at any operation. */
@@ -213,7 +213,10 @@ function grown(bytes: Uint8Array, length: number): Uint8Array {
  * console.log((await disk.read("log.1"))?.[0] !== undefined); // => true
  * ```
  */
-export function createSimDisk({ during = () => undefined }: SimDiskOptions = {}): SimDisk {
+export function createSimDisk({ during }?: SimDiskOptions): SimDisk;
+export function createSimDisk(options: SimDiskOptions = {}): SimDisk {
+  checkOptions("createSimDisk", options, { during: true });
+  const { during = () => undefined } = options;
   let names = new Map<string, Content>();
   let durableNames = new Map<string, Content>();
   let operationCount = 0;

@@ -1,4 +1,5 @@
 import type { Prng } from "@tutti/stdx";
+import { checkOptions, type OptionNames, warnOnce } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import { createEventQueue, type EventQueue } from "./event-queue.ts";
@@ -7,6 +8,26 @@ import { SimHost, type DiskWeather, type EndKind, type SimWire } from "./sim-hos
 import { createSimNetwork, type NetworkPeer, type NetworkWeather } from "./sim-network.ts";
 import type { SimProcess } from "./sim-process.ts";
 import { streamOf } from "./stream-of.ts";
+
+const optionNames: OptionNames<SimWorldOptions> = {
+  seed: true,
+  ids: true,
+  main: true,
+  wire: true,
+  network: true,
+  disk: true,
+  onTurn: true,
+  onFact: true,
+  onSend: true,
+};
+const networkNames: OptionNames<NetworkWeather> = {
+  delayMinMs: true,
+  delayMeanMs: true,
+  detourChance: true,
+  lossChance: true,
+  repeatChance: true,
+  damageChance: true,
+};
 
 /** Options of {@link createSimWorld}. */
 export interface SimWorldOptions {
@@ -103,6 +124,11 @@ export interface SimLinks {
 
 /** Creates a world without running processes. */
 export function createSimWorld(options: SimWorldOptions): SimWorld {
+  checkOptions("createSimWorld", options, optionNames);
+  checkOptions("createSimWorld: network", options.network, networkNames);
+  checkOptions("createSimWorld: disk", options.disk, { meanMs: true });
+  const { wire = "messages" } = options;
+  if (!["messages", "bytes"].includes(wire)) warnOnce(`wire must be "messages" or "bytes", got "${wire}"`);
   return new World(options);
 }
 

@@ -1,4 +1,4 @@
-import { assert, type Prng } from "@tutti/stdx";
+import { assert, checkOptions, type OptionNames, type Prng } from "@tutti/stdx";
 import { membersOf } from "../core/configuration.ts";
 import { requestKey, type NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
@@ -32,6 +32,23 @@ import { membersOfSpare } from "./reconfiguring.ts";
 import { streamOf } from "./stream-of.ts";
 import { createTrace, type Trace } from "./trace.ts";
 import { Digests, simulatedClient } from "./witness.ts";
+
+const optionNames: OptionNames<StackOptions<Machine>> = {
+  seed: true,
+  protocol: true,
+  voters: true,
+  observers: true,
+  durationMs: true,
+  healMs: true,
+  eventsMin: true,
+  reconfigures: true,
+  workload: true,
+  wire: true,
+  plant: true,
+  script: true,
+  trace: true,
+  zab: true,
+};
 
 /** Options of {@link simulateStack}. */
 export interface StackOptions<M extends Machine> {
@@ -112,6 +129,12 @@ interface Stack<M extends Machine> {
  * ```
  */
 export async function simulateStack<M extends Machine>(options: StackOptions<M>): Promise<StackReport> {
+  checkOptions("simulateStack", options, optionNames);
+  return runStackSimulation(options);
+}
+
+/** Simulates for a caller that has checked the names of the options. */
+export async function runStackSimulation<M extends Machine>(options: StackOptions<M>): Promise<StackReport> {
   const shape = streamOf(options.seed, 1);
   // Draw these values always, so that given options do not change later random decisions.
   const drawn = [3, 3, 3, 5, 5, 1, 2, 4][shape.nextBelow(8)] ?? 3;

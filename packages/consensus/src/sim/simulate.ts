@@ -1,8 +1,7 @@
-import { assert, type Prng } from "@tutti/stdx";
+import { assert, checkOptions, type OptionNames, type Prng } from "@tutti/stdx";
 import { membersOf } from "../core/configuration.ts";
 import { requestKey, type NodeId, type ProposalRequest } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
-import type { ZabOptions } from "../core/zab/zab-options.ts";
 import { Checker, type ReplicaChecker } from "./checker.ts";
 import { createEventQueue, type EventQueue } from "./event-queue.ts";
 import type { PlantedFault, SimProtocol } from "./faults.ts";
@@ -26,6 +25,23 @@ import { SimNode } from "./sim-node.ts";
 import { streamOf } from "./stream-of.ts";
 import { createTrace, type Trace } from "./trace.ts";
 import { createSimNetwork, type SimNetwork } from "./sim-network.ts";
+import { zabDefaults, type ZabOptions } from "../core/zab/zab-options.ts";
+
+const optionNames: OptionNames<SimulationOptions> = {
+  seed: true,
+  protocol: true,
+  voters: true,
+  observers: true,
+  durationMs: true,
+  healMs: true,
+  eventsMin: true,
+  reconfigures: true,
+  submits: true,
+  plant: true,
+  script: true,
+  trace: true,
+  zab: true,
+};
 
 /** Options of {@link simulate}. */
 export interface SimulationOptions {
@@ -114,6 +130,13 @@ interface World {
  * ```
  */
 export function simulate(options: SimulationOptions): SimulationReport {
+  checkOptions("simulate", options, optionNames);
+  checkOptions("simulate: zab", options.zab, zabDefaults);
+  return runSimulation(options);
+}
+
+/** Simulates for a caller that has checked the names of the options. */
+export function runSimulation(options: SimulationOptions): SimulationReport {
   const chance = (purpose: number): Prng => streamOf(options.seed, purpose);
   const shape = chance(1);
   const reconfigures = options.reconfigures ?? options.plant?.reconfigures ?? false;

@@ -1,3 +1,4 @@
+import { checkOptions, type OptionNames } from "@tutti/stdx";
 import type { LoggedConfiguration, Members } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { CoreStatus } from "../core/replica-core.ts";
@@ -7,6 +8,14 @@ import { createNemesis, type FaultCounts, type Nemesis } from "./nemesis.ts";
 import { SimVictim, type VictimOptions } from "./sim-victim.ts";
 import type { SimProcess } from "./sim-process.ts";
 import type { SimWorld } from "./sim-world.ts";
+
+const optionNames: OptionNames<TormentOptions> = {
+  world: true,
+  members: true,
+  endMs: true,
+  statusOf: true,
+  onFault: true,
+};
 
 /** Options of {@link createTorment}. */
 export interface TormentOptions {
@@ -75,6 +84,7 @@ export interface Torment {
  * ```
  */
 export function createTorment(options: TormentOptions): Torment {
+  checkOptions("createTorment", options, optionNames);
   const { world, members, endMs, onFault } = options;
   const nodes = new Map(
     world.ids.map((id) => [

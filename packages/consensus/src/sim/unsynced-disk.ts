@@ -1,3 +1,4 @@
+import { checkOptions } from "@tutti/stdx";
 import type { Disk } from "../ports/disk.ts";
 
 /** Options of {@link createUnsyncedDisk}. */
@@ -27,7 +28,10 @@ export interface UnsyncedDiskOptions {
  * console.log((await inner.read("log"))?.length); // => 2
  * ```
  */
-export function createUnsyncedDisk(disk: Disk, { neverSyncs = () => false }: UnsyncedDiskOptions = {}): Disk {
+export function createUnsyncedDisk(disk: Disk, { neverSyncs }?: UnsyncedDiskOptions): Disk;
+export function createUnsyncedDisk(disk: Disk, options: UnsyncedDiskOptions = {}): Disk {
+  checkOptions("createUnsyncedDisk", options, { neverSyncs: true });
+  const { neverSyncs = () => false } = options;
   return {
     ...disk,
     open: async (name) => {

@@ -1,4 +1,3 @@
-import { checkOptions } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { specialPaths } from "../core/zookeeper-path.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -38,18 +37,22 @@ import type { WireSession } from "./wire-session.ts";
 import { Transaction } from "./transaction.ts";
 import { isConnected, type SessionEvents, type SessionState } from "../core/client/session-state.ts";
 import type { WatchCallback, WatchKind } from "../core/client/watch-registry.ts";
+import {
+  callNames,
+  checkCall,
+  checked,
+  createNames,
+  ensurePathNames,
+  persistentWatchNames,
+  protectedCreateNames,
+  reconfigNames,
+  versionNames,
+  watchNames,
+} from "./call-options.ts";
 
 /** Space for the path and the other fields of a request. */
 const overheadBytes = 4096;
 const encoder = new TextEncoder();
-const createOptionNames: Readonly<Record<keyof ProtectedCreateOptions, true>> = {
-  mode: true,
-  acl: true,
-  parents: true,
-  isProtected: true,
-  signal: true,
-  timeoutMs: true,
-};
 const nothing = new Uint8Array(0);
 
 /** Translates the calls of a session into requests. `WireSession` sends them and matches the replies. */
@@ -87,20 +90,29 @@ export class ClientSession implements Session {
   }
 
   async create(path: string, data: Data = null, options: ProtectedCreateOptions = {}): Promise<Created> {
-    checkOptions("create", options, createOptionNames);
-    const { isProtected = false, parents = false, ...rest } = options;
-    if (parents) return createWithParents(this, path, data, { ...rest, isProtected });
-    if (isProtected) return createProtected(this, path, data, rest);
+    if (options.parents || options.isProtected) {
+      const {
+        isProtected = false,
+        parents = false,
+        ...rest
+      } = checked("session.create", options, protectedCreateNames);
+      return parents
+        ? createWithParents(this, path, data, { ...rest, isProtected })
+        : createProtected(this, path, data, rest);
+    }
+    checkCall("session.create", options, protectedCreateNames);
     const { type, ...op } = this.#createOp(path, data, options);
     const { path: made, stat } = await this.#do(type as "create2", op as RequestBodies["create2"], options);
     return { path: this.#shown(made), stat };
   }
 
   async delete(path: string, options: VersionOptions = {}): Promise<void> {
+    checkCall("session.delete", options, versionNames);
     await this.#do("delete", { path: this.#path(path, "delete"), version: versionOf(options) }, options);
   }
 
   async exists(path: string, options: WatchOptions = {}): Promise<Stat | undefined> {
+    checkCall("session.exists", options, watchNames);
     const real = this.#path(path, "exists");
     const kindOf = (err: number): WatchKind => (err === errorCodes.noNode ? "exist" : "data");
     const watches = (err: number): boolean => err === errorCodes.ok || err === errorCodes.noNode;
@@ -109,11 +121,13 @@ export class ClientSession implements Session {
   }
 
   async get(path: string, options: WatchOptions = {}): Promise<NodeData> {
+    checkCall("session.get", options, watchNames);
     return this.#getData(this.#path(path, "get"), path, options);
   }
 
-  async getAs<Value>(path: string, codec: DataCodec<Value>, options?: WatchOptions): Promise<Value> {
-    const { data } = await this.get(path, options);
+  async getAs<Value>(path: string, codec: DataCodec<Value>, options: WatchOptions = {}): Promise<Value> {
+    checkCall("session.getAs", options, watchNames);
+    const { data } = await this.#getData(this.#path(path, "get"), path, options);
     try {
       return codec.decode(data);
     } catch (thrown) {
@@ -123,6 +137,7 @@ export class ClientSession implements Session {
   }
 
   async set(path: string, data: Data, options: VersionOptions = {}): Promise<Stat> {
+    checkCall("session.set", options, versionNames);
     const body = {
       path: this.#path(path, "set"),
       data: this.#bytes(data, path, "set"),
@@ -132,21 +147,25 @@ export class ClientSession implements Session {
   }
 
   async children(path: string, options: WatchOptions = {}): Promise<readonly string[]> {
+    checkCall("session.children", options, watchNames);
     const real = this.#path(path, "children");
     const found = await this.#read("getChildren2", real, { ...options, path, kindOf: () => "child" });
     return found?.children ?? [];
   }
 
   async getAcl(path: string, options?: CallOptions): Promise<{ readonly acl: readonly Acl[]; readonly stat: Stat }> {
+    checkCall("session.getAcl", options, callNames);
     return this.#do("getAcl", { path: this.#path(path, "getAcl") }, options);
   }
 
   async setAcl(path: string, acl: readonly Acl[], options: VersionOptions = {}): Promise<Stat> {
+    checkCall("session.setAcl", options, versionNames);
     const body = { path: this.#path(path, "setAcl"), acl, version: versionOf(options) };
     return (await this.#do("setAcl", body, options)).stat;
   }
 
   async sync(path: string = "/", options?: CallOptions): Promise<void> {
+    checkCall("session.sync", options, callNames);
     await this.#do("sync", { path: this.#path(path, "sync") }, options);
   }
 
@@ -164,6 +183,7 @@ export class ClientSession implements Session {
     reads: Reads,
     options?: CallOptions,
   ): Promise<MultiReadResults<Reads>> {
+    checkCall("session.multiRead", options, callNames);
     const ops = reads.map((one): MultiReadOp => {
       return "get" in one
         ? { type: "getData", path: this.#path(one.get, "multiRead"), watch: false }
@@ -178,17 +198,20 @@ export class ClientSession implements Session {
   }
 
   async ephemerals(prefix: string = "/", options?: CallOptions): Promise<readonly string[]> {
+    checkCall("session.ephemerals", options, callNames);
     const prefixPath = this.#path(prefix, "ephemerals");
     const { ephemerals } = await this.#do("getEphemerals", { prefixPath }, options);
     return ephemerals.map((path) => this.#shown(path));
   }
 
   async descendantCount(path: string, options?: CallOptions): Promise<number> {
+    checkCall("session.descendantCount", options, callNames);
     const body = { path: this.#path(path, "descendantCount") };
     return (await this.#do("getAllChildrenNumber", body, options)).totalNumber;
   }
 
   async whoAmI(options?: CallOptions): Promise<readonly ClientInfo[]> {
+    checkCall("session.whoAmI", options, callNames);
     return (await this.#do("whoAmI", {}, options)).clientInfo;
   }
 
@@ -197,11 +220,14 @@ export class ClientSession implements Session {
   }
 
   async config(options: WatchOptions = {}): Promise<NodeData> {
+    checkCall("session.config", options, watchNames);
     // The configuration node is outside of every chroot.
     return this.#getData(specialPaths.config, specialPaths.config, { ...options, operation: "config" });
   }
 
   async reconfig(change: ReconfigChange, options?: CallOptions): Promise<NodeData> {
+    checkCall("session.reconfig", options, callNames);
+    checkCall("session.reconfig: the change", change, reconfigNames);
     const { joining = null, leaving = null, newMembers = null, fromVersion = -1n } = change;
     if (typeof fromVersion !== "bigint") {
       throw new CoordError("invalid-options", `fromVersion is ${String(fromVersion)} and must be a bigint`);
@@ -217,23 +243,24 @@ export class ClientSession implements Session {
   }
 
   watch(path: string, options: PersistentWatchOptions = {}): AsyncGenerator<WatchedChange, void> {
+    checkCall("session.watch", options, persistentWatchNames);
     return watchChanges({ session: this, wire: this.#wire, path }, options);
   }
 
   ensurePath(path: string, options: Pick<CreateOptions, "acl" | "signal" | "timeoutMs"> = {}): Promise<void> {
-    return ensurePath(this, path, options);
+    return ensurePath(this, path, checked("session.ensurePath", options, ensurePathNames));
   }
 
   createOrSet(path: string, data: Data, options: CreateOptions = {}): Promise<void> {
-    return createOrSet(this, path, data, options);
+    return createOrSet(this, path, data, checked("session.createOrSet", options, createNames));
   }
 
   update(path: string, change: (node: NodeData) => Data | Promise<Data>, options?: CallOptions): Promise<Stat> {
-    return update(this, path, change, options);
+    return update(this, path, change, checked("session.update", options));
   }
 
   deleteRecursive(path: string, options?: CallOptions): Promise<void> {
-    return deleteRecursive(this, path, options);
+    return deleteRecursive(this, path, checked("session.deleteRecursive", options));
   }
 
   withAcl(acl: readonly Acl[]): Session {
@@ -241,6 +268,7 @@ export class ClientSession implements Session {
   }
 
   async connected(options: CallOptions = {}): Promise<void> {
+    checkCall("session.connected", options, callNames);
     if (isConnected(this.state)) return;
     // Every call waits for a connection. This one is the cheapest.
     await this.#wire.call({ type: "exists", path: "/", watch: false }, { ...options, operation: "connect" });

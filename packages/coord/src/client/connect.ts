@@ -1,4 +1,4 @@
-import { checkOptions, formatAddress, processClock } from "@tutti/stdx";
+import { checkOptions, formatAddress, type OptionRules, processClock } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import type { ByteChannel, Dialable } from "../ports/byte-channel.ts";
 import { ClientSession } from "./client-session.ts";
@@ -8,6 +8,18 @@ import { parseConnectString } from "./connect-string.ts";
 import type { Session } from "./session.ts";
 import { WireSession, type WireTarget } from "./wire-session.ts";
 import { createSocketChannel } from "./socket-channel.ts";
+import { invalidOptions } from "./call-options.ts";
+
+const optionRules: OptionRules<ConnectOptions> = {
+  toError: invalidOptions,
+  foreign: {
+    sessionTimeout: { use: "sessionTimeoutMs" },
+    timeout: { remedy: "use sessionTimeoutMs or connectTimeoutMs" },
+    spinDelay: { use: "backoffMs" },
+    retries: { remedy: "the session reconnects until it expires; see also renew" },
+    ssl: { use: "tls" },
+  },
+};
 
 function targetOf(target: string | Dialable, { tls, unref }: ResolvedConnectOptions): WireTarget {
   const clock = processClock;
@@ -46,7 +58,9 @@ function targetOf(target: string | Dialable, { tls, unref }: ResolvedConnectOpti
 export async function connect(server: string | Dialable, options: ConnectOptions = {}): Promise<Session> {
   const resolved = resolveConnectOptions(options);
   const { auth = [], chroot: below = "/", signal, acl } = options;
-  checkOptions("connect", options, { ...resolved, auth, chroot: below, signal, acl });
+  checkOptions("connect", options, { ...resolved, auth, chroot: below, signal, acl }, optionRules);
+  checkOptions("connect: sasl", options.sasl, { user: true, password: true });
+  for (const entry of auth) checkOptions("connect: an entry of auth", entry, { scheme: true, credential: true });
   const { chroot, ...target } = targetOf(server, resolved);
   validatePath(below, "connect");
   const root = below === "/" ? chroot : `${chroot}${below}`;

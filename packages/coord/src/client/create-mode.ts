@@ -1,3 +1,4 @@
+import { checkOptions, type OptionNames } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { createFlags } from "../protocol/opcodes.ts";
 
@@ -14,6 +15,7 @@ export type CreateMode =
   | { readonly ttlMs: number; readonly sequential?: boolean };
 
 const modeNames = ["persistent", "persistentSequential", "ephemeral", "ephemeralSequential", "container"];
+const ttlNames: OptionNames<Exclude<CreateMode, string>> = { ttlMs: true, sequential: true };
 const ttlMsMax = 0xff_ffff_ffff;
 
 export function flagsOf(mode: CreateMode): number {
@@ -21,6 +23,7 @@ export function flagsOf(mode: CreateMode): number {
     if (Object.hasOwn(createFlags, mode)) return createFlags[mode];
     throw new CoordError("invalid-options", `mode is "${String(mode)}" and must be one of ${modeNames.join(", ")}`);
   }
+  checkOptions("create: mode", mode, ttlNames);
   if (!Number.isInteger(mode.ttlMs) || mode.ttlMs < 1 || mode.ttlMs > ttlMsMax) {
     throw new CoordError("invalid-options", `ttlMs is ${mode.ttlMs} and must be a whole number from 1 to ${ttlMsMax}`);
   }

@@ -6,6 +6,7 @@ import type { Stat } from "../protocol/records.ts";
 import { methodOf } from "./refusal.ts";
 import type { CallOptions, CreateOptions, Data, VersionOptions } from "./session.ts";
 import { versionOf } from "./version-of.ts";
+import { callNames, checkCall, createNames, versionNames } from "./call-options.ts";
 
 /** The result of a create in a transaction. */
 export interface TransactionCreated {
@@ -57,10 +58,12 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
   }
 
   create(path: string, data: Data = null, options: CreateOptions = {}): Transaction<[...Results, TransactionCreated]> {
+    checkCall("transaction.create", options, createNames);
     return this.#with(this.#context.createOp(path, data, options));
   }
 
   set(path: string, data: Data, options: VersionOptions = {}): Transaction<[...Results, Stat]> {
+    checkCall("transaction.set", options, versionNames);
     const bytes = this.#context.bytes(data, path, "set");
     return this.#with({
       type: "setData",
@@ -71,11 +74,13 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
   }
 
   delete(path: string, options: VersionOptions = {}): Transaction<[...Results, undefined]> {
+    checkCall("transaction.delete", options, versionNames);
     return this.#with({ type: "delete", path: this.#context.path(path, "delete"), version: versionOf(options) });
   }
 
   /** Makes the transaction fail unless the node exists. With `version`, it must also have that version. */
   check(path: string, options: VersionOptions = {}): Transaction<[...Results, undefined]> {
+    checkCall("transaction.check", options, versionNames);
     return this.#with({ type: "check", path: this.#context.path(path, "check"), version: versionOf(options) });
   }
 
@@ -91,6 +96,7 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
 
   /** Applies the transaction. Rejects with the code and the path of the operation that failed. */
   async commit(options?: CallOptions): Promise<Results> {
+    checkCall("transaction.commit", options, callNames);
     const steps = inOrder(this.#last);
     const ops = steps.map(({ op }) => op);
     const results = await this.#context.send(ops, options);

@@ -1,9 +1,11 @@
+import { checkOptions } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { newMark } from "../client/protected-create.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
 import { hasCode, withLimits } from "./recipe-options.ts";
 import { childrenOf, createMarkedWithParents, deleteOwnNode, deleteReliably, retry, Waiter } from "./steps.ts";
+import { checked } from "../client/call-options.ts";
 
 /** A barrier that makes all clients wait while it is closed. */
 export interface Barrier {
@@ -37,15 +39,15 @@ export interface Barrier {
 export function createBarrier(session: Session, path: string): Barrier {
   return {
     raise: (options = {}) =>
-      withLimits(options, { what: `raise ${path}`, session, isWrite: true }, (signal) => {
+      withLimits(checked("barrier.raise", options), { what: `raise ${path}`, session, isWrite: true }, (signal) => {
         return retry(() => session.ensurePath(path, { signal }));
       }),
     lower: (options = {}) =>
-      withLimits(options, { what: `lower ${path}`, session, isWrite: true }, (signal) => {
+      withLimits(checked("barrier.lower", options), { what: `lower ${path}`, session, isWrite: true }, (signal) => {
         return deleteReliably(session, path, { signal });
       }),
     wait: (options = {}) =>
-      withLimits(options, { what: `barrier ${path}`, session }, async (signal) => {
+      withLimits(checked("barrier.wait", options), { what: `barrier ${path}`, session }, async (signal) => {
         for (;;) {
           const waiter = new Waiter(session, signal, "barrier");
           try {
@@ -95,7 +97,14 @@ export function createDoubleBarrier(
   session: Session,
   path: string,
   { count }: { readonly count: number },
+): DoubleBarrier;
+export function createDoubleBarrier(
+  session: Session,
+  path: string,
+  options: { readonly count: number },
 ): DoubleBarrier {
+  checkOptions("createDoubleBarrier", options, { count: true });
+  const { count } = options;
   if (!Number.isInteger(count) || count < 1) {
     throw new CoordError("invalid-options", `count is ${count} and must be a whole number from 1`, { path });
   }
@@ -126,27 +135,35 @@ export function createDoubleBarrier(
     }
   };
   return {
-    enter: (options = {}) =>
-      withLimits(options, { what: `double barrier ${path}`, session }, async (signal) => {
-        const node = { parent: path, mark: newMark(), name: "member" };
-        own = (await createMarkedWithParents(session, node, "", { mode: "ephemeral" })).path;
-        await waitForReady(signal).catch(giveUp);
-      }),
-    leave: (options = {}) =>
-      withLimits(options, { what: `double barrier ${path}`, session }, async (signal) => {
-        if (own !== undefined) await deleteOwnNode(session, own, session.id);
-        own = undefined;
-        for (;;) {
-          const waiter = new Waiter(session, signal, "double barrier");
-          try {
-            const names = await childrenOf(session, path, { watch: waiter.at(path), signal });
-            if (membersOf(names) === 0) break;
-            await waiter.wait();
-          } finally {
-            waiter.forget();
+    enter: (limits) =>
+      withLimits(
+        checked("doubleBarrier.enter", limits),
+        { what: `double barrier ${path}`, session },
+        async (signal) => {
+          const node = { parent: path, mark: newMark(), name: "member" };
+          own = (await createMarkedWithParents(session, node, "", { mode: "ephemeral" })).path;
+          await waitForReady(signal).catch(giveUp);
+        },
+      ),
+    leave: (limits) =>
+      withLimits(
+        checked("doubleBarrier.leave", limits),
+        { what: `double barrier ${path}`, session },
+        async (signal) => {
+          if (own !== undefined) await deleteOwnNode(session, own, session.id);
+          own = undefined;
+          for (;;) {
+            const waiter = new Waiter(session, signal, "double barrier");
+            try {
+              const names = await childrenOf(session, path, { watch: waiter.at(path), signal });
+              if (membersOf(names) === 0) break;
+              await waiter.wait();
+            } finally {
+              waiter.forget();
+            }
           }
-        }
-        await deleteReliably(session, ready, { signal });
-      }),
+          await deleteReliably(session, ready, { signal });
+        },
+      ),
   };
 }

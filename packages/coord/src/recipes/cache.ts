@@ -1,10 +1,11 @@
-import { guardListeners } from "@tutti/stdx";
+import { checkOptions, guardListeners } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { CallOptions, EventSource, NodeData, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
 import { hasCode, waitWithin } from "./recipe-options.ts";
 import { childrenOf } from "./steps.ts";
+import { checked } from "../client/call-options.ts";
 
 /** A change in a cache. A node that was deleted and created again at once is `changed`, and has another `czxid`. */
 export type CacheChange =
@@ -87,7 +88,7 @@ class WatchedCache implements NodeCache {
 
   async close(options: CallOptions = {}): Promise<void> {
     this.#stop.abort();
-    await waitWithin(this.stopped, options, `close cache ${this.#root}`);
+    await waitWithin(this.stopped, checked("cache.close", options), `close cache ${this.#root}`);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -199,5 +200,12 @@ class WatchedCache implements NodeCache {
  * ```
  */
 export function createCache(session: Session, root: string, options: CacheOptions = {}): NodeCache {
+  checkOptions("createCache", options, { scope: true, nodesMax: true });
+  const { scope = "tree" } = options;
+  if (!Object.hasOwn(depths, scope)) {
+    throw new CoordError("invalid-options", `scope must be "node", "children" or "tree", got "${scope}"`, {
+      path: root,
+    });
+  }
   return new WatchedCache(session, root, options);
 }

@@ -1,7 +1,11 @@
+import type { OptionNames } from "@tutti/stdx";
 import type { CallOptions, Data, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { keepNodeAlive, type PersistentNode, type TakenNode } from "./persistent-node.ts";
 import { waitWithin } from "./recipe-options.ts";
+import { callNames } from "../client/call-options.ts";
+
+export const claimNames: OptionNames<ClaimOptions> = { takeOver: true, ...callNames };
 
 /** Limits for a member or an instance whose id may be taken. */
 export interface ClaimOptions extends CallOptions {

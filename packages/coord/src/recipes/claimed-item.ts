@@ -2,6 +2,7 @@ import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { hasCode, throwIfAborted, waitWithin } from "./recipe-options.ts";
 import { claim, deleteOwnNode, retry, whileSessionLasts } from "./steps.ts";
+import { checked } from "../client/call-options.ts";
 
 /** An item of a queue that this session has claimed. No other session can claim it. */
 export interface ClaimedItem {
@@ -52,8 +53,9 @@ export async function claimItem(
   };
   return {
     data,
-    done: (options = {}) => waitWithin(finish(), options, `done ${entry}`),
-    release: (options = {}) => waitWithin(deleteOwnNode(session, lock, sessionId), options, `release ${entry}`),
+    done: (options = {}) => waitWithin(finish(), checked("item.done", options), `done ${entry}`),
+    release: (options = {}) =>
+      waitWithin(deleteOwnNode(session, lock, sessionId), checked("item.release", options), `release ${entry}`),
   };
 }
 

@@ -3,6 +3,7 @@ import { CoordError } from "../coord-error.ts";
 import { createMarked, newMark } from "../client/protected-create.ts";
 import { hasCode, throwIfAborted, waitWithin, withLimits } from "./recipe-options.ts";
 import { deleteOwnNode, retry, whileSessionLasts } from "./steps.ts";
+import { checked } from "../client/call-options.ts";
 
 /** A number to which many clients can add. */
 export interface Counter {
@@ -88,18 +89,21 @@ export function createCounter(session: Session, path: string): Counter {
     if (current !== undefined) await deleteOwnNode(session, current.path, current.sessionId);
   };
   return {
-    get: async (options = {}) => (await read(session, path, options)).value,
+    get: async (options = {}) => (await read(session, path, checked("counter.get", options))).value,
     add: async (delta, options = {}) => {
       if (typeof delta !== "bigint" && !Number.isInteger(delta)) {
         throw new CoordError("invalid-options", `the number to add is ${String(delta)} and must be a whole number`);
       }
-      return (await write((value) => value + BigInt(delta), options)) ?? 0n;
+      return (await write((value) => value + BigInt(delta), checked("counter.add", options))) ?? 0n;
     },
     compareAndSet: async (expected, value, options = {}) =>
-      (await write((current) => (current === expected ? value : undefined), options)) !== undefined,
+      (await write(
+        (current) => (current === expected ? value : undefined),
+        checked("counter.compareAndSet", options),
+      )) !== undefined,
     close: (options = {}) => {
       const removed = whileSessionLasts(session, () => inTurn(removeMarker));
-      return waitWithin(removed, options, `close counter ${path}`);
+      return waitWithin(removed, checked("counter.close", options), `close counter ${path}`);
     },
   };
 }

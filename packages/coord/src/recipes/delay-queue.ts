@@ -4,6 +4,9 @@ import { childPath } from "../core/zookeeper-path.ts";
 import { type ClaimedItem, claimItem, keepUnlessAborted } from "./claimed-item.ts";
 import { hasCode, withLimits } from "./recipe-options.ts";
 import { childrenOf, retry, Waiter } from "./steps.ts";
+import { checked, callNames } from "../client/call-options.ts";
+
+const putNames = { delayMs: true, ...callNames };
 
 /** A queue whose items become available after a delay. */
 export interface DelayQueue {
@@ -54,7 +57,8 @@ export function createDelayQueue(session: Session, path: string): DelayQueue {
   const entries = childPath(path, "entries");
   const taken = childPath(path, "taken");
   return {
-    put: async (data, { delayMs = 0, ...options } = {}) => {
+    put: async (data, given) => {
+      const { delayMs = 0, ...options } = checked("delayQueue.put", given, putNames);
       if (!(delayMs >= 0 && delayMs <= delayMsMax)) {
         throw new CoordError("invalid-options", `delayMs is ${delayMs} and must be a number from 0 to ${delayMsMax}`);
       }
@@ -68,7 +72,7 @@ export function createDelayQueue(session: Session, path: string): DelayQueue {
       });
     },
     take: (options = {}) =>
-      withLimits(options, { what: `delay queue ${path}`, session }, async (signal) => {
+      withLimits(checked("delayQueue.take", options), { what: `delay queue ${path}`, session }, async (signal) => {
         await retry(() => session.ensurePath(entries));
         await retry(() => session.ensurePath(taken));
         for (;;) {
@@ -82,7 +86,7 @@ export function createDelayQueue(session: Session, path: string): DelayQueue {
           }
         }
       }),
-    count: async (options) => (await childrenOf(session, entries, options)).length,
+    count: async (options) => (await childrenOf(session, entries, checked("delayQueue.count", options))).length,
   };
 }
 

@@ -1,13 +1,16 @@
-import { createPrng, type Prng } from "@tutti/stdx";
+import { createPrng, type OptionNames, type Prng, warnOnce } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
 import { createCache } from "./cache.ts";
-import { claimId, type ClaimOptions } from "./claimed-id.ts";
+import { claimId, claimNames, type ClaimOptions } from "./claimed-id.ts";
 import { checkNodeName } from "./node-name.ts";
 import type { PersistentNode } from "./persistent-node.ts";
 import { waitWithin, withLimits } from "./recipe-options.ts";
 import { retry } from "./steps.ts";
+import { checked, callNames } from "../client/call-options.ts";
+
+const discoveryNames: OptionNames<DiscoveryOptions> = { strategy: true, seed: true, ...callNames };
 
 /** An instance of a service. The field names are those in the JSON of Curator's service discovery. */
 export interface ServiceInstance {
@@ -88,10 +91,12 @@ export async function registerService(
     const found = parseInstance(data);
     return found?.address === instance.address && found.port === instance.port;
   };
-  const claiming = { ...options, isOwn, what: `instance ${id} of ${name}` };
+  const claiming = { ...checked("registerService", options, claimNames), isOwn, what: `instance ${id} of ${name}` };
   const node = await claimId(session, childPath(childPath(base, name), id), encoded(), claiming);
   return {
     ...node,
+    set: (data, limits) => node.set(data, checked("registration.set", limits)),
+    close: (limits) => node.close(checked("registration.close", limits)),
     get instance() {
       return current;
     },
@@ -99,7 +104,7 @@ export async function registerService(
       const next = { ...current, ...change, name, id };
       checkWeight(next);
       current = next;
-      await node.set(encoded(), limits);
+      await node.set(encoded(), checked("registration.update", limits));
     },
   };
 }
@@ -133,7 +138,14 @@ export async function discoverService(
   name: string,
   options: DiscoveryOptions = {},
 ): Promise<Services> {
-  const { strategy = "random", seed = Math.floor(Math.random() * 0x7fff_ffff), ...limits } = options;
+  const {
+    strategy = "random",
+    seed = Math.floor(Math.random() * 0x7fff_ffff),
+    ...limits
+  } = checked("discoverService", options, discoveryNames);
+  if (!["random", "roundRobin"].includes(strategy)) {
+    warnOnce(`discoverService: strategy must be "random" or "roundRobin", got "${strategy}"; using "roundRobin"`);
+  }
   checkNodeName(name, "the name of the service");
   const path = childPath(base, name);
   const what = `service ${name}`;
@@ -153,7 +165,7 @@ export async function discoverService(
   };
   const prng = createPrng(seed);
   let turn = 0;
-  const close = (closeLimits?: CallOptions): Promise<void> => cache.close(closeLimits);
+  const close = (closeLimits?: CallOptions): Promise<void> => cache.close(checked("services.close", closeLimits));
   return {
     all,
     pick: () => {

@@ -1,10 +1,11 @@
 import type { CallOptions, Session } from "../client/session.ts";
-import { linkSignals } from "@tutti/stdx";
+import { checkOptions, linkSignals } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { isFinal } from "../core/client/session-state.ts";
 import { contend, type Contention, participantsOf } from "./contention.ts";
 import type { Lease } from "./lease.ts";
 import { hasCode } from "./recipe-options.ts";
+import { checked } from "../client/call-options.ts";
 
 /** Options of a candidate. */
 export interface ElectionOptions {
@@ -65,11 +66,10 @@ const kinds = {
  * await server.close();
  * ```
  */
-export function createElection(
-  session: Session,
-  path: string,
-  { id = "", names = "latch" }: ElectionOptions = {},
-): Election {
+export function createElection(session: Session, path: string, { id, names }?: ElectionOptions): Election;
+export function createElection(session: Session, path: string, given: ElectionOptions = {}): Election {
+  checkOptions("createElection", given, { id: true, names: true });
+  const { id = "", names = "latch" } = given;
   if (!Object.hasOwn(kinds, names)) {
     throw new CoordError("invalid-options", `names is "${String(names)}" and must be latch, selector or kazoo`);
   }
@@ -82,11 +82,11 @@ export function createElection(
     blockedBy: (line) => line.at(-1),
   };
   const participants = async (options?: CallOptions): Promise<readonly string[]> => {
-    return (await participantsOf(session, path, options)).map(({ data }) => data);
+    return (await participantsOf(session, path, checked("election.participants", options))).map(({ data }) => data);
   };
   const held = new Set<Lease>();
   const campaign = async (options?: CallOptions): Promise<Lease> => {
-    const lease = await contend(contention, options);
+    const lease = await contend(contention, checked("election.campaign", options));
     held.add(lease);
     const forget = (): void => void held.delete(lease);
     lease.signal.addEventListener("abort", forget, { once: true });
@@ -102,12 +102,13 @@ export function createElection(
     },
     campaign,
     run: async (task, options) => {
+      checkOptions("election.run", options, { signal: true });
       // Programs without types may forget it. Then nothing could end the election.
       const signal = (options as { readonly signal?: AbortSignal } | undefined)?.signal;
       if (signal === undefined) throw new CoordError("invalid-options", "election.run needs a signal", { path });
       await lead({ session, campaign }, task, signal);
     },
-    leader: async (options) => (await participants(options))[0],
+    leader: async (options) => (await participants(checked("election.leader", options)))[0],
     participants,
   };
 }

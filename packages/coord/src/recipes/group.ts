@@ -1,10 +1,14 @@
+import type { OptionNames } from "@tutti/stdx";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { childPath, nameOf } from "../core/zookeeper-path.ts";
 import { type CacheEvents, createCache, type NodeCache } from "./cache.ts";
-import { claimId, type ClaimOptions } from "./claimed-id.ts";
+import { claimId, claimNames, type ClaimOptions } from "./claimed-id.ts";
 import { checkNodeName } from "./node-name.ts";
 import { waitWithin, withLimits } from "./recipe-options.ts";
 import { retry } from "./steps.ts";
+import { checked } from "../client/call-options.ts";
+
+const groupNames: OptionNames<GroupOptions> = { id: true, data: true, ...claimNames };
 
 /**
  * Options of a group member. If another session has the id, `joinGroup` rejects with `node-exists` after `timeoutMs`,
@@ -45,7 +49,7 @@ export interface Group extends AsyncDisposable {
  * ```
  */
 export async function joinGroup(session: Session, path: string, options: GroupOptions): Promise<Group> {
-  const { id, data = "", takeOver = false, ...limits } = options;
+  const { id, data = "", takeOver = false, ...limits } = checked("joinGroup", options, groupNames);
   checkNodeName(id, "the id");
   const what = `member ${id} of ${path}`;
   await withLimits(limits, { what, session }, (signal) => retry(() => session.ensurePath(path, { signal })));
@@ -56,7 +60,7 @@ export async function joinGroup(session: Session, path: string, options: GroupOp
   };
   let closing: Promise<void> | undefined;
   const close = (closeLimits: CallOptions = {}): Promise<void> => {
-    return waitWithin((closing ??= end()), closeLimits, `leave ${path}`);
+    return waitWithin((closing ??= end()), checked("group.close", closeLimits), `leave ${path}`);
   };
   try {
     await waitWithin(hasPath(cache, node.path), limits, what);

@@ -3,6 +3,7 @@ import { CoordError } from "../coord-error.ts";
 import { isConnected, isFinal, type SessionState } from "../core/client/session-state.ts";
 import { waitWithin } from "./recipe-options.ts";
 import { deleteOwnNode } from "./steps.ts";
+import { checked } from "../client/call-options.ts";
 
 /**
  * Something that this session holds through a node: a lock, a leadership or a permit.
@@ -89,7 +90,7 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
     }
   };
   const release = (options: CallOptions = {}): Promise<void> => {
-    return waitWithin((releasing ??= end()), options, `release ${path}`);
+    return waitWithin((releasing ??= end()), checked("lease.release", options), `release ${path}`);
   };
   return {
     path,

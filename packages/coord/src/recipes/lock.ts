@@ -1,7 +1,9 @@
+import { checkOptions, type OptionNames, warnOnce } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { type Contender, contend, type Contention, participantsOf, tryContend } from "./contention.ts";
 import type { Lease } from "./lease.ts";
 import type { NodeNames } from "./recipe-options.ts";
+import { checked, invalidOptions } from "../client/call-options.ts";
 
 /** Options of a lock. */
 export interface LockOptions {
@@ -23,12 +25,19 @@ export interface Lock {
   contenders(options?: CallOptions): Promise<readonly string[]>;
 }
 
+const optionNames: OptionNames<LockOptions> = { id: true, names: true };
+
+/** Describes an invalid value of the option `names`. undefined: the value is valid. */
+function problemOfNames(names: string): string | undefined {
+  return names === "curator" || names === "kazoo" ? undefined : `names must be "curator" or "kazoo", got "${names}"`;
+}
+
 function lockOf(contention: Contention): Lock {
   const lock: Lock = {
-    acquire: (options) => contend(contention, options),
-    tryAcquire: (options) => tryContend(contention, options),
+    acquire: (options) => contend(contention, checked("lock.acquire", options)),
+    tryAcquire: (options) => tryContend(contention, checked("lock.tryAcquire", options)),
     hold: async (run, options) => {
-      const lease = await lock.acquire(options);
+      const lease = await lock.acquire(checked("lock.hold", options));
       try {
         return await run(lease);
       } finally {
@@ -36,7 +45,7 @@ function lockOf(contention: Contention): Lock {
       }
     },
     contenders: async (options) => {
-      const found = await participantsOf(contention.session, contention.parent, options);
+      const found = await participantsOf(contention.session, contention.parent, checked("lock.contenders", options));
       return found.map(({ data }) => data);
     },
   };
@@ -66,7 +75,12 @@ function lockOf(contention: Contention): Lock {
  * await server.close();
  * ```
  */
-export function createLock(session: Session, path: string, { id = "", names = "curator" }: LockOptions = {}): Lock {
+export function createLock(session: Session, path: string, { id, names }?: LockOptions): Lock;
+export function createLock(session: Session, path: string, options: LockOptions = {}): Lock {
+  checkOptions("createLock", options, optionNames);
+  const { id = "", names = "curator" } = options;
+  const problem = problemOfNames(names);
+  if (problem !== undefined) warnOnce(`createLock: ${problem}; Curator and kazoo will not recognize this lock`);
   return lockOf({
     session,
     parent: path,
@@ -113,11 +127,13 @@ export interface ReadWriteLock {
  * await server.close();
  * ```
  */
-export function createReadWriteLock(
-  session: Session,
-  path: string,
-  { id = "", names = "curator" }: LockOptions = {},
-): ReadWriteLock {
+export function createReadWriteLock(session: Session, path: string, { id, names }?: LockOptions): ReadWriteLock;
+export function createReadWriteLock(session: Session, path: string, options: LockOptions = {}): ReadWriteLock {
+  checkOptions("createReadWriteLock", options, optionNames);
+  const { id = "", names = "curator" } = options;
+  // Readers recognize a writer by the name of its node. With other names they would not wait for it.
+  const problem = problemOfNames(names);
+  if (problem !== undefined) throw invalidOptions(problem);
   const shared = { session, parent: path, names, data: id };
   return {
     read: lockOf({

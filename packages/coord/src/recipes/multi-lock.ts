@@ -3,6 +3,7 @@ import type { CallOptions } from "../client/session.ts";
 import type { Lease } from "./lease.ts";
 import type { Lock } from "./lock.ts";
 import { waitWithin, withLimits } from "./recipe-options.ts";
+import { checked } from "../client/call-options.ts";
 
 /** Several locks that are held together. */
 export interface MultiLease extends AsyncDisposable {
@@ -33,7 +34,7 @@ export interface MultiLease extends AsyncDisposable {
  * ```
  */
 export function acquireAll(locks: readonly Lock[], options: CallOptions = {}): Promise<MultiLease> {
-  return withLimits(options, { what: "locks" }, async (signal) => {
+  return withLimits(checked("acquireAll", options), { what: "locks" }, async (signal) => {
     const leases: Lease[] = [];
     const releaseAll = async (): Promise<void> => {
       // The requests leave in this order. Waiting for each reply would only take longer.
@@ -50,7 +51,7 @@ export function acquireAll(locks: readonly Lock[], options: CallOptions = {}): P
     let releasing: Promise<void> | undefined;
     const release = (limits: CallOptions = {}): Promise<void> => {
       linked[Symbol.dispose]();
-      return waitWithin((releasing ??= releaseAll()), limits, "release locks");
+      return waitWithin((releasing ??= releaseAll()), checked("multiLease.release", limits), "release locks");
     };
     return { leases, signal: linked.signal, release, [Symbol.asyncDispose]: () => release() };
   });

@@ -1,15 +1,18 @@
-import { guardListeners } from "@tutti/stdx";
+import { guardListeners, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { isFinal } from "../core/client/session-state.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import type { ClaimOptions } from "./claimed-id.ts";
+import { claimNames, type ClaimOptions } from "./claimed-id.ts";
 import { joinGroup } from "./group.ts";
 import type { Lease } from "./lease.ts";
 import { checkNodeName } from "./node-name.ts";
 import { hasCode, waitWithin } from "./recipe-options.ts";
 import { createLock, type Lock } from "./lock.ts";
+import { checked } from "../client/call-options.ts";
+
+const partitionsNames: OptionNames<PartitionsOptions> = { id: true, partitions: true, ...claimNames };
 
 /** The partitions, and the id of a member. A taken id is treated as in `joinGroup`. */
 export interface PartitionsOptions extends ClaimOptions {
@@ -73,7 +76,9 @@ export async function joinPartitions(
   session: Session,
   path: string,
   { id, partitions, ...claiming }: PartitionsOptions,
-): Promise<Partitions> {
+): Promise<Partitions>;
+export async function joinPartitions(session: Session, path: string, given: PartitionsOptions): Promise<Partitions> {
+  const { id, partitions, ...claiming } = checked("joinPartitions", given, partitionsNames);
   if (new Set(partitions).size !== partitions.length) {
     throw new CoordError("invalid-options", "partitions must have different names", { path });
   }
@@ -138,7 +143,11 @@ export async function joinPartitions(
   };
   let closing: Promise<void> | undefined;
   const close = (options: CallOptions = {}): Promise<void> => {
-    return waitWithin((closing ??= end().finally(() => resolveStopped(undefined))), options, `leave ${path}`);
+    return waitWithin(
+      (closing ??= end().finally(() => resolveStopped(undefined))),
+      checked("partitions.close", options),
+      `leave ${path}`,
+    );
   };
   group.events.on("change", distribute);
   distribute();

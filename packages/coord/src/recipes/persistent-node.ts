@@ -1,9 +1,11 @@
+import { checkOptions } from "@tutti/stdx";
 import { isFinal } from "../core/client/session-state.ts";
 import type { CallOptions, Data, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { parentOf } from "../core/zookeeper-path.ts";
 import { hasCode, waitWithin, withLimits } from "./recipe-options.ts";
 import { deleteReliably, retry, Waiter, whileSessionLasts } from "./steps.ts";
+import { checked } from "../client/call-options.ts";
 
 /** An ephemeral node that is created again whenever it is deleted. */
 export interface PersistentNode extends AsyncDisposable {
@@ -67,6 +69,7 @@ export function createPersistentNode(
   data: Data,
   options: PersistentNodeOptions = {},
 ): PersistentNode {
+  checkOptions("createPersistentNode", options, { takeOver: true });
   return keepNodeAlive(session, path, data, options);
 }
 
@@ -111,15 +114,20 @@ export function keepNodeAlive(
     stopped,
     set: (next, limits = {}) => {
       content = next;
-      return withLimits(limits, { what: `set ${path}`, session, isWrite: true }, async (signal) => {
-        await ready;
-        await retry(() => session.set(path, next, { signal })).catch((thrown: unknown) => {
-          // The node is being created again with the new data.
-          if (!hasCode(thrown, "no-node")) throw thrown;
-        });
-      });
+      return withLimits(
+        checked("persistentNode.set", limits),
+        { what: `set ${path}`, session, isWrite: true },
+        async (signal) => {
+          await ready;
+          await retry(() => session.set(path, next, { signal })).catch((thrown: unknown) => {
+            // The node is being created again with the new data.
+            if (!hasCode(thrown, "no-node")) throw thrown;
+          });
+        },
+      );
     },
-    close: (limits = {}) => waitWithin((closing ??= end()), limits, `close node ${path}`),
+    close: (limits = {}) =>
+      waitWithin((closing ??= end()), checked("persistentNode.close", limits), `close node ${path}`),
     [Symbol.asyncDispose]: () => (closing ??= end()),
   };
 }

@@ -4,6 +4,9 @@ import { childPath } from "../core/zookeeper-path.ts";
 import { type ClaimedItem, claimItem, keepUnlessAborted } from "./claimed-item.ts";
 import { hasCode, withLimits } from "./recipe-options.ts";
 import { childrenOf, retry, Waiter } from "./steps.ts";
+import { checked, callNames } from "../client/call-options.ts";
+
+const putNames = { priority: true, ...callNames };
 
 /** An item that this client has claimed. No other client gets it while the session is alive. */
 export interface QueueItem extends ClaimedItem {
@@ -54,7 +57,8 @@ export function createQueue(session: Session, path: string): Queue {
   const entries = childPath(path, "entries");
   const taken = childPath(path, "taken");
   return {
-    put: async (data, { priority = 100, ...options } = {}) => {
+    put: async (data, given) => {
+      const { priority = 100, ...options } = checked("queue.put", given, putNames);
       if (!Number.isInteger(priority) || priority < 0 || priority > 999) {
         throw new CoordError("invalid-options", `priority is ${priority} and must be a whole number from 0 to 999`);
       }
@@ -68,7 +72,7 @@ export function createQueue(session: Session, path: string): Queue {
       });
     },
     take: (options = {}) =>
-      withLimits(options, { what: `queue ${path}`, session }, async (signal) => {
+      withLimits(checked("queue.take", options), { what: `queue ${path}`, session }, async (signal) => {
         await retry(() => session.ensurePath(entries));
         await retry(() => session.ensurePath(taken));
         for (;;) {
@@ -89,7 +93,7 @@ export function createQueue(session: Session, path: string): Queue {
           }
         }
       }),
-    count: async (options) => (await childrenOf(session, entries, options)).length,
+    count: async (options) => (await childrenOf(session, entries, checked("queue.count", options))).length,
   };
 }
 

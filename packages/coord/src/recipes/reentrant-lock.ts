@@ -3,6 +3,7 @@ import type { CallOptions } from "../client/session.ts";
 import type { Lock } from "./lock.ts";
 import { sharedLimits } from "../client/call-limits.ts";
 import { waitWithin } from "./recipe-options.ts";
+import { checked } from "../client/call-options.ts";
 
 /**
  * Makes a lock reentrant for all users of the returned object. If the lock is held, `acquire` returns another lease of
@@ -61,10 +62,11 @@ export function createReentrantLock(lock: Lock): Lock {
     }
   };
   const reentrant: Lock = {
-    acquire: (options = {}) => share(options),
-    tryAcquire: async (options = {}) => (held === undefined ? lock.tryAcquire(options) : share(options)),
+    acquire: (options) => share(checked("lock.acquire", options)),
+    tryAcquire: async (options = {}) =>
+      held === undefined ? lock.tryAcquire(options) : share(checked("lock.tryAcquire", options)),
     hold: async (run, options) => {
-      const lease = await reentrant.acquire(options);
+      const lease = await reentrant.acquire(checked("lock.hold", options));
       try {
         return await run(lease);
       } finally {
@@ -108,7 +110,7 @@ function leaseOf(lease: Lease, current: Held, forget: (current: Held) => void): 
     await lease.release();
   };
   const release = (options: CallOptions = {}): Promise<void> => {
-    return waitWithin((releasing ??= leave()), options, `release ${lease.path}`);
+    return waitWithin((releasing ??= leave()), checked("lease.release", options), `release ${lease.path}`);
   };
   return { ...lease, release, [Symbol.asyncDispose]: () => release() };
 }

@@ -1,3 +1,4 @@
+import { checkOptions } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { newMark } from "../client/protected-create.ts";
 import { CoordError } from "../coord-error.ts";
@@ -6,6 +7,7 @@ import { createLease, type Lease } from "./lease.ts";
 import { createLock } from "./lock.ts";
 import { throwIfAborted, withLimits } from "./recipe-options.ts";
 import { childrenOf, createMarkedWithParents, deleteOwnNode, Waiter } from "./steps.ts";
+import { checked } from "../client/call-options.ts";
 
 /** A limited number of permits. */
 export interface Semaphore {
@@ -39,8 +41,15 @@ export interface Semaphore {
 export function createSemaphore(
   session: Session,
   path: string,
-  { permitsMax, id = "" }: { readonly permitsMax: number; readonly id?: string },
+  { permitsMax, id }: { readonly permitsMax: number; readonly id?: string },
+): Semaphore;
+export function createSemaphore(
+  session: Session,
+  path: string,
+  options: { readonly permitsMax: number; readonly id?: string },
 ): Semaphore {
+  checkOptions("createSemaphore", options, { permitsMax: true, id: true });
+  const { permitsMax, id = "" } = options;
   if (!Number.isInteger(permitsMax) || permitsMax < 1) {
     throw new CoordError("invalid-options", `permitsMax is ${permitsMax} and must be a whole number from 1`, { path });
   }
@@ -69,10 +78,10 @@ export function createSemaphore(
     }
   };
   return {
-    acquire: (options = {}) =>
-      withLimits(options, { what: `semaphore ${path}`, session }, (signal) =>
+    acquire: (limits) =>
+      withLimits(checked("semaphore.acquire", limits), { what: `semaphore ${path}`, session }, (signal) =>
         lock.hold(() => takePermit(signal), { signal }),
       ),
-    count: async (options) => (await childrenOf(session, leases, options)).length,
+    count: async (limits) => (await childrenOf(session, leases, checked("semaphore.count", limits))).length,
   };
 }

@@ -6,6 +6,7 @@ import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
 import { waitWithin } from "./recipe-options.ts";
 import { createSharedValue, type SharedValue } from "./shared-value.ts";
+import { checked } from "../client/call-options.ts";
 
 /** Encoding and default value of one setting. */
 export interface Setting<Value> {
@@ -139,12 +140,12 @@ class SharedSettings<Values extends object> implements Settings<Values> {
   }
 
   async set<Name extends keyof Values & string>(name: Name, value: Values[Name], options?: CallOptions): Promise<void> {
-    await this.#shared(name).set({ kind: "good", value }, options);
+    await this.#shared(name).set({ kind: "good", value }, checked("settings.set", options));
   }
 
   async close(options: CallOptions = {}): Promise<void> {
     this.#stop.abort();
-    await waitWithin(this.stopped, options, `close settings ${this.#path}`);
+    await waitWithin(this.stopped, checked("settings.close", options), `close settings ${this.#path}`);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,8 +1,10 @@
+import { checkOptions } from "@tutti/stdx";
 import type { DataCodec } from "../client/codecs.ts";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { hasCode, throwIfAborted } from "./recipe-options.ts";
 import { retry } from "./steps.ts";
+import { checked } from "../client/call-options.ts";
 
 /** A value that all clients can read and change. */
 export interface SharedValue<Value> {
@@ -53,12 +55,14 @@ export function createSharedValue<Value>(session: Session, path: string, codec: 
     }
   };
   return {
-    get: async (options = {}) => (await read(options)).value,
-    set: async (value, options = {}) => {
+    get: async (options = {}) => (await read(checked("sharedValue.get", options))).value,
+    set: async (value, given) => {
+      const options = checked("sharedValue.set", given);
       await retry(() => session.ensurePath(path, options));
       await retry(() => session.set(path, codec.encode(value), options));
     },
-    update: async (change, options = {}) => {
+    update: async (change, given) => {
+      const options = checked("sharedValue.update", given);
       for (;;) {
         throwIfAborted(options.signal, "update");
         const { value, version } = await read(options);
@@ -75,7 +79,10 @@ export function createSharedValue<Value>(session: Session, path: string, codec: 
         }
       }
     },
-    values: (options = {}) => valuesOf(session, { path, read, ...options }),
+    values: (options = {}) => {
+      checkOptions("sharedValue.values", options, { signal: true });
+      return valuesOf(session, { ...options, path, read });
+    },
   };
 }
 

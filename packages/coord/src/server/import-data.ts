@@ -2,6 +2,7 @@ import { createFileDisk, seedStorage } from "@tutti/consensus";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { checkOptions, type OptionNames } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { decodeApacheLog } from "../core/apache/log-file.ts";
 import { mergeApacheLogs, type NamedLog } from "../core/apache/merge.ts";
@@ -13,6 +14,15 @@ import { encodeSnapshot, type SnapshotState } from "../core/snapshot.ts";
 import { specialPaths } from "../core/zookeeper-path.ts";
 import { markAsLone } from "./lone-data.ts";
 import { coordErrorOf } from "./open-pipeline.ts";
+
+const optionNames: OptionNames<ImportOptions> = {
+  source: true,
+  logSource: true,
+  snapshotOnly: true,
+  dataDir: true,
+  id: true,
+  servers: true,
+};
 
 /** True if the directory has snapshots or logs of ZooKeeper in its usual folder. */
 export async function hasApacheData(directory: string): Promise<boolean> {
@@ -136,6 +146,7 @@ async function readState(options: ImportOptions): Promise<SnapshotState> {
  * is missing or damaged.
  */
 export async function importDataDirectory(options: ImportOptions): Promise<Imported> {
+  checkOptions("importDataDirectory", options, optionNames);
   const { dataDir, id = 1, servers } = options;
   const state = await readState(options).catch((thrown: unknown) => {
     throw CoordError.from(thrown, "storage-failed");

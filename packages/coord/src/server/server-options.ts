@@ -1,4 +1,4 @@
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
 import { getHashes } from "node:crypto";
 import { CoordError } from "../coord-error.ts";
 import { type FourLetterWord, fourLetterWords } from "../protocol/four-letter-words.ts";
@@ -229,6 +229,11 @@ function problemsOf(options: ResolvedOptions): readonly string[] {
     const fits = Number.isInteger(value) && value >= 1;
     if (!fits) problems.push(`connectionThrottle.${name} is ${value} and must be a whole number from 1`);
   }
+  // Any other value would admit clients without a certificate.
+  const { clientAuth = "need" } = options.tls ?? {};
+  if (!["none", "want", "need"].includes(clientAuth)) {
+    problems.push(`tls.clientAuth must be "none", "want" or "need", got "${clientAuth}"`);
+  }
   const known: readonly string[] = fourLetterWords;
   for (const word of options.fourLetterWords) {
     if (!known.includes(word)) problems.push(`fourLetterWords has "${word}", which is not one of ${known.join(" ")}`);
@@ -307,9 +312,47 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
   return resolved;
 }
 
-/** Warns about options that no server has. `more` has the options that only the function `what` has. */
-export function warnOfUnknownServerOptions(what: string, options: ServerOptions, more: object = {}): void {
+const optionRules: OptionRules<ServerOptions> = {
+  toError: (message) => new CoordError("invalid-options", message),
+  bare: "port",
+  foreign: {
+    directory: { use: "dataDir" },
+    clientPort: { use: "port" },
+    clientPortAddress: { use: "host" },
+    maxClientCnxns: { use: "connectionsPerAddressMax" },
+    minSessionTimeout: { use: "sessionTimeoutMsMin" },
+    maxSessionTimeout: { use: "sessionTimeoutMsMax" },
+    snapCount: { use: "snapshotTxns" },
+  },
+};
+const certificateNames: OptionNames<ServerCertificates & TlsPolicy> = {
+  cert: true,
+  key: true,
+  ca: true,
+  passphrase: true,
+  crl: true,
+  minVersion: true,
+  maxVersion: true,
+  ciphers: true,
+};
+const tlsNames: OptionNames<ServerTls> = {
+  ...certificateNames,
+  port: true,
+  host: true,
+  clientAuth: true,
+  isOnly: true,
+};
+const throttleNames: OptionNames<TokenBucketOptions> = { tokensMax: true, fillIntervalMs: true, fillCount: true };
+
+/** Warns about options that no server has. `more` has the options that only the function `caller` has. */
+export function warnOfUnknownServerOptions(caller: string, options: ServerOptions, more: object = {}): void {
   const { signal, connectionThrottle, logger, admin, metrics } = options;
   const optional = { signal, connectionThrottle, logger, admin, metrics };
-  checkOptions(what, options, { ...resolveServerOptions({}), ...optional, ...more });
+  checkOptions(caller, options, { ...resolveServerOptions({}), ...optional, ...more }, optionRules);
+  checkOptions(`${caller}: tls`, options.tls, tlsNames);
+  checkOptions(`${caller}: connectionThrottle`, connectionThrottle, throttleNames);
+  for (const name of ["admin", "metrics"] as const) {
+    checkOptions(`${caller}: ${name}`, options[name], { port: true, host: true, tls: true });
+    checkOptions(`${caller}: ${name}.tls`, options[name]?.tls, { ...certificateNames, needClientAuth: true });
+  }
 }

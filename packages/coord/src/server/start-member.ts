@@ -5,13 +5,14 @@ import {
   type LinkProblem,
   type MemberAddress,
 } from "@tutti/consensus";
+import { checkOptions, type OptionNames } from "@tutti/stdx";
 import { type EnsembleConfig, membersOf, type ServerSpec } from "../core/ensemble-config.ts";
 import { CoordError } from "../coord-error.ts";
 import { guardLogger } from "../ports/logger.ts";
 import { hasData, locateData } from "./locate-data.ts";
 import { isLone, markAsLone, unmarkAsLone } from "./lone-data.ts";
 import { coordErrorOf } from "./open-pipeline.ts";
-import { resolveServerOptions, type ServerOptions } from "./server-options.ts";
+import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "./server-options.ts";
 import { type CoordServer, startNode } from "./start-node.ts";
 import { closeOnAbort, failMark } from "./start-server.ts";
 import { WaitReport } from "./wait-report.ts";
@@ -55,6 +56,25 @@ export interface MemberOptions extends ServerOptions {
 
 const idMax = 254;
 
+const memberNames: OptionNames<Omit<MemberOptions, keyof ServerOptions>> = {
+  id: true,
+  servers: true,
+  listenHost: true,
+  secret: true,
+  isNetworkTrusted: true,
+  bootstrap: true,
+  onLinkProblem: true,
+};
+const serverNames: OptionNames<ServerSpec> = {
+  id: true,
+  host: true,
+  port: true,
+  electionPort: true,
+  isObserver: true,
+  clientHost: true,
+  clientPort: true,
+};
+
 function specOf(id: number, server: MemberServer): ServerSpec {
   const { host, port, isObserver = false, electionPort = 0, clientHost, clientPort } = server;
   return { id, host, port, electionPort, isObserver, clientHost, clientPort };
@@ -77,6 +97,7 @@ function specOf(id: number, server: MemberServer): ServerSpec {
  * ```
  */
 export async function startMember(options: MemberOptions): Promise<CoordServer> {
+  warnOfUnknownServerOptions("startMember", options, memberNames);
   const resolved = resolveServerOptions(options);
   const { id, servers, secret, isNetworkTrusted = false, bootstrap = false, onLinkProblem, signal } = options;
   // Programs without types may forget it.
@@ -87,6 +108,8 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
       `id is ${id}. It must be a whole number from 1 to ${idMax} and a key of servers`,
     );
   }
+  for (const server of servers.values())
+    checkOptions<MemberServer>("startMember: an entry of servers", server, serverNames);
   let config: EnsembleConfig = new Map([...servers].map(([member, server]) => [member, specOf(member, server)]));
   const wait = new WaitReport(id, () => config);
   const transport = await createTcpTransport({

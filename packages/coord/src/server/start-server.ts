@@ -24,8 +24,13 @@ const standaloneServerId = 1;
  * ```
  */
 export async function startServer(options: ServerOptions = {}): Promise<CoordServer> {
-  const resolved = resolveServerOptions(options);
   warnOfUnknownServerOptions("startServer", options);
+  return startCheckedServer(options);
+}
+
+/** Starts a server for a caller that has checked the names of the options. */
+export async function startCheckedServer(options: ServerOptions): Promise<CoordServer> {
+  const resolved = resolveServerOptions(options);
   const { signal, dataDir } = options;
   if (signal?.aborted === true) {
     throw new CoordError("aborted", "the signal was aborted before the start", { cause: signal.reason });

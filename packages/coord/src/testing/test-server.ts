@@ -1,5 +1,5 @@
-import { startServer } from "../server/start-server.ts";
-import type { ServerOptions } from "../server/server-options.ts";
+import { startCheckedServer } from "../server/start-server.ts";
+import { type ServerOptions, warnOfUnknownServerOptions } from "../server/server-options.ts";
 import type { CoordServer } from "../server/start-node.ts";
 import { type FaultProxy, startFaultProxy } from "./fault-proxy.ts";
 
@@ -38,7 +38,8 @@ const sessionTimeoutMsMax = 40_000;
  * ```
  */
 export async function startTestServer(options: ServerOptions = {}): Promise<TestServer> {
-  const server = await startServer({ tickTimeMs, sessionTimeoutMsMax, ...options });
+  warnOfUnknownServerOptions("startTestServer", options);
+  const server = await startCheckedServer({ tickTimeMs, sessionTimeoutMsMax, ...options });
   const faults = await startFaultProxy(server.address);
   const close = async (): Promise<void> => {
     await faults.close();

@@ -82,7 +82,7 @@ export class RddHandle {
       ...(rowsMax === undefined ? {} : { rowsMax }),
       ...(hasEffects === undefined ? {} : { hasEffects }),
     });
-    const result = await executor.run(graph, options);
+    const result = await executor.run(graph, { signal: options?.signal, timeoutMs: options?.timeoutMs });
     for (const [key, partitionCount] of keeps) {
       if (result.kept.includes(key)) this.host.kept.set(key, partitionCount);
     }

@@ -1,3 +1,4 @@
+import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
 import type { AnyFunction } from "../core/job.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { CallLane } from "./call-lane.ts";
@@ -5,6 +6,13 @@ import type { CallLoop, StartedCall } from "./call-loop.ts";
 import { followSignals } from "./follow-signals.ts";
 import { mapItems } from "./map-items.ts";
 import type { CallOptions, MapOptions, Submitter } from "./submitter.ts";
+
+const callNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true, retriesMax: true, attemptsMax: true };
+const mapNames: OptionNames<MapOptions> = { ...callNames, concurrency: true, onProgress: true };
+const callRules: OptionRules<CallOptions> = {
+  toError: (message) => new RuntimeError("invalid-argument", message),
+  foreign: { transferList: { remedy: "wrap the argument in move()" } },
+};
 
 /** Items queued ahead for each worker, so that it does not wait for the next one. */
 const itemsAhead = 64;
@@ -15,7 +23,7 @@ export function createSubmitter<Code>(
   loop: CallLoop<Code>,
   options: CallOptions = {},
 ): Submitter {
-  checkOptions(options);
+  checkValues(options);
   return {
     async submit(fn, ...args) {
       checkFunction("submit", fn);
@@ -29,7 +37,8 @@ export function createSubmitter<Code>(
     },
     async map(items, fn, mapOptions = {}) {
       checkFunction("map", fn);
-      checkOptions(mapOptions);
+      checkOptions<MapOptions>("executor.map", mapOptions, mapNames, callRules);
+      checkValues(mapOptions);
       const own = { ...options, ...mapOptions };
       const code = lane.prepare(fn as AnyFunction);
       try {
@@ -47,7 +56,10 @@ export function createSubmitter<Code>(
         lane.forget(code);
       }
     },
-    withOptions: (more) => createSubmitter(lane, loop, { ...options, ...more }),
+    withOptions: (more) => {
+      checkOptions("executor.withOptions", more, callNames, callRules);
+      return createSubmitter(lane, loop, { ...options, ...more });
+    },
   };
 }
 
@@ -77,7 +89,7 @@ function checkFunction(operation: string, fn: unknown): void {
   }
 }
 
-function checkOptions({ concurrency, retriesMax, attemptsMax, timeoutMs }: MapOptions): void {
+function checkValues({ concurrency, retriesMax, attemptsMax, timeoutMs }: MapOptions): void {
   checkCount("concurrency", concurrency, 1);
   checkCount("retriesMax", retriesMax, 0);
   checkCount("attemptsMax", attemptsMax, 1);

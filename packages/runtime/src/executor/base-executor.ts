@@ -11,6 +11,7 @@ import { checkJob } from "./check-job.ts";
 import type { Executor } from "./executor.ts";
 import type { AttemptOutput, Lane } from "./lane.ts";
 import { runJob } from "./run-job.ts";
+import { checkRunOptions } from "./option-checks.ts";
 
 /** The parts in which executors differ. */
 export interface ExecutorParts<Block, Code> {
@@ -57,6 +58,7 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
     isRemote: parts.isRemote ?? false,
     events: emitter,
     async run(job, options = {}) {
+      checkRunOptions("executor.run", options);
       if (closing.signal.aborted) throw new RuntimeError("executor-closed", `${job.name} came after close()`);
       checkJob(job);
       jobCount += 1;

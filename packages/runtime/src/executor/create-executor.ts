@@ -1,7 +1,8 @@
 import { checkOptions } from "@tutti/stdx";
 import type { Executor } from "./executor.ts";
 import { createInProcessExecutor } from "./in-process.ts";
-import { createThreadExecutor, type ThreadExecutorOptions } from "./threads.ts";
+import { createCheckedThreadExecutor, type ThreadExecutorOptions } from "./threads.ts";
+import { poolRules } from "./option-checks.ts";
 
 /** Options of {@link createExecutor}. */
 export interface ExecutorOptions extends Omit<ThreadExecutorOptions, "threadsMax"> {
@@ -33,8 +34,8 @@ const optionNames: Readonly<Record<keyof ExecutorOptions, true>> = {
  * ```
  */
 export function createExecutor(options: ExecutorOptions = {}): Executor {
-  checkOptions("createExecutor", options, optionNames);
+  checkOptions("createExecutor", options, optionNames, poolRules("threads"));
   const { threads, ...others } = options;
   if (threads === 0) return createInProcessExecutor();
-  return createThreadExecutor(threads === undefined ? others : { ...others, threadsMax: threads });
+  return createCheckedThreadExecutor(threads === undefined ? others : { ...others, threadsMax: threads });
 }

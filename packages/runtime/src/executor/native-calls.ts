@@ -1,6 +1,9 @@
+import { checkOptions, type OptionNames } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
 import { joinProcessEnd, type EndState } from "./process-end.ts";
 import { beatWord, callbackWord, callsWord, createThreadWords, endingWord, ownThreadWords } from "./thread-words.ts";
+
+const callNames: OptionNames<NativeCall> = { interrupt: true, callsBack: true };
 
 /** How a thread that must end treats a call into a native addon. */
 export interface NativeCall {
@@ -30,6 +33,7 @@ let isInProcessEnd = false;
  * `canceled` if the thread must end.
  */
 export async function runNative<T>(run: () => Promise<T>, call: NativeCall = {}): Promise<T> {
+  checkOptions("runNative", call, callNames);
   const leave = enter(call);
   if (leave === undefined) throw new RuntimeError("canceled", "the thread is ending");
   try {

@@ -1,5 +1,5 @@
 import { availableParallelism, tmpdir, totalmem } from "node:os";
-import { assert } from "@tutti/stdx";
+import { assert, checkOptions, type OptionNames } from "@tutti/stdx";
 import type { SentFunction } from "../calls/function-table.ts";
 import { createThreadCalls } from "../calls/thread-calls.ts";
 import { captureClosures } from "../closure/capture.ts";
@@ -14,6 +14,14 @@ import { createThreadPool, type ThreadPool } from "./thread-pool.ts";
 import { processMemoryBytes } from "./process-memory.ts";
 import type { ToThread } from "./thread-messages.ts";
 import type { Thread } from "./thread.ts";
+import { poolRules } from "./option-checks.ts";
+
+const optionNames: OptionNames<ThreadExecutorOptions> = {
+  threadsMax: true,
+  memoryBytesMax: true,
+  heapBytesMax: true,
+  spillDirectory: true,
+};
 
 /**
  * A task that does not notice the end of its job within this time loses its thread, because its code may loop for ever.
@@ -62,6 +70,12 @@ export interface ThreadExecutorOptions {
  * ```
  */
 export function createThreadExecutor(options: ThreadExecutorOptions = {}): Executor {
+  checkOptions("createThreadExecutor", options, optionNames, poolRules("threadsMax"));
+  return createCheckedThreadExecutor(options);
+}
+
+/** Creates the executor for a caller that has checked the names of the options. */
+export function createCheckedThreadExecutor(options: ThreadExecutorOptions): Executor {
   const threadsMax = options.threadsMax ?? availableParallelism();
   if (!Number.isSafeInteger(threadsMax) || threadsMax < 1 || threadsMax > 1024) {
     throw new RuntimeError(

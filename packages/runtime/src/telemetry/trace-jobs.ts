@@ -1,4 +1,5 @@
 import type { Context, Span, Tracer } from "@opentelemetry/api";
+import { checkOptions } from "@tutti/stdx";
 import type { JobEvents } from "../core/job-events.ts";
 import type { TaskAttempt } from "../core/job.ts";
 import type { EventSource } from "../executor/executor.ts";
@@ -28,6 +29,7 @@ export interface TraceJobsOptions {
  * ```
  */
 export async function traceJobs(events: EventSource<JobEvents>, options: TraceJobsOptions = {}): Promise<() => void> {
+  checkOptions("traceJobs", options, { tracer: true });
   const api = await loadApi();
   const tracer = options.tracer ?? api.trace.getTracer("@tutti/runtime");
   const spans = new JobSpans(api, tracer, api.context.active());

@@ -9,6 +9,7 @@ import { text } from "./record-codec.ts";
 import { TopicHandle } from "./topic-handle.ts";
 import type { Topics, TopicsOptions } from "./topics.ts";
 import { openTransactionalProducer } from "./transactional-producer.ts";
+import { checkProducerOptions, checkTopicChange, checkTopicOptions, checkTopicsOptions } from "./option-checks.ts";
 
 const transactionTimeoutMs = 60_000;
 const cleanEveryMsDefault = 30_000;
@@ -46,6 +47,12 @@ async function openDirectory(directory: string): Promise<LogStore> {
  * ```
  */
 export async function openTopics(options: TopicsOptions = {}): Promise<Topics> {
+  checkTopicsOptions(options);
+  return openCheckedTopics(options);
+}
+
+/** Opens topics for a caller that has checked the names of the options. */
+export async function openCheckedTopics(options: TopicsOptions): Promise<Topics> {
   const { directory, durability = "process", cleanEveryMs = cleanEveryMsDefault } = options;
   if (durability !== "process" && durability !== "disk") {
     throw new TopicsError("invalid-options", `durability is "process" or "disk", not ${JSON.stringify(durability)}`);
@@ -73,7 +80,9 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= broker.close().then(() => store.release()));
   const topics: Topics = {
-    openTopic: async (name, { partitions = 1, settings = {}, value, key } = {}) => {
+    openTopic: async (name, topicOptions = {}) => {
+      checkTopicOptions(topicOptions);
+      const { partitions = 1, settings = {}, value, key } = topicOptions;
       if (broker.findTopic(name) === undefined) {
         await broker.createTopic(name, { partitions, settings }).catch((thrown: unknown) => {
           // Somebody else created it at the same time.
@@ -86,7 +95,10 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
         key: (key ?? text) as NonNullable<typeof key>,
       });
     },
-    alterTopic: (name, { partitions, settings }) => broker.alterTopic(name, { partitions, changes: settings }),
+    alterTopic: (name, change) => {
+      checkTopicChange(change);
+      return broker.alterTopic(name, { partitions: change.partitions, changes: change.settings });
+    },
     deleteTopic: (name) => broker.deleteTopic(name),
     listTopics: () =>
       broker.topics().map((topic) => ({
@@ -94,8 +106,11 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
         partitionCount: topic.partitions.length,
         settings: topic.settings,
       })),
-    openProducer: (transactionalId, { timeoutMs = transactionTimeoutMs } = {}) =>
-      openTransactionalProducer(broker, transactionalId, timeoutMs),
+    openProducer: (transactionalId, producerOptions = {}) => {
+      checkProducerOptions(producerOptions);
+      const { timeoutMs = transactionTimeoutMs } = producerOptions;
+      return openTransactionalProducer(broker, transactionalId, timeoutMs);
+    },
     close,
     [Symbol.asyncDispose]: close,
   };

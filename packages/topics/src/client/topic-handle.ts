@@ -18,6 +18,7 @@ import type {
   Topic,
   TopicRecord,
 } from "./topics.ts";
+import { checkConsumeOptions, checkReadOptions, checkRecord, checkRecords } from "./option-checks.ts";
 
 const fetchBytesMax = 1_048_576;
 
@@ -58,11 +59,13 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
   }
 
   async send(record: NewRecord<Value, Key>): Promise<RecordPosition> {
-    const [position] = await this.sendAll([record]);
+    checkRecord("topic.send", record);
+    const [position] = await this.append([record], undefined);
     return position as RecordPosition;
   }
 
   sendAll(records: readonly NewRecord<Value, Key>[]): Promise<readonly RecordPosition[]> {
+    checkRecords("topic.sendAll", records);
     return this.append(records, undefined);
   }
 
@@ -100,6 +103,7 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
   }
 
   async *read(options: ReadOptions = {}): AsyncIterableIterator<TopicRecord<Value, Key>> {
+    checkReadOptions(options);
     const ends = new Map(this.offsets().map(({ partition, end }) => [partition, Number(end)]));
     const partitions = options.partition === undefined ? [...ends.keys()] : [options.partition];
     for (const partition of partitions) {
@@ -143,6 +147,7 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
   }
 
   consume(options: ConsumeOptions): Consumer<Value, Key> {
+    checkConsumeOptions(options);
     const source = {
       broker: this.#broker,
       topic: this.name,

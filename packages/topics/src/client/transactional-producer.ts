@@ -3,6 +3,7 @@ import type { ProducerIdentity } from "../broker/transaction-coordinator.ts";
 import { TopicsError } from "../topics-error.ts";
 import { TopicHandle } from "./topic-handle.ts";
 import type { NewRecord, RecordPosition, Topic, TopicRecord, Transaction, TransactionalProducer } from "./topics.ts";
+import { checkRecord, checkRecords } from "./option-checks.ts";
 
 /** Opens a producer. Fences an earlier one with the same id. */
 export async function openTransactionalProducer(
@@ -59,11 +60,20 @@ class OpenTransaction implements Transaction {
   }
 
   async send<Value, Key>(topic: Topic<Value, Key>, record: NewRecord<Value, Key>): Promise<RecordPosition> {
-    const [position] = await this.sendAll(topic, [record]);
+    checkRecord("transaction.send", record);
+    const [position] = await this.#append(topic, [record]);
     return position as RecordPosition;
   }
 
   sendAll<Value, Key>(
+    topic: Topic<Value, Key>,
+    records: readonly NewRecord<Value, Key>[],
+  ): Promise<readonly RecordPosition[]> {
+    checkRecords("transaction.sendAll", records);
+    return this.#append(topic, records);
+  }
+
+  #append<Value, Key>(
     topic: Topic<Value, Key>,
     records: readonly NewRecord<Value, Key>[],
   ): Promise<readonly RecordPosition[]> {

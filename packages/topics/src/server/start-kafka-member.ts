@@ -1,5 +1,7 @@
 import type { LinkProblem, MemberAddress } from "@tutti/consensus";
+import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
 import { TopicsError } from "../topics-error.ts";
+import { invalidOptions } from "../client/option-checks.ts";
 
 /** Addresses of a server of an ensemble. */
 export interface KafkaMemberServer extends MemberAddress {
@@ -50,6 +52,29 @@ export interface KafkaMember extends AsyncDisposable {
   close(): Promise<void>;
 }
 
+const optionNames: OptionNames<KafkaMemberOptions> = {
+  id: true,
+  servers: true,
+  directory: true,
+  listenHost: true,
+  secret: true,
+  isNetworkTrusted: true,
+  bootstrap: true,
+  partitionsOfNewTopics: true,
+  cleanEveryMs: true,
+  onWarning: true,
+  onLinkProblem: true,
+};
+const optionRules: OptionRules<KafkaMemberOptions> = {
+  toError: invalidOptions,
+  foreign: {
+    dataDir: { use: "directory" },
+    durability: { remedy: "an ensemble always syncs records to disk" },
+    port: { remedy: "set clientPort in servers" },
+  },
+};
+const serverNames: OptionNames<KafkaMemberServer> = { host: true, port: true, clientHost: true, clientPort: true };
+
 function ownServer({ id, servers, partitionsOfNewTopics = 1, directory }: KafkaMemberOptions): KafkaMemberServer {
   const refuse = (message: string): never => {
     throw new TopicsError("invalid-options", message);
@@ -77,7 +102,10 @@ function ownServer({ id, servers, partitionsOfNewTopics = 1, directory }: KafkaM
  * ```
  */
 export async function startKafkaMember(options: KafkaMemberOptions): Promise<KafkaMember> {
+  checkOptions("startKafkaMember", options, optionNames, optionRules);
   const own = ownServer(options);
+  for (const server of options.servers.values())
+    checkOptions("startKafkaMember: an entry of servers", server, serverNames);
   // Loaded only if needed, because a single server must start quickly and with little memory.
   const { openKafkaMember } = await import("./open-kafka-member.ts");
   return openKafkaMember(options, own);

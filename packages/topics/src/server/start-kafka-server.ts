@@ -1,11 +1,19 @@
-import { parseAddress, formatAddress, type HostPort } from "@tutti/stdx";
+import {
+  checkOptions,
+  formatAddress,
+  type HostPort,
+  type OptionNames,
+  type OptionRules,
+  parseAddress,
+} from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
-import { brokerOf, openTopics } from "../client/open-topics.ts";
+import { brokerOf, openCheckedTopics } from "../client/open-topics.ts";
 import type { Topics, TopicsOptions } from "../client/topics.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { ConnectionOptions } from "./connection.ts";
 import { type ClientListener, listenForClients } from "./listen-for-clients.ts";
 import type { ServedNode } from "./served-node.ts";
+import { invalidOptions, topicsOptionNames } from "../client/option-checks.ts";
 
 /** Options of `startKafkaServer`. */
 export interface KafkaServerOptions extends TopicsOptions {
@@ -41,13 +49,31 @@ export interface KafkaServer extends AsyncDisposable {
 /** A server without an ensemble is the only node. */
 const nodeId = 1;
 
+export const serverOptionNames: OptionNames<KafkaServerOptions> = {
+  ...topicsOptionNames,
+  topics: true,
+  port: true,
+  host: true,
+  advertisedAddress: true,
+  partitionsOfNewTopics: true,
+};
+const optionRules: OptionRules<KafkaServerOptions> = {
+  toError: invalidOptions,
+  bare: "port",
+  foreign: {
+    dataDir: { use: "directory", isHarmful: (_, { topics }) => topics === undefined },
+    address: { remedy: "use host and port" },
+    numPartitions: { use: "partitionsOfNewTopics" },
+  },
+};
+
 function parseAdvertised(address: string): HostPort {
   const parsed = parseAddress(address);
   if (parsed !== undefined && parsed.port > 0) return parsed;
   throw new TopicsError("invalid-options", `advertisedAddress must be host:port, not ${JSON.stringify(address)}`);
 }
 
-function checkOptions({ port = 0, partitionsOfNewTopics = 1, topics, directory }: KafkaServerOptions): void {
+function checkValues({ port = 0, partitionsOfNewTopics = 1, topics, directory }: KafkaServerOptions): void {
   const refuse = (message: string): never => {
     throw new TopicsError("invalid-options", message);
   };
@@ -70,6 +96,7 @@ function checkOptions({ port = 0, partitionsOfNewTopics = 1, topics, directory }
  * ```
  */
 export async function startKafkaServer(options: KafkaServerOptions = {}): Promise<KafkaServer> {
+  checkOptions("startKafkaServer", options, serverOptionNames, optionRules);
   return startInterceptedServer(options, undefined);
 }
 
@@ -78,11 +105,11 @@ export async function startInterceptedServer(
   options: KafkaServerOptions,
   intercept: ConnectionOptions["intercept"],
 ): Promise<KafkaServer> {
-  checkOptions(options);
+  checkValues(options);
   const { host = "127.0.0.1", port = 0, partitionsOfNewTopics = 1, advertisedAddress } = options;
   const advertised = advertisedAddress === undefined ? undefined : parseAdvertised(advertisedAddress);
   const { onWarning: warn = (message) => process.emitWarning(message) } = options;
-  const topics = options.topics ?? (await openTopics(options));
+  const topics = options.topics ?? (await openCheckedTopics(options));
   const node = singleNode(brokerOf(topics), partitionsOfNewTopics, advertised);
   const closeTopics = async (): Promise<void> => {
     if (options.topics === undefined) await topics.close();

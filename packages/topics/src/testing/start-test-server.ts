@@ -1,9 +1,17 @@
+import { checkOptions, warnOnce } from "@tutti/stdx";
 import { brokerOf, openTopicsIn } from "../client/open-topics.ts";
 import { createMemoryStore } from "../log/memory-store.ts";
 import type { RequestName } from "../protocol/requests.ts";
 import type { RequestFate } from "../server/connection.ts";
-import { type KafkaServer, type KafkaServerOptions, startInterceptedServer } from "../server/start-kafka-server.ts";
+import {
+  type KafkaServer,
+  type KafkaServerOptions,
+  serverOptionNames,
+  startInterceptedServer,
+} from "../server/start-kafka-server.ts";
 import { FaultyStore } from "./faulty-store.ts";
+
+const { topics: _topics, directory: _directory, ...optionNames } = serverOptionNames;
 
 /** Requests by the names of this package, such as `produce`, `fetch` and `heartbeat`. */
 export type FaultyRequest = RequestName;
@@ -45,6 +53,11 @@ export interface TestServer extends KafkaServer {
 export async function startTestServer(
   options: Omit<KafkaServerOptions, "topics" | "directory"> = {},
 ): Promise<TestServer> {
+  checkOptions("startTestServer", options, optionNames);
+  const durability: string = options.durability ?? "process";
+  if (durability !== "process" && durability !== "disk") {
+    warnOnce(`startTestServer: durability must be "process" or "disk", got "${durability}"; using "process"`);
+  }
   const store = new FaultyStore(createMemoryStore());
   const topics = await openTopicsIn(store, options);
   const fates = new Map<RequestName, RequestFate[]>();

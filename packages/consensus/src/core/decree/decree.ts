@@ -44,22 +44,7 @@ export interface Decree<Value> {
   acceptor(id: NodeId): AcceptorState<Value>;
 }
 
-/**
- * Runs single-decree Paxos among members in memory. A message arrives at once or is lost.
- *
- * ```ts
- * import { createDecree } from "@tutti/consensus";
- *
- * const decree = createDecree<string>({ members: [1, 2, 3] });
- * const first = decree.proposer(1);
- * first.electLeader();
- * first.propose("tea");
- * console.log(first.confirm()); // => tea
- * const second = decree.proposer(2);
- * second.electLeader();
- * console.log(second.propose("coffee")); // => tea
- * ```
- */
+/** Runs single-decree Paxos among members in memory. A message arrives at once or is lost. */
 export function createDecree<Value>({ members, onEvent }: DecreeOptions<Value>): Decree<Value> {
   const quorum = majority(members);
   const acceptors = new Map<NodeId, AcceptorState<Value>>(members.map((id) => [id, newAcceptor]));

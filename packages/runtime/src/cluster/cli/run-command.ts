@@ -2,13 +2,13 @@ import { formatAddress } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { askMaster } from "../driver/ask-master.ts";
 import { defaultListen } from "../wire/cluster-link.ts";
-import { connectCluster } from "../driver/connect-cluster.ts";
+import { connectCluster, driverOptionNames } from "../driver/connect-cluster.ts";
 import type { MasterQuestion } from "../wire/driver-messages.ts";
 import { readLines } from "../master/event-log.ts";
-import { startMaster } from "../master/master.ts";
+import { masterOptionNames, startMaster } from "../master/master.ts";
 import type { MasterReport } from "../wire/master-report.ts";
 import { startWebServer } from "../web/web-server.ts";
-import { startWorker, type ClusterWorker } from "../worker/worker.ts";
+import { type ClusterWorker, startWorker, workerOptionNames } from "../worker/worker.ts";
 import { readArguments, type Arguments } from "./read-arguments.ts";
 import { showJob, showJobs, showWorkers } from "./show-report.ts";
 
@@ -79,9 +79,9 @@ async function run(command: string, given: Arguments, io: CommandIo): Promise<nu
   }
   switch (command) {
     case "master":
-      return await untilAborted(await startMaster({ ...defined(given), onEvent: io.say }), io);
+      return await untilAborted(await startMaster({ ...pick(given, masterOptionNames), onEvent: io.say }), io);
     case "worker":
-      return await untilDrained(await startWorker({ ...defined(given), onEvent: io.say }), io);
+      return await untilDrained(await startWorker({ ...pick(given, workerOptionNames), onEvent: io.say }), io);
     case "history":
       return await untilAborted(await showHistory(id ?? "", given, io), io);
     case "result":
@@ -121,8 +121,7 @@ function answer(
 
 /** Prints rows as JSON. Values that JSON does not have are printed as text. */
 async function printResult(id: string, given: Arguments, { write, say, signal }: CommandIo): Promise<number> {
-  const { coord, ...rest } = defined(given);
-  const driver = await connectCluster(coord, { ...rest, slotsMin: 0 });
+  const driver = await connectCluster(defined(given).coord, { ...pick(given, driverOptionNames), slotsMin: 0 });
   try {
     const { partitions } = await driver.attach(id, { signal });
     for (const row of partitions.flat()) write(`${jsonOf(row)}\n`);
@@ -131,6 +130,12 @@ async function printResult(id: string, given: Arguments, { write, say, signal }:
   } finally {
     await driver.close();
   }
+}
+
+/** Returns the arguments that a function has options for. All commands share one set of flags. */
+function pick(given: Arguments, names: object): ReturnType<typeof defined> {
+  const entries = Object.entries(defined(given)).filter(([name]) => Object.hasOwn(names, name));
+  return Object.fromEntries(entries) as ReturnType<typeof defined>;
 }
 
 function jsonOf(row: unknown): string {

@@ -1,5 +1,8 @@
 import type { ConnectOptions, Session } from "@tutti/coord";
+import type { OptionNames } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
+
+export const sessionNames: OptionNames<Omit<CoordOptions, "coord">> = { sessionTimeoutMs: true, coordOptions: true };
 
 /** Folder of the cluster in the coordination service, if the connect string names none. */
 const defaultRoot = "/tutti";

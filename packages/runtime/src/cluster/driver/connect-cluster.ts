@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { guardListeners, linkSignals } from "@tutti/stdx";
+import { checkOptions, guardListeners, linkSignals, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { createCallLoop } from "../../calls/call-loop.ts";
 import { createSubmitter } from "../../calls/create-submitter.ts";
@@ -10,11 +10,20 @@ import { checkJob } from "../../executor/check-job.ts";
 import type { Executor, JobResult, RunOptions } from "../../executor/executor.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { captureJob } from "../wire/captured-job.ts";
-import { linkOptions, type ClusterSecurity } from "../wire/cluster-link.ts";
-import { endOf, openCoord, type CoordOptions } from "../coordination/coord-place.ts";
+import { type ClusterSecurity, linkOptions, securityNames } from "../wire/cluster-link.ts";
+import { type CoordOptions, endOf, openCoord, sessionNames } from "../coordination/coord-place.ts";
 import { followMaster } from "../coordination/follow-master.ts";
 import { watchElection } from "../coordination/leader-watch.ts";
 import { createMasterConnection, type DetachOptions } from "./master-connection.ts";
+import { checkRunOptions } from "../../executor/option-checks.ts";
+
+export const driverOptionNames: OptionNames<ConnectClusterOptions> = {
+  slotsMin: true,
+  masterWaitMs: true,
+  onEvent: true,
+  ...sessionNames,
+  ...securityNames,
+};
 
 /** Options of {@link connectCluster}. */
 export interface ConnectClusterOptions extends ClusterSecurity, Omit<CoordOptions, "coord"> {
@@ -89,6 +98,7 @@ export interface ClusterDriver extends Executor {
  * ```
  */
 export async function connectCluster(coord: string, options: ConnectClusterOptions = {}): Promise<ClusterDriver> {
+  checkOptions("connectCluster", options, driverOptionNames);
   const { slotsMin = 1, masterWaitMs = 30_000, onEvent = () => undefined } = options;
   const driver = randomUUID();
   const emitter = guardListeners(new EventEmitter<JobEvents>());
@@ -134,7 +144,10 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
     },
     isRemote: true,
     events: emitter,
-    run,
+    run: (job, limits) => {
+      checkRunOptions("executor.run", limits);
+      return run(job, limits);
+    },
     release: (key) => connection.release(key),
     reportStream: (report) => connection.reportStream(report),
     close,
@@ -146,8 +159,14 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
     return await interruptibly(job.name, run, (interrupt) => connection.run(captured, interrupt));
   });
   return Object.assign(executor, {
-    startDetached: (job: JobGraph, detach: DetachOptions = {}) => startDetached(job, signalOf(detach)),
-    attach: (job: string, run: RunOptions = {}) => attach(job, run),
+    startDetached: (job: JobGraph, detach: DetachOptions = {}) => {
+      checkOptions<Pick<RunOptions, "signal">>("driver.startDetached", detach, { signal: true });
+      return startDetached(job, signalOf(detach));
+    },
+    attach: (job: string, run: RunOptions = {}) => {
+      checkRunOptions("driver.attach", run);
+      return attach(job, run);
+    },
     detachedAs(name: string): Executor {
       let jobCount = 0;
       return executorWith(async (job, run = {}) => {

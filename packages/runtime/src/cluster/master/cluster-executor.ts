@@ -1,5 +1,5 @@
 import { listenForLinks } from "@tutti/link";
-import { guardListeners } from "@tutti/stdx";
+import { checkOptions, guardListeners, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { SentFunction } from "../../calls/function-table.ts";
 import type { JobEvents } from "../../core/job-events.ts";
@@ -11,15 +11,26 @@ import { captureJob } from "../wire/captured-job.ts";
 import { openClusterLane } from "./worker-lane.ts";
 import {
   checkBind,
-  defaultListen,
-  linkOptions,
   type ClusterAddress,
   type ClusterSecurity,
+  defaultListen,
+  linkOptions,
+  securityNames,
 } from "../wire/cluster-link.ts";
 import type { ClusterBlock } from "../wire/messages.ts";
 import { problemWithNode } from "../wire/node-version.ts";
-import { speculationOf, type SpeculationSettings } from "./speculation.ts";
+import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
 import { createWorkerPool } from "./worker-pool.ts";
+
+const optionNames: OptionNames<ClusterExecutorOptions> = {
+  listen: true,
+  workersMin: true,
+  workerWaitMs: true,
+  workerGraceMs: true,
+  speculation: true,
+  onListening: true,
+  ...securityNames,
+};
 
 /** Longer than a worker takes to reconnect. */
 const defaultWorkerGraceMs = 1_000;
@@ -61,6 +72,8 @@ export interface ClusterExecutor extends Executor {
  * ```
  */
 export async function startClusterExecutor(options: ClusterExecutorOptions = {}): Promise<ClusterExecutor> {
+  checkOptions("startClusterExecutor", options, optionNames);
+  checkSpeculationNames("startClusterExecutor", options.speculation);
   const { listen = defaultListen, workersMin = 1, workerWaitMs = 30_000 } = options;
   const { workerGraceMs = defaultWorkerGraceMs } = options;
   const speculation = speculationOf(options.speculation);

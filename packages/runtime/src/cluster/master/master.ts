@@ -1,24 +1,51 @@
 import { listenForLinks, type Link } from "@tutti/link";
 import type { Lease } from "@tutti/coord/recipes";
 import { setTimeout as delay } from "node:timers/promises";
-import { formatAddress } from "@tutti/stdx";
+import { checkOptions, formatAddress, type OptionNames } from "@tutti/stdx";
 import {
   checkBind,
-  defaultListen,
-  linkOptions,
   type ClusterAddress,
   type ClusterSecurity,
+  defaultListen,
+  linkOptions,
+  securityNames,
 } from "../wire/cluster-link.ts";
 import { makeBlobDirectory, openBlobStore } from "./blob-store.ts";
-import { endOf, openCoord, workerNameOf, type CoordOptions, type CoordPlace } from "../coordination/coord-place.ts";
+import {
+  type CoordOptions,
+  type CoordPlace,
+  endOf,
+  openCoord,
+  sessionNames,
+  workerNameOf,
+} from "../coordination/coord-place.ts";
 import { openEventLog, type EventLog } from "./event-log.ts";
 import { encodeAddress } from "../coordination/leader-watch.ts";
 import { openMasterLog } from "./master-log.ts";
 import { processClock } from "../../clock.ts";
 import { openMasterTerm, type MasterTerm } from "./master-term.ts";
-import { speculationOf, type SpeculationSettings } from "./speculation.ts";
+import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
 import { startWebServer, type WebServer, type WebSource } from "../web/web-server.ts";
 import { problemWithNode } from "../wire/node-version.ts";
+
+export const masterOptionNames: OptionNames<MasterOptions> = {
+  coord: true,
+  listen: true,
+  advertise: true,
+  workerWaitMs: true,
+  workerGraceMs: true,
+  driverLeaseMs: true,
+  speculation: true,
+  blobDirectory: true,
+  resultBytesMax: true,
+  resultRetentionMs: true,
+  resultsMax: true,
+  eventLog: true,
+  web: true,
+  onEvent: true,
+  ...sessionNames,
+  ...securityNames,
+};
 
 /** Pause before a master whose session has ended joins the election again. */
 const restartAfterMs = 200;
@@ -89,6 +116,8 @@ export interface ClusterMaster extends AsyncDisposable {
  * ```
  */
 export async function startMaster(options: MasterOptions): Promise<ClusterMaster> {
+  checkOptions("startMaster", options, masterOptionNames);
+  checkSpeculationNames("startMaster", options.speculation);
   const { listen = defaultListen, onEvent = () => undefined } = options;
   checkBind(listen.host, options);
   speculationOf(options.speculation);

@@ -1,3 +1,4 @@
+import { checkOptions } from "@tutti/stdx";
 import type { SpeculationOptions } from "../../core/scheduler.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 
@@ -24,4 +25,10 @@ export function speculationOf(settings: SpeculationSettings | false = {}): Specu
     "invalid-argument",
     `speculation has quantile ${quantile} (above 0, at most 1), multiplier ${multiplier} (at least 1), minimumMs ${minimumMs} (at least 10)`,
   );
+}
+
+export function checkSpeculationNames(caller: string, settings: SpeculationSettings | false | undefined): void {
+  // Programs without types pass `true` for the defaults.
+  if (typeof settings !== "boolean")
+    checkOptions(`${caller}: speculation`, settings, { quantile: true, multiplier: true, minimumMs: true });
 }

@@ -1,5 +1,5 @@
 import type { Identity, LinkOptions } from "@tutti/link";
-import { isLoopback } from "@tutti/stdx";
+import { isLoopback, type OptionNames } from "@tutti/stdx";
 import { messageBytesMax } from "./messages.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 
@@ -39,6 +39,8 @@ export interface ClusterSecurity {
   /** A process that sends nothing for this long counts as lost. Default: 4,000. */
   readonly silenceMs?: number;
 }
+
+export const securityNames: OptionNames<ClusterSecurity> = { secret: true, tls: true, silenceMs: true };
 
 /** Throws for an address that other machines reach, unless there is a secret or TLS. */
 export function checkBind(host: string, { secret, tls }: ClusterSecurity): void {

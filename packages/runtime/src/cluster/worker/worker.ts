@@ -3,15 +3,16 @@ import { availableParallelism, hostname, tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { listenForLinks } from "@tutti/link";
-import { isLoopback } from "@tutti/stdx";
+import { checkOptions, isLoopback, type OptionNames, type OptionRules } from "@tutti/stdx";
 import {
   checkBind,
-  defaultListen,
-  linkOptions,
   type ClusterAddress,
   type ClusterSecurity,
+  defaultListen,
+  linkOptions,
+  securityNames,
 } from "../wire/cluster-link.ts";
-import { endOf, openCoord, workerNameOf, type CoordOptions } from "../coordination/coord-place.ts";
+import { type CoordOptions, endOf, openCoord, sessionNames, workerNameOf } from "../coordination/coord-place.ts";
 import { followMaster } from "../coordination/follow-master.ts";
 import { fixedLeader, watchElection, type LeaderWatch } from "../coordination/leader-watch.ts";
 import { processMemoryBytes } from "../../executor/process-memory.ts";
@@ -19,6 +20,28 @@ import type { BlockCodec } from "../../executor/stored-block.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { createWorkerLife, type WorkerLife, type WorkerLifeParts } from "./worker-life.ts";
 import { createPeers, directoryField } from "./worker-peers.ts";
+
+export const workerOptionNames: OptionNames<WorkerSettings & CoordOptions & { readonly master: ClusterAddress }> = {
+  master: true,
+  coord: true,
+  slotCount: true,
+  listen: true,
+  advertise: true,
+  directory: true,
+  compression: true,
+  readsNeighborFiles: true,
+  workBytesMax: true,
+  heapBytesMax: true,
+  memoryBytesMax: true,
+  allowClosures: true,
+  onEvent: true,
+  ...sessionNames,
+  ...securityNames,
+};
+const optionRules: OptionRules<WorkerSettings> = {
+  toError: (message) => new RuntimeError("invalid-argument", message),
+  foreign: { cores: { use: "slotCount" }, threads: { use: "slotCount" }, maxThreads: { use: "slotCount" } },
+};
 
 /** Pause before a worker starts again after it could not reach the coordination service or was declared lost. */
 const restartAfterMs = 200;
@@ -114,6 +137,7 @@ export interface ClusterWorker extends AsyncDisposable {
  * ```
  */
 export async function startWorker(options: WorkerOptions): Promise<ClusterWorker> {
+  checkOptions<WorkerSettings>("startWorker", options, workerOptionNames, optionRules);
   const { listen = defaultListen, onEvent = () => undefined } = options;
   checkBind(listen.host, options);
   const slotCount = options.slotCount ?? availableParallelism();
@@ -182,7 +206,9 @@ export async function startWorker(options: WorkerOptions): Promise<ClusterWorker
     await server.close();
     rmSync(directory, { recursive: true, force: true });
   };
-  const drain: ClusterWorker["drain"] = async ({ timeoutMs = 60_000 } = {}) => {
+  const drain: ClusterWorker["drain"] = async (limits = {}) => {
+    checkOptions("worker.drain", limits, { timeoutMs: true });
+    const { timeoutMs = 60_000 } = limits;
     draining.abort();
     const deadline = performance.now() + timeoutMs;
     while (life?.isIdle() === false && performance.now() < deadline && !closing.signal.aborted)

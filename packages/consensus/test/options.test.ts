@@ -1,0 +1,91 @@
+import { uncheckedOptions } from "@tutti/testkit";
+import { expect, test } from "vitest";
+import { checkLinearizability, counterModel } from "../src/check/index.ts";
+import {
+  createDecree,
+  createMemoryDisk,
+  createMemoryNetwork,
+  createProposer,
+  createTcpTransport,
+  createZabCore,
+  type Machine,
+  majority,
+  openReplica,
+  paxos,
+  type Protocol,
+  type Replica,
+  seedStorage,
+  slotPaxos,
+  zab,
+} from "../src/index.ts";
+import {
+  createSimDisk,
+  createSimWorld,
+  createTorment,
+  createUnsyncedDisk,
+  replayScenario,
+  shrinkScenario,
+  simulate,
+  simulateStack,
+} from "../src/sim/index.ts";
+
+const machine: Machine = { apply: (_, txn) => txn, snapshot: () => [], restore: () => undefined };
+const members = { voters: [1], observers: [] };
+
+function open(more: object): Promise<Replica> {
+  const { transport } = createMemoryNetwork();
+  return openReplica({
+    id: 1,
+    members,
+    protocol: zab(),
+    machine,
+    storage: createMemoryDisk(),
+    transport,
+    tickMs: 1,
+    bootstrap: true,
+    ...more,
+  });
+}
+
+test("every function that takes options reports an unknown one once", async () => {
+  await using replica = await open({});
+  const short = { seed: 1, voters: 1, observers: 0, durationMs: 10 };
+  const { scenario } = simulate(short);
+  const world = { seed: 1, ids: [1], main: () => undefined };
+  const calls: Record<string, (unknown: object) => unknown> = {
+    "Replica.propose": (unknown) => replica.propose(new Uint8Array(1), unknown),
+    "Replica.propose, request": (unknown) =>
+      replica.propose(new Uint8Array(1), { request: { client: 7n, sequence: 1, ...unknown } }),
+    "Replica.read": (unknown) => replica.read(() => 1, unknown),
+    "Replica.reconfigure": (unknown) => replica.reconfigure(members, unknown),
+    openReplica: async (unknown) => (await open(unknown)).close(),
+    seedStorage: (unknown) => seedStorage({ id: 1, storage: createMemoryDisk(), chunks: [], ...unknown }),
+    zab,
+    paxos,
+    slotPaxos,
+    createDecree: (unknown) => createDecree({ members: [1], ...unknown }),
+    createProposer: (unknown) => createProposer({ id: 1, quorum: majority([1]), ...unknown }),
+    createZabCore: async (unknown) => {
+      const protocol: Protocol = { ...zab(), create: (context) => createZabCore({ ...context, ...unknown }) };
+      await (await open({ protocol })).close();
+    },
+    createTcpTransport: async (unknown) => {
+      const listen = { host: "127.0.0.1", port: 0 };
+      await (await createTcpTransport({ id: 1, listen, addressOf: () => undefined, ...unknown })).close();
+    },
+    createSimDisk,
+    createUnsyncedDisk: (unknown) => createUnsyncedDisk(createMemoryDisk(), unknown),
+    createSimWorld: (unknown) => createSimWorld({ ...world, ...unknown }),
+    createTorment: (unknown) =>
+      createTorment({ world: createSimWorld(world), members, endMs: 1, statusOf: () => undefined, ...unknown }),
+    simulate: (unknown) => simulate({ ...short, ...unknown }),
+    "simulate, zab": (unknown) => simulate({ ...short, zab: unknown }),
+    simulateStack: (unknown) => simulateStack({ ...short, ...unknown }),
+    "simulateStack, zab": (unknown) => simulateStack({ ...short, zab: unknown }),
+    replayScenario: (unknown) => replayScenario(scenario, unknown),
+    shrinkScenario: (unknown) => shrinkScenario(scenario, { run: async () => "fails", runsMax: 1, ...unknown }),
+    checkLinearizability: (unknown) => checkLinearizability(counterModel(), [], unknown),
+  };
+  // These two destructure a value, a ballot and a violation. They have no options.
+  expect(await uncheckedOptions("consensus", calls, ["formatBallot", "drawHistory"])).toEqual([]);
+});

@@ -1,0 +1,26 @@
+import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { RuntimeError } from "../runtime-error.ts";
+import type { RunOptions } from "./executor.ts";
+
+const runNames: OptionNames<RunOptions> = { signal: true, timeoutMs: true };
+
+export function checkRunOptions(caller: string, options: RunOptions | undefined): void {
+  checkOptions(caller, options, runNames);
+}
+
+/** Hints for the options of piscina, workerpool and Node's `Worker`. `threads` is the option for the size of the pool. */
+export function poolRules<Options extends { readonly heapBytesMax?: number }>(
+  threads: keyof Options & string,
+): OptionRules<Options> {
+  return {
+    toError: (message) => new RuntimeError("invalid-argument", message),
+    bare: threads,
+    foreign: {
+      maxThreads: { use: threads },
+      maxWorkers: { use: threads },
+      minThreads: { remedy: "threads start on demand" },
+      resourceLimits: { use: "heapBytesMax" },
+      filename: { remedy: "pass the function itself to submit or map" },
+    },
+  };
+}

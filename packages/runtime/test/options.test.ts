@@ -1,0 +1,60 @@
+import { collectWarnings, uncheckedOptions } from "@tutti/testkit";
+import { expect, test } from "vitest";
+import { startServer } from "@tutti/coord/server";
+import { connectCluster, startClusterExecutor, startMaster, startWorker } from "../src/cluster/index.ts";
+import {
+  type Executor,
+  createExecutor,
+  createInProcessExecutor,
+  createThreadExecutor,
+  type JobGraph,
+  runNative,
+  traceJobs,
+} from "../src/index.ts";
+
+/** A job that fails its validation, after the check of the options. So no call needs a worker. */
+const invalidJob: JobGraph = { name: "empty", stages: [] };
+const ignore = (): void => undefined;
+
+function callsOf(owner: string, executor: Executor): Record<string, (unknown: object) => unknown> {
+  return {
+    [`${owner}.map`]: (unknown) => executor.map([], (item) => item, unknown),
+    [`${owner}.run`]: (unknown) => executor.run(invalidJob, unknown).catch(ignore),
+    [`${owner}.withOptions`]: (unknown) => executor.withOptions(unknown).map([], (item) => item),
+  };
+}
+
+test("every function that takes options reports an unknown one once", async () => {
+  await using server = await startServer();
+  const coord = server.connectString;
+  await using _master = await startMaster({ coord });
+  await using driver = await connectCluster(coord, { slotsMin: 0 });
+  await using cluster = await startClusterExecutor({ workersMin: 0 });
+  await using executor = createInProcessExecutor();
+  const problems = await uncheckedOptions("runtime", {
+    ...callsOf("Executor", executor),
+    ...callsOf("ClusterExecutor", cluster),
+    ...callsOf("ClusterDriver", driver),
+    ...callsOf("detachedAs", driver.detachedAs("name")),
+    "Submitter.map": (unknown) => executor.withOptions({}).map([1], (item) => item, unknown),
+    "Submitter.withOptions": (unknown) => executor.withOptions({}).withOptions(unknown).withOptions({}),
+    "ClusterDriver.attach": (unknown) => driver.attach("j1", unknown).catch(ignore),
+    "ClusterDriver.startDetached": (unknown) => driver.startDetached(invalidJob, unknown).catch(ignore),
+    "ClusterWorker.drain": async (unknown) => (await startWorker({ coord, slotCount: 1 })).drain(unknown),
+    createExecutor: (unknown) => createExecutor({ threads: 1, ...unknown }).close(),
+    createThreadExecutor: (unknown) => createThreadExecutor(unknown).close(),
+    runNative: (unknown) => runNative(async () => undefined, unknown),
+    traceJobs: async (unknown) => (await traceJobs(executor.events, unknown))(),
+    connectCluster: async (unknown) => (await connectCluster(coord, { slotsMin: 0, ...unknown })).close(),
+    startClusterExecutor: async (unknown) => (await startClusterExecutor({ workersMin: 0, ...unknown })).close(),
+    startMaster: async (unknown) => (await startMaster({ coord, ...unknown })).close(),
+    "startMaster, speculation": async (unknown) => (await startMaster({ coord, speculation: unknown })).close(),
+    startWorker: async (unknown) => (await startWorker({ coord, slotCount: 1, ...unknown })).close(),
+  });
+  expect(problems).toEqual([]);
+});
+
+test("the names of piscina get a hint", async () => {
+  const warnings = await collectWarnings(() => createExecutor({ maxThreads: 1 } as object).close());
+  expect(warnings).toEqual([expect.stringContaining("createExecutor has no option maxThreads (use threads)")]);
+});

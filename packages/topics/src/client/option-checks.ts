@@ -1,0 +1,168 @@
+import { checkOptions, type ForeignOption, type OptionNames, type OptionRules, warnOnce } from "@tutti/stdx";
+import { TopicsError } from "../topics-error.ts";
+import type {
+  ConsumeOptions,
+  NewRecord,
+  ProducerOptions,
+  ReadOptions,
+  TopicOptions,
+  TopicRecord,
+  Topics,
+  TopicsOptions,
+} from "./topics.ts";
+
+type TopicChange = Parameters<Topics["alterTopic"]>[1];
+type AnyRecord = NewRecord<unknown, unknown>;
+
+export function invalidOptions(message: string): TopicsError {
+  return new TopicsError("invalid-options", message);
+}
+
+export const topicsOptionNames: OptionNames<TopicsOptions> = {
+  directory: true,
+  durability: true,
+  cleanEveryMs: true,
+  onWarning: true,
+};
+
+const remoteRemedy = "to reach a server, use a Kafka client, or kafkaSource and kafkaSink of @tutti/dataset/kafka";
+const addressOption: ForeignOption<TopicsOptions> = { remedy: remoteRemedy, isHarmful: () => true };
+const topicsRules: OptionRules<TopicsOptions> = {
+  toError: invalidOptions,
+  foreign: {
+    address: addressOption,
+    brokers: addressOption,
+    bootstrapBrokers: { remedy: remoteRemedy },
+    "bootstrap.servers": { remedy: remoteRemedy },
+    dataDir: { use: "directory", isHarmful: () => true },
+    path: { use: "directory" },
+  },
+};
+
+/** Throws if the caller expects records to reach a server or a disk, while they would stay in memory. */
+export function checkTopicsOptions(options: TopicsOptions): void {
+  const given: unknown = options;
+  if (typeof given === "string" || given instanceof URL || Array.isArray(given)) {
+    // The message omits the value, because a URL may contain a password.
+    throw invalidOptions(
+      !Array.isArray(given) && isPath(String(given))
+        ? "openTopics takes an options object, got a path; use { directory } to keep topics on disk"
+        : `openTopics opens topics in this process and takes no address; ${remoteRemedy}`,
+    );
+  }
+  checkOptions("openTopics", options, topicsOptionNames, topicsRules);
+}
+
+function isPath(text: string): boolean {
+  return /^(?:file:|[a-z]:[\\/]|[./])/i.test(text) || !/:|^localhost$|^[\d.]+$/.test(text);
+}
+
+const topicNames: OptionNames<TopicOptions<unknown, unknown>> = {
+  partitions: true,
+  settings: true,
+  key: true,
+  value: true,
+};
+const changeNames: OptionNames<TopicChange> = { partitions: true, settings: true };
+const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
+  toError: invalidOptions,
+  bare: "partitions",
+  foreign: {
+    numPartitions: { use: "partitions" },
+    count: { use: "partitions" },
+    configEntries: { use: "settings" },
+    config: { use: "settings" },
+    replicationFactor: { remedy: "an ensemble replicates every topic on all its servers" },
+  },
+};
+
+export function checkTopicOptions(options: object): void {
+  checkOptions<TopicChange>("topics.openTopic", options, topicNames, topicRules);
+}
+
+export function checkTopicChange(change: TopicChange): void {
+  checkOptions("topics.alterTopic", change, changeNames, topicRules);
+}
+
+const producerNames: OptionNames<ProducerOptions> = { timeoutMs: true };
+
+export function checkProducerOptions(options: ProducerOptions): void {
+  checkOptions("topics.openProducer", options, producerNames);
+}
+
+const readNames: OptionNames<ReadOptions> = { partition: true, from: true, to: true, signal: true };
+const readRules: OptionRules<ReadOptions> = {
+  toError: invalidOptions,
+  foreign: { offset: { use: "from" }, fromBeginning: { use: "from" } },
+};
+
+export function checkReadOptions(options: ReadOptions): void {
+  checkOptions("topic.read", options, readNames, readRules);
+  const from: unknown = options.from ?? "start";
+  if (from === "start" || typeof from === "bigint" || (from as Partial<Date>).getTime !== undefined) return;
+  throw invalidOptions(`topic.read: from must be "start", a bigint offset or a Date, got ${shown(from)}`);
+}
+
+const consumeNames: OptionNames<ConsumeOptions> = {
+  group: true,
+  from: true,
+  sessionTimeoutMs: true,
+  recordTimeoutMs: true,
+  signal: true,
+};
+const consumeRules: OptionRules<ConsumeOptions> = {
+  toError: invalidOptions,
+  bare: "group",
+  foreign: {
+    groupId: { use: "group" },
+    fromBeginning: { remedy: 'use from: "start" or "end"' },
+    sessionTimeout: { use: "sessionTimeoutMs" },
+    rebalanceTimeout: { use: "recordTimeoutMs" },
+    eachMessage: { remedy: "iterate over the consumer with for await" },
+    autoCommit: { remedy: "a record is committed after the loop has asked for the next one" },
+  },
+};
+
+export function checkConsumeOptions(options: ConsumeOptions): void {
+  checkOptions("topic.consume", options, consumeNames, consumeRules);
+  const from: unknown = options.from ?? "start";
+  if (from === "start" || from === "end") return;
+  const message = `topic.consume: from must be "start" or "end", got ${shown(from)}`;
+  // An invalid value starts at the oldest record. That is wrong if the value asks for a later one.
+  const asksForLater =
+    typeof from === "string" ? /^(?:end|latest|largest|last|newest|now)$/i.test(from) : Number(from) !== 0;
+  if (asksForLater) throw invalidOptions(message);
+  warnOnce(`${message}; using "start"`);
+}
+
+const recordNames: OptionNames<AnyRecord> = {
+  key: true,
+  value: true,
+  headers: true,
+  partition: true,
+  timestampMs: true,
+};
+const consumedNames: OptionNames<TopicRecord> = { ...recordNames, topic: true, offset: true, headerList: true };
+const recordRules: OptionRules<AnyRecord> = {
+  toError: invalidOptions,
+  bare: "value",
+  foreign: {
+    messages: { remedy: "pass one record to send, or an array of records to sendAll" },
+    timestamp: { use: "timestampMs" },
+  },
+};
+
+/** Warns about unknown fields. A program may forward a record that it has read, with all its fields. */
+export function checkRecord(caller: string, record: AnyRecord): void {
+  const isConsumed = (record as Partial<TopicRecord> | undefined)?.headerList !== undefined;
+  checkOptions(caller, record, isConsumed ? consumedNames : recordNames, recordRules);
+}
+
+export function checkRecords(caller: string, records: readonly AnyRecord[]): void {
+  // The call itself rejects any other argument.
+  if (Array.isArray(records)) for (const record of records as readonly AnyRecord[]) checkRecord(caller, record);
+}
+
+function shown(value: unknown): string {
+  return typeof value === "string" ? JSON.stringify(value) : String(value);
+}

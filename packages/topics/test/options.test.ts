@@ -1,0 +1,101 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { collectWarnings, uncheckedOptions } from "@tutti/testkit";
+import { expect, onTestFinished, test } from "vitest";
+import { openTopics } from "../src/index.ts";
+import { startKafkaMember, startKafkaServer } from "../src/server/index.ts";
+import { startTestServer } from "../src/testing/index.ts";
+
+function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "tutti-options-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+test("every function that takes options reports an unknown one once", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  const producer = await topics.openProducer("p");
+  const servers = new Map([[1, { host: "127.0.0.1", port: 0, clientPort: 0 }]]);
+  const problems = await uncheckedOptions("topics", {
+    openTopics: async (unknown) => (await openTopics(unknown)).close(),
+    "Topics.openTopic": (unknown) => topics.openTopic("t", unknown),
+    "Topics.alterTopic": (unknown) => topics.alterTopic("t", unknown),
+    "Topics.openProducer": (unknown) => topics.openProducer("q", unknown),
+    "Topic.read": (unknown) => topic.read(unknown).next(),
+    "Topic.consume": (unknown) => topic.consume({ group: "g", ...unknown }).close(),
+    "Topic.send": (unknown) => topic.send({ value: "1", ...unknown }),
+    "Topic.sendAll": (unknown) =>
+      topic.sendAll([
+        { value: "1", ...unknown },
+        { value: "2", ...unknown },
+      ]),
+    "Transaction.send": (unknown) => producer.transact((one) => one.send(topic, { value: "1", ...unknown })),
+    "Transaction.sendAll": (unknown) => producer.transact((one) => one.sendAll(topic, [{ value: "1", ...unknown }])),
+    startKafkaServer: async (unknown) => (await startKafkaServer({ port: 0, ...unknown })).close(),
+    startTestServer: async (unknown) => (await startTestServer({ port: 0, ...unknown })).close(),
+    startKafkaMember: async (unknown) =>
+      (await startKafkaMember({ id: 1, servers, directory: temporaryDirectory(), ...unknown })).close(),
+  });
+  expect(problems).toEqual([]);
+});
+
+test.each<[unknown, string]>([
+  ["127.0.0.1:9092", "use a Kafka client, or kafkaSource and kafkaSink of @tutti/dataset/kafka"],
+  ["localhost", "use a Kafka client"],
+  [new URL("kafka://127.0.0.1:9092"), "use a Kafka client"],
+  [["127.0.0.1:9092"], "use a Kafka client"],
+  [{ address: "127.0.0.1:9092" }, "no option address (to reach a server, use a Kafka client"],
+  [{ brokers: ["127.0.0.1:9092"] }, "no option brokers (to reach a server, use a Kafka client"],
+  [{ dataDir: "data" }, "no option dataDir (use directory)"],
+  ["data", "use { directory }"],
+  ["./data", "use { directory }"],
+  ["C:\\data", "use { directory }"],
+  [new URL("file:///data"), "use { directory }"],
+])("openTopics(%j) is rejected, because records would stay in memory", async (given, remedy) => {
+  await expect(openTopics(given as object)).rejects.toMatchObject({
+    code: "invalid-options",
+    message: expect.stringContaining(remedy),
+  });
+});
+
+test("startKafkaServer rejects dataDir, and only warns if directory is given too", async () => {
+  const dataDir: object = { dataDir: "data" };
+  await expect(startKafkaServer(dataDir)).rejects.toThrow(
+    "[invalid-options] startKafkaServer has no option dataDir (use directory)",
+  );
+  const warnings = await collectWarnings(async () => {
+    await (await startKafkaServer({ ...dataDir, directory: temporaryDirectory() })).close();
+    await (await openTopics({ ...dataDir, directory: temporaryDirectory() })).close();
+  });
+  expect(warnings).toEqual([
+    expect.stringMatching(/^startKafkaServer has no/),
+    expect.stringMatching(/^openTopics has no/),
+  ]);
+});
+
+test("the names of kafkajs get a hint, and a record that was read can be sent without a warning", async () => {
+  await using topics = await openTopics();
+  const warnings = await collectWarnings(async () => {
+    const topic = await topics.openTopic("t", { numPartitions: 2 } as object);
+    await topic.send({ value: "1", ...({ timestamp: "5" } as object) });
+    for await (const record of topic.read()) await topic.send(record);
+    await topic.consume({ group: "g", ...({ groupId: "g" } as object) }).close();
+  });
+  expect(warnings).toEqual([
+    expect.stringContaining("numPartitions (use partitions)"),
+    expect.stringContaining("timestamp (use timestampMs)"),
+    expect.stringContaining("groupId (use group)"),
+  ]);
+});
+
+test("an invalid from is rejected if starting at the oldest record would be wrong", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  const consume = (from: unknown): Promise<void> => topic.consume({ group: "g", from: from as "start" }).close();
+  expect(() => consume("latest")).toThrow('from must be "start" or "end", got "latest"');
+  expect(() => consume(5n)).toThrow('from must be "start" or "end", got 5');
+  expect(await collectWarnings(() => consume("earliest"))).toEqual([expect.stringContaining('using "start"')]);
+  await expect(topic.read({ from: 5 as unknown as bigint }).next()).rejects.toThrow("a bigint offset or a Date, got 5");
+});
