@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import type { Plugin } from "esbuild";
 import { defineConfig } from "tsup";
 
@@ -13,6 +15,52 @@ export interface PackageBuild {
 /** Private packages, bundled into the published packages that use them. */
 const own = ["@tutti/stdx", "@tutti/link"];
 
+/** The fields of a `package.json` that the message for an old Node.js names. */
+export interface EngineManifest {
+  readonly name: string;
+  readonly engines: { readonly node: string };
+}
+
+/** Exports of builtins that some Node.js 20 lacks. */
+const recentExport = /^(?:\w*[zZ]std\w*|crc32|registerHooks|findPackageJSON|stripTypeScriptTypes|globSync|glob)\b/;
+
+/**
+ * Replaces the SyntaxError of an old Node.js by an error that names the required version. Node.js links the imports of all
+ * modules before it runs any code, so a check in the entry would come too late. The plugin therefore turns imports of recent
+ * exports into property reads, followed by the check. An entry without such imports still loads.
+ */
+export function requireNodeVersion({ name, engines }: EngineManifest): Plugin {
+  const message = JSON.stringify(`${name} requires Node.js ${engines.node.replace(">=", "")} or newer, got `);
+  const rewrite = (statement: string, list: string, builtin: string, offset: number): string => {
+    const names = list
+      .split(",")
+      .map((one) => one.trim())
+      .filter((one) => one !== "");
+    const recent = names.filter((one) => recentExport.test(one));
+    if (recent.length === 0) return statement;
+    const namespace = `builtin${offset}`;
+    const isMissing = recent.map((one) => `!("${one.split(" ")[0]}" in ${namespace})`).join(" || ");
+    return [
+      `import { ${names.filter((one) => !recent.includes(one)).join(", ")} } from "${builtin}";`,
+      `import * as ${namespace} from "${builtin}";`,
+      `if (${isMissing}) throw new Error(${message} + process.versions.node);`,
+      `const { ${recent.map((one) => one.replace(" as ", ": ")).join(", ")} } = ${namespace};`,
+      // Source maps need the same number of lines.
+      statement.replaceAll(/[^\n]/g, ""),
+    ].join(" ");
+  };
+  return {
+    name: "require-node-version",
+    setup(build) {
+      build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+        const source = await readFile(path, "utf8");
+        const contents = source.replaceAll(/^import \{([^}]*)\} from "(node:[^"]+)";/gm, rewrite);
+        return contents === source ? undefined : { contents, loader: "ts" };
+      });
+    },
+  };
+}
+
 /** The build of a published package. */
 export function packageConfig({
   entry,
@@ -20,9 +68,10 @@ export function packageConfig({
   esbuildPlugins = [],
   bundled = [],
 }: PackageBuild): ReturnType<typeof defineConfig> {
+  const manifest = JSON.parse(readFileSync("package.json", "utf8")) as EngineManifest;
   return defineConfig({
     entry,
-    esbuildPlugins,
+    esbuildPlugins: [...esbuildPlugins, requireNodeVersion(manifest)],
     // The relative imports are those inside the private packages.
     dts: { entry: typed, resolve: [...own, /^\.\.?\//] },
     format: ["esm"],
