@@ -1,15 +1,8 @@
+import { exitCodes as sharedCodes } from "@tutti/stdx/server";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 
-/** Exit codes for scripts. */
-export const exitCodes = {
-  ok: 0,
-  /** The server returned an error, or the node does not exist. */
-  failed: 1,
-  /** The command line is wrong. Nothing was sent. */
-  usage: 2,
-  /** No server responded, or it rejected the credentials. */
-  unreachable: 3,
-} as const;
+/** Exit codes for scripts. `unreachable`: no server responded, or it rejected the credentials. */
+export const exitCodes: typeof sharedCodes & { readonly unreachable: 3 } = { ...sharedCodes, unreachable: 3 };
 
 const codes: Partial<Record<CoordErrorCode, number>> = {
   "invalid-options": exitCodes.usage,

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { once } from "node:events";
 import { parseArgs } from "node:util";
-import { CoordError } from "../coord-error.ts";
+import { runProgram, shutdownSignal } from "@tutti/stdx/server";
 import { runBackup, runImport } from "./data-commands.ts";
 import { exitCodes } from "./exit-codes.ts";
 import { createLineLogger } from "./line-logger.ts";
@@ -18,7 +18,7 @@ function help(): string {
   backup DIRECTORY        writes a backup of a running server
 ${lines.join("")}
 Except for these three, all commands work with any ZooKeeper server: --server host:port,host:port/chroot.
-For the options of a command, use COMMAND --help.
+For the options of a command, use COMMAND --help. tutti-coord --version prints the version.
 Exit status: 0 success, 1 the server returned an error, 2 wrong command line, 3 no server responded.
 `;
 }
@@ -52,43 +52,28 @@ async function runServe(given: readonly string[]): Promise<number> {
 
 /** Standard streams. The first interrupt ends a command cleanly, the second one ends the process. */
 function processIo(): CommandIo {
-  const controller = new AbortController();
-  for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => controller.abort());
   return {
     write: async (chunk) => {
       if (!process.stdout.write(chunk)) await once(process.stdout, "drain");
     },
     print,
     input: process.stdin,
-    signal: controller.signal,
+    signal: shutdownSignal(),
   };
 }
 
-async function main([command, ...rest]: readonly string[]): Promise<number> {
+function run(command: string | undefined, rest: readonly string[]): Promise<number> | undefined {
   if (command === "serve") return runServe(rest);
   if (command === "import") return runImport(rest, print);
   if (command === "backup") return runBackup(rest, print);
-  if (command === "--help" || command === "help") {
-    process.stdout.write(help());
-    return exitCodes.ok;
-  }
-  if (command === undefined || !treeCommands.has(command)) {
-    if (command !== undefined) print(`unknown command ${command}\n\n`);
-    print(help());
-    return exitCodes.usage;
-  }
-  return runTreeCommand(command, rest, processIo());
+  return command !== undefined && treeCommands.has(command) ? runTreeCommand(command, rest, processIo()) : undefined;
 }
 
-// The reader of the output may stop early, as in `tutti-coord ls / | head`.
-process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-  process.exit(error.code === "EPIPE" ? exitCodes.ok : exitCodes.failed);
+await runProgram({
+  packageName: "@tutti/coord",
+  moduleUrl: import.meta.url,
+  help: help(),
+  run,
+  // `parseArgs` throws a TypeError.
+  isUsageError: (thrown) => thrown instanceof TypeError,
 });
-
-try {
-  process.exitCode = await main(process.argv.slice(2));
-} catch (thrown) {
-  if (thrown instanceof CoordError) print(`${thrown.message}\n`);
-  else print(`${thrown instanceof Error ? thrown.message : String(thrown)}\n`);
-  process.exitCode = thrown instanceof TypeError ? exitCodes.usage : exitCodes.failed;
-}

@@ -1,5 +1,6 @@
 import { access, readFile } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
+import { readTextSecret } from "@tutti/stdx/server";
 import { parseJaasUsers } from "./jaas.ts";
 import { CoordError } from "../coord-error.ts";
 import type { EnsembleConfig } from "../core/ensemble-config.ts";
@@ -36,6 +37,14 @@ async function read(path: string, what: string): Promise<string> {
     return await readFile(path, "utf8");
   } catch (cause) {
     throw new CoordError("invalid-options", `${what} ${path} is not readable`, { cause });
+  }
+}
+
+function readSecret(path: string): Uint8Array {
+  try {
+    return readTextSecret(path);
+  } catch (cause) {
+    throw new CoordError("invalid-options", `tutti.secretFile ${path} is not readable`, { cause });
   }
 }
 
@@ -170,10 +179,7 @@ async function memberOptionsOf(
   const own = servers.get(id);
   if (own === undefined)
     throw new CoordError("invalid-options", `myid is "${text}", but the configuration has no server.${text}`);
-  const secret =
-    secretFile === undefined
-      ? undefined
-      : Buffer.from((await read(resolvePath(secretFile), "tutti.secretFile")).trim());
+  const secret = secretFile === undefined ? undefined : readSecret(resolvePath(secretFile));
   return {
     ...options,
     ...(own.clientPort === undefined ? {} : { port: own.clientPort }),

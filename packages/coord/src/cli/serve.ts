@@ -8,7 +8,7 @@ import { hexOf } from "../server/server-context.ts";
 import { startMember } from "../server/start-member.ts";
 import type { CoordServer } from "../server/start-node.ts";
 import { startServer } from "../server/start-server.ts";
-import { boundYoungGeneration } from "@tutti/stdx/server";
+import { boundYoungGeneration, shutdownSignal } from "@tutti/stdx/server";
 import { exitCodes } from "./exit-codes.ts";
 import { type CertificateFiles, type Configured, readConfig } from "./read-config.ts";
 
@@ -78,7 +78,7 @@ export async function serve(config: string, logger: Logger): Promise<number> {
   const server = await start(configured, logger);
   const { certificates } = configured;
   const unfollow = certificates === undefined ? undefined : followCertificates(server, certificates, logger);
-  for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => void server.close());
+  shutdownSignal().addEventListener("abort", () => void server.close());
   if (configured.options.audit === true) {
     server.events.on("audit", (entry) => void process.stdout.write(`${auditLine(entry)}\n`));
   }

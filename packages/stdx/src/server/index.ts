@@ -1,2 +1,3 @@
 // Parts that need Node.js. The main entry runs anywhere.
 export { boundYoungGeneration } from "./bound-young-generation.ts";
+export { exitCodes, readPrivateSecret, readTextSecret, runProgram, shutdownSignal } from "./command-frame.ts";

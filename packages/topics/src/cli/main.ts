@@ -1,11 +1,13 @@
 #!/usr/bin/env node
-import { boundYoungGeneration } from "@tutti/stdx/server";
+import { once } from "node:events";
+import { boundYoungGeneration, exitCodes, runProgram, shutdownSignal } from "@tutti/stdx/server";
 import { type KafkaMemberOptions, startKafkaMember } from "../server/start-kafka-member.ts";
 import { type KafkaServerOptions, startKafkaServer } from "../server/start-kafka-server.ts";
 import { TopicsError } from "../topics-error.ts";
 import { parseServeOptions } from "./serve-options.ts";
 
 const help = `usage: tutti-topics serve [--directory DIR] [options]
+       tutti-topics --version
 
 Runs a server for Kafka's clients in the foreground, until SIGTERM or SIGINT. Clients are not authenticated.
 
@@ -26,17 +28,13 @@ A server of an ensemble, which replicates all topics, always syncs them. It need
 Exit status: 0 success, 1 the server failed, 2 wrong command line.
 `;
 
-const exitCodes = { ok: 0, failed: 1, usage: 2 } as const;
-
 function log(message: string): void {
   process.stderr.write(`${new Date().toISOString()} ${message}\n`);
 }
 
 /** Resolves when the process is asked to end. */
-function untilSignal(): Promise<undefined> {
-  return new Promise((resolve) => {
-    for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => resolve(undefined));
-  });
+async function untilSignal(): Promise<undefined> {
+  await once(shutdownSignal(), "abort");
 }
 
 async function serveAlone(options: KafkaServerOptions): Promise<number> {
@@ -60,28 +58,20 @@ async function serveInEnsemble(options: KafkaMemberOptions): Promise<number> {
   return exitCodes.failed;
 }
 
-async function main([command, ...rest]: readonly string[]): Promise<number> {
-  if (command === "help" || command === "--help") {
-    process.stdout.write(help);
-    return exitCodes.ok;
-  }
-  if (command !== "serve") {
-    if (command !== undefined) process.stderr.write(`unknown command ${command}\n\n`);
-    process.stderr.write(help);
-    return exitCodes.usage;
-  }
-  const parsed = await parseServeOptions(rest, log);
+async function serve(args: readonly string[]): Promise<number> {
+  const parsed = parseServeOptions(args, log);
   if (parsed.kind === "server") return serveAlone(parsed.options);
   if (parsed.kind === "member") return serveInEnsemble(parsed.options);
   process.stdout.write(help);
   return exitCodes.ok;
 }
 
-try {
-  process.exitCode = await main(process.argv.slice(2));
-} catch (thrown) {
-  process.stderr.write(`${thrown instanceof Error ? thrown.message : String(thrown)}\n`);
+await runProgram({
+  packageName: "@tutti/topics",
+  moduleUrl: import.meta.url,
+  help,
+  run: (command, args) => (command === "serve" ? serve(args) : undefined),
   // `parseArgs` throws a TypeError.
-  const isUsage = thrown instanceof TypeError || (thrown instanceof TopicsError && thrown.code === "invalid-options");
-  process.exitCode = isUsage ? exitCodes.usage : exitCodes.failed;
-}
+  isUsageError: (thrown) =>
+    thrown instanceof TypeError || (thrown instanceof TopicsError && thrown.code === "invalid-options"),
+});

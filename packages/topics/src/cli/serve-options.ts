@@ -1,6 +1,6 @@
-import { readFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { parseAddress } from "@tutti/stdx";
+import { readTextSecret } from "@tutti/stdx/server";
 import type { KafkaMemberOptions, KafkaMemberServer } from "../server/start-kafka-member.ts";
 import type { KafkaServerOptions } from "../server/start-kafka-server.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -46,14 +46,14 @@ function parseServer(text: string): readonly [id: number, server: KafkaMemberSer
   return [Number(id), { host: client.host, clientPort: client.port, port: Number(port) }];
 }
 
-async function memberOptions(values: Values, onWarning: (message: string) => void): Promise<KafkaMemberOptions> {
+function memberOptions(values: Values, onWarning: (message: string) => void): KafkaMemberOptions {
   const { id, server: servers = [], directory, host, partitions = "1", "secret-file": secretFile } = values;
   for (const name of ["port", "advertised"] as const) {
     if (values[name] !== undefined) refuse(`--${name} is part of --server in an ensemble`);
   }
   if (id === undefined) return refuse("a server of an ensemble needs --id");
   if (directory === undefined) return refuse("a server of an ensemble needs --directory");
-  const secret = secretFile === undefined ? undefined : (await readFile(secretFile, "utf8")).trim();
+  const secret = secretFile === undefined ? undefined : readTextSecret(secretFile);
   return {
     id: numberOf("id", id),
     servers: new Map(servers.map(parseServer)),
@@ -62,7 +62,7 @@ async function memberOptions(values: Values, onWarning: (message: string) => voi
     onWarning,
     onLinkProblem: ({ peer, message }) => onWarning(`link to server ${peer ?? "?"}: ${message}`),
     ...(host === undefined ? {} : { listenHost: host }),
-    ...(secret === undefined ? {} : { secret: Buffer.from(secret) }),
+    ...(secret === undefined ? {} : { secret }),
   };
 }
 
@@ -80,14 +80,11 @@ function serverOptions(values: Values, onWarning: (message: string) => void): Ka
 }
 
 /** Parses the options of `serve`. Throws a TypeError or `invalid-options` if the command line is wrong. */
-export async function parseServeOptions(
-  args: readonly string[],
-  onWarning: (message: string) => void,
-): Promise<ServeOptions> {
+export function parseServeOptions(args: readonly string[], onWarning: (message: string) => void): ServeOptions {
   const values = parseValues(args);
   if (values.help === true) return { kind: "help" };
   if (values.server === undefined && values.id === undefined) {
     return { kind: "server", options: serverOptions(values, onWarning) };
   }
-  return { kind: "member", options: await memberOptions(values, onWarning) };
+  return { kind: "member", options: memberOptions(values, onWarning) };
 }

@@ -1,6 +1,7 @@
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { parseAddress } from "@tutti/stdx";
+import { readPrivateSecret } from "@tutti/stdx/server";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { ClusterAddress, ClusterTls } from "../wire/cluster-link.ts";
 
@@ -88,14 +89,13 @@ function readTls([cert, key, ca]: readonly (string | undefined)[]): ClusterTls |
 }
 
 /**
- * Reads a secret from a file. Refuses a file that others can read. Secrets are never arguments, because every user sees
+ * Reads a secret from a file. Rejects a file that others can read. Secrets are never arguments, because every user sees
  * those.
  */
 function readSecret(file: string): Uint8Array {
   try {
-    // Windows has access lists. Node.js reports 666 or 444 for every file there.
-    const others = process.platform === "win32" ? 0 : statSync(file).mode & 0o077;
-    if (others === 0) return readFileSync(file);
+    const secret = readPrivateSecret(file);
+    if (secret !== undefined) return secret;
   } catch (cause) {
     throw new RuntimeError("invalid-argument", `the secret cannot be read from ${file}: ${String(cause)}`, { cause });
   }

@@ -1,4 +1,5 @@
 import { formatAddress } from "@tutti/stdx";
+import { exitCodes } from "@tutti/stdx/server";
 import { RuntimeError } from "../../runtime-error.ts";
 import { askMaster } from "../driver/ask-master.ts";
 import { defaultListen } from "../wire/cluster-link.ts";
@@ -12,7 +13,7 @@ import { type ClusterWorker, startWorker, workerOptionNames } from "../worker/wo
 import { readArguments, type Arguments } from "./read-arguments.ts";
 import { showJob, showJobs, showWorkers } from "./show-report.ts";
 
-const help: string = `usage: tutti COMMAND [--coord host:port,host:port/folder] ...
+export const help: string = `usage: tutti COMMAND [--coord host:port,host:port/folder] ...
 
   master [--listen host:port] [--event-log FILE] [--web host:port]   leads the cluster, or stands by to
   worker [--listen host:port] [--slots N] [--directory DIR]          runs tasks
@@ -32,7 +33,8 @@ const help: string = `usage: tutti COMMAND [--coord host:port,host:port/folder] 
   --compression zstd|none  of a worker: how rows between stages are packed; default zstd where it listens to other machines
   --no-closures  of a worker: it runs what installed modules export, and no functions of drivers
   --session-timeout-ms  how long a process may be unreachable before others take its part; default 10000
-  --json        prints the answer as JSON
+  --json        prints the result as JSON
+  --version     without a command: prints the version
 
 A master and a worker run until SIGTERM or SIGINT; a worker takes no more tasks then, and goes when nobody needs what it has,
 after a minute at the latest. A second signal ends it at once. Who can reach them, and knows the secret if there is one, runs code in
@@ -61,12 +63,12 @@ export async function runCommand([command = "", ...rest]: readonly string[], io:
     const given = readArguments(rest, io.environment);
     if (command === "help" || command === "--help" || given.isHelp) {
       io.write(help);
-      return 0;
+      return exitCodes.ok;
     }
     return await run(command, given, io);
   } catch (thrown) {
     io.say(thrown instanceof Error ? thrown.message : String(thrown));
-    return thrown instanceof RuntimeError && thrown.code === "invalid-argument" ? 2 : 1;
+    return thrown instanceof RuntimeError && thrown.code === "invalid-argument" ? exitCodes.usage : exitCodes.failed;
   }
 }
 
