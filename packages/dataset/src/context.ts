@@ -206,7 +206,7 @@ export function createContext(options: ContextOptions = {}): Context {
   const host: RddHost = {
     module: workerModule,
     executor: () => {
-      if (isClosed) throw new DatasetError("executor-closed", "the context is closed; create another one");
+      if (isClosed) throw new DatasetError("executor-closed", "the context is closed; create a new one");
       return executor;
     },
     kept: new Map(),
@@ -311,11 +311,11 @@ function executorFor({
   ...others
 }: ContextOptions): Executor {
   if (executor !== undefined && threads !== undefined) {
-    throw new DatasetError("invalid-argument", "createContext takes threads or an executor, not both");
+    throw new DatasetError("invalid-argument", "createContext: threads and executor cannot be used together");
   }
   const isSpillLost = spillDirectory !== undefined && others.engineMemoryBytesMax === undefined;
   if (threads === undefined && (memoryBytesMax !== undefined || heapBytesMax !== undefined || isSpillLost)) {
-    const what = "memoryBytesMax, heapBytesMax and spillDirectory go with threads; set threads too";
+    const what = "createContext: memoryBytesMax, heapBytesMax and spillDirectory require the option threads";
     throw new DatasetError("invalid-argument", what);
   }
   if (executor !== undefined) return executor;
@@ -337,7 +337,7 @@ function cutEvenly<T>(elements: Iterable<T>, partitionCount: number): T[][] {
   if (elements === null || elements === undefined || typeof elements[Symbol.iterator] !== "function") {
     throw new DatasetError(
       "invalid-argument",
-      `parallelize needs an array or another iterable; it was given ${shorten(elements)}`,
+      `parallelize: elements must be an array or another iterable, got ${shorten(elements)}`,
     );
   }
   const all: readonly T[] = Array.isArray(elements) ? elements : [...elements];

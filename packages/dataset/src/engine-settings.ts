@@ -39,11 +39,14 @@ function partitionedOf(
   executor: () => Executor,
 ): PartitionedOptions | undefined {
   if (!["auto", "always", "never"].includes(mode))
-    throw new DatasetError("invalid-argument", `partitionedPlans is auto, always or never, not ${shorten(mode)}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `partitionedPlans must be "auto", "always" or "never", got ${shorten(mode)}`,
+    );
   checkPartitionCount("createContext", partitionCount);
   for (const [name, least] of Object.entries({ partitionedBytesMin, broadcastBytesMax, skewedRowsMin })) {
     if (!(least >= 0))
-      throw new DatasetError("invalid-argument", `${name} is ${shorten(least)}; it is a number from 0`);
+      throw new DatasetError("invalid-argument", `${name} must be a non-negative number, got ${shorten(least)}`);
   }
   return mode === "never"
     ? undefined
@@ -56,7 +59,7 @@ function checkMemory(bytes: number | undefined): void {
   if (bytes === undefined || (Number.isFinite(bytes) && bytes >= memoryBytesMin)) return;
   throw new DatasetError(
     "invalid-argument",
-    `engineMemoryBytesMax is ${shorten(bytes)}; the engine needs at least ${memoryBytesMin} bytes`,
+    `engineMemoryBytesMax must be at least ${memoryBytesMin}, got ${shorten(bytes)}`,
   );
 }
 
@@ -70,15 +73,19 @@ function timeZoneOf(given: string): string {
       return count === 0 ? "UTC" : `Etc/GMT${sign === "+" ? "-" : "+"}${count}`;
     throw new DatasetError(
       "invalid-argument",
-      `the time zone ${shorten(given)} is not a whole number of hours from UTC; use a name such as Asia/Kolkata`,
+      `a timeZone offset must be a whole number of hours from -12 to +14, got ${shorten(given)}; use a name such as Asia/Kolkata`,
     );
   }
   try {
     new Intl.DateTimeFormat("en", { timeZone: given });
     return given === "Z" ? "UTC" : given;
   } catch (thrown) {
-    throw new DatasetError("invalid-argument", `${shorten(given)} is no time zone such as Europe/Berlin`, {
-      cause: thrown,
-    });
+    throw new DatasetError(
+      "invalid-argument",
+      `unknown time zone ${shorten(given)}; use an IANA name such as Europe/Berlin`,
+      {
+        cause: thrown,
+      },
+    );
   }
 }

@@ -12,35 +12,31 @@ export function checkPartitionCount(
   if (!Number.isSafeInteger(count) || (count as number) < 1 || (count as number) > partitionCountMax) {
     throw new DatasetError(
       "invalid-argument",
-      `${operation} was asked for ${shorten(count)} partitions; it takes a whole number from 1 to ${partitionCountMax}`,
+      `${operation}: the number of partitions must be an integer from 1 to ${partitionCountMax}, got ${shorten(count)}`,
     );
   }
 }
 
-export function checkCount(operation: string, count: unknown): void {
-  if (!Number.isSafeInteger(count) || (count as number) < 0) {
+/** `subject` names the function and its argument, as `take: count`. */
+export function checkCount(subject: string, count: unknown, min: 0 | 1 = 0): void {
+  if (!Number.isSafeInteger(count) || (count as number) < min) {
     throw new DatasetError(
       "invalid-argument",
-      `${operation} was asked for ${shorten(count)} elements; it takes a whole number from 0`,
+      `${subject} must be a ${min === 0 ? "non-negative" : "positive"} integer, got ${shorten(count)}`,
     );
   }
 }
 
-export function checkFraction(operation: string, fraction: unknown, max: number): void {
+/** `subject` names the function and its argument, as `sample: fraction`. */
+export function checkFraction(subject: string, fraction: unknown, max: number): void {
   if (typeof fraction === "number" && fraction >= 0 && fraction <= max && fraction < Infinity) return;
-  const limit = max === Infinity ? "from 0" : `from 0 to ${max}`;
-  throw new DatasetError(
-    "invalid-argument",
-    `${operation} was given ${shorten(fraction)} where it takes a number ${limit}`,
-  );
+  const limit = max === Infinity ? "a finite non-negative number" : `a number from 0 to ${max}`;
+  throw new DatasetError("invalid-argument", `${subject} must be ${limit}, got ${shorten(fraction)}`);
 }
 
 export function checkSeed(operation: string, seed: unknown): void {
   if (Number.isSafeInteger(seed)) return;
-  throw new DatasetError(
-    "invalid-argument",
-    `${operation} was given the seed ${shorten(seed)}; it takes a whole number`,
-  );
+  throw new DatasetError("invalid-argument", `${operation}: seed must be an integer, got ${shorten(seed)}`);
 }
 
 /** Initial values must be plain data, because each task gets a structured clone. */
@@ -52,14 +48,14 @@ export function checkPlainData(operation: string, value: unknown): void {
 }
 
 function notPlain(operation: string, value: unknown): DatasetError {
-  const what = "numbers, texts, arrays, plain objects, Map, Set, Date or typed arrays";
+  const what = "numbers, strings, arrays, plain objects, Map, Set, Date or typed arrays";
   return new DatasetError(
     "invalid-argument",
-    `${operation} needs plain data to begin with (${what}); it was given ${shorten(value)}`,
+    `${operation}: the initial value must be plain data (${what}), got ${shorten(value)}`,
   );
 }
 
-/** Refuses async functions. Their promises would become elements, and a filter would keep every element. */
+/** Rejects async functions. Their promises would become elements, and a filter would keep every element. */
 export function checkFunction(
   operation: string,
   fn: unknown,
@@ -68,10 +64,13 @@ export function checkFunction(
   if (typeof fn !== "function") {
     throw new DatasetError(
       "invalid-argument",
-      `${operation} needs a function; it was given ${fn === null ? "null" : typeof fn}`,
+      `${operation}: expected a function, got ${fn === null ? "null" : typeof fn}`,
     );
   }
   if (!mayBeAsync && Object.prototype.toString.call(fn) === "[object AsyncFunction]") {
-    throw new DatasetError("invalid-argument", `${operation} calls its function without waiting; it cannot be async`);
+    throw new DatasetError(
+      "invalid-argument",
+      `${operation}: the function must not be async, because its result is not awaited`,
+    );
   }
 }

@@ -8,15 +8,15 @@ export function isStackOverflow(thrown: unknown): boolean {
 /** The error for a frame whose steps are nested deeper than the stack, or the engine, allows. */
 export function frameTooDeep(cause: unknown): DatasetError {
   const what =
-    "the frame is made of too many steps one upon another, or an expression of too many parts; " +
-    "call cache() on the frame after every few hundred steps: later steps then begin at the kept rows";
+    "the query plan or one of its expressions is nested too deeply; " +
+    "call cache() after every few hundred operations, so that later ones start from the cached rows";
   return new DatasetError("invalid-plan", what, { cause });
 }
 
 /** The error for an RDD whose steps are nested deeper than the stack allows. */
 export function rddTooDeep(cause: unknown): DatasetError {
   const what =
-    "the RDD is made of too many steps one upon another; " +
-    "cut its lineage every few hundred steps: checkpoint(directory), or persist() and an action such as count()";
+    "the lineage of the RDD is too long; " +
+    "truncate it every few hundred transformations with checkpoint(directory), or with persist() and an action such as count()";
   return new DatasetError("invalid-plan", what, { cause });
 }

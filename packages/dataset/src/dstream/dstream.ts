@@ -98,7 +98,7 @@ export class DStream<T> {
       if (Number.isInteger(batchCount) && batchCount > 0) return batchCount;
       throw new DatasetError(
         "invalid-argument",
-        `a window of ${ms} ms must be a multiple of the batch interval, ${this.#graph.everyMs} ms`,
+        `window: the length and the slide must be positive multiples of the batch interval (${this.#graph.everyMs} ms), got ${ms} ms`,
       );
     }) as [number, number];
     this.#graph.remember(length);

@@ -61,7 +61,7 @@ export class StreamingContext {
   constructor(tutti: Context, options: StreamingContextOptions) {
     const { everyMs } = checkContextOptions("StreamingContext", options);
     if (!Number.isFinite(everyMs) || everyMs <= 0)
-      throw new DatasetError("invalid-argument", `everyMs must be above 0; it is ${everyMs}`);
+      throw new DatasetError("invalid-argument", `everyMs must be a positive number, got ${everyMs}`);
     this.#tutti = tutti;
     this.#everyMs = everyMs;
     this.#graph = {
@@ -127,7 +127,10 @@ export class StreamingContext {
 
   start(): void {
     if (this.#outputs.length === 0)
-      throw new DatasetError("invalid-plan", "there is no output; call print, foreachRDD or saveAsTextFiles first");
+      throw new DatasetError(
+        "invalid-plan",
+        "no output operation is registered; call print, foreachRDD or saveAsTextFiles before start()",
+      );
     this.#running ??= this.#run();
     this.#running.catch(() => undefined);
   }

@@ -25,7 +25,7 @@ class ColumnHandle implements Methods {
 
   as(name: string): ColumnHandle {
     if (typeof name !== "string" || name === "")
-      throw new DatasetError("invalid-argument", `a column is named by a text; it was given ${shorten(name)}`);
+      throw new DatasetError("invalid-argument", `a column name must be a string, got ${shorten(name)}`);
     return new ColumnHandle({ kind: "alias", input: bare(this.expression), name });
   }
 
@@ -173,13 +173,13 @@ class ColumnHandle implements Methods {
   where(condition: unknown): ColumnHandle {
     const inner = bare(this.expression);
     if (inner.kind !== "call")
-      throw new DatasetError("invalid-argument", "where() of a column belongs to an aggregate");
+      throw new DatasetError("invalid-argument", "where() must be called on an aggregate function");
     return new ColumnHandle({ ...inner, aggregate: { ...inner.aggregate, filter: toExpression(condition) } });
   }
   outer(): ColumnHandle {
     const inner = bare(this.expression);
     if (inner.kind !== "column")
-      throw new DatasetError("invalid-argument", "outer() belongs to a column of the query around");
+      throw new DatasetError("invalid-argument", "outer() must be called on a column of the enclosing query");
     return new ColumnHandle({ ...inner, side: "outer" });
   }
   when(condition: unknown, value: unknown): ColumnHandle {
@@ -195,7 +195,7 @@ class ColumnHandle implements Methods {
   #openCase(method: string): Extract<Expression, { kind: "case" }> {
     const { expression } = this;
     if (expression.kind === "case" && expression.otherwise === undefined) return expression;
-    throw new DatasetError("invalid-argument", `${method}() follows when(condition, value)`);
+    throw new DatasetError("invalid-argument", `${method}() must be called on the result of when(condition, value)`);
   }
 }
 
@@ -235,7 +235,7 @@ export function toSortKey(value: unknown): SortKeyExpression {
   if (typeof value === "string") return { input: { kind: "column", path: [value] }, direction: "asc", nulls: "first" };
   throw new DatasetError(
     "invalid-argument",
-    `${shorten(value)} is nothing to sort by; give a name, a column or c.name.desc()`,
+    `a sort key must be a column name, a column or a sort order such as c.name.desc(), got ${shorten(value)}`,
   );
 }
 
@@ -250,7 +250,10 @@ export function literalOf(value: unknown): LiteralValue {
         : { tag: "double", text: String(value).replace("Infinity", "inf").replace("NaN", "nan") };
     case "bigint":
       if (BigInt.asIntN(64, value) !== value) {
-        throw new DatasetError("invalid-argument", `${value} does not fit into 64 bits; use decimal("${value}")`);
+        throw new DatasetError(
+          "invalid-argument",
+          `${value} is out of range for a 64-bit integer; use decimal("${value}")`,
+        );
       }
       return { tag: "bigint", text: String(value) };
     default:
@@ -261,7 +264,8 @@ export function literalOf(value: unknown): LiteralValue {
 function objectLiteral(value: unknown): LiteralValue {
   if (value === null) return null;
   if (value instanceof Date) {
-    if (Number.isNaN(value.getTime())) throw new DatasetError("invalid-argument", "the Date is invalid");
+    if (Number.isNaN(value.getTime()))
+      throw new DatasetError("invalid-argument", "cannot use an invalid Date as a literal");
     return { tag: "timestamp", micros: String(BigInt(value.getTime()) * 1000n) };
   }
   if (isDecimal(value)) return { tag: "decimal", text: String(value) };
@@ -270,8 +274,5 @@ function objectLiteral(value: unknown): LiteralValue {
     return { tag: "interval", months: value.months, days: value.days, micros: String(value.micros) };
   }
   if (value instanceof Uint8Array) return { tag: "binary", hex: Buffer.from(value).toString("hex") };
-  throw new DatasetError(
-    "invalid-argument",
-    `${shorten(value)} is neither a column nor a value that an expression can hold`,
-  );
+  throw new DatasetError("invalid-argument", `expected a column or a literal value, got ${shorten(value)}`);
 }

@@ -37,7 +37,7 @@ export function createFrame<F>(session: FrameSession, plan: PlanNode): F {
 /** Returns the session of the context that created a frame. */
 export function sessionOf(frame: unknown): FrameSession {
   if (frame instanceof FrameHandle) return frame.session;
-  throw new DatasetError("invalid-argument", `a frame is needed; it was given ${shorten(frame)}`);
+  throw new DatasetError("invalid-argument", `expected a frame, got ${shorten(frame)}`);
 }
 
 /** Implements the methods that return other frames. */
@@ -61,7 +61,7 @@ class FrameHandle extends FrameActions implements Methods {
     if (typeof condition === "function" && !isColumn(predicate)) {
       throw new DatasetError(
         "invalid-argument",
-        `the function of filter gave ${shorten(predicate)} instead of a column; it runs once, so compare columns by c.name.eq("a")`,
+        `filter: the function must return a column, got ${shorten(predicate)}; it runs once and not for each row, so write conditions such as c.name.eq("a")`,
       );
     }
     return this.derive({ kind: "filter", input: this.plan, predicate: toExpression(predicate) });
@@ -106,7 +106,7 @@ class FrameHandle extends FrameActions implements Methods {
 
   as(struct: { readonly schema?: unknown }): FrameHandle {
     if (!Array.isArray(struct?.schema))
-      throw new DatasetError("invalid-argument", `as needs a struct; it was given ${shorten(struct)}`);
+      throw new DatasetError("invalid-argument", `as: the schema must be a struct({ … }), got ${shorten(struct)}`);
     return this.derive({ kind: "conform", input: this.plan, schema: struct.schema });
   }
 
@@ -131,27 +131,30 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   limit(count: number): FrameHandle {
-    checkCount("limit", count);
+    checkCount("limit: count", count);
     return this.derive({ kind: "limit", input: this.plan, count, offset: 0 });
   }
 
   offset(count: number): FrameHandle {
-    checkCount("offset", count);
+    checkCount("offset: count", count);
     return this.derive({ kind: "limit", input: this.plan, offset: count });
   }
 
   sample(fraction: number, seed: number = 42): FrameHandle {
-    checkFraction("sample", fraction, 1);
+    checkFraction("sample: fraction", fraction, 1);
     checkSeed("sample", seed);
     return this.derive({ kind: "sample", input: this.plan, from: 0, to: fraction, seed });
   }
 
   randomSplit(weights: readonly number[], seed: number = 42): FrameHandle[] {
     checkSeed("randomSplit", seed);
-    for (const weight of weights) checkFraction("randomSplit", weight, Infinity);
+    for (const weight of weights) checkFraction("randomSplit: each weight", weight, Infinity);
     const total = weights.reduce((sum, weight) => sum + weight, 0);
     if (total <= 0)
-      throw new DatasetError("invalid-argument", `randomSplit needs weights above 0; it was given ${shorten(weights)}`);
+      throw new DatasetError(
+        "invalid-argument",
+        `randomSplit: at least one weight must be positive, got ${shorten(weights)}`,
+      );
     let from = 0;
     return weights.map((weight, index) => {
       const to = index === weights.length - 1 ? 1 : from + weight / total;
@@ -163,7 +166,7 @@ class FrameHandle extends FrameActions implements Methods {
 
   orderBy(...keys: readonly unknown[]): FrameHandle {
     const sortKeys = keys.flatMap((key) => callWith(key)).map(toSortKey);
-    if (sortKeys.length === 0) throw new DatasetError("invalid-argument", "orderBy needs something to sort by");
+    if (sortKeys.length === 0) throw new DatasetError("invalid-argument", "orderBy requires at least one sort key");
     return this.derive({ kind: "sort", input: this.plan, keys: sortKeys });
   }
 
@@ -181,7 +184,7 @@ class FrameHandle extends FrameActions implements Methods {
 
   cube(...keys: readonly unknown[]): GroupedHandle {
     if (keys.length > 12)
-      throw new DatasetError("invalid-argument", `a cube of ${keys.length} keys has too many sets; 12 is the most`);
+      throw new DatasetError("invalid-argument", `cube supports at most 12 keys, got ${keys.length}`);
     return this.#grouped(keys, (all) =>
       Array.from({ length: 2 ** all.length }, (_, bits) => all.filter((index) => (bits & (1 << index)) === 0)),
     );
@@ -221,7 +224,10 @@ class FrameHandle extends FrameActions implements Methods {
     const right = planOf("join", other);
     const kinds: readonly JoinKind[] = ["inner", "left", "right", "full", "semi", "anti"];
     if (!kinds.includes(how)) {
-      throw new DatasetError("invalid-argument", `join was told ${shorten(how)}; it knows ${kinds.join(", ")}`);
+      throw new DatasetError(
+        "invalid-argument",
+        `join: the join type must be one of ${kinds.join(", ")}, got ${shorten(how)}`,
+      );
     }
     return this.derive({ kind: "join", left: this.plan, right, how, on: joinCondition(on) });
   }
@@ -323,7 +329,7 @@ class FrameHandle extends FrameActions implements Methods {
 
   createOrReplaceTempView(name: string): void {
     checkTexts("createOrReplaceTempView", [name]);
-    if (name === "") throw new DatasetError("invalid-argument", "a view needs a name");
+    if (name === "") throw new DatasetError("invalid-argument", "createOrReplaceTempView: the name must not be empty");
     this.session.host.views.set(name.toLowerCase(), { name, plan: this.plan });
   }
 
@@ -334,7 +340,7 @@ class FrameHandle extends FrameActions implements Methods {
     if (months !== 0 || delayMs < 0)
       throw new DatasetError(
         "invalid-argument",
-        `withWatermark needs a delay such as "10 seconds", not ${shorten(delay)}`,
+        `withWatermark: the delay must be a non-negative duration without months or years, such as "10 seconds", got ${shorten(delay)}`,
       );
     return this.derive({ kind: "watermark", input: this.plan, name, delayMs });
   }
@@ -355,7 +361,7 @@ export function frameOfRdd(
   struct: Struct<unknown>,
 ): FrameHandle {
   if (!Array.isArray(struct?.schema))
-    throw new DatasetError("invalid-argument", `toDF needs a struct of the rows; it was given ${shorten(struct)}`);
+    throw new DatasetError("invalid-argument", `toDF: the schema must be a struct({ … }), got ${shorten(struct)}`);
   const { schema } = struct;
   const compute = async (signal: AbortSignal | undefined): Promise<RowsInMemory> =>
     rowsInMemory((await rdd.collect({ signal })) as Record<string, unknown>[], schema);
@@ -373,5 +379,8 @@ function joinCondition(on: unknown): JoinNode["on"] {
       ? (on as (left: unknown, right: unknown) => unknown)(columnsProxy("left"), columnsProxy("right"))
       : on;
   if (isColumn(condition)) return { kind: "condition", condition: toExpression(condition) };
-  throw new DatasetError("invalid-argument", `join needs names or a condition; it was given ${shorten(on)}`);
+  throw new DatasetError(
+    "invalid-argument",
+    `join: the condition must be a column name, an array of names or a column, got ${shorten(on)}`,
+  );
 }

@@ -77,7 +77,7 @@ export abstract class FrameActions {
 
   async show(given?: ShowOptions): Promise<void> {
     const { rows = 20, truncate = 20, print = console.log, ...options } = checkShowOptions("show", given);
-    checkCount("show", rows);
+    checkCount("show: rows", rows);
     const { schema } = await this.session.analyze(this.plan);
     const found = await this.derive({ kind: "limit", input: this.plan, count: rows + 1, offset: 0 }).collect(options);
     const shown = found.slice(0, rows).map((row) => schema.map(({ name }) => row[name]));
@@ -93,14 +93,14 @@ export abstract class FrameActions {
       if (rows.length + batch.length > rowsMax) {
         throw new DatasetError(
           "too-many-rows",
-          `the frame has more than ${rowsMax} rows; limit it, or stream it with for await`,
+          `the result has more than ${rowsMax} rows (rowsMax); use limit(), or iterate with for await`,
         );
       }
       for (const row of batch) rows.push(row);
       if (!hasWarned && rowsMax === Infinity && rows.length > warningRows) {
         hasWarned = true;
         process.emitWarning(
-          `collect() has over ${warningRows} rows in memory; stream them, or give it a rowsMax`,
+          `collect() holds more than ${warningRows} rows in memory; iterate with for await, or set rowsMax`,
           "TuttiWarning",
         );
       }
@@ -109,7 +109,7 @@ export abstract class FrameActions {
   }
 
   async take(count: number, options?: QueryOptions): Promise<AnyRow[]> {
-    checkCount("take", count);
+    checkCount("take: count", count);
     return await this.derive({ kind: "limit", input: this.plan, count, offset: 0 }).collect(
       checkQueryOptions("take", options),
     );
@@ -120,7 +120,7 @@ export abstract class FrameActions {
   }
 
   async tail(count: number, options?: QueryOptions): Promise<AnyRow[]> {
-    checkCount("tail", count);
+    checkCount("tail: count", count);
     let last: AnyRow[] = [];
     for await (const batch of this.batches(checkQueryOptions("tail", options)))
       last = [...last, ...batch].slice(-count);
@@ -234,7 +234,7 @@ export abstract class FrameActions {
   async toLocal(context: Pick<FrameSource, "createDataFrame">, given?: QueryOptions): Promise<unknown> {
     const options = checkQueryOptions("toLocal", given);
     if (typeof context?.createDataFrame !== "function")
-      throw new DatasetError("invalid-argument", `toLocal needs a context; it was given ${shorten(context)}`);
+      throw new DatasetError("invalid-argument", `toLocal: expected a context, got ${shorten(context)}`);
     const struct = { schema: await this.schema() } as Struct<AnyRow>;
     return context.createDataFrame(await this.collect(options), struct);
   }

@@ -8,7 +8,7 @@ import { columnsProxy } from "./columns-proxy.ts";
 export function checkTexts(operation: string, texts: readonly unknown[]): void {
   const wrong = texts.find((text) => typeof text !== "string");
   if (wrong === undefined) return;
-  throw new DatasetError("invalid-argument", `${operation} takes texts; it was given ${shorten(wrong)}`);
+  throw new DatasetError("invalid-argument", `${operation}: expected a string, got ${shorten(wrong)}`);
 }
 
 /** Calls a function with the frame's columns. Returns other values unchanged. */
@@ -23,7 +23,7 @@ export function itemExpression(item: unknown): Expression {
   if (isColumn(value)) return toNamedExpression(value);
   throw new DatasetError(
     "invalid-argument",
-    `${shorten(value)} is no column; give a name, a column, or lit(value).as(name)`,
+    `expected a column name or a column, got ${shorten(value)}; for a constant, use lit(value).as(name)`,
   );
 }
 
@@ -33,7 +33,7 @@ export function namedColumns(operation: string, make: unknown): readonly NamedEx
   if (typeof made !== "object" || made === null || isColumn(made)) {
     throw new DatasetError(
       "invalid-argument",
-      `${operation} takes a function that gives columns by name; it gave ${shorten(made)}`,
+      `${operation}: expected a function that returns an object of named columns, got ${shorten(made)}`,
     );
   }
   return Object.entries(made).map(([name, column]) => ({ name, expression: toExpression(column) }));

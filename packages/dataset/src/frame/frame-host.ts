@@ -139,7 +139,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
       if (held === undefined)
         throw new DatasetError(
           "invalid-plan",
-          "a frame of another context is in this plan: its rows are in memory there",
+          "the query uses an in-memory frame of another context; create all frames of a query with the same context",
         );
       found.set(one.attachment.id, held);
     });

@@ -13,7 +13,7 @@ export function registerFrame(frame: object, plan: PlanNode): void {
 export function planOf(operation: string, frame: unknown): PlanNode {
   const plan = findPlan(frame);
   if (plan !== undefined) return plan;
-  throw new DatasetError("invalid-argument", `${operation} needs a frame; it was given ${shorten(frame)}`);
+  throw new DatasetError("invalid-argument", `${operation}: expected a frame, got ${shorten(frame)}`);
 }
 
 export function findPlan(frame: unknown): PlanNode | undefined {

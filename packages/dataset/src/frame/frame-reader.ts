@@ -106,7 +106,7 @@ export function createFrameReader(session: FrameSession, schema?: Schema): Frame
   return {
     schema: <R extends Shape>(struct: Struct<R>) => {
       if (!Array.isArray(struct?.schema)) {
-        throw new DatasetError("invalid-argument", `schema needs a struct({ … }); it was given ${shorten(struct)}`);
+        throw new DatasetError("invalid-argument", `schema: expected a struct({ … }), got ${shorten(struct)}`);
       }
       return createFrameReader(session, struct.schema) as unknown as FrameReader<R>;
     },
@@ -166,7 +166,10 @@ function checkPaths(format: FileFormat, paths: Paths): readonly string[] {
     list.every((one) => typeof one === "string" && one !== "" && !one.includes("\0"))
   )
     return list;
-  throw new DatasetError("invalid-argument", `read.${format} needs a path or several; it was given ${shorten(paths)}`);
+  throw new DatasetError(
+    "invalid-argument",
+    `read.${format}: paths must be a non-empty string or a non-empty array of such strings, got ${shorten(paths)}`,
+  );
 }
 
 /** Our options by the names that Spark and pandas use. */

@@ -87,7 +87,7 @@ export function createFrameSource({ openEngine, ...parts }: SourceParts): Frames
     if (rows === null || typeof rows !== "object" || !(Symbol.iterator in rows)) {
       throw new DatasetError(
         "invalid-argument",
-        `createDataFrame needs an array or another iterable of rows; it was given ${shorten(rows)}`,
+        `createDataFrame: rows must be an array or another iterable, got ${shorten(rows)}`,
       );
     }
     const list = Array.isArray(rows) ? (rows as readonly Row[]) : ([...rows] as Row[]);
@@ -106,14 +106,17 @@ export function createFrameSource({ openEngine, ...parts }: SourceParts): Frames
     rangeFrame(first: number | bigint, second?: number | bigint, step: number | bigint = 1) {
       const [start, end] = second === undefined ? [0, first] : [first, second];
       const [from, to, by] = [start, end, step].map(wholeText);
-      if (by === "0") throw new DatasetError("invalid-argument", "rangeFrame with a step of 0 never ends");
+      if (by === "0") throw new DatasetError("invalid-argument", "rangeFrame: step must not be 0");
       return createFrame(session, session.node({ kind: "range", start: from ?? "", end: to ?? "", step: by ?? "" }));
     },
     table(name) {
       const view = views.get(String(name).toLowerCase());
       if (view !== undefined) return createFrame(session, view.plan);
       const names = Array.from(views.values(), (one) => one.name);
-      throw new DatasetError("unknown-table", `${JSON.stringify(name)} is no view; ${suggest(String(name), names)}`);
+      throw new DatasetError(
+        "unknown-table",
+        `view ${JSON.stringify(name)} not found; ${suggest(String(name), names)}`,
+      );
     },
     sql: (texts: unknown, ...holes: readonly unknown[]) =>
       createFrame(session, sqlNode(session, sqlTextOf(texts, holes))),
@@ -128,7 +131,7 @@ export function createFrameSource({ openEngine, ...parts }: SourceParts): Frames
 
 function wholeText(value: number | bigint): string {
   if (typeof value === "bigint" || Number.isSafeInteger(value)) return String(value);
-  throw new DatasetError("invalid-argument", `rangeFrame takes whole numbers; it was given ${shorten(value)}`);
+  throw new DatasetError("invalid-argument", `rangeFrame: start, end and step must be integers, got ${shorten(value)}`);
 }
 
 function catalogOf(views: FrameHost["views"]): Catalog {
@@ -148,7 +151,10 @@ interface SqlText {
 function sqlTextOf(texts: unknown, given: readonly unknown[]): SqlText {
   if (typeof texts === "string") return sqlParts(texts, given[0]);
   if (!Array.isArray(texts) || !("raw" in texts)) {
-    throw new DatasetError("invalid-argument", "sql is a tag: tutti.sql`select …`, so that values never become text");
+    throw new DatasetError(
+      "invalid-argument",
+      "sql must be called as a tagged template, tutti.sql`select …`, or with a string and its parameters",
+    );
   }
   return { parts: texts as readonly string[], holes: given };
 }

@@ -43,7 +43,7 @@ export function createFrameStatistics(frame: unknown): unknown {
     cov: (a: string, b: string, options?: QueryOptions) =>
       one(call("covar_samp", asDouble(a), asDouble(b)), checkQueryOptions("cov", options)),
     async approxQuantile(name: string, shares: readonly number[], options?: QueryOptions): Promise<number[]> {
-      for (const share of shares) checkFraction("approxQuantile", share, 1);
+      for (const share of shares) checkFraction("approxQuantile: each probability", share, 1);
       const columns = shares.map((share, index) => [
         `q${index}`,
         call("percentile_approx", asDouble(name), asShare(share)),
@@ -61,7 +61,7 @@ export function createFrameStatistics(frame: unknown): unknown {
       if (values.length > crosstabColumnsMax) {
         throw new DatasetError(
           "too-many-rows",
-          `crosstab would have ${values.length} columns; ${crosstabColumnsMax} is the most`,
+          `crosstab supports at most ${crosstabColumnsMax} distinct values as columns, got ${values.length}`,
         );
       }
       const key = call("coalesce", named(a).cast({ dataType: { kind: "string" } } as never), "null").as(`${a}_${b}`);
@@ -77,7 +77,7 @@ export function createFrameStatistics(frame: unknown): unknown {
       given?: QueryOptions,
     ): Promise<Record<string, unknown[]>> {
       const options = checkQueryOptions("freqItems", given);
-      checkFraction("freqItems", support, 1);
+      checkFraction("freqItems: support", support, 1);
       const total = Number(await one(call("count"), options));
       const frequent: Record<string, unknown[]> = {};
       for (const name of names) {
@@ -94,10 +94,10 @@ export function createFrameStatistics(frame: unknown): unknown {
       if (!(fractions instanceof Map) || fractions.size === 0) {
         throw new DatasetError(
           "invalid-argument",
-          `sampleBy needs a Map of shares by value; it was given ${shorten(fractions)}`,
+          `sampleBy: fractions must be a non-empty Map from values to fractions, got ${shorten(fractions)}`,
         );
       }
-      for (const fraction of fractions.values()) checkFraction("sampleBy", fraction, 1);
+      for (const fraction of fractions.values()) checkFraction("sampleBy: each fraction", fraction, 1);
       const branches = Array.from(fractions, ([value, fraction]) => ({
         when: toExpression(call("equal_null", named(name), value)),
         value: toExpression(asShare(fraction)),

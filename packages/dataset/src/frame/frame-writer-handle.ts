@@ -11,6 +11,7 @@ import type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTabl
 import type { SaveMode } from "../files/save-mode.ts";
 import { checkTexts } from "./frame-arguments.ts";
 import { checkQueryOptions, checkTableOptions } from "./frame-options.ts";
+import { typeText } from "../plan/data-type.ts";
 
 interface WriterState {
   readonly mode: SaveMode;
@@ -62,7 +63,10 @@ export function createFrameWriter(
   return {
     mode(mode) {
       if (!modes.includes(mode))
-        throw new DatasetError("invalid-argument", `${shorten(mode)} is no save mode; there are ${modes.join(", ")}`);
+        throw new DatasetError(
+          "invalid-argument",
+          `the save mode must be one of ${modes.join(", ")}, got ${shorten(mode)}`,
+        );
       return createFrameWriter(session, plan, { ...state, mode });
     },
     partitionBy: (...names) => createFrameWriter(session, plan, { ...state, partitionBy: names }),
@@ -90,7 +94,8 @@ async function writeTable(
   checkTexts(isInsert ? "insertInto" : "saveAsTable", [table, format ?? ""]);
   const engine = await session.host.engine();
   if (engine.saveTable === undefined) {
-    const what = "the engine of this process has no catalog of tables; write files, such as write.parquet(directory)";
+    const what =
+      "the embedded engine has no catalog of tables; write files instead, such as with write.parquet(directory)";
     throw new DatasetError("invalid-argument", what);
   }
   const signal = signalOf(options);
@@ -125,7 +130,7 @@ async function writeFrame(
   if (options.singleFile === true && (state.partitionBy.length > 0 || state.mode === "append")) {
     throw new DatasetError(
       "invalid-argument",
-      "a single file cannot be partitioned, and no rows can be appended to it",
+      'singleFile cannot be combined with partitionBy or the save mode "append"',
     );
   }
   const signal = signalOf(options);
@@ -143,20 +148,20 @@ function checkColumns({ schema }: ResolvedPlan, format: FileFormat, partitionBy:
   if (format === "text" && (schema.length !== 1 || schema[0]?.type.kind !== "string")) {
     throw new DatasetError(
       "schema-mismatch",
-      `text has one column of type string; the frame has ${schema.length} columns`,
+      `write.text requires exactly one column of type string, got ${schema.map(({ type }) => typeText(type)).join(", ")}`,
     );
   }
   if (partitionBy.length >= schema.length) {
     throw new DatasetError(
       "invalid-argument",
-      "at least one column must not be partitioned by: it is what the files hold",
+      "partitionBy cannot use all columns, because the files must contain at least one",
     );
   }
   const nested = schema.find(({ type }) => ["array", "map", "struct", "interval"].includes(type.kind));
   if (format === "csv" && nested !== undefined) {
     throw new DatasetError(
       "unsupported-type",
-      `CSV has no form for the column ${JSON.stringify(nested.name)}; write JSON or Parquet`,
+      `CSV does not support the type ${typeText(nested.type)} of column ${JSON.stringify(nested.name)}; write JSON or Parquet instead`,
     );
   }
 }

@@ -21,7 +21,7 @@ export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknow
     drop(options?: DropOptions): unknown {
       const { how = "any", presentMin, columns } = checkDropOptions("na.drop", options);
       if (how !== "any" && how !== "all") {
-        throw new DatasetError("invalid-argument", `na.drop knows "any" and "all"; it was given ${shorten(how)}`);
+        throw new DatasetError("invalid-argument", `na.drop: how must be "any" or "all", got ${shorten(how)}`);
       }
       const least = presentMin ?? (how === "all" ? 1 : undefined);
       return derive({

@@ -37,13 +37,13 @@ export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedH
     (name: string) =>
     (...names: readonly string[]): unknown => {
       if (names.length === 0)
-        throw new DatasetError("invalid-argument", `${name} of groups needs the names of columns`);
+        throw new DatasetError("invalid-argument", `${name} on grouped data requires at least one column name`);
       return aggregate(names.map((one) => ({ kind: "call", name, args: [{ kind: "column", path: [one] }] })));
     };
   return {
     agg: (make) => {
       const columns = namedColumns("agg", make);
-      if (columns.length === 0) throw new DatasetError("invalid-argument", "agg needs at least one aggregate");
+      if (columns.length === 0) throw new DatasetError("invalid-argument", "agg requires at least one aggregate");
       return aggregate(columns.map(({ name, expression }) => ({ kind: "alias", input: expression, name })));
     },
     count: () => aggregate([{ kind: "alias", name: "count", input: { kind: "call", name: "count", args: [] } }]),
@@ -55,10 +55,7 @@ export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedH
       const column: Expression = { kind: "column", path: [name] };
       if (values === undefined) return createGroupedFrame({ ...parts, pivot: { column } }, host);
       if (!Array.isArray(values) || values.length === 0) {
-        throw new DatasetError(
-          "invalid-argument",
-          `pivot needs the values that become columns; it was given ${shorten(values)}`,
-        );
+        throw new DatasetError("invalid-argument", `pivot: values must be a non-empty array, got ${shorten(values)}`);
       }
       const literals = values.map((value): LiteralValue => literalOf(value));
       return createGroupedFrame({ ...parts, pivot: { column, values: literals } }, host);

@@ -9,7 +9,7 @@ const pivotValuesMax = 10_000;
 
 /** Returns the plan of the distinct values of a pivot's column, in order. */
 export function pivotValuesPlan({ input, pivot }: AggregateNode): PlanNode {
-  if (pivot === undefined) throw new DatasetError("invalid-plan", "only a pivot has values that become columns");
+  if (pivot === undefined) throw new DatasetError("invalid-plan", "pivot values require a preceding pivot()");
   const values: PlanNode = { kind: "project", input, columns: [{ kind: "alias", input: pivot.column, name: "value" }] };
   const key = { input: { kind: "column", path: ["value"] }, direction: "asc", nulls: "first" } as const;
   const sorted: PlanNode = { kind: "sort", input: { kind: "distinct", input: values }, keys: [key] };
@@ -24,6 +24,6 @@ export async function readPivotValues(batches: AsyncIterable<ColumnBatch>): Prom
   if (values.length <= pivotValuesMax) return values;
   throw new DatasetError(
     "invalid-plan",
-    `the column of pivot has more than ${pivotValuesMax} values; name those that become columns: pivot("name", [...])`,
+    `the pivot column has more than ${pivotValuesMax} distinct values; list the values explicitly: pivot("name", [...])`,
   );
 }

@@ -8,7 +8,7 @@ const deadlines = new WeakMap<AbortSignal, number>();
 export function signalOf({ signal, timeoutMs }: QueryOptions): AbortSignal | undefined {
   if (timeoutMs === undefined) return signal;
   if (!Number.isFinite(timeoutMs) || timeoutMs < 0)
-    throw new DatasetError("invalid-argument", `a timeout of ${timeoutMs} ms is none`);
+    throw new DatasetError("invalid-argument", `timeoutMs must be a finite non-negative number, got ${timeoutMs}`);
   const timeout = AbortSignal.timeout(timeoutMs);
   const both = signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
   deadlines.set(both, Date.now() + timeoutMs);
@@ -26,7 +26,7 @@ export function throwIfAborted(signal: AbortSignal | undefined): void {
   const isTimeout = signal.reason instanceof DOMException && signal.reason.name === "TimeoutError";
   throw new DatasetError(
     isTimeout ? "timeout" : "canceled",
-    isTimeout ? "the query took longer than its timeout" : "the query was canceled",
+    isTimeout ? "the query timed out" : "the query was canceled",
     {
       cause: signal.reason,
     },

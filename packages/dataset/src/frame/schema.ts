@@ -69,7 +69,7 @@ type ShapeOfFields<F extends FieldTypes> = { readonly [K in keyof F]: ValueOfTyp
 export function dataTypeOf(type: unknown, what: string): DataType {
   const { dataType } = (type ?? {}) as { readonly dataType?: DataType };
   if (typeof dataType?.kind === "string") return dataType;
-  throw new DatasetError("invalid-argument", `${what} needs a type such as t.string; it was given ${shorten(type)}`);
+  throw new DatasetError("invalid-argument", `${what}: expected a type such as t.string, got ${shorten(type)}`);
 }
 
 class TypeHandle {
@@ -142,7 +142,7 @@ export const t: Types = {
     if (!isWhole || precision < 1 || precision > 38 || scale < 0 || scale > precision) {
       throw new DatasetError(
         "invalid-argument",
-        `decimal(${shorten(precision)}, ${shorten(scale)}): a precision is 1 to 38, a scale 0 to the precision`,
+        `decimal: the precision must be from 1 to 38 and the scale from 0 to the precision, got decimal(${shorten(precision)}, ${shorten(scale)})`,
       );
     }
     return typeOf({ kind: "decimal", precision, scale });
@@ -168,10 +168,10 @@ export function struct<const F extends FieldTypes>(fields: F): Struct<ShapeOfFie
 
 function schemaOf(fields: FieldTypes): Schema {
   const names = Object.keys(fields);
-  if (names.length === 0) throw new DatasetError("invalid-argument", "a struct has at least one field");
+  if (names.length === 0) throw new DatasetError("invalid-argument", "a struct must have at least one field");
   checkDistinct(names);
   return Object.entries(fields).map(([name, given]) => {
-    const type = dataTypeOf(given, `the field ${JSON.stringify(name)}`);
+    const type = dataTypeOf(given, `field ${JSON.stringify(name)}`);
     return { name, type, nullable: given.isNullable };
   });
 }

@@ -13,7 +13,7 @@ export function sqlParts(
   if (typeof parameters !== "object" || parameters === null) {
     throw new DatasetError(
       "invalid-argument",
-      "sql is a tag: tutti.sql`select …`. A text in a variable takes its parameters beside it: tutti.sql(text, { name: value }), or {}",
+      "sql must be called as a tagged template, tutti.sql`select …`, or with parameters: tutti.sql(text, { name: value }), or {} for none",
     );
   }
   const isList = Array.isArray(parameters);
@@ -27,8 +27,10 @@ export function sqlParts(
     const key = isList && whole === "?" ? String(holes.length) : name;
     if (key === undefined || (isList && whole !== "?")) continue;
     if (!names.includes(key)) {
-      const what = isList ? `has more than ${names.length} question marks` : `names :${key}; ${suggest(key, names)}`;
-      throw new DatasetError("invalid-argument", `the SQL text ${what}`);
+      const what = isList
+        ? `has more ? placeholders than values (${names.length})`
+        : `uses the undefined parameter :${key}; ${suggest(key, names)}`;
+      throw new DatasetError("invalid-argument", `the SQL query ${what}`);
     }
     parts.push(text.slice(end, match.index));
     holes.push((parameters as Readonly<Record<string, unknown>>)[key]);
@@ -37,6 +39,6 @@ export function sqlParts(
   }
   const unused = names.find((name) => !used.has(name));
   if (unused !== undefined)
-    throw new DatasetError("invalid-argument", `the SQL text has no parameter for ${shorten(unused)}`);
+    throw new DatasetError("invalid-argument", `the SQL query has no placeholder for the parameter ${shorten(unused)}`);
   return { parts: [...parts, text.slice(end)], holes };
 }

@@ -27,10 +27,13 @@ export function statefulPlan(
   if (!Array.isArray(state?.schema) || !Array.isArray(rows?.schema))
     throw new DatasetError(
       "invalid-argument",
-      `mapWithState needs { state: struct(…), rows: struct(…) }; it was given ${shorten(columns)}`,
+      `mapWithState: columns must be { state: struct(…), rows: struct(…) }, got ${shorten(columns)}`,
     );
   if (groupingSets.length !== 1 || pivot !== undefined || keys.length === 0)
-    throw new DatasetError("invalid-plan", "mapWithState needs groupBy with at least one key, without pivot");
+    throw new DatasetError(
+      "invalid-plan",
+      "mapWithState requires groupBy with at least one key, and does not support pivot, rollup or cube",
+    );
   const keyed = session.node({
     kind: "withColumns",
     input,

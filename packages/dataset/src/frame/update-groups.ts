@@ -84,7 +84,7 @@ export function updateGroups(groups: readonly Group[], update: AnyFunction): rea
     if (typeof answer !== "object" || !Array.isArray(rows)) {
       throw new DatasetError(
         "invalid-argument",
-        `the function of mapWithState must return { state, rows, timeoutAt }; it returned ${shorten(answer)}`,
+        `mapWithState: the function must return { state, rows, timeoutAt }, got ${shorten(answer)}`,
       );
     }
     return { group, state, rows: rows as readonly AnyRow[], timeoutAt };

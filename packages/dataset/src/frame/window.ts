@@ -55,7 +55,7 @@ function windowOf(spec: WindowSpec): Window {
     if (!isBound(from) || !isBound(to) || placeOf(from) > placeOf(to)) {
       throw new DatasetError(
         "invalid-argument",
-        `a window from ${shorten(start)} to ${shorten(end)} is none: intervals, 0 or ±Infinity, in order`,
+        `window frame bounds must be intervals, 0 or ±Infinity, with start <= end, got ${shorten(start)} and ${shorten(end)}`,
       );
     }
     return windowOf({ ...spec, bounds: { unit: "range", start: from, end: to } });
@@ -68,7 +68,7 @@ function windowOf(spec: WindowSpec): Window {
     if (!isOffset(start) || !isOffset(end) || start > end) {
       throw new DatasetError(
         "invalid-argument",
-        `a window from ${shorten(start)} to ${shorten(end)} is none: whole numbers or ±Infinity, in order`,
+        `window frame bounds must be integers or ±Infinity, with start <= end, got ${shorten(start)} and ${shorten(end)}`,
       );
     }
     return windowOf({ ...spec, bounds: { unit, start, end } });

@@ -60,8 +60,5 @@ export function createGraph<K extends VertexId, V = undefined, E = undefined>(
 function rowsOf(rows: GraphRows<unknown>, name: string): Rdd<unknown> {
   const rdd: unknown = rows instanceof RddHandle ? rows : (rows as { readonly rdd?: unknown } | undefined)?.rdd;
   if (rdd instanceof RddHandle) return rdd as unknown as Rdd<unknown>;
-  throw new DatasetError(
-    "invalid-argument",
-    `createGraph needs an RDD or a frame as ${name}; it was given ${shorten(rows)}`,
-  );
+  throw new DatasetError("invalid-argument", `createGraph: ${name} must be an RDD or a frame, got ${shorten(rows)}`);
 }

@@ -67,7 +67,7 @@ export class GraphHandle {
     if (!["in", "out", "both"].includes(direction)) {
       throw new DatasetError(
         "invalid-argument",
-        `degrees counts "in", "out" or "both"; it was given ${shorten(direction)}`,
+        `degrees: direction must be "in", "out" or "both", got ${shorten(direction)}`,
       );
     }
     const round = { name: "degrees", kernel: "degrees", args: direction } as const;
@@ -100,7 +100,7 @@ export class GraphHandle {
     if (!(roundsMax >= 0)) {
       throw new DatasetError(
         "invalid-argument",
-        `pregel needs a number of rounds from 0; it was given ${shorten(roundsMax)}`,
+        `pregel: roundsMax must be a non-negative integer, got ${shorten(roundsMax)}`,
       );
     }
     const name = "pregel";
@@ -137,7 +137,7 @@ export class GraphHandle {
   async labelPropagation(given?: LabelPropagationOptions): Promise<VertexValues<VertexId, unknown>> {
     const name = "labelPropagation";
     const { rounds = 5, ...options } = checkLabelOptions(name, given);
-    checkCount(name, rounds);
+    checkCount(`${name}: rounds`, rounds);
     const all = (): Iterable<Round> =>
       repeatRound({ name, kernel: "componentStart" }, { name, kernel: "labelRound" }, rounds);
     return await this.#labels(all, options);

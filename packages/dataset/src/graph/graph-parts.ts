@@ -99,7 +99,7 @@ function noRows(hasVertices: boolean): DatasetError {
   const what = hasVertices ? 'column "id" of the vertices' : 'columns "source" and "target" of the edges';
   return new DatasetError(
     "empty-collection",
-    `no row has the ${what}, so the graph has no vertices; check the filters before it`,
+    `the graph has no vertices, because no row has the ${what}; check that the input is not empty`,
   );
 }
 

@@ -53,11 +53,11 @@ export function checkPageRankOptions({
   sum = "vertices",
 }: PageRankOptions): void {
   const refuse = (what: string, value: unknown): never => {
-    throw new DatasetError("invalid-argument", `pageRank needs ${what}; it was given ${shorten(value)}`);
+    throw new DatasetError("invalid-argument", `pageRank: ${what}, got ${shorten(value)}`);
   };
-  if (!(damping >= 0 && damping < 1)) refuse("a damping from 0 to below 1", damping);
+  if (!(damping >= 0 && damping < 1)) refuse("damping must be at least 0 and less than 1", damping);
   if (rounds !== undefined && !(Number.isSafeInteger(rounds) && rounds >= 1))
-    refuse("a whole number of rounds", rounds);
-  if (!(tolerance > 0)) refuse("a tolerance above 0", tolerance);
-  if (sum !== "vertices" && sum !== "one") refuse('the sum "vertices" or "one"', sum);
+    refuse("rounds must be a positive integer", rounds);
+  if (!(tolerance > 0)) refuse("tolerance must be positive", tolerance);
+  if (sum !== "vertices" && sum !== "one") refuse('sum must be "vertices" or "one"', sum);
 }

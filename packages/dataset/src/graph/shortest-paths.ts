@@ -20,7 +20,7 @@ export function pathArgs({ from, to, isWeighted = false }: ShortestPathsOptions<
   if (!Array.isArray(ends) || ends.length === 0 || (from !== undefined && to !== undefined)) {
     throw new DatasetError(
       "invalid-argument",
-      `shortestPaths needs ids in either from or to; it was given ${shorten({ from, to })}`,
+      `shortestPaths: exactly one of from and to must be a non-empty array of vertex ids, got ${shorten({ from, to })}`,
     );
   }
   return { ends: [...new Set(ends as readonly VertexId[])], isReversed: from === undefined, isWeighted };
@@ -35,7 +35,7 @@ export async function findPaths(parts: GraphParts, args: PathArgs, options: Grap
     releaseState(parts, first.state);
     throw new DatasetError(
       "invalid-argument",
-      `shortestPaths was given ${shorten(missing)} (a ${typeof missing}), which is not a vertex of the graph`,
+      `shortestPaths: vertex ${shorten(missing)} (a ${typeof missing}) is not in the graph`,
     );
   }
   const next = { name, kernel: "pathRound", args } as const;

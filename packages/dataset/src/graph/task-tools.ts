@@ -40,6 +40,6 @@ export function toolFinder(): () => TaskTools {
 function refuseLost(): never {
   throw new DatasetError(
     "worker-lost",
-    "this result of a graph is gone, because its worker was lost or the graph was closed; run the algorithm again, and save results that you need for longer",
+    "the graph result is no longer available, because its worker was lost or the graph was closed; run the algorithm again, and save results that you need later",
   );
 }

@@ -7,9 +7,9 @@ export type VertexId = string | number | bigint;
 /** Throws for values that name no vertex. `column` is the column that has the value, such as `"source" of the edges`. */
 export function checkId(id: unknown, column: string): VertexId {
   if (typeof id === "string" || typeof id === "bigint" || (typeof id === "number" && !Number.isNaN(id))) return id;
-  const what = id === undefined ? "has no value in a row, or does not exist" : `has ${shorten(id)}`;
+  const what = id === undefined ? "does not exist or has a missing value" : `has ${shorten(id)}`;
   throw new DatasetError(
     "invalid-value",
-    `column ${column} ${what}; ids are strings, numbers or bigints, so remove or repair such rows first`,
+    `column ${column} ${what}; vertex ids must be strings, numbers or bigints, so remove or fix such rows first`,
   );
 }

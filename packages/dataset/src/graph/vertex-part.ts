@@ -100,13 +100,13 @@ export function buildVertexPart(blocks: readonly VertexBlock[], index: number, i
 function repeatedVertex(id: VertexId): DatasetError {
   return new DatasetError(
     "invalid-value",
-    `column "id" of the vertices has ${shorten(id)} more than once; keep one row for each vertex`,
+    `duplicate vertex id ${shorten(id)} in column "id" of the vertices; keep one row for each vertex`,
   );
 }
 
 function missingVertex(id: VertexId): DatasetError {
   return new DatasetError(
     "invalid-value",
-    `"source" or "target" of the edges has ${shorten(id)} (a ${typeof id}), which column "id" of the vertices does not have; add the vertex, remove its edges, or leave the vertices out`,
+    `an edge refers to vertex ${shorten(id)} (a ${typeof id}), which is not in column "id" of the vertices; add the vertex, remove its edges, or omit the option vertices`,
   );
 }

@@ -9,6 +9,6 @@ export function writerOptionsIn({ compression }: RecordWriterOptions): RecordWri
   if (compressions.includes(compression)) return compression === undefined ? {} : { compression };
   throw new DatasetError(
     "invalid-argument",
-    `the option compression is ${shorten(compression)}; it must be gzip, snappy, lz4 or zstd`,
+    `compression must be one of gzip, snappy, lz4, zstd, got ${shorten(compression)}`,
   );
 }

@@ -15,8 +15,8 @@ export function firstLeft(
   if (skipsDeleted === true) return Math.min(first, to);
   throw new DatasetError(
     "not-found",
-    `the records ${from} to ${Math.min(first, to) - 1} of ${topic}, partition ${partition}, were deleted before they were ` +
-      'read; to continue with later ones, use deletedRecords: "skip"',
+    `offsets ${from} to ${Math.min(first, to) - 1} of topic ${topic}, partition ${partition}, were deleted before they were ` +
+      'read; to continue with later records, set deletedRecords: "skip"',
   );
 }
 
@@ -27,7 +27,7 @@ export function createdAgain(
 ): DatasetError {
   return new DatasetError(
     "not-found",
-    `${topic}, partition ${partition}, ends at the offset ${end}, but the query has read it up to ${from}; ` +
-      "the topic was created again, so start a new query",
+    `topic ${topic}, partition ${partition}, ends at offset ${end}, but the query has read up to offset ${from}; ` +
+      "the topic was recreated, so start a new query",
   );
 }

@@ -25,7 +25,7 @@ function parseJson(text: string): unknown {
         : value,
     );
   } catch {
-    throw new DatasetError("invalid-value", `it is no JSON: ${shorten(text)}`);
+    throw new DatasetError("invalid-value", `invalid JSON: ${shorten(text)}`);
   }
 }
 
@@ -40,7 +40,7 @@ function converterOf(type: DataType): Convert {
       if (thrown instanceof DatasetError && thrown.code === "invalid-value") throw thrown;
     }
     if (value !== undefined && fits(value)) return value;
-    throw new DatasetError("invalid-value", `the field ${at} is ${shorten(json)}, which is no ${typeText(type)}`);
+    throw new DatasetError("invalid-value", `field ${at} must have the type ${typeText(type)}, got ${shorten(json)}`);
   };
 }
 
@@ -89,8 +89,8 @@ function structOf(fields: Schema): Convert {
   const converters = fields.map(({ name, type, nullable }) => [name, orNull(converterOf(type), nullable)] as const);
   return (json, at) => {
     if (!isObject(json)) {
-      const what = at === "" ? "it" : `the field ${at}`;
-      throw new DatasetError("invalid-value", `${what} is ${shorten(json)}, which is no JSON object`);
+      const what = at === "" ? "it" : `field ${at}`;
+      throw new DatasetError("invalid-value", `${what} must be a JSON object, got ${shorten(json)}`);
     }
     return Object.fromEntries(
       converters.map(([name, convert]) => [name, convert(json[name], at === "" ? name : `${at}.${name}`)]),
@@ -102,7 +102,10 @@ function orNull(convert: Convert, isNullable: boolean): Convert {
   return (json, at) => {
     if (json !== null && json !== undefined) return convert(json, at);
     if (isNullable) return null;
-    throw new DatasetError("invalid-value", `the field ${at} is missing; declare it with nullable() if it can be`);
+    throw new DatasetError(
+      "invalid-value",
+      `field ${at} is missing or null; declare it with nullable() if it is optional`,
+    );
   };
 }
 

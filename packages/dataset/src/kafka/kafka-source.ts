@@ -59,7 +59,10 @@ export function kafkaSource<K = "text", V = "text">({
   checkDeletedRecords("kafkaSource", deletedRecords);
   const topics = topicsIn(topic);
   if (!Number.isSafeInteger(recordsPerBatch) || recordsPerBatch < 1)
-    throw new DatasetError("invalid-argument", `recordsPerBatch must be at least 1; it is ${shorten(recordsPerBatch)}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `kafkaSource: recordsPerBatch must be a positive integer, got ${shorten(recordsPerBatch)}`,
+    );
   const format: RecordFormat<K, V> = { ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
   const { columns, rowsOf } = recordRows(format);
   const startOf = offsetsAt("start", start);
@@ -103,7 +106,7 @@ export function kafkaSource<K = "text", V = "text">({
       if (other !== undefined) {
         throw new DatasetError(
           "schema-mismatch",
-          `the checkpoint belongs to a query on the topic ${other}; use another directory for ${topics.join(", ")}`,
+          `the checkpoint belongs to a query on topic ${other}; use another checkpoint directory for ${topics.join(", ")}`,
         );
       }
       const ranges = (await Promise.all(topics.map((name) => newsOf(name, after)))).flat();

@@ -87,7 +87,7 @@ function typeOfForm(part: string, form: unknown): DataType {
   if (Array.isArray(schema)) return { kind: "struct", fields: schema as Schema };
   throw new DatasetError(
     "invalid-argument",
-    `the option ${part} is ${shorten(form)}; it must be "text", "bytes", or a struct of the fields of JSON objects`,
+    `the option ${part} must be "text", "bytes" or a struct({ … }) for JSON objects, got ${shorten(form)}`,
   );
 }
 
@@ -106,10 +106,10 @@ function readerOf(part: "key" | "value", form: unknown): (record: StoredRecord) 
       const isText = thrown instanceof DatasetError;
       const reason = isText
         ? thrown.message.replace(/^\[[a-z-]+\] /, "")
-        : `its bytes are no text in UTF-8; read them with ${part}: "bytes"`;
+        : `invalid UTF-8; read the raw bytes with ${part}: "bytes"`;
       throw new DatasetError(
         "invalid-value",
-        `the ${part} of the record ${record.offset} in ${record.topic}, partition ${record.partition}, cannot be read: ${reason}`,
+        `cannot read the ${part} of the record at offset ${record.offset} of topic ${record.topic}, partition ${record.partition}: ${reason}`,
       );
     }
   };

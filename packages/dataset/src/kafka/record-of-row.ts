@@ -18,7 +18,7 @@ export interface RecordTarget {
 /** Checks the options of a target. Leaves out others, which may be secret. */
 export function targetIn({ topic, key }: RecordTarget): RecordTarget {
   if (topic !== undefined && !isTopicName(topic))
-    throw new DatasetError("invalid-argument", `the option topic is ${shorten(topic)}, which is no name of a topic`);
+    throw new DatasetError("invalid-argument", `the option topic must be a valid topic name, got ${shorten(topic)}`);
   return { ...(topic !== undefined && { topic }), ...(key !== undefined && { key }) };
 }
 
@@ -34,7 +34,7 @@ export function recordOfRow(row: AnyRow, { topic, key }: RecordTarget): NewRecor
   if (key !== undefined && !names.includes(key)) {
     throw new DatasetError(
       "unknown-column",
-      `the option key names the column ${JSON.stringify(key)}, but the rows have ${names.join(", ")}`,
+      `key column ${JSON.stringify(key)} not found; available: ${names.join(", ")}`,
     );
   }
   const isRecord = key === undefined && names.includes("value") && names.every((name) => recordColumns.has(name));
@@ -42,7 +42,7 @@ export function recordOfRow(row: AnyRow, { topic, key }: RecordTarget): NewRecor
   if (typeof target !== "string" || target === "") {
     throw new DatasetError(
       "invalid-argument",
-      "the rows name no topic; set the option topic, or add the columns topic and value",
+      "no topic to write to; set the option topic, or provide the columns topic and value",
     );
   }
   if (!isRecord)
@@ -68,7 +68,7 @@ function millisecondsOf(value: unknown): number | undefined {
   if (value === null || value === undefined) return undefined;
   if (isTimestamp(value)) return Number(value.epochMicros / 1000n);
   if (value instanceof Date) return value.getTime();
-  throw new DatasetError("type-mismatch", `the column timestamp has ${shorten(value)}, which is no timestamp`);
+  throw new DatasetError("type-mismatch", `column "timestamp" must contain timestamps, got ${shorten(value)}`);
 }
 
 function headersOf(value: unknown): readonly RecordHeader[] | undefined {
@@ -77,7 +77,7 @@ function headersOf(value: unknown): readonly RecordHeader[] | undefined {
   if (!Array.isArray(value) || list.some((one) => typeof one?.["key"] !== "string")) {
     throw new DatasetError(
       "type-mismatch",
-      `the column headers has ${shorten(value)}; it must be an array of structs with the fields key and value`,
+      `column "headers" must be an array of structs with the fields key and value, got ${shorten(value)}`,
     );
   }
   return list.map((one) => ({ key: one["key"] as string, value: bytesOf(one["value"]) }));

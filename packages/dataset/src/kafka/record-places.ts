@@ -28,7 +28,7 @@ export function offsetsAt(option: string, place: TopicOffset): FindOffsets {
   if (typeof place !== "object" || place === null || place instanceof Date || !Object.values(place).every(areOffsets)) {
     throw new DatasetError(
       "invalid-argument",
-      `the option ${option} is ${shorten(place)}; it must be "earliest", "latest", a Date, or offsets such as { orders: { 0: 120 } }`,
+      `the option ${option} must be "earliest", "latest", a Date, or offsets such as { orders: { 0: 120 } }, got ${shorten(place)}`,
     );
   }
   return async (reader, topic) => {
@@ -40,7 +40,7 @@ export function offsetsAt(option: string, place: TopicOffset): FindOffsets {
     if (unknown !== undefined || missing !== -1) {
       throw new DatasetError(
         "invalid-argument",
-        `the topic ${topic} has ${ends.length} partitions, but the option ${option} has offsets for ` +
+        `the option ${option} must have an offset for each of the ${ends.length} partitions of topic ${topic}, got offsets for ` +
           (partitions.length === 0 ? "none" : partitions.join(", ")),
       );
     }
@@ -49,7 +49,7 @@ export function offsetsAt(option: string, place: TopicOffset): FindOffsets {
     if (late === -1) return offsets;
     throw new DatasetError(
       "invalid-argument",
-      `the option ${option} has the offset ${offsets[late]} for ${topic}, partition ${late}, which ends at ${ends[late]}`,
+      `the option ${option} is out of range: topic ${topic}, partition ${late}, ends at offset ${ends[late]}, got ${offsets[late]}`,
     );
   };
 }
@@ -70,7 +70,7 @@ export function topicsIn(topic: string | readonly string[]): readonly string[] {
   if (Array.isArray(topics) && topics.length > 0 && topics.every(isTopicName)) return [...new Set(topics)];
   throw new DatasetError(
     "invalid-argument",
-    `the option topic is ${shorten(topic)}; it must be the name of a topic, or several in an array`,
+    `the option topic must be a valid topic name or a non-empty array of names, got ${shorten(topic)}`,
   );
 }
 

@@ -134,7 +134,7 @@ export interface JobParts extends ActionOptions {
 export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduceResult> {
   const { input, openMapper, openCombiner, openReducer, reducers = 1, group, output, signal, timeoutMs } = parts;
   if (!Number.isInteger(reducers) || reducers < 1) {
-    throw new DatasetError("invalid-argument", `reducers must be a whole number from 1 on; it is ${String(reducers)}`);
+    throw new DatasetError("invalid-argument", `reducers must be a positive integer, got ${String(reducers)}`);
   }
   const totals: Accumulator<Counters> = tutti.accumulator<Counters>({}, addCounters);
   const { add: report } = totals;

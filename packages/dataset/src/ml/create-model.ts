@@ -45,7 +45,7 @@ export function addColumns(frame: DataFrame, columns: NamedColumns): DataFrame {
 }
 
 export function checkRidge(operation: string, ridge: number): void {
-  checkFraction(`${operation} with ridge`, ridge, Infinity);
+  checkFraction(`${operation}: ridge`, ridge, Infinity);
 }
 
 /** Checks that data belongs to a model of this kind, whose other fields are equal to those in `expected`. Returns the data. */
@@ -56,10 +56,10 @@ export function checkModelData(
   const given = (data ?? {}) as Readonly<Record<string, unknown>>;
   const wrong = Object.keys(expected).find((field) => JSON.stringify(given[field]) !== JSON.stringify(expected[field]));
   if (given["kind"] !== kind || wrong !== undefined) {
-    const fields = Object.entries(expected).map(([field, value]) => ` with the ${field} ${shorten(value)}`);
+    const fields = Object.entries(expected).map(([field, value]) => ` with ${field} ${shorten(value)}`);
     throw new DatasetError(
       "invalid-argument",
-      `load needs the data of a ${kind} model${fields.join(" and")}; it was given ${shorten(data)}`,
+      `load: expected the data of a ${kind} model${fields.join(" and")}, got ${shorten(data)}`,
     );
   }
   checkVersion(given);
@@ -70,7 +70,7 @@ export function checkVersion({ version = modelVersion }: { readonly version?: un
   if (version === modelVersion) return;
   throw new DatasetError(
     "invalid-argument",
-    `load knows models of version ${modelVersion}; it was given version ${shorten(version)}, so update @tutti/dataset`,
+    `load: unsupported model version ${shorten(version)}; this release reads version ${modelVersion}, so update @tutti/dataset`,
   );
 }
 
@@ -81,7 +81,10 @@ export function featuresOf(data: unknown, expected: FeatureData): FeatureList {
   const entries = Object.entries((vectorSizes ?? {}) as object) as [string, unknown][];
   if (entries.every(([name, length]) => expected.features.includes(name) && Number.isSafeInteger(length)))
     return { features: expected.features, vectorSizes: Object.fromEntries(entries) as Record<string, number> };
-  throw new DatasetError("invalid-argument", `load needs lengths of vectors; it was given ${shorten(vectorSizes)}`);
+  throw new DatasetError(
+    "invalid-argument",
+    `load: vectorSizes must map features to integer lengths, got ${shorten(vectorSizes)}`,
+  );
 }
 
 /** Returns a list with a number for each of the features from the data of a model. */
@@ -95,7 +98,7 @@ export function numbersOf(data: unknown, field: string, count: number): readonly
   if (Array.isArray(list) && list.length === count && list.every(Number.isFinite)) return list as readonly number[];
   throw new DatasetError(
     "invalid-argument",
-    `load needs data with ${count} numbers as ${field}; it was given ${shorten(list)}`,
+    `load: ${field} must be an array of ${count} finite numbers, got ${shorten(list)}`,
   );
 }
 

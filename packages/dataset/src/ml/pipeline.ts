@@ -58,7 +58,7 @@ export function createPipeline<const T extends readonly Stage[]>(...stages: T): 
   if (stages.length === 0 || wrong !== undefined)
     throw new DatasetError(
       "invalid-argument",
-      `createPipeline needs estimators and transformers; it was given ${shorten(wrong)}`,
+      `createPipeline: expected one or more estimators or transformers, got ${shorten(wrong)}`,
     );
   const all = stages as readonly unknown[] as readonly AnyStage[];
   const pipeline = {
@@ -78,7 +78,7 @@ export function createPipeline<const T extends readonly Stage[]>(...stages: T): 
       if (kind !== "pipeline" || !Array.isArray(parts) || parts.length !== all.length)
         throw new DatasetError(
           "invalid-argument",
-          `load needs the data of a pipeline of ${all.length} stages; it was given ${shorten(data)}`,
+          `load: expected the data of a pipeline with ${all.length} stages, got ${shorten(data)}`,
         );
       checkVersion(data as PipelineModelData);
       return modelOf(all.map((stage, index) => stage.load?.(parts[index]) ?? (stage as AnyModel)));

@@ -4,7 +4,7 @@ import { isNumeric, typeText, type DataType } from "./data-type.ts";
 /** Refuses the casts that Spark's ANSI mode refuses. */
 export function checkCast(from: DataType, to: DataType): void {
   if (isAllowed(from, to)) return;
-  throw new DatasetError("type-mismatch", `${typeText(from)} cannot be cast to ${typeText(to)}`);
+  throw new DatasetError("type-mismatch", `cannot cast ${typeText(from)} to ${typeText(to)}`);
 }
 
 const moments: readonly DataType["kind"][] = ["date", "timestamp", "timestampNtz"];

@@ -18,10 +18,7 @@ export function checkDistinct(names: readonly string[]): void {
   for (const name of names) {
     const lower = name.toLowerCase();
     if (seen.has(lower)) {
-      throw new DatasetError(
-        "duplicate-column",
-        `there would be two columns ${JSON.stringify(name)}; rename one with as()`,
-      );
+      throw new DatasetError("duplicate-column", `duplicate column name ${JSON.stringify(name)}; rename one with as()`);
     }
     seen.add(lower);
   }

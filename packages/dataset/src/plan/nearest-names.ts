@@ -15,7 +15,7 @@ export function suggest(wrong: string, names: readonly string[]): string {
   const near = nearestNames(wrong, names);
   if (near.length > 0) return `did you mean ${near.map((name) => JSON.stringify(name)).join(", ")}?`;
   const shown = names.slice(0, namesMax).map((name) => JSON.stringify(name));
-  return `there are ${shown.join(", ")}${names.length > namesMax ? `, and ${names.length - namesMax} more` : ""}`;
+  return `available: ${shown.join(", ")}${names.length > namesMax ? `, and ${names.length - namesMax} more` : ""}`;
 }
 
 /** Computes the Levenshtein distance row by row. */

@@ -33,7 +33,7 @@ const taskTotals: AsyncLocalStorage<Totals> = (holder[storeName] ??= new AsyncLo
 
 export function createAccumulator<T>(id: string, states: Map<string, AccumulatorState>): Accumulator<T> {
   const state = states.get(id);
-  if (state === undefined) throw new RangeError(`no accumulator has the id ${id}`);
+  if (state === undefined) throw new RangeError(`unknown accumulator ${id}`);
   const { merge } = state;
   const value = (): T => state.total as T;
   return {

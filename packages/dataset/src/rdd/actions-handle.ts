@@ -35,13 +35,13 @@ export class ActionsHandle extends PairTransformationsHandle {
       const { partitions } = await this.runJob("collect", { sink: { kind: "collect" }, options });
       return partitions.flat();
     }
-    checkCount("collect", rowsMax);
+    checkCount("collect: rowsMax", rowsMax);
     const sink = { kind: "collect", enoughRows: rowsMax + 1 } as const;
     try {
       return (await this.runJob("collect", { sink, options, rowsMax })).partitions.flat();
     } catch (thrown) {
       if (!(thrown instanceof DatasetError) || thrown.code !== "too-many-rows") throw thrown;
-      const what = `the RDD has more than ${rowsMax} elements; take some of them, save them, or read them by toLocalIterator`;
+      const what = `the RDD has more than ${rowsMax} elements (rowsMax); use take() or toLocalIterator(), or save it to files`;
       throw new DatasetError("too-many-rows", what, { cause: thrown });
     }
   }
@@ -60,7 +60,7 @@ export class ActionsHandle extends PairTransformationsHandle {
 
   async take(count: number, given?: ActionOptions): Promise<unknown[]> {
     const options = checkActionOptions("take", given);
-    checkCount("take", count);
+    checkCount("take: count", count);
     if (count === 0) return [];
     const sink = { kind: "collect", rowsMax: count } as const;
     const { partitions } = await this.runJob("take", { sink, options, rowsWanted: count });
@@ -86,7 +86,7 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async takeSample(count: number, seed: number = 0, options?: ActionOptions): Promise<unknown[]> {
-    checkCount("takeSample", count);
+    checkCount("takeSample: count", count);
     checkSeed("takeSample", seed);
     const choose = (drawn: (readonly [draw: number, element: unknown])[]): typeof drawn =>
       drawn.sort(([left], [right]) => left - right).slice(0, count);
@@ -334,7 +334,7 @@ export class ActionsHandle extends PairTransformationsHandle {
     { count, key, direction }: { readonly count: number; readonly key: Call; readonly direction: 1 | -1 },
     options: ActionOptions | undefined,
   ): Promise<unknown[]> {
-    checkCount(operation, count);
+    checkCount(`${operation}: count`, count);
     checkFunction(operation, key);
     const choose = (rows: readonly unknown[]): unknown[] => {
       const keyed = rows.map((row) => ({ key: key(row), row }));
@@ -362,5 +362,5 @@ function sumOf(counts: readonly unknown[]): number {
 }
 
 function nothingFor(operation: string): DatasetError {
-  return new DatasetError("empty-collection", `${operation} found no element; there is nothing to give`);
+  return new DatasetError("empty-collection", `${operation} cannot be called on an empty RDD`);
 }

@@ -4,5 +4,7 @@ import { shorten } from "../base/shorten.ts";
 /** Adds the source element to the error of a user's function. */
 export function elementError(thrown: unknown, element: unknown): RuntimeError {
   const what = thrown instanceof Error ? thrown.message : String(thrown);
-  return new RuntimeError("task-failed", `${what}, at the element ${shorten(element)}`, { cause: thrown });
+  return new RuntimeError("task-failed", `${what}, while processing the element ${shorten(element)}`, {
+    cause: thrown,
+  });
 }

@@ -209,10 +209,10 @@ export function listOf(made: unknown): readonly unknown[] {
   if (isIterable) return [...(made as Iterable<unknown>)];
   throw new DatasetError(
     "invalid-argument",
-    `flatMap's function must give an array or another iterable; it gave ${shorten(made)}`,
+    `flatMap: the function must return an array or another iterable, got ${shorten(made)}`,
   );
 }
 
 export function pairError(value: unknown): DatasetError {
-  return new DatasetError("not-a-pair", `an operation on pairs needs [key, value] arrays; it met ${shorten(value)}`);
+  return new DatasetError("not-a-pair", `a pair operation requires [key, value] elements, got ${shorten(value)}`);
 }

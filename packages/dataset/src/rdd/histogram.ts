@@ -12,11 +12,11 @@ export function boundsOf({ min, max }: Statistics, bucketCount: number): number[
   if (!Number.isSafeInteger(bucketCount) || bucketCount < 1 || bucketCount > bucketsMax) {
     throw new DatasetError(
       "invalid-argument",
-      `histogram was asked for ${bucketCount} buckets; it takes 1 to ${bucketsMax}`,
+      `histogram: the number of buckets must be an integer from 1 to ${bucketsMax}, got ${bucketCount}`,
     );
   }
   if (!Number.isFinite(min) || !Number.isFinite(max)) {
-    throw new DatasetError("invalid-argument", `histogram needs finite numbers; these go from ${min} to ${max}`);
+    throw new DatasetError("invalid-argument", `histogram requires finite values, got a range from ${min} to ${max}`);
   }
   if (min === max) return [min, max];
   const width = (max - min) / bucketCount;
@@ -29,7 +29,7 @@ export function checkBounds(bounds: readonly number[]): readonly number[] {
     return bounds;
   throw new DatasetError(
     "invalid-argument",
-    `histogram needs two or more rising bounds; it was given ${shorten(bounds)}`,
+    `histogram: buckets must be at least two bounds in increasing order, got ${shorten(bounds)}`,
   );
 }
 

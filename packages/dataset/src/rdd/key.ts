@@ -55,7 +55,7 @@ function canonicalObject(key: object): string {
 function unsupported(what: string): DatasetError {
   return new DatasetError(
     "unsupported-key",
-    `${what} is no key; keys are strings, numbers, bigints, booleans, null, undefined, dates, and arrays or plain objects of them`,
+    `cannot use ${what} as a key; keys must be strings, numbers, bigints, booleans, null, undefined, dates, or arrays or plain objects of these`,
   );
 }
 

@@ -21,7 +21,7 @@ export function cutRange({ start, end, step }: RangeBounds, partitionCount: numb
   if (!Number.isFinite(start) || !Number.isSafeInteger(length)) {
     throw new DatasetError(
       "invalid-argument",
-      `range from ${start} to ${end} by ${step} is not finite, or has more than ${Number.MAX_SAFE_INTEGER} numbers`,
+      `range must be finite, with a non-zero step and at most ${Number.MAX_SAFE_INTEGER} elements, got start ${start}, end ${end} and step ${step}`,
     );
   }
   // Equals floor(index * length / partitionCount), whose product may be too large to be exact.

@@ -161,7 +161,7 @@ function askSlice(fn: unknown, key: unknown, sliceCount: number): number {
   if (Number.isSafeInteger(slice) && (slice as number) >= 0 && (slice as number) < sliceCount) return slice as number;
   throw new DatasetError(
     "invalid-argument",
-    `a partitioner must give a whole number from 0 to ${sliceCount - 1}; it gave ${String(slice)}`,
+    `the partitioner must return an integer from 0 to ${sliceCount - 1}, got ${String(slice)}`,
   );
 }
 

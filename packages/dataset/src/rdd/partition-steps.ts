@@ -109,7 +109,7 @@ function zipping(others: readonly unknown[], partition: number): PartitionOperat
     if (isRight) return;
     throw new DatasetError(
       "invalid-argument",
-      `zip needs partitions of equal size; in partition ${partition} one has more than ${Math.min(place, others.length)} rows`,
+      `zip requires the same number of elements in each partition; in partition ${partition}, one RDD has ${Math.min(place, others.length)} and the other has more`,
     );
   };
   return {
@@ -141,7 +141,7 @@ function piping(command: string, args: readonly string[]): PartitionOperator {
     async end() {
       const child = spawn(command, args, { stdio: "pipe" });
       const failed = once(child, "error").then(([thrown]: unknown[]) => {
-        throw new DatasetError("task-failed", `${command} could not be started: ${String(thrown)}`, { cause: thrown });
+        throw new DatasetError("task-failed", `pipe: cannot start ${command}: ${String(thrown)}`, { cause: thrown });
       });
       const work = async (): Promise<unknown[]> => {
         const complaint = gatherText(child.stderr);
@@ -154,7 +154,7 @@ function piping(command: string, args: readonly string[]): PartitionOperator {
         if (code !== 0) {
           throw new DatasetError(
             "task-failed",
-            `${command} ended with code ${code}: ${(await complaint).slice(0, 500)}`,
+            `pipe: ${command} exited with code ${code}: ${(await complaint).slice(0, 500)}`,
           );
         }
         return await read;

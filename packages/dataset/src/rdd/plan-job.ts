@@ -350,7 +350,7 @@ class Planner {
         const input = stage.input({ kind: "listed", from, lists: identityLists(partitionCount), first });
         return (_, ownCount) => {
           if (ownCount === partitionCount) return { kind: "zip", input };
-          const what = `zip needs as many partitions on both sides; there are ${ownCount} and ${partitionCount}`;
+          const what = `zip requires the same number of partitions in both RDDs, got ${ownCount} and ${partitionCount}`;
           throw new DatasetError("invalid-argument", what);
         };
       }

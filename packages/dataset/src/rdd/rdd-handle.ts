@@ -119,5 +119,5 @@ async function planSource(source: SourceNode): Promise<readonly unknown[]> {
 /** Returns `other` if it is an RDD of this package, and throws otherwise. */
 export function checkRdd(operation: string, other: unknown): RddHandle {
   if (other instanceof RddHandle) return other;
-  throw new DatasetError("invalid-argument", `${operation} needs another RDD; it was given ${shorten(other)}`);
+  throw new DatasetError("invalid-argument", `${operation}: expected an RDD, got ${shorten(other)}`);
 }

@@ -32,7 +32,7 @@ function rankOf(key: unknown): number {
   else if (key instanceof Date) return rankOfDate;
   throw new DatasetError(
     "unsupported-key",
-    `a ${typeof key} has no place in an order; sort by strings, numbers, bigints, booleans, dates, null, or arrays of them`,
+    `cannot sort by a key of type ${typeof key}; sort keys must be strings, numbers, bigints, booleans, dates, null, or arrays of these`,
   );
 }
 

@@ -26,5 +26,8 @@ const places: Readonly<Record<StorageLevel, KeepPlace>> = {
 export function keepPlaceOf(level: StorageLevel): KeepPlace {
   if (Object.hasOwn(places, level)) return places[level];
   const levels = Object.keys(places).join(", ");
-  throw new DatasetError("invalid-argument", `persist knows the levels ${levels}; it was given ${shorten(level)}`);
+  throw new DatasetError(
+    "invalid-argument",
+    `persist: the storage level must be one of ${levels}, got ${shorten(level)}`,
+  );
 }

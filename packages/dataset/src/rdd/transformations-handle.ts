@@ -1,6 +1,7 @@
 import { checkFraction, checkFunction, checkPartitionCount, checkSeed } from "../base/check-argument.ts";
 import { checkRdd } from "./rdd-handle.ts";
 import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
 import type { PartitionOperator } from "./partition-steps.ts";
 import { RddHandle } from "./rdd-handle.ts";
 import { keepPlaceOf, type StorageLevel } from "./storage-level.ts";
@@ -92,16 +93,20 @@ export class TransformationsHandle extends RddHandle {
 
   sample(fraction: number, options?: SampleOptions): this {
     const { withReplacement = false, seed = 0 } = checkSampleOptions("sample", options);
-    checkFraction("sample", fraction, withReplacement ? Infinity : 1);
+    checkFraction("sample: fraction", fraction, withReplacement ? Infinity : 1);
     checkSeed("sample", seed);
     return this.derive({ kind: "sample", input: this.lineage, from: 0, to: fraction, withReplacement, seed });
   }
 
   randomSplit(weights: readonly number[], seed: number = 0): this[] {
     checkSeed("randomSplit", seed);
-    for (const weight of weights) checkFraction("randomSplit", weight, Infinity);
+    for (const weight of weights) checkFraction("randomSplit: each weight", weight, Infinity);
     const sum = weights.reduce((total, weight) => total + weight, 0);
-    if (sum === 0) throw new DatasetError("invalid-argument", "randomSplit needs a weight above 0");
+    if (sum === 0)
+      throw new DatasetError(
+        "invalid-argument",
+        `randomSplit: at least one weight must be positive, got ${shorten(weights)}`,
+      );
     let from = 0;
     return weights.map((weight, index) => {
       // The last part ends at exactly 1 despite rounding errors, so that it includes every remaining element.
@@ -128,7 +133,10 @@ export class TransformationsHandle extends RddHandle {
 
   pipe(command: string, args: readonly string[] = []): this {
     if (typeof command !== "string" || command === "") {
-      throw new DatasetError("invalid-argument", "pipe needs the name of a program; its arguments come apart from it");
+      throw new DatasetError(
+        "invalid-argument",
+        `pipe: command must be a non-empty string, got ${shorten(command)}; pass its arguments as a separate array`,
+      );
     }
     return this.derive({ kind: "pipe", input: this.lineage, command, args: [...args] });
   }
@@ -147,7 +155,7 @@ export class TransformationsHandle extends RddHandle {
     const keepIn = keepPlaceOf(level);
     if (this.lineage.kind === "persist") {
       if (this.lineage.keepIn === keepIn) return this;
-      const what = `this RDD is kept in ${this.lineage.keepIn}; for ${level} persist the one that it was made of`;
+      const what = `cannot change the storage level of a persisted RDD (${this.lineage.keepIn}) to ${level}; call persist on the original RDD`;
       throw new DatasetError("invalid-argument", what);
     }
     return this.derive({ kind: "persist", input: this.lineage, key: this.host.newKey(), keepIn });

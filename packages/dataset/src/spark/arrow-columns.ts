@@ -30,7 +30,7 @@ function checkNulls({ nullCount }: AnyBatch, { name, nullable }: Field): void {
   if (nullCount === 0 || nullable) return;
   throw new DatasetError(
     "schema-mismatch",
-    `the column ${JSON.stringify(name)} is declared without NULL, but contains one; declare it as nullable()`,
+    `column ${JSON.stringify(name)} is not nullable, but contains NULL; declare it with nullable()`,
   );
 }
 
@@ -125,7 +125,10 @@ function slice(elements: Values, { offsets }: AnyBatch, row: number): unknown[] 
 function child(batch: AnyBatch, index: number, type: DataType): AnyBatch {
   const found = (batch.children as readonly AnyBatch[] | undefined)?.[index];
   if (found !== undefined) return found;
-  throw new DatasetError("query-failed", `Spark gave another type than ${typeText(type)}`);
+  throw new DatasetError(
+    "query-failed",
+    `Spark returned a value that does not have the expected type ${typeText(type)}`,
+  );
 }
 
 /** Spark has calendar intervals, those of years and months, and those of days and time. */

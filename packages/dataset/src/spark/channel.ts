@@ -47,7 +47,7 @@ async function askFor(token: () => string | Promise<string>): Promise<string> {
   try {
     return await token();
   } catch (thrown) {
-    throw new DatasetError("not-authorized", `the function for the token failed: ${String(thrown)}`, { cause: thrown });
+    throw new DatasetError("not-authorized", `the token function failed: ${String(thrown)}`, { cause: thrown });
   }
 }
 

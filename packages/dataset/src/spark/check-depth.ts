@@ -26,9 +26,9 @@ export function checkDepth(plan: ResolvedPlan): void {
   if (steps <= stepsMax && parts <= partsMax) return;
   const what =
     steps > stepsMax
-      ? `the frame has ${steps} steps one upon another, and Spark takes about ${stepsMax}`
-      : `the frame has an expression of ${parts} parts inside of each other, and Spark takes about ${partsMax}`;
-  const advice = "call cache() after every few hundred steps: later steps then begin at the kept rows";
+      ? `the query plan is ${steps} operators deep, but Spark supports about ${stepsMax}`
+      : `an expression is nested ${parts} levels deep, but Spark supports about ${partsMax}`;
+  const advice = "call cache() after every few hundred operations, so that later ones start from the cached rows";
   throw new DatasetError("invalid-plan", `${what}; ${advice}`);
 }
 

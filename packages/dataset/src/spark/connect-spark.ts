@@ -84,7 +84,7 @@ export async function connectSpark(
   if (address === "")
     throw new DatasetError(
       "invalid-argument",
-      "connectSpark needs an address such as sc://host:15002, or SPARK_REMOTE",
+      "connectSpark requires an address such as sc://host:15002; pass one, or set SPARK_REMOTE",
     );
   const parsed = parseConnectionString(address);
   const session = openSession(parsed, options);
@@ -118,7 +118,7 @@ async function startSession(session: SparkSession, { timeZone = "UTC", settings 
   if (Number.parseInt(version, 10) < oldestVersion)
     throw new DatasetError(
       "invalid-argument",
-      `the server runs Spark ${version}; frames need Spark ${oldestVersion} or newer`,
+      `Spark ${oldestVersion} or newer is required, but the server runs Spark ${version}`,
     );
   const all = {
     ...settings,
@@ -145,7 +145,9 @@ function createSpark(session: SparkSession, version: string): Spark {
     toRdd: refuse(noRdds),
     createRdd: refuse(noRdds),
     slotCount: () => 1,
-    startStream: refuse("streams run in this process; read what they write with Spark, or use Spark's own streams"),
+    startStream: refuse(
+      "writeTo is not supported on Spark; run the stream with createContext(), or use Spark's Structured Streaming",
+    ),
   });
   const { source, session: host } = frames;
   const external = <F>(node: object, schema: Struct<unknown> | undefined): F => {
@@ -160,7 +162,7 @@ function createSpark(session: SparkSession, version: string): Spark {
     version,
     table: <F>(name: string, schema?: Struct<unknown>): F => {
       if (typeof name !== "string" || name === "")
-        throw new DatasetError("invalid-argument", `a table has a name; it was given ${shorten(name)}`);
+        throw new DatasetError("invalid-argument", `table: the name must be a non-empty string, got ${shorten(name)}`);
       if (source.catalog.tableExists(name)) return source.table(name) as F;
       return external<F>({ paths: [name], options: {} }, schema);
     },

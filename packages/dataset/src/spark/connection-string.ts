@@ -21,12 +21,13 @@ const form = "sc://host:port/;name=value";
 /** Reads a connection string of Spark Connect. Names of parameters are case-sensitive. */
 export function parseConnectionString(text: string): SparkAddress {
   const match = /^sc:\/\/(\[[0-9a-fA-F:.]+\]|[^/:;?#@\s[\]]+)(?::(\d{1,5}))?(?:\/?$|\/;(.*)$)/s.exec(text);
-  if (match === null) throw refused(`an address of Spark Connect has the form ${form}, without a path`);
+  if (match === null) throw refused(`a Spark Connect address must have the form ${form}, without a path`);
   const [, host = "", port, parameters = ""] = match;
-  if (Number(port ?? defaultPort) > 65_535 || port === "0") throw refused(`there is no port ${port}`);
+  if (Number(port ?? defaultPort) > 65_535 || port === "0")
+    throw refused(`the port must be from 1 to 65535, got ${port}`);
   const { token, use_ssl, user_id, user_agent, session_id, ...headers } = parametersOf(parameters);
   if (use_ssl !== undefined && use_ssl !== "true" && use_ssl !== "false")
-    throw refused("use_ssl takes true or false in an address of Spark Connect");
+    throw refused("use_ssl must be true or false in a Spark Connect address");
   checkHeaders(headers);
   return {
     host: withoutBrackets(host),
@@ -47,8 +48,8 @@ function parametersOf(text: string): Readonly<Record<string, string>> {
     const at = pair.indexOf("=");
     const name = pair.slice(0, at);
     // The value may be a token, so that no message contains it.
-    if (at < 1) throw refused(`each parameter of an address has the form name=value, as in ${form}`);
-    if (found.has(name)) throw refused(`the parameter ${name} stands twice in the address`);
+    if (at < 1) throw refused(`each parameter of the address must have the form name=value, as in ${form}`);
+    if (found.has(name)) throw refused(`duplicate parameter ${name} in the address`);
     found.set(name, decoded(name, pair.slice(at + 1)));
   }
   return Object.fromEntries(found);
@@ -58,15 +59,16 @@ function decoded(name: string, value: string): string {
   try {
     return decodeURIComponent(value);
   } catch {
-    throw refused(`the parameter ${name} of the address is not percent-encoded`);
+    throw refused(`invalid percent-encoding in the parameter ${name} of the address`);
   }
 }
 
 /** Refuses names and values that HTTP cannot send. */
 function checkHeaders(headers: Readonly<Record<string, string>>): void {
   for (const [name, value] of Object.entries(headers)) {
-    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name)) throw refused(`${JSON.stringify(name)} is no name of a header`);
-    if (!/^[\x20-\x7e]*$/.test(value)) throw refused(`the header ${name} has characters that HTTP cannot send`);
+    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name)) throw refused(`invalid header name ${JSON.stringify(name)}`);
+    if (!/^[\x20-\x7e]*$/.test(value))
+      throw refused(`the value of the header ${name} must contain only printable ASCII characters`);
   }
 }
 

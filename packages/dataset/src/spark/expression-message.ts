@@ -113,7 +113,7 @@ function numberType(digits: string, type: DataType): LiteralValueInit {
     case "double":
       return { case: type.kind, value: doubleOf(digits) };
     default:
-      throw new DatasetError("invalid-plan", `the number ${digits} stands in the place of a ${type.kind}`);
+      throw new DatasetError("invalid-plan", `cannot use the number ${digits} as a literal of type ${type.kind}`);
   }
 }
 

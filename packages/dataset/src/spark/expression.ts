@@ -68,7 +68,7 @@ function nameOf(column: Extract<Resolved, { kind: "column" }>, scope: NameScope)
   for (let level = 0; level < column.level; level += 1) at = at?.outer;
   const name = at?.columns[column.index];
   if (name !== undefined) return name;
-  throw new DatasetError("invalid-plan", `the column ${column.name} does not belong to this query or to one around it`);
+  throw new DatasetError("invalid-plan", `column ${column.name} not found in this query or an enclosing query`);
 }
 
 function compileCall(expression: Extract<Resolved, { kind: "call" }>, scope: NameScope): ExpressionInit {

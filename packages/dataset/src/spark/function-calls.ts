@@ -68,7 +68,7 @@ const forms: Readonly<Record<string, Form>> = {
   nan_to_null: ({ args: [value = none] }) => when(call("not", call("isnan", value)), value),
   assert_not_null: ({ args: [value = none], given }) => {
     const name = given[1]?.kind === "literal" ? JSON.stringify(given[1].value) : "";
-    const message = `the column ${name} is declared without NULL, but contains one`;
+    const message = `column ${name} is not nullable, but contains NULL`;
     return call("coalesce", value, call("raise_error", text(`tutti:schema-mismatch:${message}`)));
   },
   first_ignore_nulls: ({ args: [value = none] }) => call("first", value, literal(true, { kind: "boolean" })),
@@ -88,8 +88,8 @@ const forms: Readonly<Record<string, Form>> = {
     const { name } = signatureOf(given[0]);
     throw new DatasetError(
       "cannot-travel",
-      `the function ${name || "of a udf"} runs in JavaScript, which Spark's cluster does not: use columns and their methods, ` +
-        "a function that the cluster knows (spark.function), or go on in this process with toLocal(context)",
+      `the JavaScript function ${name || "udf"} cannot run on Spark; use column expressions or ` +
+        "a function of the cluster (spark.function), or continue in this process with toLocal(context)",
     );
   },
 };

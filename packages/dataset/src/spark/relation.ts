@@ -240,7 +240,7 @@ const countMax = 2 ** 31 - 1;
 
 function limited({ count, offset }: Plan<"limit">, { relation, columns }: NamedRelation): NamedRelation {
   if (offset > countMax || (count ?? 0) > countMax)
-    throw new DatasetError("invalid-argument", `Spark limits at most ${countMax} rows, and skips no more than those`);
+    throw new DatasetError("invalid-argument", `limit and offset must be at most ${countMax} on Spark`);
   const skipped: RelationInit =
     offset === 0 ? relation : { relType: { case: "offset", value: { input: relation, offset } } };
   if (count === undefined) return { relation: skipped, columns };
@@ -293,6 +293,9 @@ const noColumns: NameScope = {
   columns: [],
   outer: undefined,
   subquery: () => {
-    throw new DatasetError("invalid-plan", "a value in an SQL text is no subquery; insert the frame itself");
+    throw new DatasetError(
+      "invalid-plan",
+      "a value in an SQL query cannot be a subquery; interpolate the frame itself",
+    );
   },
 };

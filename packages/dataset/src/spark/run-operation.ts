@@ -72,8 +72,7 @@ export async function* runOperation(
           release(session, operationId, last);
         }
         isKnown = true;
-        if (isSilent && !(await backoff.wait()))
-          throw new ConnectError("the server sends no results", Code.Unavailable);
+        if (isSilent && !(await backoff.wait())) throw new ConnectError("the server sent no results", Code.Unavailable);
       } catch (thrown) {
         throwIfAborted(signal);
         session.checkOpen();

@@ -90,11 +90,11 @@ function checkOption(format: string, name: string, value: unknown): void {
   if (sparkNames[name] === undefined)
     throw new DatasetError(
       "invalid-argument",
-      `Spark's reader has no option ${name}; read.${format} has it in this process only`,
+      `read.${format}: the option ${name} is not supported on Spark, only by the embedded engine`,
     );
   if (name.endsWith("Format") && String(value).includes("%"))
     throw new DatasetError(
       "invalid-argument",
-      `Spark reads ${name} in letters such as dd/MM/yyyy, not ${String(value)}`,
+      `on Spark, ${name} must be a pattern such as dd/MM/yyyy, got ${String(value)}`,
     );
 }

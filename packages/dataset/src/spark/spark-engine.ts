@@ -50,12 +50,12 @@ export function createSparkEngine(session: SparkSession): FrameEngine {
         case "kept": {
           const relationId = kept.get(leaf.attachment);
           if (relationId === undefined)
-            throw new DatasetError("invalid-plan", "a cached frame of another context is in this plan");
+            throw new DatasetError("invalid-plan", "the query uses a cached frame of another context");
           return renamed({ relType: { case: "cachedRemoteRelation", value: { relationId } } }, names).relation;
         }
         case "local": {
           const input = relations.get(leaf.attachment.id);
-          if (input === undefined) throw new DatasetError("invalid-plan", "the rows of a frame are missing");
+          if (input === undefined) throw new DatasetError("invalid-plan", "the rows of an in-memory frame are missing");
           return localRelation(input, leaf.columns, names);
         }
       }
@@ -166,8 +166,8 @@ function isQuery({ parts }: TextPlan): boolean {
 
 /** Why a frame of Spark is no RDD, and what to do instead. */
 export const noRdds: string =
-  "functions of JavaScript do not run on Spark's cluster, so that its frames are no RDDs: " +
-  "compute with columns there, and go on in this process with (await frame.toLocal(context)).rdd";
+  "a Spark frame cannot be used as an RDD, because JavaScript functions cannot run on the cluster; " +
+  "use column expressions, or continue in this process with (await frame.toLocal(context)).rdd";
 
 /** Selects columns of rows in memory by their positions. */
 function localRelation(rows: LocalRows, columns: readonly number[], names: readonly string[]): RelationInit {

@@ -79,12 +79,12 @@ export function fromSpark(thrown: unknown): DatasetError {
   const error = ConnectError.from(thrown);
   const make = (code: DatasetErrorCode, text: string): DatasetError => new DatasetError(code, text, { cause: thrown });
   if (condition?.startsWith("INVALID_HANDLE.SESSION") === true) {
-    const lost = "the views, functions and cached frames of this session are lost; connect again and make them anew";
-    return make("connection-lost", `Spark no longer has the session (${condition}): ${lost}`);
+    const lost = "its views, functions and cached frames are lost, so reconnect and recreate them";
+    return make("connection-lost", `the Spark session no longer exists (${condition}); ${lost}`);
   }
   if (error.code === Code.Unauthenticated || error.code === Code.PermissionDenied)
-    return make("not-authorized", `Spark refused the request: ${firstLines(message)}`);
-  if (isBroken) return make("connection-lost", `Spark cannot be reached: ${message}`);
+    return make("not-authorized", `Spark rejected the request: ${firstLines(message)}`);
+  if (isBroken) return make("connection-lost", `cannot connect to Spark: ${message}`);
   const own = /tutti:([a-z-]+):(.*)/.exec(message);
   if (own !== null) return make(own[1] as DatasetErrorCode, own[2] ?? "");
   const code = codeOf(condition);
@@ -92,7 +92,7 @@ export function fromSpark(thrown: unknown): DatasetError {
 }
 
 const localFiles =
-  "\nPaths mean the storage of the cluster. Read files of this machine with createContext(), and give their rows to spark.createDataFrame";
+  "\nPaths refer to the storage of the cluster. Read local files with createContext(), and pass their rows to spark.createDataFrame";
 
 /** Leaves out the plan and the stack that follow Spark's message. */
 function firstLines(message: string): string {

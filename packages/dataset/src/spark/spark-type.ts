@@ -80,8 +80,8 @@ function fromSparkType({ kind }: SparkType, column: string): DataType {
     case "udt":
       return inner(kind.value.sqlType, column);
     default: {
-      const way = kind.case === "variant" ? "select to_json of it" : "cast it to another type";
-      const what = `the column ${JSON.stringify(column)} has a type of Spark that rows cannot have (${kind.case}); ${way}`;
+      const way = kind.case === "variant" ? "convert it with to_json" : "cast it to another type";
+      const what = `column ${JSON.stringify(column)} has the unsupported Spark type ${kind.case}; ${way}`;
       throw new DatasetError("unsupported-type", what);
     }
   }
@@ -97,7 +97,8 @@ function fieldOf(field: DataType_StructField): Field {
 
 /** Returns the columns of a relation. */
 export function schemaOfType(type: SparkType | undefined): Schema {
-  if (type?.kind.case !== "struct") throw new DatasetError("query-failed", "Spark gave a relation without columns");
+  if (type?.kind.case !== "struct")
+    throw new DatasetError("query-failed", "Spark returned a relation without a schema");
   return type.kind.value.fields.map((field) => fieldOf(field));
 }
 

@@ -29,7 +29,7 @@ export function fileWrite(
     const name = singleFile === true ? "singleFile" : "formulas";
     throw new DatasetError(
       "invalid-argument",
-      `Spark's writer has no option ${name}; collect the rows with toLocal(context), and write them there`,
+      `the write option ${name} is not supported on Spark; fetch the rows with toLocal(context), and write them locally`,
     );
   }
   const ofText = format === "csv" ? { header: String(header), sep: separator, escape } : {};

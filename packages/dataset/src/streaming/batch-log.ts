@@ -90,7 +90,7 @@ export async function openBatchLog(
     if (readableVersions.includes(found)) return content.join("\n");
     throw new DatasetError(
       "unreadable",
-      `the file ${name} of the checkpoint has the version ${shorten(found)}; this release reads ${readableVersions.join(" and ")}`,
+      `checkpoint file ${name} has the unsupported version ${shorten(found)}; this release reads ${readableVersions.join(" and ")}`,
     );
   };
   await store.files.create(nameOf("metadata"), `${version}\n${JSON.stringify(owner)}\n`);
@@ -98,7 +98,7 @@ export async function openBatchLog(
   if (stored.state !== owner.state) {
     throw new DatasetError(
       "schema-mismatch",
-      `the checkpoint ${checkpoint} belongs to a query with other sources or other state; use another directory\n` +
+      `checkpoint ${checkpoint} belongs to a query with different sources or stateful operators; use another checkpoint directory\n` +
         `stored: ${stored.state}\nquery:  ${owner.state}`,
     );
   }
@@ -121,7 +121,7 @@ export async function openBatchLog(
     if (await store.files.create(name, `${version}\n${JSON.stringify(content)}\n`)) return;
     throw new DatasetError(
       "output-exists",
-      `another process runs the query of the checkpoint ${checkpoint}: it wrote ${folder}/${batch}`,
+      `another process is running the query of checkpoint ${checkpoint}: it wrote ${folder}/${batch}`,
     );
   };
   return {

@@ -71,7 +71,7 @@ export class BatchPlans {
   }
 
   leaf(plan: PlanNode): ResolvedPlan {
-    if (plan.kind !== "local") throw new TypeError("rows in memory have a local plan");
+    if (plan.kind !== "local") throw new TypeError("expected a local plan for in-memory rows");
     const { attachment, schema } = plan;
     return { kind: "local", attachment, columns: schema.map((_, index) => index), schema };
   }

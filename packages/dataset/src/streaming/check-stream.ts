@@ -28,30 +28,32 @@ const noStream: StreamFacts = { isStream: false, steps: [], isTimed: true, event
 export function checkStream(plan: StreamPlan, mode: OutputMode): void {
   const { isStream, steps, isTimed } = factsOf(plan.root, plan);
   if (!isStream)
-    refuse("the frame reads no stream; create one with stream(tutti), or use frame.write for a single run");
+    refuse("writeTo requires a streaming frame; create one with stream(tutti), or use frame.write for a batch query");
   const aggregateCount = steps.filter((one) => one === "aggregate").length;
   if (steps.includes("sort") && !(mode === "complete" && aggregateCount > 0))
-    refuse("a stream has no last row, so it can be sorted only after an aggregate, with the mode complete");
+    refuse("sorting a stream is only supported after an aggregation in complete mode");
   switch (mode) {
     case "complete": {
       const others: readonly Step[] = ["distinct", "limit", "join", "outer join", "state"];
-      if (aggregateCount === 0) refuse("the mode complete needs an aggregate; use append, or update");
+      if (aggregateCount === 0) refuse("complete mode requires an aggregation; use append or update mode");
       if (aggregateCount > 1 || steps.some((one) => others.includes(one)))
-        refuse("the mode complete supports a single aggregate, and no other step with a state; use append");
+        refuse("complete mode supports only one aggregation and no other stateful operator; use append mode");
       return;
     }
     case "update":
-      if (steps.includes("limit")) refuse("limit needs the mode append");
-      if (steps.includes("outer join")) refuse("only inner joins of streams support the mode update; use append");
+      if (steps.includes("limit")) refuse("limit on a stream requires append mode");
+      if (steps.includes("outer join")) refuse("update mode supports only inner stream-stream joins; use append mode");
       if (steps.includes("sessions"))
-        refuse("a session has another window when it grows, so it cannot be updated; use append, or complete");
-      if (aggregateCount > 1) refuse("an aggregate of an aggregate needs the mode append, because groups would change");
+        refuse(
+          "update mode does not support session windows, because they change as they grow; use append or complete mode",
+        );
+      if (aggregateCount > 1) refuse("multiple aggregations on a stream require append mode");
       return;
     case "append":
       if (aggregateCount > 0 && !isTimed) {
         refuse(
-          "the mode append needs groups that end some time: call withWatermark and group by timeWindow or by the event " +
-            "time, or use the mode update",
+          "an aggregation in append mode requires a watermark: call withWatermark and group by timeWindow or by the event " +
+            "time, or use update mode",
         );
       }
   }
@@ -71,7 +73,7 @@ function withoutWatermark(plan: ResolvedPlan, stream: StreamPlan): StreamFacts {
   if (plan.kind === "local") return factsOfLeaf(plan, stream);
   const inputs = inputsOf(plan).map((input) => factsOf(input, stream));
   if (subqueriesOf(plan).some((one) => factsOf(one, stream).isStream))
-    refuse("a subquery cannot read a stream; join the frames instead");
+    refuse("a subquery cannot read a stream; use a join instead");
   const streams = inputs.filter((one) => one.isStream);
   if (streams.length === 0) return noStream;
   checkStep(plan, inputs);
@@ -118,24 +120,25 @@ function isTimed(plan: Extract<ResolvedPlan, { kind: "aggregate" }>, inputs: rea
 
 function checkStep(plan: ResolvedPlan, inputs: readonly StreamFacts[]): void {
   if (expressionsOf(plan).some((one) => someExpression(one, ({ kind }) => kind === "window")))
-    refuse("window functions need all rows, which a stream never has; group by timeWindow instead");
+    refuse("window functions are not supported on a stream; group by timeWindow instead");
   switch (plan.kind) {
     case "aggregate":
       if (plan.aggregates.some((one) => someExpression(one, isDistinctCall)))
-        refuse("distinct aggregates would keep all values; use approxCountDistinct, or dropDuplicates before");
+        refuse(
+          "distinct aggregations are not supported on a stream; use approxCountDistinct, or call dropDuplicates first",
+        );
       return;
     case "distinct":
       if (plan.isWithinWatermark === true && inputs[0]?.eventTimes.length === 0)
-        refuse("dropDuplicatesWithinWatermark needs the event time; call withWatermark before");
+        refuse("dropDuplicatesWithinWatermark requires a watermark; call withWatermark first");
       return;
     case "limit":
-      if (plan.count === undefined || plan.offset > 0) refuse("offset and tail are not possible on a stream");
+      if (plan.count === undefined || plan.offset > 0) refuse("offset and tail are not supported on a stream");
       return;
     case "setOperation":
       if (plan.operation !== "union" || !plan.isAll)
-        refuse(`${plan.operation} is not possible on a stream; use a join`);
-      if (inputs.some((one) => !one.isStream))
-        refuse("a stream can be united only with streams, not with other frames");
+        refuse(`${plan.operation} is not supported on a stream; use a join instead`);
+      if (inputs.some((one) => !one.isStream)) refuse("a union of a stream and a static frame is not supported");
       return;
     case "join":
       checkJoin(plan, inputs);
@@ -149,7 +152,9 @@ function checkJoin(plan: Extract<ResolvedPlan, { kind: "join" }>, [left, right]:
   if (left?.isStream !== true || right?.isStream !== true) {
     const keepsStatic = left?.isStream === true ? ["right", "full"] : ["left", "full", "semi", "anti"];
     if (keepsStatic.includes(how))
-      refuse(`a ${how} join would have to emit rows of the other frame that never match; join the stream with it`);
+      refuse(
+        `a stream-static ${how} join that keeps rows of the static frame is not supported; use an inner join, or a left join with the stream on the left`,
+      );
     return;
   }
   const { leftMs, rightMs } = joinTimes(plan, left.eventTimes, right.eventTimes);
@@ -157,7 +162,7 @@ function checkJoin(plan: Extract<ResolvedPlan, { kind: "join" }>, [left, right]:
   const needsRight = ["right", "full"].includes(how);
   if ((needsLeft && leftMs === undefined) || (needsRight && rightMs === undefined))
     refuse(
-      `a ${how} join of streams must know when a row can find no match any more: call withWatermark on both streams, and ` +
+      `a stream-stream ${how} join requires watermarks and a time range condition: call withWatermark on both streams, and ` +
         "compare their event times, such as (a, b) => a.id.eq(b.order).and(b.paidAt.between(a.at, a.at.plus(interval({ hours: 1 }))))",
     );
 }

@@ -23,7 +23,7 @@ export async function checkTexts(session: FrameSession, stream: StreamPlan): Pro
     if (isCombining)
       throw new DatasetError(
         "invalid-plan",
-        "an SQL text on a stream can only be a condition or a list of expressions for single rows; use the methods of frames",
+        "SQL on a stream supports only filters and row-level expressions; use the frame methods instead",
       );
   }
 }

@@ -142,7 +142,7 @@ export class BatchRunner {
   }
 
   #compute(computed: ComputedRows, input: ResolvedPlan): ResolvedPlan {
-    if (computed.kind !== "batches") throw new TypeError("only batches of rows are computed without a state");
+    if (computed.kind !== "batches") throw new TypeError("only mapBatches can be computed without state");
     return this.#plans.leaf(computed.compute(this.#plans.node(this.#plans.once(input))));
   }
 

@@ -65,13 +65,16 @@ function sourcesOf(plan: StreamPlan, checkpoint: string | undefined): readonly Q
 
 function checkSink({ modes: supported = outputModes }: StreamSink, mode: OutputMode): void {
   if (supported.includes(mode)) return;
-  throw new DatasetError("invalid-plan", `this sink supports only the mode ${supported.join(" or ")}, not ${mode}`);
+  throw new DatasetError("invalid-plan", `this sink supports only ${supported.join(" or ")} mode, got ${mode}`);
 }
 
 function checkLoop({ location }: StreamSink, sources: readonly QuerySource[]): void {
   const read = sources.flatMap(({ source }) => source.location ?? []).find((one) => isWithin(one, location));
   if (read === undefined) return;
-  throw new DatasetError("invalid-argument", `the query would read its own output: ${location} is in ${read}`);
+  throw new DatasetError(
+    "invalid-argument",
+    `the query would read its own output, because ${location} is inside ${read}`,
+  );
 }
 
 function isWithin(place: string, location: string | undefined): boolean {
@@ -83,7 +86,7 @@ async function openLog(checkpoint: string, plan: StreamPlan, sources: readonly Q
   if (unreplayable !== undefined) {
     throw new DatasetError(
       "invalid-argument",
-      `a query with a checkpoint must be able to read its rows again, which ${unreplayable.name} cannot do`,
+      `a checkpoint requires replayable sources, but ${unreplayable.name} cannot be replayed`,
     );
   }
   return await openBatchLog(checkpoint, { id: randomUUID(), state: stateOf(plan, sources) });

@@ -17,7 +17,7 @@ const leaves = new WeakMap<Attachment, StreamLeaf>();
 /** Creates a plan that stands for all rows of a source. Only queries with `writeTo` can run it. */
 export function streamPlan(session: FrameSession, leaf: StreamLeaf): PlanNode {
   const plan = session.later(leaf.schema, () => {
-    throw new DatasetError("invalid-plan", "a stream has no last row; start a query with writeTo");
+    throw new DatasetError("invalid-plan", "a query on a stream must be started with writeTo");
   });
   if (plan.kind === "local") leaves.set(plan.attachment, leaf);
   return plan;

@@ -115,7 +115,7 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
     if (schema !== undefined) return schema;
     throw new DatasetError(
       "invalid-argument",
-      `${what} needs the columns of the stream; call schema(struct({ … })) first`,
+      `${what} requires a schema for the stream; call schema(struct({ … })) first`,
     );
   };
   const files =
@@ -130,7 +130,10 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       const columns = format === "text" ? lines.schema : declared(format);
       const reader = createFrameReader(session, columns) as FrameReader<Shape>;
       if (filesPerBatch !== Infinity && (!Number.isInteger(filesPerBatch) || filesPerBatch < 1))
-        throw new DatasetError("invalid-argument", `filesPerBatch must be at least 1; it is ${shorten(filesPerBatch)}`);
+        throw new DatasetError(
+          "invalid-argument",
+          `filesPerBatch must be a positive integer, got ${shorten(filesPerBatch)}`,
+        );
       const open: (paths: readonly string[], own: object) => AnyFrame = reader[format];
       const read = (paths: readonly string[]): AnyFrame => open(paths, options);
       // An invalid path fails here, not in the first batch.

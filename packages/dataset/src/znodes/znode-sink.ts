@@ -69,7 +69,7 @@ export function znodeSink<R extends object>(
       const writer = await readMarker();
       if (writer === owner && last === batch && version === before + 1) return;
       if (version === before) return await commit(batch, transaction);
-      throw new DatasetError("output-exists", `another process writes to ${path}, so this one has stopped`, {
+      throw new DatasetError("output-exists", `another process is writing to ${path}, so this query has stopped`, {
         cause: thrown,
       });
     }
@@ -99,8 +99,8 @@ export function znodeSink<R extends object>(
       if (bytes > requestBytesMax) {
         throw new DatasetError(
           "write-failed",
-          `batch ${batch} has ${values.size} nodes with ${bytes} bytes, but the servers accept ${requestBytesMax} in one request; ` +
-            "make batches smaller, for example with filesPerBatch",
+          `batch ${batch} has ${values.size} znodes with ${bytes} bytes, which exceeds requestBytesMax (${requestBytesMax}); ` +
+            "reduce the batch size, for example with filesPerBatch",
         );
       }
       const existing = new Set(await client.children(path));

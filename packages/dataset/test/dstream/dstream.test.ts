@@ -37,7 +37,7 @@ test("windows contain the last batches, and the first ones are shorter", async (
   const counts = await run([["a", "a"], ["a"]], (lines) => pairsOf(lines).reduceByKeyAndWindow((a, b) => a + b, 2));
   expect(counts).toEqual([[["a", 2]], [["a", 3]]]);
   expect(() => new StreamingContext(tutti, { everyMs: 10 }).queueStream([]).window(15)).toThrow(
-    /multiple of the batch/,
+    /multiples of the batch interval/,
   );
 });
 

@@ -45,9 +45,9 @@ test("a value without a valid result is an error with a code that names the valu
 
 test("invalid plans are refused when they are built", () => {
   expect(() => numbers.groupBy("word").agg((c) => ({ x: c.id }))).toThrow(
-    /\[invalid-plan\].*neither grouped by nor aggregated/,
+    /\[invalid-plan\].*must appear in groupBy or be used in an aggregate/,
   );
-  expect(() => numbers.agg((c) => ({ x: sum(sum(c.id)) }))).toThrow(/\[invalid-plan\].*a step before/);
+  expect(() => numbers.agg((c) => ({ x: sum(sum(c.id)) }))).toThrow(/\[invalid-plan\].*an earlier step/);
   expect(() => numbers.select("id", (c) => c.word.as("ID"))).toThrow(/\[duplicate-column\]/);
   expect(() => numbers.filter(col("id"))).toThrow(/\[type-mismatch\].*boolean/);
   expect(() =>
@@ -62,10 +62,12 @@ test("invalid plans are refused when they are built", () => {
   expect(() => numbers.limit(-1)).toThrow(/\[invalid-argument\]/);
   expect(() => numbers.select(5 as never)).toThrow(/\[invalid-argument\].*5/);
   expect(() => lit(Symbol("x") as never)).toThrow(/\[invalid-argument\]/);
-  expect(() => lit(2n ** 70n)).toThrow(/\[invalid-argument\].*64 bits/);
-  expect(() => tutti.createDataFrame([{ a: 1 }, { a: "x" }])).toThrow(/\[schema-mismatch\] row 1.*"a"/);
+  expect(() => lit(2n ** 70n)).toThrow(/\[invalid-argument\].*out of range for a 64-bit integer/);
+  expect(() => tutti.createDataFrame([{ a: 1 }, { a: "x" }])).toThrow(
+    /\[schema-mismatch\] column "a" has mixed types: .* in row 1/,
+  );
   expect(() => tutti.createDataFrame([{ id: 1.5, word: "x" }], struct({ id: t.int, word: t.string }))).toThrow(
-    /\[schema-mismatch\] row 0 has 1.5/,
+    /\[schema-mismatch\] column "id" must have the type int, got 1.5 in row 0/,
   );
   expect(() => createContext({ timeZone: "Nowhere" })).toThrow(/\[invalid-argument\].*Nowhere/);
 });
@@ -81,7 +83,7 @@ test("an invalid type in a cast is refused with examples of valid types", () => 
   const frame = tutti.rangeFrame(0, 1);
   for (const type of ["string", undefined, {}]) {
     expect(() => frame.select((c) => c.id.cast(type as never).as("t"))).toThrow(
-      /\[invalid-argument\] cast needs a type such as t\.string/,
+      /\[invalid-argument\] cast: expected a type such as t\.string/,
     );
   }
 });

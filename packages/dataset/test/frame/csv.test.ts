@@ -123,7 +123,9 @@ test("UTF-16 is detected, and other encodings need a name, which the error asks 
   expect(await read(Buffer.from(text, "utf16le"))).toEqual(rows);
   expect(await read(Buffer.from(`\ufeff${text}`, "utf16le").swap16())).toEqual(rows);
   const latin = Buffer.from(text, "latin1");
-  await expect(read(latin)).rejects.toThrow(/line 2\n.*would be "Zürich" in Windows-1252\n.*encoding: "windows-1252"/);
+  await expect(read(latin)).rejects.toThrow(
+    /line 2\n.*in Windows-1252 the bytes mean "Zürich"\n.*encoding: "windows-1252"/,
+  );
   expect(await read(latin, { encoding: "latin1" })).toEqual(rows);
   expect(await read(Buffer.from("a,b\n1,\x80\n", "latin1"), { encoding: "windows-1252" })).toEqual([{ a: 1n, b: "€" }]);
   const late = await file(Buffer.from(`id,city\n${lines(200_000, () => "1,x")}\n2,Zürich\n`, "latin1"));
@@ -243,7 +245,7 @@ test("options are refused by name if they are unknown or have a wrong value", ()
   const refused = (options: object) => expect(() => tutti.read.csv("x", options));
   refused({ delimiter: ";" }).toThrow(/\[invalid-argument\] read.csv has no option delimiter \(use separator\)/);
   refused({ skipRows: -1 }).toThrow(/skipRows must be a non-negative integer, got -1/);
-  refused({ encoding: "klingon" }).toThrow(/'klingon' is no encoding/);
+  refused({ encoding: "klingon" }).toThrow(/unknown encoding 'klingon'/);
   refused({ decimal: ",", thousands: "," }).toThrow(/both/);
-  refused({ dateFormat: "qq" }).toThrow(/the letters "qq"/);
+  refused({ dateFormat: "qq" }).toThrow(/unsupported letters "qq"/);
 });

@@ -50,7 +50,7 @@ describe("a frame with too many nested steps", () => {
   test("is refused with advice", async () => {
     await expect(sumOf(1200).collect()).rejects.toMatchObject({
       code: "invalid-plan",
-      message: expect.stringContaining("call cache() on the frame") as string,
+      message: expect.stringContaining("call cache() after every few hundred operations") as string,
     });
   });
 

@@ -59,7 +59,7 @@ test("an expression in SQL means what the same columns mean", async () => {
     ),
   ).toBe(1n);
   await expect(value("1 / 0")).rejects.toThrow(/\[division-by-zero\]/);
-  expect(() => expr("amount +")).toThrow(/\[invalid-argument\].*the end where a value/);
+  expect(() => expr("amount +")).toThrow(/\[invalid-argument\].*expected a value, got end of input/);
   expect(() => expr("amount; drop table x")).toThrow(/\[invalid-argument\]/);
 });
 
@@ -87,7 +87,7 @@ test("SQL that a program holds takes parameters by name or in order", async () =
   const evil = "'; drop table x; --";
   expect(await tutti.sql("select :text as n", { text: evil }).collect()).toEqual([{ n: evil }]);
   expect(() => tutti.sql("select :first", { frist: 1 })).toThrow(/\[invalid-argument\].*frist/);
-  expect(() => (tutti.sql as unknown as (text: string) => unknown)("select 1")).toThrow(/parameters beside it/);
+  expect(() => (tutti.sql as unknown as (text: string) => unknown)("select 1")).toThrow(/or with parameters/);
 });
 
 test("SQL texts have the meaning of the engine, which differs from Spark's", async () => {
@@ -150,7 +150,7 @@ test("a range over timestamps is an interval", async () => {
     .collect();
   expect(rows.map(({ total }) => total)).toEqual([1n, 3n, 7n, 12n]);
   expect(() => sales.select((c) => sum(c.amount).over(window().orderBy(c.at).rangeBetween(-7, 0)).as("x"))).toThrow(
-    /takes intervals/,
+    /must be intervals/,
   );
   expect(() => window().rangeBetween(0, interval({ days: -1 }))).toThrow(/\[invalid-argument\]/);
 });
@@ -175,7 +175,7 @@ test("rows know the file that they come from", async () => {
     const text = tutti.read.text(path.join(folder, "text")).withColumn("file", inputFileName());
     expect(await text.collect()).toEqual([{ value: "one", file: path.join(folder, "text/c.txt") }]);
     await expect(sales.select(inputFileName().as("file")).collect()).rejects.toThrow(
-      /\[invalid-plan\].*frame of files/,
+      /\[invalid-plan\].*a frame that reads files/,
     );
   } finally {
     await rm(folder, { recursive: true });
@@ -225,5 +225,5 @@ test("JSON becomes values of a type, and what has another type is NULL", async (
 
 test("a condition that is not a column is an error, as JavaScript's === gives one", () => {
   const wrong = (c: { readonly shop: unknown }): never => (c.shop === "a") as never;
-  expect(() => sales.filter(wrong)).toThrow(/\[invalid-argument\].*gave false.*c\.name\.eq/);
+  expect(() => sales.filter(wrong)).toThrow(/\[invalid-argument\].*got false.*c\.name\.eq/);
 });

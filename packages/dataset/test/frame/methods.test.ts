@@ -265,7 +265,7 @@ test("windows rank rows, access neighbors and compute running sums", async () =>
     { id: 5, n: 2, rank: 1, before: null, two: 1n },
   ]);
   expect(() => sales.filter((c) => rowNumber().over(window().orderBy(c.id.asc())).eq(1))).toThrow(
-    /\[invalid-plan\].*as a column first/,
+    /\[invalid-plan\].*with withColumn first/,
   );
   expect(() => sales.select((c) => rowNumber().over(window().partitionBy(c.item)).as("n"))).toThrow(
     /\[invalid-plan\].*orderBy/,

@@ -64,7 +64,9 @@ test("a pattern that runs away ends with the query's time", async () => {
 
 test("a pattern without a meaning is refused, and the reason says which part", async () => {
   const one = tutti.rangeFrame(0, 1);
-  await expect(one.select(rlike("a", "(a").as("x")).collect()).rejects.toThrow(/\[invalid-argument\].*does not close/);
-  await expect(one.select(regexpExtract("a", "a", 1).as("x")).collect()).rejects.toThrow(/0 groups/);
-  await expect(one.select(regexpReplace("a", "a", "$").as("x")).collect()).rejects.toThrow(/\\\$ a dollar sign/);
+  await expect(one.select(rlike("a", "(a").as("x")).collect()).rejects.toThrow(/\[invalid-argument\].*unclosed group/);
+  await expect(one.select(regexpExtract("a", "a", 1).as("x")).collect()).rejects.toThrow(
+    /from 0 \(the whole match\) to 0 .*, got 1/,
+  );
+  await expect(one.select(regexpReplace("a", "a", "$").as("x")).collect()).rejects.toThrow(/\\\$ for a dollar sign/);
 });

@@ -154,7 +154,7 @@ describe("bad input is refused with a code and a column", () => {
   test.each([
     ["NaN", [{ source: 1, target: Number.NaN }], /column "target" of the edges has NaN/],
     ["null", [{ source: null, target: 1 }], /column "source" of the edges has null/],
-    ["no such column", [{ from: 1, target: 1 }], /column "source" of the edges has no value/],
+    ["no such column", [{ from: 1, target: 1 }], /column "source" of the edges does not exist or has a missing value/],
   ])("%s", async (_, bad, message) => {
     const graph = createGraph({ edges: tutti.parallelize(bad as { source: number; target: number }[]) });
     await check(() => graph.pageRank(), "invalid-value", message);
@@ -162,25 +162,25 @@ describe("bad input is refused with a code and a column", () => {
 
   test("edges to missing vertices", async () => {
     const graph = createGraph({ edges, vertices: tutti.parallelize([{ id: "a" }]) });
-    await check(() => graph.vertexCount(), "invalid-value", /"target" of the edges has 'b'/);
+    await check(() => graph.vertexCount(), "invalid-value", /an edge refers to vertex 'b'/);
   });
 
   test("a vertex with two rows", async () => {
     const graph = createGraph({ edges, vertices: tutti.parallelize([{ id: "a" }, { id: "b" }, { id: "a" }]) });
-    await check(() => graph.vertexCount(), "invalid-value", /"id" of the vertices has 'a' more than once/);
+    await check(() => graph.vertexCount(), "invalid-value", /duplicate vertex id 'a' in column "id" of the vertices/);
   });
 
   test("lengths that are no numbers", async () => {
     const lengths = edges.map((edge) => ({ ...edge, value: Number.NaN }));
     const run = () => createGraph({ edges: lengths }).shortestPaths({ from: ["a"], isWeighted: true });
-    await check(run, "invalid-value", /"value" of the edges has NaN/);
+    await check(run, "invalid-value", /"value" of the edges must .*, got NaN/);
   });
 
   test("paths from a vertex that does not exist", async () => {
     await check(
       () => createGraph({ edges }).shortestPaths({ from: ["z"] }),
       "invalid-argument",
-      /'z'.* is not a vertex/,
+      /'z'.* is not in the graph/,
     );
   });
 

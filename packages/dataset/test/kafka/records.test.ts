@@ -57,13 +57,15 @@ test("a record that cannot be read is named with the reason", () => {
     }
     return "";
   };
-  const place = "the value of the record 17 in orders, partition 2, cannot be read";
-  expect(errorOf("page=/", { value: Hit })).toContain(`[invalid-value] ${place}: it is no JSON: 'page=/'`);
-  expect(errorOf("[1]", { value: Hit })).toContain("which is no JSON object");
-  expect(errorOf("{}", { value: Hit })).toContain("the field page is missing");
-  expect(errorOf('{"page":"/","at":{"ms":"x"}}', { value: Hit })).toContain("the field at.ms is 'x', which is no int");
+  const place = "cannot read the value of the record at offset 17 of topic orders, partition 2";
+  expect(errorOf("page=/", { value: Hit })).toContain(`[invalid-value] ${place}: invalid JSON: 'page=/'`);
+  expect(errorOf("[1]", { value: Hit })).toContain("must be a JSON object, got [ 1 ]");
+  expect(errorOf("{}", { value: Hit })).toContain("field page is missing");
+  expect(errorOf('{"page":"/","at":{"ms":"x"}}', { value: Hit })).toContain(
+    "field at.ms must have the type int, got 'x'",
+  );
   expect(errorOf(Uint8Array.of(0, 255), {})).toContain(
-    `${place}: its bytes are no text in UTF-8; read them with value: "bytes"`,
+    `${place}: invalid UTF-8; read the raw bytes with value: "bytes"`,
   );
 });
 
@@ -75,7 +77,7 @@ test("rows with the columns of a record are that record, and others are JSON obj
   expect(asText(recordOfRow({ value: "b", n: 2n }, { topic: "out" }))).toEqual([null, '{"value":"b","n":2}']);
   expect(asText(recordOfRow({ page: "/", n: 2n }, { topic: "out", key: "page" }))).toEqual(["/", '{"page":"/","n":2}']);
   expect(recordOfRow({ topic: "a", value: "b" }, {}).topic).toBe("a");
-  expect(() => recordOfRow({ value: "b" }, {})).toThrow(/\[invalid-argument\] the rows name no topic/);
+  expect(() => recordOfRow({ value: "b" }, {})).toThrow(/\[invalid-argument\] no topic to write to/);
   expect(() => recordOfRow({ value: "b" }, { topic: "out", key: "user" })).toThrow(/\[unknown-column\].*"user"/);
 });
 
@@ -85,14 +87,18 @@ test("wrong options are refused when they are given", () => {
   const signOn = (sasl: object): unknown => kafkaSource({ servers, topic: "a", sasl: sasl as never });
   expect(() => signOn({ mechanism: "GSSAPI" })).toThrow(/the mechanism 'GSSAPI'; it must be one of PLAIN/);
   expect(() => signOn({ mechanism: "PLAIN", username: "ada" })).toThrow(/the option sasl needs a password/);
-  expect(() => kafkaSource({ servers, topic: [] })).toThrow(/the option topic is \[\]/);
+  expect(() => kafkaSource({ servers, topic: [] })).toThrow(/the option topic must .*, got \[\]/);
   expect(() => kafkaSource({ servers, topic: "a b" })).toThrow(/the option topic/);
-  expect(() => kafkaSource({ servers, topic: "a", start: "first" as never })).toThrow(/the option start is 'first'/);
+  expect(() => kafkaSource({ servers, topic: "a", start: "first" as never })).toThrow(
+    /the option start must .*, got 'first'/,
+  );
   expect(() => kafkaSource({ servers, topic: "a", start: { a: { 0: -1 } } })).toThrow(/the option start/);
   expect(() => kafkaSource({ servers, topic: "a", recordsPerBatch: 0 })).toThrow(/recordsPerBatch/);
-  expect(() => kafkaSource({ servers, topic: "a", value: "json" as never })).toThrow(/the option value is 'json'/);
+  expect(() => kafkaSource({ servers, topic: "a", value: "json" as never })).toThrow(
+    /the option value must .*, got 'json'/,
+  );
   expect(() => kafkaSink({ servers, topic: "a/b" })).toThrow(/the option topic/);
-  expect(() => kafkaSink({ servers, compression: "rar" as never })).toThrow(/the option compression is 'rar'/);
+  expect(() => kafkaSink({ servers, compression: "rar" as never })).toThrow(/compression must .*, got 'rar'/);
 });
 
 test("versions of Node.js that the client does not support are named", async () => {

@@ -69,10 +69,12 @@ test("a frame has the records between two offsets or times", async () => {
   expect(await read({ start: new Date(2000), end: new Date(4000) })).toBe("bc");
   expect(await read({ start: new Date(9000) })).toBe("");
   await expect(read({ end: { letters: { 0: 9 } } })).rejects.toThrow(
-    /the option end has the offset 9 for letters, partition 0, which ends at 5/,
+    /the option end is out of range: topic letters, partition 0, ends at offset 5, got 9/,
   );
-  await expect(read({ start: { letters: { 1: 9 } } })).rejects.toThrow(/has 1 partitions, but the option start/);
-  await expect(read({ topic: "numbers" })).rejects.toThrow("[not-found] there is no topic numbers");
+  await expect(read({ start: { letters: { 1: 9 } } })).rejects.toThrow(
+    /the option start must have an offset for each of the 1 partitions/,
+  );
+  await expect(read({ topic: "numbers" })).rejects.toThrow("[not-found] topic numbers does not exist");
 });
 
 test("records keep bytes, missing keys, headers, times and deletions", async () => {
@@ -117,7 +119,7 @@ test("a frame is written as a whole or not at all", async () => {
     { value: "3", topic: "whole" },
     { value: "4", topic: "nowhere" },
   ]);
-  await expect(writeKafka(places, { servers: topics })).rejects.toThrow("[not-found] there is no topic nowhere");
+  await expect(writeKafka(places, { servers: topics })).rejects.toThrow("[not-found] topic nowhere does not exist");
   expect(await valuesIn("whole")).toEqual(['{"id":1}', '{"id":2}']);
 });
 

@@ -41,7 +41,7 @@ describe("bad input is refused with a code and a column", () => {
     ["Infinity", Infinity],
   ])("%s", async (name, a) => {
     const bad = tutti.createDataFrame([...good, { a, b: 1, y: 1 }], Rows);
-    const message = new RegExp(`column "a" has ${name} in a row; remove`);
+    const message = new RegExp(`column "a" contains ${name}; remove`);
     for (const estimator of [regression, classes, standardScaler({ features: ["a"] })]) {
       await check(() => estimator.fit(bad), "invalid-value", message);
     }
@@ -51,14 +51,18 @@ describe("bad input is refused with a code and a column", () => {
   test("no rows", async () => {
     const none = frame.filter((c) => c.b.gt(100));
     for (const estimator of [regression, classes]) {
-      await check(() => estimator.fit(none), "empty-collection", /no rows.*"a", "y"/);
+      await check(() => estimator.fit(none), "empty-collection", /the frame is empty.*"a", "y"/);
     }
-    await check(() => kMeans({ features: ["a"], clusterCount: 2 }).fit(none), "empty-collection", /no rows.*"a"/);
+    await check(
+      () => kMeans({ features: ["a"], clusterCount: 2 }).fit(none),
+      "empty-collection",
+      /the frame is empty.*"a"/,
+    );
   });
 
   test("unknown columns and columns of texts", async () => {
     const open = tutti.createDataFrame([{ a: "1", y: 1 }]).selectExpr("*");
-    await check(() => regression.fit(open), "type-mismatch", /column "a" has the type string/);
+    await check(() => regression.fit(open), "type-mismatch", /column "a" must be numeric, got string/);
     // @ts-expect-error The compiler knows the columns, too.
     await check(() => linearRegression({ features: ["z"], label: "y" }).fit(frame), "unknown-column", /"z"/);
     // @ts-expect-error The scaler needs the column as well.
@@ -67,48 +71,48 @@ describe("bad input is refused with a code and a column", () => {
   });
 
   test("labels of one class, of three, and classes without an error", async () => {
-    await check(() => classes.fit(frame.filter((c) => c.y.eq(1))), "invalid-value", /column "y" has only the class 1/);
+    await check(
+      () => classes.fit(frame.filter((c) => c.y.eq(1))),
+      "invalid-value",
+      /column "y" has only one class \(1\)/,
+    );
     const third = frame.withColumn("y", (c) => c.a.minus(1)).as(Rows);
-    await check(() => classes.fit(third), "invalid-value", /column "y" has 2, .* only 0 and 1/);
+    await check(() => classes.fit(third), "invalid-value", /column "y" must contain only 0 and 1 .*, got 2/);
     await check(() => classes.fit(frame), "invalid-value", /separate the classes of column "y".*set ridge above 0/);
     const scored = frame.filter((c) => c.y.eq(0));
     const evaluate = () => evaluateClassification(scored, { label: "y", probability: "b" });
-    await check(evaluate, "invalid-value", /column "y" has only the class 0/);
+    await check(evaluate, "invalid-value", /column "y" has only one class \(0\)/);
   });
 
   test("columns that depend on each other, unless there is a ridge", async () => {
     const features = ["a", "b"] as const;
-    const message = /column "b" is constant or depends on "a".*set ridge above 0/;
+    const message = /column "b" is constant or linearly dependent on "a".*set ridge above 0/;
     await check(() => linearRegression({ features, label: "y" }).fit(frame), "invalid-value", message);
     await check(() => logisticRegression({ features, label: "y" }).fit(frame), "invalid-value", message);
     const { coefficients } = await linearRegression({ features, label: "y", ridge: 1 }).fit(frame);
     // The least squares have the coefficients in the proportion of the columns.
     expect(coefficients[1]).toBeCloseTo(2 * (coefficients[0] as number), 10);
     const constant = frame.withColumn("a", lit(0.1));
-    await check(() => regression.fit(constant), "invalid-value", /column "a" has the same value in all rows/);
+    await check(() => regression.fit(constant), "invalid-value", /column "a" is constant, so/);
   });
 
   test("more clusters than different rows", async () => {
     const run = () => kMeans({ features: ["a", "b"], clusterCount: 4 }).fit(frame);
-    await check(run, "invalid-value", /"a", "b" have only 3 different rows.*ask for fewer/);
+    await check(run, "invalid-value", /"a", "b" have only 3 distinct rows.*reduce clusterCount/);
   });
 
   test("counts below 0, and features that are constant in a class", async () => {
     const low = frame.withColumn("b", (c) => c.b.minus(3));
     const counts = naiveBayes({ features: ["b"], label: "y", distribution: "counts" });
-    await check(() => counts.fit(low), "invalid-value", /column "b" has -1, and counts are never negative; use/);
+    await check(() => counts.fit(low), "invalid-value", /column "b" must be non-negative .*, got -1; use/);
     const normal = naiveBayes({ features: ["b"], label: "y", distribution: "normal", smoothing: 0 });
-    await check(
-      () => normal.fit(frame),
-      "invalid-value",
-      /column "b" has the same value in all rows of a class; leave/,
-    );
+    await check(() => normal.fit(frame), "invalid-value", /column "b" has zero variance within a class; remove/);
   });
 
   test("ratings without an item", async () => {
     const ratings = tutti.createDataFrame([{ user: 1, item: "a", stars: 3 }, { user: 1, item: null, stars: 3 }]); // prettier-ignore
     const run = () => als({ user: "user", item: "item", rating: "stars" }).fit(ratings as never);
-    await check(run, "invalid-value", /column "item" has null in a row, and ids are texts or numbers; remove/);
+    await check(run, "invalid-value", /ids in column "item" must be strings or numbers, got null; remove/);
   });
 
   test("options and data that make no sense", async () => {
@@ -133,6 +137,6 @@ describe("bad input is refused with a code and a column", () => {
       () => regression.load(undefined),
       () => regression.fit([] as never),
     ];
-    for (const run of bad) await check(run, "invalid-argument", /given/);
+    for (const run of bad) await check(run, "invalid-argument", /, got |unsupported model version 2/);
   });
 });

@@ -57,16 +57,18 @@ test.each([
 
 test("without an option, unseen labels and NULL are errors that say what to do", async () => {
   const indexer = stringIndexer({ column: "carrier", output: "index" });
-  await expect(indexer.fit(strangers)).rejects.toThrow(/column "carrier" has NULL.*set unseen to "null" or "other"/);
+  await expect(indexer.fit(strangers)).rejects.toThrow(
+    /column "carrier" contains NULL.*set unseen to "null" or "other"/,
+  );
   const model = await indexer.fit(flights);
   const unseen = model.transform(strangers.filter((c) => c.carrier.eq("ZZ"))).collect();
-  await expect(unseen).rejects.toThrow(/\[invalid-value\].*column "carrier" has the label ZZ.*set unseen/);
+  await expect(unseen).rejects.toThrow(/\[invalid-value\].*column "carrier" has the unseen label ZZ.*set unseen/);
   await expect(
     model
       .transform(strangers)
       .filter((c) => c.carrier.isNull())
       .collect(),
-  ).rejects.toThrow(/the label NULL/);
+  ).rejects.toThrow(/the unseen label NULL/);
 });
 
 test("vectors are features: each entry has a coefficient", async () => {
@@ -94,7 +96,9 @@ test("vectors of different length are refused with their column", async () => {
     { vector: [2, 3, 4], y: 2 },
   ]);
   const fit = linearRegression({ features: ["vector"], label: "y", ridge: 1 }).fit(uneven);
-  await expect(fit).rejects.toThrow(/\[invalid-value\].*column "vector" has a vector whose length is not 2/);
+  await expect(fit).rejects.toThrow(
+    /\[invalid-value\].*column "vector" has vectors of different lengths; all must have the length 2/,
+  );
 });
 
 test("the compiler refuses columns of another type, and those that no stage adds", () => {

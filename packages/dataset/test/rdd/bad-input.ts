@@ -74,7 +74,7 @@ export function testBadInput(open: () => Context | Promise<Context>): void {
       await writeFile(part, damage);
       const error = await refusal(() => tutti.objectFile(output).count());
       expect(error).toMatchObject({ code: "unreadable" });
-      expect(error.message).toContain("part-00000 is damaged");
+      expect(error.message).toContain("part-00000 is corrupt");
     }
   });
 
@@ -115,8 +115,8 @@ export function testBadInput(open: () => Context | Promise<Context>): void {
 
   test("non-functions and async functions are refused when the RDD is built", async () => {
     const rdd = tutti.parallelize([1]);
-    expect((await refusal(() => rdd.map(undefined as never))).message).toContain("map needs a function");
-    expect((await refusal(() => rdd.filter((async () => true) as never))).message).toContain("cannot be async");
+    expect((await refusal(() => rdd.map(undefined as never))).message).toContain("map: expected a function");
+    expect((await refusal(() => rdd.filter((async () => true) as never))).message).toContain("must not be async");
     expect(await refusal(() => tutti.parallelize(7 as never))).toMatchObject({ code: "invalid-argument" });
   });
 
@@ -127,7 +127,9 @@ export function testBadInput(open: () => Context | Promise<Context>): void {
     });
     const error = await refusal(() => rdd.collect());
     expect(error).toMatchObject({ code: "task-failed", cause: { name: "TypeError", message: "no b, please" } });
-    expect(error.message).toMatch(/parallelize → map → collect.*partition 1: no b, please, at the element 'b'/);
+    expect(error.message).toMatch(
+      /parallelize → map → collect.*partition 1: no b, please, while processing the element 'b'/,
+    );
   });
 
   test("a function that cannot be sent is refused before the job, with the name of the variable", async () => {
@@ -154,9 +156,9 @@ export function testBadInput(open: () => Context | Promise<Context>): void {
     const three = tutti.range(0, 9, { partitionCount: 3 });
     const uneven = await refusal(() => three.zip(tutti.range(0, 9, { partitionCount: 2 })).count());
     expect(uneven).toMatchObject({ code: "invalid-argument" });
-    expect(uneven.message).toContain("there are 3 and 2");
+    expect(uneven.message).toContain("got 3 and 2");
     const shorter = three.zip(tutti.range(0, 8, { partitionCount: 3 }));
-    expect((await refusal(() => shorter.count())).message).toContain("partitions of equal size");
+    expect((await refusal(() => shorter.count())).message).toContain("the same number of elements in each partition");
     const longer = three.zip(tutti.range(0, 10, { partitionCount: 3 }));
     expect(await refusal(() => longer.count())).toMatchObject({ code: "invalid-argument" });
   });

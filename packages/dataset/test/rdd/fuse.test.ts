@@ -102,7 +102,7 @@ test("the error of a function includes the element", () => {
   };
   for (const make of [generateLoop, chainLoop]) {
     const loop = make({ steps: [{ kind: "map", fn: 0 }], closures: [boom], sink: { kind: "push", rows: [] } });
-    expect(() => loop?.([5, 7])).toThrow("boom, at the element 7");
+    expect(() => loop?.([5, 7])).toThrow("boom, while processing the element 7");
   }
 });
 
@@ -112,6 +112,6 @@ test("elements that are not pairs and flatMap results that are not lists are ref
   const flatMap: readonly ElementStep[] = [{ kind: "flatMap", fn: 0 }];
   for (const make of [generateLoop, chainLoop]) {
     expect(() => make({ steps: [], closures, sink: combine })?.([{ a: 1 }])).toThrow("[not-a-pair]");
-    expect(() => make({ steps: flatMap, closures, sink: { kind: "push", rows: [] } })?.([1])).toThrow("it gave 2");
+    expect(() => make({ steps: flatMap, closures, sink: { kind: "push", rows: [] } })?.([1])).toThrow("got 2");
   }
 });

@@ -60,8 +60,8 @@ test("NaN equals NaN, -0 equals 0, and the order of properties does not matter",
 
 test("invalid keys are refused with their type", () => {
   class Point {}
-  expect(() => canonicalKey(new Point())).toThrow("[unsupported-key] an instance of Point");
-  expect(() => canonicalKey([() => 1])).toThrow("[unsupported-key] a function");
+  expect(() => canonicalKey(new Point())).toThrow("[unsupported-key] cannot use an instance of Point");
+  expect(() => canonicalKey([() => 1])).toThrow("[unsupported-key] cannot use a function");
   expect(() => canonicalKey({ [Symbol.for("s")]: 1 })).toThrow("symbol keys");
 });
 

@@ -72,5 +72,5 @@ test("a task that needs more than heapBytesMax fails, and the next one runs", as
   await expect(hoard.collect()).rejects.toMatchObject({ code: "task-failed" });
   expect(await tutti.range(0, 10).count()).toBe(10);
   await tutti.close();
-  expect(() => createContext({ heapBytesMax: 1e9 })).toThrow(/heapBytesMax .*go with threads/);
+  expect(() => createContext({ heapBytesMax: 1e9 })).toThrow(/heapBytesMax .*require the option threads/);
 });

@@ -130,7 +130,9 @@ export function testRddContract({ open, runs, isTight }: ContractSubject): void 
       const fits = !(isTight && level.startsWith("MEMORY_ONLY"));
       expect(computed.value()).toBe(fits ? 100 : 200);
       expect(persisted.cache()).toBe(persisted);
-      expect(() => persisted.persist(level === "DISK_ONLY" ? "MEMORY_ONLY" : "DISK_ONLY")).toThrow("is kept in");
+      expect(() => persisted.persist(level === "DISK_ONLY" ? "MEMORY_ONLY" : "DISK_ONLY")).toThrow(
+        "cannot change the storage level",
+      );
       persisted.unpersist();
     },
   );

@@ -78,7 +78,7 @@ test("byte-order marks are left out, UTF-16 is detected, and other encodings hav
   expect(await tutti.textFile(latin, { encoding }).collect()).toEqual(lines);
   expect(await tutti.read.text(latin, { encoding }).count()).toBe(2);
   expect(await tutti.wholeTextFiles(latin, { encoding }).values().collect()).toEqual([text]);
-  await expect(tutti.read.text(latin).count()).rejects.toThrow(/line 1\nthe text is not UTF-8/);
+  await expect(tutti.read.text(latin).count()).rejects.toThrow(/line 1\ninvalid UTF-8/);
   expect(() => tutti.textFile(latin, { encoding: "klingon" })).toThrow(/\[invalid-argument\]/);
   await tutti.close();
 });

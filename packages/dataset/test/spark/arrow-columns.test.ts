@@ -71,6 +71,6 @@ test("a NULL in a column that is declared without one is an error", () => {
   const bytes = rowsToArrow(rowsInMemory([{ text: null }], nullable));
   const read = (isDeclared: boolean) => () =>
     columnsOfArrow(bytes, { schema: struct({ text: t.string }).schema, isDeclared: [isDeclared] });
-  expect(read(true)).toThrow(/\[schema-mismatch\] the column "text"/);
+  expect(read(true)).toThrow(/\[schema-mismatch\] column "text"/);
   expect(read(false)).not.toThrow();
 });

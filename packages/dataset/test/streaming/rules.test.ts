@@ -197,10 +197,10 @@ test("a checkpoint has one query and one owner", async () => {
     numbers()
       .agg((c) => ({ all: collectList(c.id) }))
       .writeTo(memorySink(), options),
-  ).rejects.toThrow(/\[schema-mismatch\].*another directory/);
+  ).rejects.toThrow(/\[schema-mismatch\].*another checkpoint directory/);
   await first.stop();
   await expect(stream(tutti).socket({ host: "127.0.0.1", port: 1 }).writeTo("console", options)).rejects.toThrow(
-    /\[invalid-argument\].*read its rows again/,
+    /\[invalid-argument\].*requires replayable sources/,
   );
 });
 

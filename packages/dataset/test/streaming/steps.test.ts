@@ -110,11 +110,11 @@ test("duplicates are dropped within the watermark, and forgotten after it", asyn
 test("sessions, outer joins and SQL texts without a result are refused with advice", async () => {
   const events = stream(tutti).schema(Event).queue().frame.withWatermark("at", "1 second");
   const sessions = events.groupBy((c) => sessionWindow(c.at, "5 seconds")).agg(() => ({ n: count() }));
-  await expect(sessions.writeTo(memorySink(), { mode: "update" })).rejects.toThrow(/\[invalid-plan\].*when it grows/);
+  await expect(sessions.writeTo(memorySink(), { mode: "update" })).rejects.toThrow(/\[invalid-plan\].*as they grow/);
   const joined = events.join(events.select("k"), "k", "left");
   await expect(joined.writeTo(memorySink())).rejects.toThrow(/\[invalid-plan\].*compare their event times/);
   const text = tutti.sql`SELECT count(*) AS n FROM ${events}`;
-  await expect(text.writeTo(memorySink())).rejects.toThrow(/\[invalid-plan\].*methods of frames/);
+  await expect(text.writeTo(memorySink())).rejects.toThrow(/\[invalid-plan\].*the frame methods/);
 });
 
 test("SQL conditions and expressions read the rows of a stream", async () => {

@@ -78,7 +78,7 @@ test("rows are written to znodes in one transaction for each batch", async () =>
   await sink.write({ batch: 1, rows: tutti.createDataFrame([{ name: "x", value: "old" }]) });
   expect(await textOf("/out/x")).toBe("3");
   source.add(rowOf("z", "1".repeat(2000)));
-  await expect(query.finished).rejects.toThrow(/\[write-failed\].*2\d{3} bytes.*accept 1000/);
+  await expect(query.finished).rejects.toThrow(/\[write-failed\].*2\d{3} bytes.*requestBytesMax \(1000\)/);
   expect(await session.exists("/out/z")).toBeUndefined();
 });
 

@@ -62,6 +62,6 @@ async function* inflated(chunks: AsyncIterable<Buffer>, inflate: Transform, path
     for await (const chunk of source) yield chunk as Buffer;
   } catch (thrown) {
     if (thrown instanceof DatasetError) throw thrown;
-    throw new DatasetError("unreadable", `${path} cannot be read: ${String(thrown)}`, { cause: thrown });
+    throw new DatasetError("unreadable", `cannot read ${path}: ${String(thrown)}`, { cause: thrown });
   }
 }

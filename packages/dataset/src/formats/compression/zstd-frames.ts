@@ -27,19 +27,19 @@ const repeatedByte = 1;
 export async function* zstdFrames(file: FileReader, path: string): AsyncGenerator<ZstdFrame> {
   const need = async (position: number, length: number): Promise<Buffer> => {
     const bytes = await file.read(position, length);
-    if (bytes.length < length) throw unreadable(path, "the file ends in the middle of its data");
+    if (bytes.length < length) throw unreadable(path, "unexpected end of file");
     return bytes;
   };
   for (let start = 0; ;) {
     const header = await file.read(start, headerBytesMax);
     if (header.length === 0) return;
-    if (header.length < 8) throw unreadable(path, "the file ends in the middle of its data");
+    if (header.length < 8) throw unreadable(path, "unexpected end of file");
     const magic = header.readUInt32LE(0);
     if ((magic & 0xfffffff0) >>> 0 === skippableMagic) {
       start += 8 + header.readUInt32LE(4);
       continue;
     }
-    if (magic !== frameMagic) throw unreadable(path, `there is no Zstandard data at byte ${start}`);
+    if (magic !== frameMagic) throw unreadable(path, `invalid Zstandard frame at byte ${start}`);
     const descriptor = header[4] ?? 0;
     let end = start + headerBytes(descriptor);
     for (let isLast = false; !isLast;) {
@@ -62,5 +62,5 @@ function headerBytes(descriptor: number): number {
 }
 
 function unreadable(path: string, what: string): DatasetError {
-  return new DatasetError("unreadable", `${path} cannot be read: ${what}`);
+  return new DatasetError("unreadable", `cannot read ${path}: ${what}`);
 }

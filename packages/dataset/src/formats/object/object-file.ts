@@ -24,6 +24,6 @@ export async function* readObjectFile(path: string): AsyncGenerator<readonly unk
 function damaged(path: string, position: number): DatasetError {
   return new DatasetError(
     "unreadable",
-    `${path} is damaged or not an object file: the block at byte ${position} is incomplete`,
+    `${path} is corrupt or not an object file: the block at byte ${position} is truncated`,
   );
 }

@@ -75,7 +75,7 @@ export function encodingOf(name: string): string {
   } catch {
     throw new DatasetError(
       "invalid-argument",
-      `${shorten(name)} is no encoding; use a name such as utf-8, utf-16le, windows-1252, iso-8859-1 or shift_jis`,
+      `unknown encoding ${shorten(name)}; use a name such as utf-8, utf-16le, windows-1252, iso-8859-1 or shift_jis`,
     );
   }
 }

@@ -26,7 +26,7 @@ export async function readSample({ path }: FoundFile, { bytesMax, encoding }: Sa
   const used = isMarked || encoding === undefined ? found?.encoding : encodingOf(encoding);
   if (used === undefined) throw unknownEncoding(path, bytes);
   if (used === "utf-32le") {
-    throw new DatasetError("unreadable", `${path}\nthe file is in UTF-32\nsave it in UTF-8`);
+    throw new DatasetError("unreadable", `${path}\nthe encoding UTF-32 is not supported\nsave the file as UTF-8`);
   }
   return { text: createDecoder(used).decode(bytes, isWhole), isWhole, encoding: used, isMarked };
 }
@@ -41,6 +41,6 @@ function unknownEncoding(path: string, bytes: Buffer): DatasetError {
   const word = /^[^\s,;|"\t]*/.exec(around.slice(start))?.[0] ?? "";
   return new DatasetError(
     "unreadable",
-    `${path}, line ${line}\nthe text is not UTF-8, and would be ${JSON.stringify(word)} in Windows-1252\npass the encoding of the file, such as encoding: "windows-1252"`,
+    `${path}, line ${line}\ninvalid UTF-8; in Windows-1252 the bytes mean ${JSON.stringify(word)}\npass the encoding of the file, such as encoding: "windows-1252"`,
   );
 }

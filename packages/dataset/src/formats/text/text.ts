@@ -133,7 +133,7 @@ async function* linesOf(chunks: AsyncIterable<Buffer>, { path, isStart }: LinesO
     rest.push(chunk.subarray(lineEnd + 1));
     restBytes += chunk.length - lineEnd - 1;
     if (restBytes > lineBytesMax)
-      throw new DatasetError("unreadable", `${path} has a line of more than ${lineBytesMax} bytes`);
+      throw new DatasetError("unreadable", `${path} has a line that exceeds the limit of ${lineBytesMax} bytes`);
   }
   if (restBytes > 0) yield linesIn(Buffer.concat(rest));
 }

@@ -29,7 +29,7 @@ export function col<V = never>(name: string): Column<V> {
  */
 export function expr<V = never>(sql: string): Column<V> {
   if (typeof sql !== "string")
-    throw new DatasetError("invalid-argument", `expr takes a text; it was given ${shorten(sql)}`);
+    throw new DatasetError("invalid-argument", `expr: the expression must be a string, got ${shorten(sql)}`);
   return createColumn(parseExpression(sql));
 }
 

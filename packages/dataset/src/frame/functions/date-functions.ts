@@ -292,7 +292,8 @@ export function timeWindow<const X extends Arg<Moment>>(
 ): Column<TimeWindow | NullOf<X>, "window"> {
   const { offset = "0 seconds" } = checkWindowOptions("timeWindow", options);
   const size = microsOf(width);
-  if (size <= 0n) throw new DatasetError("invalid-argument", `a window of ${shorten(width)} has no width`);
+  if (size <= 0n)
+    throw new DatasetError("invalid-argument", `timeWindow: width must be positive, got ${shorten(width)}`);
   return call<TimeWindow | NullOf<X>>("time_window", time, size, microsOf(offset)).as("window");
 }
 
@@ -305,5 +306,8 @@ export interface TimeWindow {
 export function microsOf(span: string | Interval): bigint {
   const { months, days, micros } = typeof span === "string" ? parseDuration(span) : span;
   if (months === 0) return BigInt(days) * 86_400_000_000n + micros;
-  throw new DatasetError("invalid-argument", "months differ in length; a window of time has days, hours or less");
+  throw new DatasetError(
+    "invalid-argument",
+    "the duration of a time window must not contain months or years, because their length varies; use days or smaller units",
+  );
 }

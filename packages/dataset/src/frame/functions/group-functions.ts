@@ -148,7 +148,7 @@ const percentileOf =
   (column: Valued<unknown>, share: number | readonly number[]): Column<never> => {
     const shares = [share].flat();
     if (shares.length === 0 || shares.some((one) => !(one >= 0 && one <= 1)))
-      throw new DatasetError("invalid-argument", `a percentile is a share from 0 to 1, not ${shorten(share)}`);
+      throw new DatasetError("invalid-argument", `a percentile must be a number from 0 to 1, got ${shorten(share)}`);
     const literals = shares.map((value) => createColumn({ kind: "literal", value, type: { kind: "double" } }));
     return call(name, column, typeof share === "number" ? literals[0] : call("array", ...literals));
   };

@@ -31,7 +31,7 @@ export function timeWindows(time: Valued<Moment | null>, width: string, slide: s
   if (count < 1 || count > windowsMax) {
     throw new DatasetError(
       "invalid-argument",
-      `windows of ${shorten(width)} every ${shorten(slide)} are not possible; a moment can be in 1 to ${windowsMax} windows`,
+      `timeWindows: width and slide must be positive, and at most ${windowsMax} windows may overlap, got width ${shorten(width)} and slide ${shorten(slide)}`,
     );
   }
   const latest = call<TimeWindow>("time_window", time, step, 0n).field("start") as Column<Timestamp>;
@@ -67,6 +67,7 @@ export function sessionWindow<const X extends Arg<Moment>>(
   gap: string | Interval,
 ): Column<TimeWindow | NullOf<X>, "window"> {
   const micros = microsOf(gap);
-  if (micros <= 0n) throw new DatasetError("invalid-argument", `a gap of ${shorten(gap)} ends no session`);
+  if (micros <= 0n)
+    throw new DatasetError("invalid-argument", `sessionWindow: gap must be positive, got ${shorten(gap)}`);
   return call<TimeWindow | NullOf<X>>("session_window", time, micros).as("window");
 }

@@ -41,7 +41,7 @@ export function udf<const P extends readonly AnyType[], R>(
   checkFunction("udf", fn);
   const wrong = [...params, result].find((type) => typeof type?.dataType?.kind !== "string");
   if (wrong !== undefined)
-    throw new DatasetError("invalid-argument", `udf takes types such as t.string; it was given ${shorten(wrong)}`);
+    throw new DatasetError("invalid-argument", `udf: expected a type such as t.string, got ${shorten(wrong)}`);
   const id = `tutti_udf_${randomUUID().replaceAll("-", "")}`;
   const signature = {
     id,

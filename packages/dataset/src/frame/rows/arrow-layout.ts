@@ -133,7 +133,7 @@ function digitsOf({ unscaled, scale }: Decimal, wanted: number): bigint {
   if (scale > wanted)
     throw new DatasetError(
       "unsupported-type",
-      `a decimal of ${scale} digits is in a column of ${typeText({ kind: "decimal", precision: 38, scale: wanted })}`,
+      `a decimal with scale ${scale} does not fit a column of type ${typeText({ kind: "decimal", precision: 38, scale: wanted })}`,
     );
   return unscaled * 10n ** BigInt(wanted - scale);
 }

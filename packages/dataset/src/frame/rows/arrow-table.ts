@@ -28,9 +28,13 @@ async function loadArrow(): Promise<Arrow> {
   try {
     return await import("apache-arrow");
   } catch (thrown) {
-    throw new DatasetError("invalid-argument", "toArrow needs the package apache-arrow: npm install apache-arrow", {
-      cause: thrown,
-    });
+    throw new DatasetError(
+      "invalid-argument",
+      "toArrow requires the package apache-arrow; run npm install apache-arrow",
+      {
+        cause: thrown,
+      },
+    );
   }
 }
 

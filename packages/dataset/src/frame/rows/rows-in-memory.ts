@@ -35,7 +35,7 @@ function inferSchema(rows: readonly AnyRow[]): Schema {
   const fields = new Map<string, { type: DataType; present: number }>();
   rows.forEach((row, at) => {
     if (typeof row !== "object" || row === null || Array.isArray(row)) {
-      throw new DatasetError("invalid-argument", `row ${at} is no object of columns: ${shorten(row)}`);
+      throw new DatasetError("invalid-argument", `row ${at} must be an object, got ${shorten(row)}`);
     }
     for (const [name, value] of Object.entries(row)) {
       const known = fields.get(name) ?? { type: nullType, present: 0 };
@@ -44,7 +44,10 @@ function inferSchema(rows: readonly AnyRow[]): Schema {
     }
   });
   if (fields.size === 0)
-    throw new DatasetError("invalid-argument", "no row says what the columns are; give a struct as the schema");
+    throw new DatasetError(
+      "invalid-argument",
+      "cannot infer a schema from empty data; pass a struct({ … }) as the schema",
+    );
   return Array.from(fields, ([name, { type, present }]): Field => ({
     name,
     type: type.kind === "null" ? stringType : type,
@@ -57,7 +60,7 @@ function widen(a: DataType, b: DataType, { name, at }: { readonly name: string; 
   if (common !== undefined) return common;
   throw new DatasetError(
     "schema-mismatch",
-    `row ${at} has a ${typeText(b)} in the column ${JSON.stringify(name)}, and rows before it have a ${typeText(a)}`,
+    `column ${JSON.stringify(name)} has mixed types: ${typeText(b)} in row ${at}, but ${typeText(a)} in earlier rows`,
   );
 }
 
@@ -110,7 +113,7 @@ function typeOfObject(value: unknown, name: string): DataType {
   }
   throw new DatasetError(
     "unsupported-type",
-    `the column ${JSON.stringify(name)} has ${shorten(value)}, for which there is no type`,
+    `cannot infer a type for the value ${shorten(value)} in column ${JSON.stringify(name)}`,
   );
 }
 
@@ -124,13 +127,13 @@ function checkOf({ name, type, nullable }: Field): (value: unknown, at: number) 
       if (nullable) return;
       throw new DatasetError(
         "schema-mismatch",
-        `row ${at} has no ${JSON.stringify(name)}, which is declared without NULL`,
+        `column ${JSON.stringify(name)} is not nullable, but row ${at} has no value for it`,
       );
     }
     if (!fits(value)) {
       throw new DatasetError(
         "schema-mismatch",
-        `row ${at} has ${shorten(value)} in the column ${JSON.stringify(name)}, which is no ${typeText(type)}`,
+        `column ${JSON.stringify(name)} must have the type ${typeText(type)}, got ${shorten(value)} in row ${at}`,
       );
     }
   };

@@ -151,7 +151,7 @@ export function decimal(text: string): Decimal {
   ) {
     throw new DatasetError(
       "invalid-argument",
-      `${shorten(text)} is no decimal number of at most 38 digits, such as "12.30"`,
+      `invalid decimal ${shorten(text)}; expected at most 38 digits, such as "12.30"`,
     );
   }
   const unscaled = BigInt(`${integral}${fraction}`);
@@ -171,7 +171,8 @@ export function timestamp(moment: Date | bigint | string): Timestamp {
   if (typeof moment === "bigint") return createTimestamp(moment);
   if (typeof moment === "string") return timestampOfText(moment);
   const milliseconds = moment.getTime();
-  if (Number.isNaN(milliseconds)) throw new DatasetError("invalid-argument", "an invalid Date is no timestamp");
+  if (Number.isNaN(milliseconds))
+    throw new DatasetError("invalid-argument", "cannot convert an invalid Date to a timestamp");
   return createTimestamp(BigInt(milliseconds) * 1000n);
 }
 
@@ -179,7 +180,10 @@ function timestampOfText(text: string): Timestamp {
   const match = /^(.*?)(?:\.(\d{1,6}))?(Z|[+-]\d\d:?\d\d)$/.exec(text);
   const seconds = Date.parse(`${match?.[1] ?? ""}${match?.[3] ?? ""}`);
   if (match === null || Number.isNaN(seconds)) {
-    throw new DatasetError("invalid-argument", `${shorten(text)} is no timestamp such as 2001-02-03T04:05:06.789Z`);
+    throw new DatasetError(
+      "invalid-argument",
+      `invalid timestamp ${shorten(text)}; expected ISO 8601, such as 2001-02-03T04:05:06.789Z`,
+    );
   }
   return createTimestamp(BigInt(seconds) * 1000n + BigInt((match[2] ?? "").padEnd(6, "0")));
 }
@@ -221,7 +225,10 @@ export function interval(parts: {
     ([unit, value]) => !Number.isFinite(value) || (unit !== "seconds" && !Number.isInteger(value)),
   );
   if (wrong !== undefined) {
-    throw new DatasetError("invalid-argument", `an interval of ${shorten(wrong[1])} ${wrong[0]} is no whole number`);
+    throw new DatasetError(
+      "invalid-argument",
+      `interval: ${wrong[0]} must be ${wrong[0] === "seconds" ? "a finite number" : "an integer"}, got ${shorten(wrong[1])}`,
+    );
   }
   const {
     years = 0,
@@ -242,7 +249,7 @@ export function safeNumber(value: bigint, column: string): number {
   if (Number.isSafeInteger(number)) return number;
   throw new DatasetError(
     "overflow",
-    `${value} in the column ${JSON.stringify(column)} is beyond 2^53; read it as a bigint`,
+    `the value ${value} in column ${JSON.stringify(column)} is outside the safe integer range (2^53); read it as a bigint`,
   );
 }
 

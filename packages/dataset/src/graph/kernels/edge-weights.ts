@@ -11,7 +11,7 @@ export function weightsOf({ values }: EdgePart): ArrayLike<number> {
     if (typeof weight === "number" && weight >= 0 && weight < Infinity) continue;
     throw new DatasetError(
       "invalid-value",
-      `column "value" of the edges has ${shorten(weight)}; with isWeighted, values are finite numbers from 0, so convert or remove such rows first`,
+      `with isWeighted, column "value" of the edges must contain finite non-negative numbers, got ${shorten(weight)}; convert or remove such rows first`,
     );
   }
   return weights as ArrayLike<number>;

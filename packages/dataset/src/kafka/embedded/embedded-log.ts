@@ -33,7 +33,7 @@ export function embeddedLog(topics: EmbeddedTopics): TopicLog {
   const find = async (name: string): Promise<EmbeddedTopic> => {
     // Opening a topic would create it.
     if (topics.listTopics().some((one) => one.name === name)) return await topics.openTopic(name, codecs);
-    throw new DatasetError("not-found", `there is no topic ${name}`);
+    throw new DatasetError("not-found", `topic ${name} does not exist`);
   };
   return {
     name: `topics:${number}`,
@@ -98,7 +98,10 @@ async function offsetOfNext(topic: EmbeddedTopic, partition: number): Promise<nu
 async function untilVisible(topic: EmbeddedTopic, { topic: name, partition, to }: RecordRange): Promise<void> {
   for (const startedMs = performance.now(); (topic.offsets()[partition]?.end ?? 0n) < to; await delay(pauseMs)) {
     if (performance.now() - startedMs > 2 * transactionMsMax)
-      throw new DatasetError("timeout", `a transaction in ${name}, partition ${partition}, does not end`);
+      throw new DatasetError(
+        "timeout",
+        `timed out waiting for an open transaction in topic ${name}, partition ${partition}`,
+      );
   }
 }
 

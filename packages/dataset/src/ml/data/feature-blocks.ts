@@ -141,7 +141,7 @@ function checkType(schema: Schema, name: string, fits: (type: DataType) => boole
   if (fits(type)) return type;
   throw new DatasetError(
     "type-mismatch",
-    `column ${JSON.stringify(name)} has the type ${typeText(type)}, and numbers are needed; cast it, index it with stringIndexer, or leave it out`,
+    `column ${JSON.stringify(name)} must be numeric, got ${typeText(type)}; cast it, index it with stringIndexer, or omit it`,
   );
 }
 

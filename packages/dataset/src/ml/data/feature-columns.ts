@@ -23,7 +23,7 @@ export function checkFeatures<F extends string>(operation: string, features: rea
   if (isList && new Set(features).size === features.length) return [...features];
   throw new DatasetError(
     "invalid-argument",
-    `${operation} needs a list of different columns as features; it was given ${shorten(features)}`,
+    `${operation}: features must be a non-empty array of distinct column names, got ${shorten(features)}`,
   );
 }
 
@@ -50,7 +50,7 @@ export function numberColumn(name: string): Column<number> {
 
 function entriesOf(name: string, length: number): Column<number>[] {
   const vector = col<readonly number[]>(name);
-  const message = `column ${JSON.stringify(name)} has a vector whose length is not ${length}; all vectors of a feature need the same length`;
+  const message = `column ${JSON.stringify(name)} has vectors of different lengths; all must have the length ${length}`;
   return Array.from({ length }, (_, entry) => {
     const value = get(vector, entry).cast(t.double) as Column<number>;
     // The check of the first entry is enough.

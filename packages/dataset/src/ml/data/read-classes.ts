@@ -14,12 +14,12 @@ export async function readClasses(blocks: FeatureBlocks): Promise<readonly numbe
   if (classes.length > classesMax)
     throw badLabel(
       blocks,
-      `has more than ${classesMax} different values, which is too many for classes; use a regression`,
+      `has more than ${classesMax} distinct values, which is too many classes; use a regression model`,
     );
   if (classes.length > 1) return classes;
   throw badLabel(
     blocks,
-    `has only the class ${first}; rows of several classes are needed, so check the filters before it`,
+    `has only one class (${first}), but a classifier requires at least two; check the filters on the input`,
   );
 }
 
@@ -29,7 +29,7 @@ export async function checkTwoClasses(blocks: FeatureBlocks): Promise<void> {
   if (third === undefined) return;
   throw badLabel(
     blocks,
-    `has ${third}, and a label of two classes has only 0 and 1; replace it with a condition, such as c.label.eq(…)`,
+    `must contain only 0 and 1 for binary classification, got ${third}; replace it with a condition, such as c.label.eq(…)`,
   );
 }
 

@@ -23,7 +23,7 @@ export function checkUnseen(operation: string, unseen: unknown): void {
   if (unseen === "error" || unseen === "null" || unseen === "other") return;
   throw new DatasetError(
     "invalid-argument",
-    `${operation} takes "error", "null" or "other" as unseen; it was given ${shorten(unseen)}`,
+    `${operation}: unseen must be "error", "null" or "other", got ${shorten(unseen)}`,
   );
 }
 
@@ -48,14 +48,14 @@ export async function readLabels(
   if (rows.length > labels.length && unseen === "error") {
     throw new DatasetError(
       "invalid-value",
-      `column ${JSON.stringify(name)} has NULL in a row; remove such rows with na.drop, or set unseen to "null" or "other"`,
+      `column ${JSON.stringify(name)} contains NULL; remove such rows with na.drop, or set unseen to "null" or "other"`,
     );
   }
   if (labels.length === 0) throw emptyFrame([name]);
   if (labels.length > labelsMax) {
     throw new DatasetError(
       "invalid-value",
-      `column ${JSON.stringify(name)} has more than ${labelsMax} different values, which is too many for labels; group the rare ones first`,
+      `column ${JSON.stringify(name)} has more than ${labelsMax} distinct labels; merge the rare ones first`,
     );
   }
   return labels.toSorted((a, b) => Number(b.count - a.count) || (a.label < b.label ? -1 : 1)).map(({ label }) => label);
@@ -69,9 +69,9 @@ export function labelIndex(name: string, labels: readonly string[], unseen: Unse
   if (unseen === "null") return known;
   if (unseen === "other") return known.otherwise(lit(labels.length)) as Column<number>;
   const message = concat(
-    lit(`column ${JSON.stringify(name)} has the label `),
+    lit(`column ${JSON.stringify(name)} has the unseen label `),
     coalesce(text, "NULL"),
-    lit(`, which the model does not know; fit it on rows with this label, or set unseen to "null" or "other"`),
+    lit('; fit the model on rows with this label, or set unseen to "null" or "other"'),
   );
   return known.otherwise(raiseError(message as Column<string>)) as Column<number>;
 }
@@ -81,5 +81,5 @@ export function labelsOf(data: Readonly<Record<string, unknown>>, field: string 
   const list = data[field];
   if (Array.isArray(list) && list.length > 0 && list.every((one) => typeof one === "string"))
     return list as readonly string[];
-  throw new DatasetError("invalid-argument", `load needs a list of texts as ${field}; it was given ${shorten(list)}`);
+  throw new DatasetError("invalid-argument", `load: ${field} must be an array of strings, got ${shorten(list)}`);
 }

@@ -13,7 +13,7 @@ export async function readMoments(blocks: FeatureBlocks, isDiagonal: boolean = f
 export function emptyFrame(names: readonly string[]): DatasetError {
   return new DatasetError(
     "empty-collection",
-    `the frame has no rows, so there is nothing to learn from ${namesText(names)}; check the filters before it`,
+    `the frame is empty, so there are no values of ${namesText(names)}; check the filters on the input`,
   );
 }
 
@@ -24,10 +24,9 @@ export function namesText(names: readonly string[]): string {
 /** Returns the error for a column whose coefficient is not unique. */
 export function dependentColumn(features: readonly string[], column: number): DatasetError {
   const before = features.slice(0, column);
-  const reason =
-    before.length === 0 ? "has the same value in all rows" : `is constant or depends on ${namesText(before)}`;
+  const reason = before.length === 0 ? "is constant" : `is constant or linearly dependent on ${namesText(before)}`;
   return new DatasetError(
     "invalid-value",
-    `column ${JSON.stringify(features[column])} ${reason}, so its coefficient is not unique; leave it out, or set ridge above 0`,
+    `column ${JSON.stringify(features[column])} ${reason}, so its coefficient is not unique; remove it from the features, or set ridge above 0`,
   );
 }

@@ -1,4 +1,4 @@
-import { checkCount, checkFunction, checkSeed } from "../../base/check-argument.ts";
+import { checkFunction, checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -65,13 +65,15 @@ export async function crossValidate<S extends Shape, N, M>(
   if (!Array.isArray(candidates) || candidates.length === 0)
     throw new DatasetError(
       "invalid-argument",
-      `crossValidate needs a list of estimators as candidates; it was given ${shorten(candidates)}`,
+      `crossValidate: candidates must be a non-empty array of estimators, got ${shorten(candidates)}`,
     );
   checkFunction("crossValidate", evaluate, { mayBeAsync: true });
-  checkCount("crossValidate with foldCount", foldCount);
   checkSeed("crossValidate", seed);
-  if (foldCount < 2)
-    throw new DatasetError("invalid-argument", `crossValidate needs at least 2 folds; it was given ${foldCount}`);
+  if (!Number.isSafeInteger(foldCount) || foldCount < 2)
+    throw new DatasetError(
+      "invalid-argument",
+      `crossValidate: foldCount must be an integer of at least 2, got ${shorten(foldCount)}`,
+    );
   const sums = new Array<number>(candidates.length).fill(0);
   for (let fold = 0; fold < foldCount; fold += 1) {
     const { train, test } = splitFold(frame, { fold, foldCount, seed });
@@ -84,7 +86,10 @@ export async function crossValidate<S extends Shape, N, M>(
   const scores = sums.map((sum) => sum / foldCount);
   const best = scores.indexOf(prefer === "highest" ? Math.max(...scores) : Math.min(...scores));
   if (best === -1)
-    throw new DatasetError("invalid-value", `evaluate returned no number for a candidate: ${shorten(scores)}`);
+    throw new DatasetError(
+      "invalid-value",
+      `crossValidate: evaluate must return a number for every candidate, got the scores ${shorten(scores)}`,
+    );
   return { best, scores, model: await (candidates[best] as Estimator<N, M>).fit(frame, fitOptions) };
 }
 

@@ -45,7 +45,7 @@ export async function evaluateClasses(frame: unknown, options: ClassesOptions): 
     if (missing !== undefined)
       throw new DatasetError(
         "invalid-value",
-        `column ${JSON.stringify(missing)} has NULL in a row; remove such rows with na.drop`,
+        `column ${JSON.stringify(missing)} contains NULL; remove such rows with na.drop`,
       );
     add(actual, row.label, Number(row.count));
     add(predicted, row.prediction, Number(row.count));

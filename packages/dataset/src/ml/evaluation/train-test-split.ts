@@ -30,7 +30,7 @@ export function trainTestSplit<S extends Shape>(frame: DataFrame<S>, options?: S
   if (!(testShare > 0 && testShare < 1))
     throw new DatasetError(
       "invalid-argument",
-      `trainTestSplit needs a testShare between 0 and 1; it was given ${shorten(testShare)}`,
+      `trainTestSplit: testShare must be greater than 0 and less than 1, got ${shorten(testShare)}`,
     );
   const [train, test] = frame.randomSplit([1 - testShare, testShare], seed) as [DataFrame<S>, DataFrame<S>];
   return { train, test };

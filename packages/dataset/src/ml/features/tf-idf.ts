@@ -55,7 +55,7 @@ export function tfIdf<const C extends string, const O extends string>(
 ): Estimator<{ readonly [K in C]: readonly string[] }, TfIdfModel<C, O>> {
   checkNames("tfIdf", options);
   const { column, output, wordsMax = 1000 } = options;
-  checkCount("tfIdf with wordsMax", wordsMax);
+  checkCount("tfIdf: wordsMax", wordsMax);
   const kind = "tf-idf";
   const modelOf = (words: readonly string[], weights: readonly number[]): TfIdfModel<C, O> =>
     createModel({ kind, column, output, words, weights }, () => {

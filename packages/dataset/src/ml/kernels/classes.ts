@@ -60,6 +60,6 @@ function checkCounts({ values, width }: FeatureBlock, names: readonly string[]):
   if (negative < 0) return;
   throw new DatasetError(
     "invalid-value",
-    `column ${JSON.stringify(names[negative % width])} has ${values[negative]}, and counts are never negative; use the distribution "normal"`,
+    `column ${JSON.stringify(names[negative % width])} must be non-negative for the distribution "counts", got ${values[negative]}; use the distribution "normal"`,
   );
 }

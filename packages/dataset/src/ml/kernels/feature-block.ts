@@ -72,6 +72,6 @@ function copyColumn(
 function badNumber(name: string, value: unknown): DatasetError {
   return new DatasetError(
     "invalid-value",
-    `column ${JSON.stringify(name)} has ${shorten(value)} in a row; remove such rows with filter or na.drop, or replace the value with na.fill`,
+    `column ${JSON.stringify(name)} contains ${shorten(value)}; remove such rows with filter or na.drop, or replace the value with na.fill`,
   );
 }

@@ -71,11 +71,11 @@ export function als<const U extends string, const I extends string, const R exte
   checkNames("als", options);
   const { user, item, rating, rank = 10, rounds = 20, ridge = defaultRidge, alpha, seed = 0 } = options;
   checkSeed("als", seed);
-  checkCount("als with rounds", rounds - 1);
-  checkCount("als with rank", rank - 1);
-  checkFraction("als with alpha", alpha ?? 0, Infinity);
+  checkCount("als: rounds", rounds, 1);
+  checkCount("als: rank", rank, 1);
+  checkFraction("als: alpha", alpha ?? 0, Infinity);
   if (!(ridge > 0 && ridge < Infinity))
-    throw new DatasetError("invalid-argument", `als needs a ridge above 0; it was given ${shorten(ridge)}`);
+    throw new DatasetError("invalid-argument", `als: ridge must be a finite positive number, got ${shorten(ridge)}`);
   const kind = "als";
   const modelOf = (fitted: Omit<AlsModelData, "kind" | "user" | "item">): AlsModel<U, I> => {
     const data: AlsModelData = { kind, user, item, ...fitted };
@@ -104,7 +104,7 @@ export function als<const U extends string, const I extends string, const R exte
         if (!Array.isArray(ids) || ids.length === 0)
           throw new DatasetError(
             "invalid-argument",
-            `load needs lists of users and items; it was given ${shorten(ids)}`,
+            `load: users and items must be arrays of ids, got ${shorten(ids)}`,
           );
         return ids.map((_, index) => numbersOf(lists ?? {}, String(index), rank));
       };
@@ -124,7 +124,7 @@ function recommend(
   user: RatingId,
   count: number = 10,
 ): ReturnType<AlsModel["recommend"]> {
-  checkCount("recommend", count);
+  checkCount("recommend: count", count);
   const own = userFactors[users.indexOf(user)];
   if (own === undefined) return [];
   return items

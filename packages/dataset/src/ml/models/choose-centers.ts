@@ -25,7 +25,7 @@ export async function chooseCenters(
     if (total === 0)
       throw new DatasetError(
         "invalid-value",
-        `the columns ${namesText(blocks.names)} have only ${index} different rows${rowCount === sample.totalCount ? "" : " in a sample"}, which is too few for ${clusterCount} clusters; ask for fewer`,
+        `cannot find ${clusterCount} clusters, because the columns ${namesText(blocks.names)} have only ${index} distinct rows${rowCount === sample.totalCount ? "" : " in a sample"}; reduce clusterCount`,
       );
     const candidateCount = index === 0 ? 1 : 2 + Math.floor(Math.log(clusterCount));
     let best = { row: 0, cost: Infinity, distances };

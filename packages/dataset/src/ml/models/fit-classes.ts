@@ -136,6 +136,6 @@ function addPenalty(sums: LogisticSums, weights: Float64Array, penalties: Float6
 function separated(names: readonly string[]): DatasetError {
   return new DatasetError(
     "invalid-value",
-    `the features separate the classes of column ${JSON.stringify(names.at(-1))} completely, in all rows or in some, so the coefficients have no limit; set ridge above 0`,
+    `the features perfectly separate the classes of column ${JSON.stringify(names.at(-1))}, in all rows or in some, so the coefficients diverge; set ridge above 0`,
   );
 }

@@ -58,11 +58,11 @@ export function kMeans<const F extends string>(
   if (!Number.isSafeInteger(clusterCount) || clusterCount < 1)
     throw new DatasetError(
       "invalid-argument",
-      `kMeans needs a whole number of clusters from 1; it was given ${shorten(clusterCount)}`,
+      `kMeans: clusterCount must be a positive integer, got ${shorten(clusterCount)}`,
     );
   checkSeed("kMeans", seed);
-  checkCount("kMeans with rounds", rounds);
-  checkFraction("kMeans with tolerance", tolerance, 1);
+  checkCount("kMeans: rounds", rounds);
+  checkFraction("kMeans: tolerance", tolerance, 1);
   const kind = "k-means";
   const modelOf = (list: FeatureList, { centers, costs }: Pick<KMeansModelData, "centers" | "costs">): KMeansModel<F> =>
     createModel({ kind, ...list, centers, costs }, () => ({ cluster: clusterColumn(list, centers) }));
@@ -83,7 +83,7 @@ export function kMeans<const F extends string>(
       if (!Array.isArray(centers) || centers.length !== clusterCount)
         throw new DatasetError(
           "invalid-argument",
-          `load needs data with ${clusterCount} centers; it was given ${shorten(centers)}`,
+          `load: centers must be an array of ${clusterCount} centers, got ${shorten(centers)}`,
         );
       return modelOf(list, {
         centers: centers.map((_, index) => numbersOfFeatures(centers, String(index), list)),

@@ -72,10 +72,10 @@ export function naiveBayes<const F extends string, const L extends string>(
   if (given !== "counts" && given !== "normal")
     throw new DatasetError(
       "invalid-argument",
-      `naiveBayes takes "counts" or "normal" as distribution; it was given ${shorten(given)}`,
+      `naiveBayes: distribution must be "counts" or "normal", got ${shorten(given)}`,
     );
   const { smoothing = distribution === "counts" ? 1 : 1e-9 } = options;
-  checkFraction("naiveBayes with smoothing", smoothing, Infinity);
+  checkFraction("naiveBayes: smoothing", smoothing, Infinity);
   const kind = "naive-bayes";
   const modelOf = (list: FeatureList, fitted: Omit<NaiveBayesModelData, keyof FeatureData | "distribution">) => {
     const data: NaiveBayesModelData = { kind, ...list, distribution, ...fitted };
@@ -140,7 +140,7 @@ function fitNormal(moments: readonly Moments[], names: readonly string[], smooth
   if (constant !== undefined)
     throw new DatasetError(
       "invalid-value",
-      `column ${JSON.stringify(names[constant])} has the same value in all rows of a class; leave it out, or set smoothing above 0`,
+      `column ${JSON.stringify(names[constant])} has zero variance within a class; remove it from the features, or set smoothing above 0`,
     );
   return { centers: moments.map(({ means }) => [...means.subarray(0, -1)]), variances };
 }

@@ -26,7 +26,7 @@ export async function readIds(frame: unknown, name: string, { signal }: FitOptio
     if (typeof id === "bigint" && Number.isSafeInteger(Number(id))) return Number(id);
     throw new DatasetError(
       "invalid-value",
-      `column ${JSON.stringify(name)} has ${shorten(id)} in a row, and ids are texts or numbers; remove such rows with na.drop, or cast the column to t.string`,
+      `ids in column ${JSON.stringify(name)} must be strings or numbers, got ${shorten(id)}; remove such rows with na.drop, or cast the column to t.string`,
     );
   });
 }

@@ -84,10 +84,10 @@ export function createTreeEstimator<E>({ operation, kind, options, forest }: Tre
   ] as const) {
     if (Number.isSafeInteger(value) && value >= 1 && value <= limit) continue;
     const from = name === "binsMax" ? 2 : 1;
-    const range = limit === Infinity ? `from ${from}` : `from ${from} to ${limit + from - 1}`;
+    const range = limit === Infinity ? `of at least ${from}` : `from ${from} to ${limit + from - 1}`;
     throw new DatasetError(
       "invalid-argument",
-      `${operation} needs a whole number ${range} as ${name}; it was given ${shorten(value + from - 1)}`,
+      `${operation}: ${name} must be an integer ${range}, got ${shorten(value + from - 1)}`,
     );
   }
   const modelOf = (list: FeatureList, fitted: Pick<ClassTreeData, "trees"> & Partial<ClassTreeData>): unknown =>

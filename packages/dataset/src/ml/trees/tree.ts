@@ -46,5 +46,8 @@ export function treesOf(
   };
   const { trees } = data;
   if (Array.isArray(trees) && trees.length > 0 && trees.every(isNode)) return trees as readonly TreeNode[];
-  throw new DatasetError("invalid-argument", `load needs a list of trees; it was given ${shorten(trees)}`);
+  throw new DatasetError(
+    "invalid-argument",
+    `load: trees must be a non-empty array of valid trees, got ${shorten(trees)}`,
+  );
 }

@@ -53,7 +53,7 @@ function isSession(key: Resolved): key is Extract<Resolved, { kind: "call" }> {
 
 function checkSession({ groupingSets, pivot }: AggregateNode, keys: readonly Resolved[]): void {
   if (keys.filter(isSession).length === 1 && groupingSets.length === 1 && pivot === undefined) return;
-  throw new DatasetError("invalid-plan", "sessionWindow is possible only once in groupBy, and without pivot");
+  throw new DatasetError("invalid-plan", "groupBy supports only one sessionWindow, and not together with pivot");
 }
 
 function pivotName(value: LiteralValue, aggregate: string | undefined): string {
@@ -131,7 +131,7 @@ export function aggregateOf(
 }
 
 function checkKey(key: Resolved): void {
-  if (key.type.kind === "map") throw new DatasetError("type-mismatch", "maps cannot be grouped by");
+  if (key.type.kind === "map") throw new DatasetError("type-mismatch", "cannot group by a column of type map");
 }
 
 function checkFlat(aggregate: Extract<Resolved, { kind: "call" }>): void {
@@ -140,7 +140,7 @@ function checkFlat(aggregate: Extract<Resolved, { kind: "call" }>): void {
   if (!aggregate.args.some((arg) => someExpression(arg, isInner))) return;
   throw new DatasetError(
     "invalid-plan",
-    `${aggregate.name} is computed of an aggregate or a window; compute that in a step before`,
+    `the argument of ${aggregate.name} cannot contain an aggregate or a window function; compute it in an earlier step`,
   );
 }
 
@@ -152,7 +152,7 @@ function checkGrouped(expression: Resolved, keys: readonly Resolved[]): void {
       if (expression.level > 0) return;
       throw new DatasetError(
         "invalid-plan",
-        `${JSON.stringify(expression.name)} is neither grouped by nor aggregated; group by it, or take first() of it`,
+        `column ${JSON.stringify(expression.name)} must appear in groupBy or be used in an aggregate function such as first()`,
       );
     case "call":
       if (functionOf(expression.name)?.kind === "aggregate") {

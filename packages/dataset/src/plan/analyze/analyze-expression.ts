@@ -45,13 +45,16 @@ export function analyzeExpression(expression: Expression, context: ExpressionCon
       return analyzeIn(expression, context);
     case "lambdaVariable": {
       const known = context.scope.lambdas?.get(expression.name);
-      if (known === undefined) throw new DatasetError("invalid-plan", "a variable of a lambda stands outside of it");
+      if (known === undefined) throw new DatasetError("invalid-plan", "a lambda variable is used outside its lambda");
       return { kind: "lambdaVariable", name: expression.name, ...known };
     }
     case "lambda":
-      throw new DatasetError("invalid-plan", "a lambda is an argument of functions such as transform only");
+      throw new DatasetError(
+        "invalid-plan",
+        "a lambda is only allowed as an argument of a higher-order function such as transform",
+      );
     case "star":
-      throw new DatasetError("invalid-plan", "* stands in select and count only");
+      throw new DatasetError("invalid-plan", "* is only allowed in select and count");
   }
 }
 
@@ -80,7 +83,7 @@ export function analyzePredicate(expression: Expression, context: ExpressionCont
   const predicate = analyzeExpression(expression, context);
   if (predicate.type.kind === "boolean") return predicate;
   if (predicate.type.kind === "null") return { ...predicate, type: booleanType };
-  throw new DatasetError("type-mismatch", `a condition must be boolean; this one is ${typeText(predicate.type)}`);
+  throw new DatasetError("type-mismatch", `a condition must be boolean, got ${typeText(predicate.type)}`);
 }
 
 function analyzeCase(
@@ -90,7 +93,10 @@ function analyzeCase(
   const analyzed = branches.map(({ when, value }) => ({ when: analyze(when), value: analyze(value) }));
   const wrong = analyzed.find(({ when }) => when.type.kind !== "boolean" && when.type.kind !== "null");
   if (wrong !== undefined) {
-    throw new DatasetError("type-mismatch", `when() needs a condition; this one is ${typeText(wrong.when.type)}`);
+    throw new DatasetError(
+      "type-mismatch",
+      `the condition of when() must be boolean, got ${typeText(wrong.when.type)}`,
+    );
   }
   const last = otherwise === undefined ? undefined : analyze(otherwise);
   const values = [...analyzed.map(({ value }) => value), ...(last === undefined ? [] : [last])];
@@ -117,7 +123,7 @@ function meet(what: string, values: readonly Resolved[]): DataType {
   const type = commonTypeOf(values.map((value) => value.type));
   if (type !== undefined) return type;
   const types = values.map((value) => typeText(value.type)).join(", ");
-  throw new DatasetError("type-mismatch", `${what} have no type in common: ${types}; cast one of them`);
+  throw new DatasetError("type-mismatch", `${what} have incompatible types: ${types}; cast one of them`);
 }
 
 function analyzeWindow(input: Expression, spec: WindowSpec, context: ExpressionContext): Resolved {
@@ -125,11 +131,14 @@ function analyzeWindow(input: Expression, spec: WindowSpec, context: ExpressionC
   const call = analyze(input);
   const kind = call.kind === "call" ? functionOf(call.name)?.kind : undefined;
   if (kind !== "aggregate" && kind !== "window") {
-    throw new DatasetError("invalid-plan", "over() belongs to an aggregate or to a function such as rowNumber");
+    throw new DatasetError(
+      "invalid-plan",
+      "over() must be called on an aggregate or a window function such as rowNumber",
+    );
   }
   if (kind === "window" && spec.orderBy.length === 0) {
     const name = call.kind === "call" ? call.name : "";
-    throw new DatasetError("invalid-plan", `${name} depends on an order; give its window an orderBy`);
+    throw new DatasetError("invalid-plan", `${name} requires an ordered window; add orderBy to the window`);
   }
   checkRange(spec, context);
   return {
@@ -152,17 +161,17 @@ function checkRange({ bounds, orderBy }: WindowSpec, context: ExpressionContext)
   const [key, ...others] = orderBy;
   if (offsets.length === 0) return;
   if (key === undefined || others.length > 0)
-    throw new DatasetError("invalid-plan", "rangeBetween with a distance needs a window with exactly one sort key");
+    throw new DatasetError("invalid-plan", "rangeBetween with an offset requires a window with exactly one sort key");
   const { type } = analyzeExpression(key.input, context);
   const isMoment = type.kind === "date" || type.kind === "timestamp" || type.kind === "timestampNtz";
   if (offsets.every((one) => (typeof one === "object") === isMoment)) return;
   const wanted = isMoment ? "intervals, such as interval({ days: 7 })" : "numbers";
-  throw new DatasetError("type-mismatch", `rangeBetween over ${typeText(type)} takes ${wanted}`);
+  throw new DatasetError("type-mismatch", `the bounds of rangeBetween over ${typeText(type)} must be ${wanted}`);
 }
 
 export function analyzeSortKey(key: SortKeyExpression, context: ExpressionContext): ResolvedSortKey {
   const input = analyzeExpression(key.input, context);
-  if (input.type.kind === "map") throw new DatasetError("type-mismatch", "maps have no order");
+  if (input.type.kind === "map") throw new DatasetError("type-mismatch", "cannot sort by a column of type map");
   return { input, direction: key.direction, nulls: key.nulls };
 }
 
@@ -174,7 +183,10 @@ function analyzeSubquery(
   if (mode === "exists") return { kind: "subquery", mode, plan: resolved, type: booleanType, nullable: false };
   const [field, ...more] = resolved.schema;
   if (field === undefined || more.length > 0) {
-    throw new DatasetError("invalid-plan", `a scalar subquery has one column; this one has ${resolved.schema.length}`);
+    throw new DatasetError(
+      "invalid-plan",
+      `a scalar subquery must return exactly one column, got ${resolved.schema.length}`,
+    );
   }
   return { kind: "subquery", mode, plan: resolved, type: field.type, nullable: true };
 }
@@ -184,13 +196,16 @@ function analyzeIn({ input, plan }: Extract<Expression, { kind: "inSubquery" }>,
   const resolved = context.analyzeSubquery(plan, context.scope);
   const [field, ...more] = resolved.schema;
   if (field === undefined || more.length > 0) {
-    throw new DatasetError("invalid-plan", `the frame of isIn has one column; this one has ${resolved.schema.length}`);
+    throw new DatasetError(
+      "invalid-plan",
+      `the subquery of isIn must return exactly one column, got ${resolved.schema.length}`,
+    );
   }
   const cast = implicitCast(value, field.type);
   if (cast === undefined) {
     throw new DatasetError(
       "type-mismatch",
-      `${typeText(value.type)} is compared with ${typeText(field.type)} in a frame`,
+      `isIn cannot compare ${typeText(value.type)} with a subquery of type ${typeText(field.type)}`,
     );
   }
   return {

@@ -38,7 +38,7 @@ function checkSides(left: Schema, right: Schema): void {
   if (twice === undefined) return;
   throw new DatasetError(
     "duplicate-column",
-    `both sides of the join have a column ${JSON.stringify(twice.name)}; join on it by name, or rename one`,
+    `both sides of the join have a column ${JSON.stringify(twice.name)}; join on it by name, or rename one of them`,
   );
 }
 
@@ -55,7 +55,8 @@ function outputOf({ left, right, how }: Sides): Schema {
 /** Puts each key once in front. Its value is the left side's, or the right side's if the left side has no match. */
 function joinByNames(sides: Sides, names: readonly string[]): ResolvedPlan {
   const { left, right, how } = sides;
-  if (names.length === 0) throw new DatasetError("invalid-argument", "a join by names needs at least one name");
+  if (names.length === 0)
+    throw new DatasetError("invalid-argument", "a join on column names requires at least one name");
   const leftKeys = names.map((name) => indexOfName(left.schema, name, "columns of the left side"));
   const rightKeys = names.map((name) => indexOfName(right.schema, name, "columns of the right side"));
   const both = [...left.schema, ...right.schema];

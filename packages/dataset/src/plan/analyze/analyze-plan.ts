@@ -210,7 +210,7 @@ function analyzeWatermark(
     const found = type === undefined ? "unknown" : typeText(type);
     throw new DatasetError(
       "type-mismatch",
-      `the event time ${JSON.stringify(name)} must be a timestamp; it is ${found}`,
+      `the event time column ${JSON.stringify(name)} must be a timestamp, got ${found}`,
     );
   }
   return { ...input, watermark: { column, delayMs } };
@@ -221,7 +221,7 @@ function checkRowByRow(what: string, expression: Resolved): void {
   if (!someExpression(expression, seesOtherRows)) return;
   throw new DatasetError(
     "invalid-plan",
-    `${what} cannot ask for other rows; add the window or the number as a column first`,
+    `${what} cannot contain a window function or another function that depends on other rows; add it with withColumn first`,
   );
 }
 

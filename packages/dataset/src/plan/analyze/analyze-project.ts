@@ -29,7 +29,7 @@ export function analyzeProject(plan: ProjectNode, analysis: PlanAnalysis): Resol
       if (plan.names.length !== input.schema.length) {
         throw new DatasetError(
           "invalid-argument",
-          `toDF has ${plan.names.length} names for ${input.schema.length} columns`,
+          `toDF: expected ${input.schema.length} column names, got ${plan.names.length}`,
         );
       }
       const columns = input.schema.map((_, index) => columnAt(input.schema, index));
@@ -38,7 +38,7 @@ export function analyzeProject(plan: ProjectNode, analysis: PlanAnalysis): Resol
     case "drop": {
       const dropped = new Set(plan.names.map((name) => indexOfName(input.schema, name)));
       const kept = input.schema.flatMap((_, index) => (dropped.has(index) ? [] : [columnAt(input.schema, index)]));
-      if (kept.length === 0) throw new DatasetError("invalid-plan", "drop leaves no column");
+      if (kept.length === 0) throw new DatasetError("invalid-plan", "drop cannot remove all columns");
       return keepColumns(input, kept);
     }
   }
@@ -56,7 +56,10 @@ function withColumns(input: ResolvedPlan, added: readonly NamedExpression[], ana
     names[at] = name;
   }
   if (columns.some(holdsAggregate)) {
-    throw new DatasetError("invalid-plan", "withColumn computes row by row; use agg, or an aggregate over a window");
+    throw new DatasetError(
+      "invalid-plan",
+      "withColumn does not allow aggregate functions; use agg, or an aggregate over a window",
+    );
   }
   return projection(input, columns, names);
 }
@@ -67,7 +70,7 @@ function select(input: ResolvedPlan, expressions: readonly Expression[], analysi
   );
   const generators = all.filter((one) => generatorOf(one) !== undefined);
   if (generators.length > 1)
-    throw new DatasetError("invalid-plan", "a select has one generator such as explode at most");
+    throw new DatasetError("invalid-plan", "only one generator such as explode is allowed in a select");
   const [generator] = generators;
   if (generator !== undefined) return generate(input, { columns: all, generator }, analysis);
   const context = analysis.contextOf(input.schema);
@@ -80,7 +83,7 @@ function select(input: ResolvedPlan, expressions: readonly Expression[], analysi
 
 /** Makes a projection. Refuses duplicate names. */
 export function projection(input: ResolvedPlan, columns: readonly Resolved[], names: readonly string[]): ResolvedPlan {
-  if (columns.length === 0) throw new DatasetError("invalid-plan", "a frame has at least one column");
+  if (columns.length === 0) throw new DatasetError("invalid-plan", "a frame must have at least one column");
   checkDistinct(names);
   const schema: Schema = columns.map(({ type, nullable }, index): Field => ({
     name: names[index] ?? "",
@@ -134,11 +137,11 @@ interface GenerateParts {
 /** Joins the rows of a generator with the other columns of the select. */
 function generate(input: ResolvedPlan, { columns, generator }: GenerateParts, analysis: PlanAnalysis): ResolvedPlan {
   const call = generatorOf(generator);
-  if (call === undefined) throw new DatasetError("invalid-plan", "a generator is a call");
+  if (call === undefined) throw new DatasetError("invalid-plan", "a generator must be a function call");
   const context = analysis.contextOf(input.schema);
   const analyzed = analyzeExpression(call, context);
   const collection = analyzed.kind === "call" ? analyzed.args[0] : undefined;
-  if (collection === undefined) throw new DatasetError("invalid-plan", `${call.name} needs a collection`);
+  if (collection === undefined) throw new DatasetError("invalid-plan", `${call.name} requires an array or a map`);
   const isOuter = call.name.endsWith("_outer");
   const withPosition = call.name.startsWith("posexplode");
   const made = generatedFields(collection, { isOuter, withPosition });
@@ -172,7 +175,7 @@ function generate(input: ResolvedPlan, { columns, generator }: GenerateParts, an
 }
 
 function fieldsOf(struct: Resolved): (readonly [Resolved, string])[] {
-  if (struct.type.kind !== "struct") throw new DatasetError("type-mismatch", "inline needs an array of structs");
+  if (struct.type.kind !== "struct") throw new DatasetError("type-mismatch", "inline requires an array of structs");
   return struct.type.fields.map(({ name }) => [fieldOf(struct, name), name]);
 }
 
@@ -192,5 +195,5 @@ function generatedFields(
       { name: "value", type: type.value, nullable: isOuter || type.valueContainsNull },
     ];
   }
-  throw new DatasetError("type-mismatch", "explode needs an array or a map");
+  throw new DatasetError("type-mismatch", "explode requires an array or a map");
 }

@@ -45,7 +45,7 @@ function pairByPosition({ operation }: SetNode, left: ResolvedPlan, right: Resol
   if (left.schema.length !== right.schema.length) {
     throw new DatasetError(
       "schema-mismatch",
-      `${operation} of ${left.schema.length} columns (${namesOf(left.schema)}) with ${right.schema.length} (${namesOf(right.schema)})`,
+      `${operation} requires the same number of columns on both sides, got ${left.schema.length} (${namesOf(left.schema)}) and ${right.schema.length} (${namesOf(right.schema)})`,
     );
   }
   return left.schema.map(({ name }, index) => {
@@ -53,7 +53,7 @@ function pairByPosition({ operation }: SetNode, left: ResolvedPlan, right: Resol
     if (other.toLowerCase() !== name.toLowerCase()) {
       throw new DatasetError(
         "schema-mismatch",
-        `column ${index + 1} is ${JSON.stringify(name)} on the left and ${JSON.stringify(other)} on the right of ${operation}; use unionByName, or rename`,
+        `${operation}: column ${index + 1} is ${JSON.stringify(name)} on the left but ${JSON.stringify(other)} on the right; use unionByName, or rename it`,
       );
     }
     return { name, left: columnAt(left.schema, index), right: columnAt(right.schema, index) };
@@ -69,10 +69,10 @@ function pairByName(left: ResolvedPlan, right: ResolvedPlan, allowMissing: boole
     if (allowMissing) return { kind: "literal", value: null, type: other.type, nullable: true };
     throw new DatasetError(
       "schema-mismatch",
-      `${JSON.stringify(name)} is on one side of unionByName only; ${suggest(
+      `unionByName: column ${JSON.stringify(name)} is missing on one side, and allowMissingColumns is not set; ${suggest(
         name,
         schema.map((field) => field.name),
-      )} Or allow missing columns`,
+      )}`,
     );
   };
   const ofLeft = left.schema.map(({ name }, index): ColumnPair => {
@@ -92,7 +92,7 @@ function meetFields(operation: string, { name, left, right }: ColumnPair): Field
   if (type === undefined) {
     throw new DatasetError(
       "schema-mismatch",
-      `${JSON.stringify(name)} is ${typeText(left.type)} on the left and ${typeText(right.type)} on the right of ${operation}; cast one`,
+      `${operation}: column ${JSON.stringify(name)} has incompatible types, ${typeText(left.type)} on the left and ${typeText(right.type)} on the right; cast one of them`,
     );
   }
   return { name, type, nullable: left.nullable || right.nullable };

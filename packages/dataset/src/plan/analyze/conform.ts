@@ -26,7 +26,7 @@ function conformColumn(column: Resolved, { name, type, nullable }: Field): Resol
     checkCast(column.type, type);
   } catch (thrown) {
     const why = thrown instanceof Error ? thrown.message.replace(/^\[[a-z-]+\] /, "") : "";
-    throw new DatasetError("schema-mismatch", `the column ${JSON.stringify(name)}: ${why}`, { cause: thrown });
+    throw new DatasetError("schema-mismatch", `column ${JSON.stringify(name)}: ${why}`, { cause: thrown });
   }
   const cast = castTo(column, type);
   const typed: Resolved = { ...cast, type };

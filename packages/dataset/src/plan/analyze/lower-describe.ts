@@ -16,7 +16,7 @@ export function lowerDescribe(plan: DescribeNode, input: ResolvedPlan): Resolved
     input.schema.flatMap(({ type }, index) => (isNumeric(type) || type.kind === "string" ? [index] : []));
   const columns = indexes.map((index) => columnAt(input.schema, index));
   if (columns.length === 0)
-    throw new DatasetError("invalid-plan", "there is no column of numbers or texts to describe");
+    throw new DatasetError("invalid-plan", "describe and summary require at least one numeric or string column");
   const cells = plan.statistics.flatMap((statistic) => columns.map((column) => statisticOf(statistic, column)));
   const names = cells.map((_, index) => `cell${index}`);
   const totals = aggregateOf(input, { keys: [], aggregates: cells, names, groupingSets: [[]] });
@@ -67,7 +67,7 @@ function statisticOf(statistic: string, column: Resolved): Resolved {
     default:
       throw new DatasetError(
         "invalid-argument",
-        `${JSON.stringify(statistic)} is not a statistic; use count, count_distinct, approx_count_distinct, mean, stddev, min, max and percentiles such as 75%`,
+        `unknown statistic ${JSON.stringify(statistic)}; use count, count_distinct, approx_count_distinct, mean, stddev, min, max or a percentile such as 75%`,
       );
   }
 }

@@ -93,7 +93,7 @@ function dropGaps(plan: Extract<GapNode, { kind: "dropGaps" }>, input: ResolvedP
   const indexes = plan.names?.map((name) => indexOfName(input.schema, name)) ?? input.schema.map((_, index) => index);
   const { presentMin = indexes.length } = plan;
   if (!Number.isSafeInteger(presentMin) || presentMin < 0) {
-    throw new DatasetError("invalid-argument", `na.drop was given a least number of values of ${presentMin}`);
+    throw new DatasetError("invalid-argument", `na.drop: presentMin must be a non-negative integer, got ${presentMin}`);
   }
   const one = literalOf(1, intType);
   const present = indexes.map((index): Resolved => {

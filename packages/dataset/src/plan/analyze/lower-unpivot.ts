@@ -10,11 +10,14 @@ import { columnAt, fieldOf, indexOfName } from "./scope.ts";
 export function lowerUnpivot(plan: UnpivotNode, input: ResolvedPlan): ResolvedPlan {
   const ids = plan.ids.map((name) => columnAt(input.schema, indexOfName(input.schema, name)));
   const values = plan.values.map((name) => columnAt(input.schema, indexOfName(input.schema, name)));
-  if (values.length === 0) throw new DatasetError("invalid-argument", "unpivot needs columns to turn into rows");
+  if (values.length === 0) throw new DatasetError("invalid-argument", "unpivot requires at least one value column");
   const type = commonTypeOf(values.map((value) => value.type));
   if (type === undefined) {
     const types = values.map((value) => typeText(value.type)).join(", ");
-    throw new DatasetError("type-mismatch", `the columns of unpivot have no type in common: ${types}; cast them`);
+    throw new DatasetError(
+      "type-mismatch",
+      `the value columns of unpivot have incompatible types: ${types}; cast them to a common type`,
+    );
   }
   const nullable = values.some((value) => value.nullable);
   const rows = values.map((value, index): readonly Resolved[] => [

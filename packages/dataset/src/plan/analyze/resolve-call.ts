@@ -32,7 +32,7 @@ export function callWith(name: string, given: readonly Resolved[]): Resolved {
   if (row === undefined) {
     throw new DatasetError(
       "unknown-function",
-      `${JSON.stringify(name)} is not a function; ${suggest(name, functionNames)}`,
+      `unknown function ${JSON.stringify(name)}; ${suggest(name, functionNames)}`,
     );
   }
   const args = meetArguments(row, given);
@@ -41,7 +41,7 @@ export function callWith(name: string, given: readonly Resolved[]): Resolved {
 
 function getField([holder, field]: readonly Resolved[]): Resolved {
   if (holder === undefined || field?.kind !== "literal" || typeof field.value !== "string") {
-    throw new DatasetError("invalid-plan", "a field of a struct is named by a text");
+    throw new DatasetError("invalid-plan", "the name of a struct field must be a string literal");
   }
   return fieldOf(holder, field.value);
 }
@@ -71,7 +71,7 @@ function meetArguments(row: FunctionRow, given: readonly Resolved[]): readonly R
   if (given.length < needed || parameters.includes(undefined)) {
     throw new DatasetError(
       "invalid-argument",
-      `${row.name} takes ${countText(row.params)} arguments; it was given ${given.length}`,
+      `wrong number of arguments for ${row.name}: expected ${countText(row.params)}, got ${given.length}`,
     );
   }
   const same = commonOfSame(row, given, parameters);
@@ -110,7 +110,7 @@ function commonOfSame(
     if (next === undefined) {
       throw new DatasetError(
         "type-mismatch",
-        `${row.name} cannot bring ${typeText(common)} and ${typeText(arg.type)} together; cast one of them`,
+        `the arguments of ${row.name} have incompatible types: ${typeText(common)} and ${typeText(arg.type)}; cast one of them`,
       );
     }
     common = next;
@@ -159,7 +159,7 @@ function accept(row: FunctionRow, { arg, parameter, same, position }: Acceptance
     return castTo(arg, { kind: "string" });
   throw new DatasetError(
     "type-mismatch",
-    `argument ${position} of ${row.name} must be ${parameter.accepts.join(" or ")}; it is ${typeText(arg.type)}`,
+    `argument ${position} of ${row.name} must be ${parameter.accepts.join(" or ")}, got ${typeText(arg.type)}`,
   );
 }
 

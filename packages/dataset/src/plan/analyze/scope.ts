@@ -17,7 +17,7 @@ export class OuterUnknown extends Error {
   override readonly name: string = "OuterUnknown";
 
   constructor(column: string) {
-    super(`outer column ${JSON.stringify(column)} stands in no subquery`);
+    super(`outer column ${JSON.stringify(column)} is used outside a subquery`);
   }
 }
 
@@ -28,7 +28,10 @@ export function indexOfName(columns: Schema, name: string, what: string = "colum
   const found = findName(columns, name);
   if (found !== undefined) return found;
   const names = columns.map((column) => column.name);
-  throw new DatasetError("unknown-column", `${JSON.stringify(name)} is none of the ${what}; ${suggest(name, names)}`);
+  throw new DatasetError(
+    "unknown-column",
+    `${JSON.stringify(name)} not found among the ${what}; ${suggest(name, names)}`,
+  );
 }
 
 function findName(
@@ -44,7 +47,7 @@ function findName(
   if (matches.length > 1) {
     throw new DatasetError(
       "ambiguous-column",
-      `${JSON.stringify(name)} means ${matches.length} columns; rename one, or name the side of the join`,
+      `column ${JSON.stringify(name)} is ambiguous: it matches ${matches.length} columns; rename one, or specify the side of the join`,
     );
   }
   return matches[0];
@@ -61,8 +64,8 @@ export function resolveColumn(scope: Scope, name: string, side: Side): Resolved 
   const found = findIn(scope, name, side);
   if (found !== undefined) return found;
   const names = scope.columns.slice(...rangeOf(scope, side)).map((column) => column.name);
-  const where = side === undefined ? "columns here" : `columns of the ${side} side`;
-  throw new DatasetError("unknown-column", `${JSON.stringify(name)} is none of the ${where}; ${suggest(name, names)}`);
+  const where = side === undefined ? "" : ` on the ${side} side`;
+  throw new DatasetError("unknown-column", `column ${JSON.stringify(name)} not found${where}; ${suggest(name, names)}`);
 }
 
 function outward(scope: Scope, name: string, level: number): Resolved {
@@ -72,7 +75,7 @@ function outward(scope: Scope, name: string, level: number): Resolved {
   const names = scope.columns.map((column) => column.name);
   throw new DatasetError(
     "unknown-column",
-    `${JSON.stringify(name)} is not a column of the outer query; ${suggest(name, names)}`,
+    `column ${JSON.stringify(name)} not found in the outer query; ${suggest(name, names)}`,
   );
 }
 
@@ -98,14 +101,17 @@ function findIn(scope: Scope, name: string, side: Side): Resolved | undefined {
 
 export function columnAt(columns: Schema, index: number): Resolved {
   const field = columns[index];
-  if (field === undefined) throw new DatasetError("invalid-plan", `there is no column ${index}`);
+  if (field === undefined) throw new DatasetError("invalid-plan", `column index ${index} is out of range`);
   return { kind: "column", index, level: 0, name: field.name, type: field.type, nullable: field.nullable };
 }
 
 /** A field of a struct. */
 export function fieldOf(holder: Resolved, name: string): Resolved {
   if (holder.type.kind !== "struct") {
-    throw new DatasetError("type-mismatch", `${JSON.stringify(name)} is a field, but the value is not a struct`);
+    throw new DatasetError(
+      "type-mismatch",
+      `cannot read the field ${JSON.stringify(name)} of a value that is not a struct`,
+    );
   }
   const { fields } = holder.type;
   const field = fields[indexOfName(fields, name, "fields of the struct")];

@@ -22,14 +22,17 @@ const entries = ([arg]: readonly Resolved[]): DataType =>
     false,
   );
 
-const outside = sqlError("invalid-value", "the index is outside of the array; tryElementAt and get give NULL there");
+const outside = sqlError("invalid-value", "array index out of bounds; use tryElementAt or get to return NULL instead");
 
 /** Returns the element of an array, counted from 1 or backwards from -1, or the value of a key of a map. */
 const elementAt =
   (isTry: boolean): FunctionRow["sql"] =>
   ([holder, key]) => {
     if (holder?.type.kind === "map") return `map_extract_value(${holder.sql}, ${key?.sql})`;
-    const zero = sqlError("invalid-value", "elementAt counts from 1, or from -1 backwards; it was given 0");
+    const zero = sqlError(
+      "invalid-value",
+      "elementAt: the index must not be 0; the first element is 1, and the last is -1",
+    );
     const beyond = isTry ? "NULL" : `WHEN abs(${key?.sql}) > len(${holder?.sql}) THEN ${outside}`;
     return `CASE WHEN ${key?.sql} = 0 THEN ${zero} ${isTry ? "" : beyond} ELSE list_extract(${holder?.sql}, ${key?.sql}) END`;
   };
@@ -186,7 +189,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
     "map map*",
     "first",
     (args) =>
-      `CASE WHEN len(list_distinct(${joinKeys(args)})) < len(${joinKeys(args)}) THEN ${sqlError("invalid-value", "mapConcat has a key twice")} ELSE map_concat(${args.map((arg) => arg.sql).join(", ")}) END`,
+      `CASE WHEN len(list_distinct(${joinKeys(args)})) < len(${joinKeys(args)}) THEN ${sqlError("invalid-value", "mapConcat: duplicate map key")} ELSE map_concat(${args.map((arg) => arg.sql).join(", ")}) END`,
   ]),
   defineFunction("map_from_arrays", [
     "array array",
@@ -250,7 +253,7 @@ function sequence([start, end, step]: readonly SqlArgument[], type: DataType): s
       : `CASE WHEN ${from} <= ${to} THEN 1 ELSE -1 END`);
   // The engine gives nothing for a step of 0.
   if (step !== undefined && !isMoment) {
-    const refuse = sqlError("invalid-value", "the step of sequence does not lead from its start to its end");
+    const refuse = sqlError("invalid-value", "sequence: step must not be 0, and its sign must lead from start to stop");
     return `CASE WHEN ${from} = ${to} THEN [${from}]::${sqlType(type)} WHEN ${by} = 0 OR (${by} > 0) <> (${from} < ${to}) THEN ${refuse} ELSE generate_series(${from}, ${to}, ${by})::${sqlType(type)} END`;
   }
   return `generate_series(${from}, ${to}, ${by})::${sqlType(type)}`;

@@ -31,7 +31,7 @@ export function compileCast(
 function fromText(sql: string, to: DataType, isTry: boolean): string {
   const cast = isTry ? "TRY_CAST" : "CAST";
   const trimmed = `trim(${sql}, e' \\t\\n\\r\\f')`;
-  const refuse = isTry ? "NULL" : sqlErrorAbout("invalid-cast", `this text is not a valid ${typeText(to)}`, sql);
+  const refuse = isTry ? "NULL" : sqlErrorAbout("invalid-cast", `invalid input for type ${typeText(to)}`, sql);
   const guarded = (pattern: string, value: string): string =>
     `CASE WHEN ${sql} IS NULL THEN NULL WHEN regexp_full_match(${trimmed}, '${pattern}') THEN ${value} ELSE ${refuse} END`;
   switch (to.kind) {

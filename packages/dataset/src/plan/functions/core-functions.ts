@@ -42,7 +42,7 @@ export const basicFunctions: readonly FunctionRow[] = [
       () => {
         throw new DatasetError(
           "invalid-plan",
-          "inputFileName belongs to a frame of files: add it as a column before joins and groups",
+          "inputFileName requires a frame that reads files; add it as a column before any join or aggregation",
         );
       },
     ],
@@ -74,7 +74,7 @@ export const basicFunctions: readonly FunctionRow[] = [
 ];
 
 function assertNotNull([value, name]: readonly SqlArgument[], type: DataType): string {
-  const text = `the column ${JSON.stringify(name?.literal)} is declared without NULL, but contains one`;
+  const text = `column ${JSON.stringify(name?.literal)} is not nullable, but contains NULL`;
   return `CASE WHEN ${value?.sql} IS NULL THEN ${sqlError("schema-mismatch", text)}::${sqlType(type)} ELSE ${value?.sql} END`;
 }
 

@@ -25,7 +25,7 @@ const day = (name: string, params: string, sql: FunctionRow["sql"] | string): Fu
 function patternOf(arg: SqlArgument | undefined): string {
   if (arg === undefined) return "yyyy-MM-dd HH:mm:ss";
   if (typeof arg.literal === "string") return arg.literal;
-  throw new DatasetError("invalid-argument", "the pattern of a date must be a text, not a column");
+  throw new DatasetError("invalid-argument", "a datetime pattern must be a string literal, not a column");
 }
 
 /** Returns the engine's name of a unit. NULL: the name is unknown. */
@@ -63,7 +63,11 @@ const strict =
     if (value === undefined) return "NULL";
     if (value.type.kind !== "string" || format === undefined)
       return compileCast(value.sql, { from: value.type, to: momentTypes[type], isTry: false });
-    const refuse = sqlErrorAbout("invalid-cast", `this text does not match ${patternOf(format)}`, value.sql);
+    const refuse = sqlErrorAbout(
+      "invalid-cast",
+      `the string does not match the pattern ${patternOf(format)}`,
+      value.sql,
+    );
     return `coalesce(${parsed(type)(args, of, over)}, CASE WHEN ${value.sql} IS NOT NULL THEN ${refuse}::${type} END)`;
   };
 
@@ -72,7 +76,7 @@ const seconds: FunctionRow["sql"] = (args, type, over) =>
   `CAST(trunc(epoch(${strict("TIMESTAMPTZ")(args, type, over)})) AS BIGINT)`;
 
 /** The engine takes hour 24 for the next day. */
-const clockOfParts = `CASE WHEN $4 > 23 THEN ${sqlError("invalid-value", "an hour is 0 to 23")} ELSE make_timestamp($1::BIGINT, $2::BIGINT, $3::BIGINT, $4::BIGINT, $5::BIGINT, $6::DOUBLE) END`;
+const clockOfParts = `CASE WHEN $4 > 23 THEN ${sqlError("invalid-value", "the hour must be from 0 to 23")} ELSE make_timestamp($1::BIGINT, $2::BIGINT, $3::BIGINT, $4::BIGINT, $5::BIGINT, $6::DOUBLE) END`;
 
 export const dateFunctions: readonly FunctionRow[] = [
   day("current_date", "", "(now()::TIMESTAMP)::DATE"),
@@ -192,7 +196,7 @@ export const dateFunctions: readonly FunctionRow[] = [
     "timestamp long",
     windowType,
     () => {
-      throw new DatasetError("invalid-plan", "sessionWindow depends on other rows; use it only as a key of groupBy");
+      throw new DatasetError("invalid-plan", "sessionWindow is only allowed as a key of groupBy");
     },
   ]),
 ];
@@ -241,7 +245,7 @@ function partOf(
   if (found !== undefined) return found[1];
   throw new DatasetError(
     "invalid-argument",
-    `date_part needs the name of a field, such as ${dateParts.map(([names]) => names.split(" ")[0]).join(", ")}`,
+    `date_part: the field must be one of ${dateParts.map(([names]) => names.split(" ")[0]).join(", ")}`,
   );
 }
 

@@ -21,11 +21,14 @@ export function patternParts(java: string): readonly PatternPart[] {
       if (!known.includes(letter)) throw unknownLetters(token, java);
       parts.push({ kind: "field", letter, count: token.length });
     } else if (token === "'") {
-      throw new DatasetError("invalid-argument", `the pattern ${JSON.stringify(java)} has a quote that does not end`);
+      throw new DatasetError("invalid-argument", `unterminated quote in the datetime pattern ${JSON.stringify(java)}`);
     } else if (token === "[" || token === "]") {
       parts.push(token === "[" ? { kind: "open" } : { kind: "close" });
     } else if (/[#{}]/.test(token)) {
-      throw new DatasetError("invalid-argument", `the pattern ${JSON.stringify(java)} needs quotes around #, { and }`);
+      throw new DatasetError(
+        "invalid-argument",
+        `#, { and } must be quoted in the datetime pattern ${JSON.stringify(java)}`,
+      );
     } else {
       parts.push({ kind: "text", text: token });
     }
@@ -36,6 +39,6 @@ export function patternParts(java: string): readonly PatternPart[] {
 export function unknownLetters(letters: string, java: string): DatasetError {
   return new DatasetError(
     "invalid-argument",
-    `the letters ${JSON.stringify(letters)} have no meaning in the pattern ${JSON.stringify(java)}; use letters such as yyyy MM dd HH mm ss SSS a EEE Z, and quotes around text`,
+    `unsupported letters ${JSON.stringify(letters)} in the datetime pattern ${JSON.stringify(java)}; use letters such as yyyy MM dd HH mm ss SSS a EEE Z, and quote literal text`,
   );
 }

@@ -110,7 +110,10 @@ function fieldSql(
       if (count === 2) return `(current_setting('TimeZone') || left((${clock})::VARCHAR, 0))`;
       break;
     case "z": {
-      const noName = sqlError("invalid-value", "the letter z has a name for UTC only; use Z or VV");
+      const noName = sqlError(
+        "invalid-value",
+        "the pattern letter z is only supported in the time zone UTC; use Z or VV",
+      );
       return `CASE WHEN tutti_is_utc() THEN '${count === 4 ? "Coordinated Universal Time" : "UTC"}' ELSE ${noName} END`;
     }
     default:

@@ -48,15 +48,18 @@ export function formatString([format, ...values]: readonly SqlArgument[]): strin
       continue;
     }
     if (/[#(]/.test(flags))
-      throw new DatasetError("invalid-argument", `formatString does not know the flags # and (, as in ${whole}`);
+      throw new DatasetError("invalid-argument", `formatString: the flags # and ( are not supported, got ${whole}`);
     const value = values[argument === undefined ? next++ : Number(argument) - 1];
     if (value === undefined)
-      throw new DatasetError("invalid-argument", `the format ${JSON.stringify(text)} has no value for ${whole}`);
+      throw new DatasetError(
+        "invalid-argument",
+        `formatString: missing argument for ${whole} in the format ${JSON.stringify(text)}`,
+      );
     pieces.push(padded(converted(value, { whole, flags, width, precision, letter }), { flags, width }));
   }
   const rest = text.slice(end);
   if (text.slice(0, end).replaceAll(conversion, "").includes("%") || rest.includes("%"))
-    throw new DatasetError("invalid-argument", `the format ${JSON.stringify(text)} has a % that begins no conversion`);
+    throw new DatasetError("invalid-argument", `formatString: incomplete format specifier in ${JSON.stringify(text)}`);
   return `(${[...pieces, sqlText(rest)].join(" || ")})`;
 }
 
@@ -74,10 +77,7 @@ function converted(value: SqlArgument, { whole, flags, width, precision, letter 
   const inCase = (sql: string): string => (isUpper ? `upper(${sql})` : sql);
   const orNull = (sql: string): string => inCase(`CASE WHEN ${value.sql} IS NULL THEN 'null' ELSE ${sql} END`);
   const refuse = (): DatasetError =>
-    new DatasetError(
-      "type-mismatch",
-      `${whole} of formatString cannot format a value of the type ${typeText(value.type)}`,
-    );
+    new DatasetError("type-mismatch", `formatString: ${whole} cannot format a value of type ${typeText(value.type)}`);
   const cut = (sql: string): string => (precision === undefined ? sql : `left(${sql}, ${precision})`);
   const zeros = flags.includes("0") && width !== "" ? `0${width}` : "";
   const signs = flags.replaceAll(/[-0#(]/g, "");
@@ -121,7 +121,7 @@ function converted(value: SqlArgument, { whole, flags, width, precision, letter 
     default:
       throw new DatasetError(
         "invalid-argument",
-        `formatString does not know the conversion ${whole}; use %s, %d, %x, %f, %e or %b`,
+        `formatString: unsupported conversion ${whole}; use %s, %d, %x, %f, %e or %b`,
       );
   }
 }

@@ -31,7 +31,10 @@ export const engineCall: FunctionRow = defineFunction(
     resultOf,
     ([signature]) => {
       const { name } = parse(signature?.literal);
-      throw new DatasetError("unknown-function", `this engine has no function ${name}; it belongs to another one`);
+      throw new DatasetError(
+        "unknown-function",
+        `function ${name} is defined for another engine, and cannot run on this one`,
+      );
     },
   ],
   { nulls: "always" },
@@ -42,7 +45,7 @@ function resultOf([literal, ...args]: readonly Resolved[]): DataType {
   if (args.length !== params.length) {
     throw new DatasetError(
       "invalid-argument",
-      `the function ${name} takes ${params.length} arguments; it was given ${args.length}`,
+      `wrong number of arguments for ${name}: expected ${params.length}, got ${args.length}`,
     );
   }
   for (const [index, arg] of args.entries()) {
@@ -50,7 +53,7 @@ function resultOf([literal, ...args]: readonly Resolved[]): DataType {
     if (isSameType(arg.type, param) || arg.type.kind === "null") continue;
     throw new DatasetError(
       "type-mismatch",
-      `argument ${index + 1} of the function ${name} is ${typeText(arg.type)}; it takes ${typeText(param)}: cast it`,
+      `argument ${index + 1} of ${name} must be ${typeText(param)}, got ${typeText(arg.type)}; cast it`,
     );
   }
   return result;
@@ -63,6 +66,6 @@ export function signatureOf(literal: Resolved | undefined): JsSignature {
 
 function parse(text: unknown): JsSignature {
   if (typeof text !== "string")
-    throw new DatasetError("invalid-plan", "a function in JavaScript is named by its signature");
+    throw new DatasetError("invalid-plan", "the signature of a JavaScript function must be a string literal");
   return JSON.parse(text) as JsSignature;
 }

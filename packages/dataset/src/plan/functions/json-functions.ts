@@ -40,7 +40,7 @@ function typeOf(literal: unknown): DataType {
   if (typeof literal === "string" && literal.startsWith("{")) return JSON.parse(literal) as DataType;
   const type = typeof literal === "string" ? (parseType(literal) ?? parseType(`struct<${literal}>`)) : undefined;
   if (type !== undefined) return type;
-  throw new DatasetError("invalid-argument", "from_json needs a type such as 'a int, b array<string>'");
+  throw new DatasetError("invalid-argument", "from_json requires a schema such as 'a int, b array<string>'");
 }
 
 /** Writes a value as Spark does: fields without a value are left out, NaN is a text, timestamps have milliseconds. */

@@ -35,11 +35,11 @@ export function resolveLambdas(name: string, args: readonly Expression[], analys
   const values = args.filter((arg) => arg.kind !== "lambda").map(analysis.analyze);
   const [first] = values;
   if (lambda === undefined || first === undefined) {
-    throw new DatasetError("invalid-argument", `${name} takes values and a function of them`);
+    throw new DatasetError("invalid-argument", `${name} requires a collection and a lambda function`);
   }
   if (first.type.kind === "map") return overMap(name, lambda, { map: first, type: first.type, analysis });
   if (first.type.kind !== "array") {
-    throw new DatasetError("type-mismatch", `${name} works on arrays and maps; it was given ${typeText(first.type)}`);
+    throw new DatasetError("type-mismatch", `${name} requires an array or a map, got ${typeText(first.type)}`);
   }
   if (name === "aggregate") return aggregate(lambda, values, analysis);
   if (name === "zip_with") return zipWith(lambda, values, analysis);
@@ -70,7 +70,7 @@ function checkCondition(name: string, body: Resolved): void {
   if (body.type.kind === "boolean") return;
   throw new DatasetError(
     "type-mismatch",
-    `the function of ${name} must give a boolean; it gives ${typeText(body.type)}`,
+    `the lambda function of ${name} must return a boolean, got ${typeText(body.type)}`,
   );
 }
 
@@ -100,7 +100,7 @@ function overMap(name: string, lambda: Lambda, { map, type, analysis }: MapParts
 
 function aggregate(lambda: Lambda, [array, start]: readonly Resolved[], analysis: LambdaAnalysis): Resolved {
   if (array?.type.kind !== "array" || start === undefined) {
-    throw new DatasetError("invalid-argument", "aggregate takes an array, a value to begin with, and a function");
+    throw new DatasetError("invalid-argument", "aggregate requires an array, an initial value and a lambda function");
   }
   const [accumulator = "acc", element = "x"] = lambda.parameters;
   const { element: type, containsNull } = array.type;
@@ -112,7 +112,7 @@ function aggregate(lambda: Lambda, [array, start]: readonly Resolved[], analysis
   if (cast === undefined) {
     throw new DatasetError(
       "type-mismatch",
-      `aggregate begins with ${typeText(start.type)} and its function gives ${typeText(body.type)}; cast the beginning`,
+      `aggregate: the initial value has the type ${typeText(start.type)}, but the lambda function returns ${typeText(body.type)}; cast the initial value`,
     );
   }
   const made: Resolved = {
@@ -127,7 +127,7 @@ function aggregate(lambda: Lambda, [array, start]: readonly Resolved[], analysis
 
 function zipWith(lambda: Lambda, [left, right]: readonly Resolved[], analysis: LambdaAnalysis): Resolved {
   if (left?.type.kind !== "array" || right?.type.kind !== "array") {
-    throw new DatasetError("type-mismatch", "zipWith takes two arrays and a function");
+    throw new DatasetError("type-mismatch", "zipWith requires two arrays and a lambda function");
   }
   const [a = "a", b = "b"] = lambda.parameters;
   const body = analysis.analyzeBody(lambda.body, [

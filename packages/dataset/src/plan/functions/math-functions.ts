@@ -74,7 +74,7 @@ function decimalToCut(type: DataType): DecimalType {
 
 function digitsOf(literal: unknown): number {
   if (typeof literal === "number" && Number.isInteger(literal)) return literal;
-  throw new DatasetError("invalid-argument", "the digits of ceil and floor are a whole number, not a column");
+  throw new DatasetError("invalid-argument", "the scale of ceil and floor must be an integer literal");
 }
 
 /** Cuts a decimal to a number of digits after the point, which may be negative. */

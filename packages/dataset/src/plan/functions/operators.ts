@@ -19,7 +19,7 @@ import { sqlError, sqlType } from "./sql-type.ts";
 
 const divideByZero = sqlError(
   "division-by-zero",
-  "division by zero; use tryDivide, or nullif on the divisor, for NULL instead",
+  "division by zero; use tryDivide, or nullif on the divisor, to return NULL instead",
 );
 
 /** Fails for a divisor of 0. A literal divisor needs no check at run time. */

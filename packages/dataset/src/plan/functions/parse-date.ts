@@ -90,14 +90,17 @@ export function parseDate(value: string, java: string, type: "DATE" | "TIMESTAMP
     const group = groupOf(part);
     if (group === undefined) throw unknownLetters(part.letter.repeat(part.count), java);
     if (roles.includes(group.role)) {
-      const twice = `the pattern ${JSON.stringify(java)} has two fields for the ${group.role}`;
+      const twice = `the datetime pattern ${JSON.stringify(java)} has more than one field for the ${group.role}`;
       throw new DatasetError("invalid-argument", twice);
     }
     roles.push(group.role);
     return `(${group.match})`;
   });
   if (roles.length === 0)
-    throw new DatasetError("invalid-argument", `the pattern ${JSON.stringify(java)} has no field of a date or a time`);
+    throw new DatasetError(
+      "invalid-argument",
+      `the datetime pattern ${JSON.stringify(java)} has no date or time field`,
+    );
   const names = roles.map((role) => `'${role}'`).join(", ");
   const fields = `regexp_extract(${value}, ${sqlText(`(?i)^${pattern.join("")}$`)}, [${names}])`;
   const clock = clockOf(new Set(roles));

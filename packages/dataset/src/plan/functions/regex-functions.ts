@@ -53,7 +53,7 @@ function withGroup(args: readonly SqlArgument[], isFirst: boolean): readonly Sql
   if (count !== undefined && typeof wanted.literal === "number" && (wanted.literal > count || wanted.literal < 0)) {
     throw new DatasetError(
       "invalid-argument",
-      `the pattern ${JSON.stringify(pattern.literal)} has ${count} groups and no group ${wanted.literal}; 0 is the whole match`,
+      `the group index must be from 0 (the whole match) to ${count} for the pattern ${JSON.stringify(pattern.literal)}, got ${wanted.literal}`,
     );
   }
   return [value, pattern, wanted];

@@ -46,7 +46,7 @@ const like =
   (operator: string): FunctionRow["sql"] =>
   ([value, pattern]) => {
     if (typeof pattern?.literal === "string" && !/^(?:[^\\]|\\[%_\\])*$/.test(pattern.literal)) {
-      const what = `the pattern ${JSON.stringify(pattern.literal)} has a backslash before neither %, _ nor another backslash`;
+      const what = `invalid escape in the LIKE pattern ${JSON.stringify(pattern.literal)}; a backslash must be followed by %, _ or another backslash`;
       throw new DatasetError("invalid-argument", what);
     }
     // The engine turns plain patterns into searches; with an escape it does not.
@@ -149,7 +149,7 @@ export const stringFunctions: readonly FunctionRow[] = [
     "split_part",
     "string string int",
     ([value, by, part]) =>
-      `CASE WHEN ${part?.sql} = 0 THEN ${sqlError("invalid-value", "splitPart counts from 1, or from -1 backwards; it was given 0")} WHEN ${by?.sql} = '' THEN CASE WHEN abs(${part?.sql}) = 1 THEN ${value?.sql} ELSE '' END ELSE split_part(${value?.sql}, ${by?.sql}, ${part?.sql}) END`,
+      `CASE WHEN ${part?.sql} = 0 THEN ${sqlError("invalid-value", "splitPart: the index must not be 0; the first part is 1, and the last is -1")} WHEN ${by?.sql} = '' THEN CASE WHEN abs(${part?.sql}) = 1 THEN ${value?.sql} ELSE '' END ELSE split_part(${value?.sql}, ${by?.sql}, ${part?.sql}) END`,
   ),
   text("soundex", "string", "tutti_soundex($1)"),
   text("md5", "string|binary", "md5($1)"),
@@ -189,13 +189,13 @@ export const stringFunctions: readonly FunctionRow[] = [
   text(
     "url_decode",
     "string",
-    `CASE WHEN regexp_matches($1, '%([^0-9a-fA-F]|.[^0-9a-fA-F]|.?$)') THEN ${sqlErrorAbout("invalid-value", "this text is not URL-encoded", "$1")} ELSE url_decode(replace($1, '+', ' ')) END`,
+    `CASE WHEN regexp_matches($1, '%([^0-9a-fA-F]|.[^0-9a-fA-F]|.?$)') THEN ${sqlErrorAbout("invalid-value", "invalid URL-encoded string", "$1")} ELSE url_decode(replace($1, '+', ' ')) END`,
   ),
   text(
     "elt",
     "int string string*",
     ([index, ...values]) =>
-      `CASE WHEN ${index?.sql} < 1 OR ${index?.sql} > ${values.length} THEN ${sqlError("invalid-value", `elt has the values 1 to ${values.length}`)} ELSE list_extract([${values.map((value) => value.sql).join(", ")}], ${index?.sql}) END`,
+      `CASE WHEN ${index?.sql} < 1 OR ${index?.sql} > ${values.length} THEN ${sqlError("invalid-value", `elt: the index must be from 1 to ${values.length}`)} ELSE list_extract([${values.map((value) => value.sql).join(", ")}], ${index?.sql}) END`,
   ),
   text("quote", "string", String.raw`('''' || replace($1, '''', '\''') || '''')`),
   number(

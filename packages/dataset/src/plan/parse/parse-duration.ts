@@ -33,6 +33,6 @@ export function parseDuration(text: string): {
   if (parts.length > 0 && isKnown && rest === "") return total;
   throw new DatasetError(
     "invalid-argument",
-    `${JSON.stringify(text.trim())} is not a span of time such as "10 minutes"`,
+    `invalid duration ${JSON.stringify(text.trim())}; expected a duration such as "10 minutes"`,
   );
 }

@@ -70,7 +70,7 @@ class ExpressionParser {
     const made = this.#or();
     const hasName = this.#word("as") || ["word", "name"].includes(this.#next.kind);
     const named: Expression = hasName ? { kind: "alias", input: made, name: this.#name() } : made;
-    if (this.#next.kind !== "end") throw this.#error("the end");
+    if (this.#next.kind !== "end") throw this.#error("end of input");
     return named;
   }
 
@@ -80,10 +80,10 @@ class ExpressionParser {
 
   #error(wanted: string): DatasetError {
     const found =
-      this.#next.kind === "end" ? "the end" : JSON.stringify(this.#sql.slice(this.#next.at, this.#next.at + 20));
+      this.#next.kind === "end" ? "end of input" : JSON.stringify(this.#sql.slice(this.#next.at, this.#next.at + 20));
     return new DatasetError(
       "invalid-argument",
-      `the expression ${JSON.stringify(this.#sql)} has ${found} where ${wanted} belongs`,
+      `syntax error in the expression ${JSON.stringify(this.#sql)}: expected ${wanted}, got ${found}`,
     );
   }
 
@@ -290,7 +290,7 @@ class ExpressionParser {
     if (type !== undefined) return type;
     throw new DatasetError(
       "invalid-argument",
-      `${JSON.stringify(text)} is not a type such as int, decimal(10,2) or array<string>`,
+      `invalid type ${JSON.stringify(text)}; expected a type such as int, decimal(10,2) or array<string>`,
     );
   }
 
@@ -405,7 +405,7 @@ class ExpressionParser {
     if (Number.isFinite(size) && this.#next.kind === "number") this.#index += 1;
     if (this.#word("preceding")) return -size;
     if (this.#word("following")) return size;
-    throw this.#error("a number of rows, and preceding or following,");
+    throw this.#error("a number of rows followed by preceding or following");
   }
 }
 

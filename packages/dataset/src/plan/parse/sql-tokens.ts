@@ -21,7 +21,7 @@ export function sqlTokens(sql: string): readonly SqlToken[] {
     if (found === null) {
       throw new DatasetError(
         "invalid-argument",
-        `the expression ${JSON.stringify(sql)} cannot be read from ${JSON.stringify(sql.slice(at, at + 20))} on`,
+        `syntax error in the expression ${JSON.stringify(sql)} near ${JSON.stringify(sql.slice(at, at + 20))}`,
       );
     }
     const [whole, quoted, word, number, text, symbol] = found;

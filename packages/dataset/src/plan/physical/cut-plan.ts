@@ -63,7 +63,7 @@ function cutNode(plan: ResolvedPlan, cutter: Cutter, bytesOf: CutOptions["bytesO
     case "sample":
       return addNode(cutter.exchanges.gather(cutter.distribute(plan.input)), plan);
     case "input":
-      throw new Error("the plan is already cut into stages");
+      throw new Error("the plan is already split into stages");
   }
 }
 

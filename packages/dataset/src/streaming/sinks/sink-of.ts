@@ -37,7 +37,7 @@ export function sinkOf(target: unknown): StreamSink {
   }
   throw new DatasetError(
     "invalid-argument",
-    `writeTo needs { directory }, a function of a batch, { process }, a sink or "console"; it was given ${shorten(target)}`,
+    `writeTo: the target must be { directory }, a batch function, { process }, a sink or "console", got ${shorten(target)}`,
   );
 }
 

@@ -26,6 +26,6 @@ export function planAggregate(node: Plan<"aggregate">, input: Part, planner: Ste
 /** Finds the column of the input that a key with event times reads. */
 export function timeOfInput({ keys }: Plan<"aggregate">, eventTime: EventTime): EventTime {
   const key = keys[eventTime.column];
-  if (key?.kind !== "column") throw new TypeError("the keys of an analyzed aggregate are columns");
+  if (key?.kind !== "column") throw new TypeError("expected a column as the key of an analyzed aggregate");
   return { ...eventTime, column: key.index };
 }

@@ -86,7 +86,7 @@ export function parseClass(text: string, start: number, ignoreCase: boolean): Fo
     items = [];
   };
   while (text[at] !== "]" || (items.length === 0 && operands.length === 0)) {
-    if (at >= text.length) return "a bracket does not close";
+    if (at >= text.length) return "unclosed character class";
     if (text.startsWith("&&", at)) {
       close();
       at += 2;
@@ -99,7 +99,7 @@ export function parseClass(text: string, start: number, ignoreCase: boolean): Fo
   }
   close();
   const [first] = operands;
-  if (first === undefined) return "a class of characters is empty";
+  if (first === undefined) return "empty character class";
   const not = isNegated ? "^" : "";
   if (operands.length > 1)
     return { js: `[${not}${operands.map(({ js }) => `[${js}]`).join("&&")}]`, re2: undefined, end: at + 1 };
@@ -124,18 +124,18 @@ function itemAt(text: string, at: number, ignoreCase: boolean): FoundClass | str
   const named = property.exec(text);
   if (named !== null) {
     const found = propertyClass(named[2] ?? named[3] ?? "", named[1] === "P");
-    if (found === undefined) return `the property ${named[0]} is not known`;
+    if (found === undefined) return `unknown character property ${named[0]}`;
     return { ...insideBrackets(found), end: at + named[0].length };
   }
   const set = text[at] === "\\" ? escapedClass(text[at + 1] ?? "") : undefined;
   if (set !== undefined) return { ...insideBrackets(set), end: at + 2 };
   const low = characterAt(text, at);
-  if (low === undefined) return `${text.slice(at, at + 2)} is not supported in brackets`;
+  if (low === undefined) return `${text.slice(at, at + 2)} is not supported in a character class`;
   const isRange = text[low.end] === "-" && !["]", "[", undefined].includes(text[low.end + 1]);
   const high = isRange ? characterAt(text, low.end + 1) : low;
-  if (high === undefined) return `${text.slice(low.end + 1, low.end + 3)} does not end a range`;
+  if (high === undefined) return `${text.slice(low.end + 1, low.end + 3)} is not a valid end of a character range`;
   const [from, to] = [low.text.codePointAt(0) ?? 0, high.text.codePointAt(0) ?? 0];
-  if (from > to) return `the range ${text.slice(at, high.end)} is in the wrong order`;
+  if (from > to) return `the character range ${text.slice(at, high.end)} is out of order`;
   const ranges = [[from, to] as const, ...(ignoreCase ? otherCase(from, to) : [])];
   const js = ranges.map(([a, b]) => `\\u{${a.toString(16)}}${a === b ? "" : `-\\u{${b.toString(16)}}`}`).join("");
   return { js, re2: js.replaceAll(String.raw`\u{`, String.raw`\x{`), end: high.end };

@@ -71,7 +71,7 @@ class RegexParser {
 
   parse(): JavaRegex {
     const whole = this.#alternatives(noFlags);
-    if (this.#at < this.#text.length) throw this.#error("a parenthesis closes nothing");
+    if (this.#at < this.#text.length) throw this.#error("unmatched closing parenthesis");
     let canBeEmpty: boolean;
     try {
       canBeEmpty = new RegExp(`^(?:${whole.probe})$`, "v").test("");
@@ -94,7 +94,7 @@ class RegexParser {
   #error(reason: string): DatasetError {
     return new DatasetError(
       "invalid-argument",
-      `${JSON.stringify(this.#text)} cannot run as a regular expression: ${reason}`,
+      `invalid or unsupported regular expression ${JSON.stringify(this.#text)}: ${reason}`,
     );
   }
 
@@ -192,7 +192,7 @@ class RegexParser {
       case "+":
       case "?":
       case "{":
-        throw this.#error(`${character} repeats nothing`);
+        throw this.#error(`nothing to repeat before ${character}`);
       default:
     }
     this.#at += character.length;
@@ -255,7 +255,7 @@ class RegexParser {
     const named = this.#take(/\\([pP])(?:\{([^}]*)\}|([A-Z]))/y);
     if (named !== undefined) {
       const found = propertyClass(named[2] ?? named[3] ?? "", named[1] === "P");
-      if (found === undefined) throw this.#error(`the property ${named[0]} is not known`);
+      if (found === undefined) throw this.#error(`unknown character property ${named[0]}`);
       return this.#class(found);
     }
     const group = this.#take(/\\(?:([1-9]\d*)|k<([A-Za-z][A-Za-z0-9]*)>)/y);
@@ -269,8 +269,7 @@ class RegexParser {
     }
     const letter = this.#text[this.#at + 1] ?? "";
     const special = escapes[letter];
-    if (special === undefined)
-      throw this.#error(letter === "" ? "it ends in a backslash" : `\\${letter} is not supported`);
+    if (special === undefined) throw this.#error(letter === "" ? "trailing backslash" : `\\${letter} is not supported`);
     this.#at += 2;
     if (letter === "Z") this.#endsAtLine = true;
     if (letter === "b" || letter === "B") this.#isForAscii = true;
@@ -288,7 +287,7 @@ class RegexParser {
       this.#at -= 1;
     }
     if (number === "" || Number(number) > this.#groupCount)
-      throw this.#error("it refers to a group that does not exist");
+      throw this.#error("backreference to a group that does not exist");
     if (this.#optional.has(Number(number)))
       throw this.#error(`\\${number} refers to a group that may not have matched; repeat the group's pattern instead`);
     return { re2: "", js: `\\k<g${number}>`, probe: "" };
@@ -308,7 +307,7 @@ class RegexParser {
     const isFlags = look?.[2] !== undefined && look[4] === undefined && open.endsWith(":") && open !== "?:";
     const inner = isFlags ? this.#flags(flags, look[2] ?? "", look[3] ?? "") : flags;
     const body = this.#alternatives(inner);
-    if (this.#take(/\)/y) === undefined) throw this.#error("a parenthesis does not close");
+    if (this.#take(/\)/y) === undefined) throw this.#error("unclosed group");
     if (isCapture) return { re2: `(${body.re2})`, js: `(?<g${number}>${body.js})`, probe: `(?:${body.probe})` };
     if (open === "?>") return this.#atomic(body);
     if (!/[=!]$/.test(open)) return { ...grouped(body), re2: `(${open}${body.re2})` };

@@ -9,7 +9,7 @@ export function parseReplacement(
   const refuse = (reason: string): DatasetError =>
     new DatasetError(
       "invalid-argument",
-      `the replacement ${JSON.stringify(text)} ${reason}; $1 is a group, and \\$ a dollar sign`,
+      `the replacement ${JSON.stringify(text)} ${reason}; write $1 for a group and \\$ for a dollar sign`,
     );
   const pieces: (string | number)[] = [];
   for (let at = 0; at < text.length;) {
@@ -17,18 +17,19 @@ export function parseReplacement(
     const [whole, escaped, digits, name, plain] =
       /^(?:\\([^])|\$(\d+)|\$\{([A-Za-z][A-Za-z0-9]*)\}|([^\\$]+))/.exec(rest) ?? [];
     if (whole === undefined)
-      throw refuse(rest.startsWith("$") ? "has a dollar sign before no group" : "ends in a backslash");
+      throw refuse(rest.startsWith("$") ? "has a $ without a group reference" : "has a trailing backslash");
     let length = whole.length;
     if (digits !== undefined) {
       // As many digits as name a group: $12 is group 1 and a 2 if there are fewer than 12.
       let number = digits;
       while (number.length > 1 && Number(number) > groupCount) number = number.slice(0, -1);
-      if (Number(number) > groupCount) throw refuse(`names the group ${number}, and the pattern has ${groupCount}`);
+      if (Number(number) > groupCount)
+        throw refuse(`refers to group ${number}, but the pattern has only ${groupCount}`);
       length = number.length + 1;
       pieces.push(Number(number));
     } else if (name !== undefined) {
       const number = groupNames.get(name);
-      if (number === undefined) throw refuse(`names the group ${name}, which the pattern does not have`);
+      if (number === undefined) throw refuse(`refers to group ${name}, which the pattern does not have`);
       pieces.push(number);
     } else {
       pieces.push(escaped ?? plain ?? "");
