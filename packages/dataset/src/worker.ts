@@ -2,10 +2,10 @@
  * Tasks of this package. The runtime loads them on every kind of executor.
  * @module
  */
-import { offerMlTools } from "./ml/data/task-tools.ts";
+import { registerMlTools } from "./ml/data/task-tools.ts";
 
 export { runRddStage } from "./rdd/run-stage.ts";
 export { runFragment } from "./embedded-engine.ts";
 export { runGraphTask } from "./graph/run-graph-task.ts";
 
-offerMlTools();
+registerMlTools();

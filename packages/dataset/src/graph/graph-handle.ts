@@ -22,7 +22,7 @@ import {
   type StateKey,
 } from "./run-round.ts";
 import { findPaths, pathArgs, type ShortestPathsOptions } from "./shortest-paths.ts";
-import { toolFinder, type TaskTools } from "./task-tools.ts";
+import { graphTools, type TaskTools } from "./task-tools.ts";
 import type { VertexId } from "./vertex-id.ts";
 import type { VertexRow } from "./vertex-part.ts";
 import {
@@ -199,7 +199,7 @@ export class GraphHandle {
   ): Promise<VertexValues<VertexId, unknown>> {
     const parts = await this.#open(options);
     const key = await repeatIfLost(async () => run(await this.#open(options)));
-    const tools = toolFinder();
+    const tools = graphTools.find;
     return parts.vertices.zip(readKept<S>(parts, key)).flatMap(([{ ids }, state]) => {
       const { values, places } = read(state, tools());
       const own = tools().unpackColumn(ids) as ArrayLike<VertexId>;

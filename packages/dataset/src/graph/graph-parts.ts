@@ -8,7 +8,7 @@ import type { Rdd } from "../rdd/rdd.ts";
 import type { TransformationsHandle } from "../rdd/transformations-handle.ts";
 import type { EdgePart, EdgeRow } from "./edge-part.ts";
 import type { PackedColumn } from "./packed-column.ts";
-import { toolFinder } from "./task-tools.ts";
+import { graphTools } from "./task-tools.ts";
 import type { VertexBlock, VertexPart, VertexRow } from "./vertex-part.ts";
 
 /** A graph in partitions that the executor keeps. Each partition of an RDD here has exactly one element. */
@@ -39,7 +39,7 @@ export async function describeParts(
   vertexRows: Rdd<VertexRow> | undefined,
 ): Promise<GraphParts> {
   const { host } = internalsOf(edgeRows);
-  const tools = toolFinder();
+  const tools = graphTools.find;
   const present = await edgeRows.getNumPartitions();
   const partCount = Math.max(1, Math.min(present, host.executor().slotCount * partsPerSlotMax));
   const edges = operate<EdgePart>(withPartitions(edgeRows, present, partCount), () =>
@@ -111,7 +111,7 @@ function withPartitions(rows: Rdd<EdgeRow>, present: number, wanted: number): Rd
 
 /** Returns an RDD of partitions that the executor keeps under a key. It has no lineage, so lost partitions are an error. */
 export function readKept<S>({ host, partCount }: GraphParts, key: string): Rdd<S> {
-  const tools = toolFinder();
+  const tools = graphTools.find;
   const input: Lineage = {
     kind: "operate",
     input: { kind: "rows", partitions: Array.from({ length: partCount }, () => []) },

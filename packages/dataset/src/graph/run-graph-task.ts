@@ -4,10 +4,10 @@ import { withAccumulators } from "../rdd/accumulator.ts";
 import { rowsAt } from "../rdd/stage-access.ts";
 import type { EdgePart } from "./edge-part.ts";
 import { kernels, type AnyKernel, type KernelName } from "./kernels/kernels.ts";
-import { offerTaskTools } from "./task-tools.ts";
+import { registerGraphTools } from "./task-tools.ts";
 import type { VertexPart } from "./vertex-part.ts";
 
-offerTaskTools();
+registerGraphTools();
 
 /** The work of a stage, as plain data. */
 export interface GraphTask {

@@ -1,4 +1,5 @@
 import { DatasetError } from "../base/dataset-error.ts";
+import { createTaskRegistry, type TaskRegistry } from "../base/task-registry.ts";
 import { edgePartOperator } from "./edge-part.ts";
 import { distanceMaps } from "./distance-maps.ts";
 import { unpackColumn } from "./packed-column.ts";
@@ -15,12 +16,10 @@ export interface TaskTools {
   readonly refuseLost: () => never;
 }
 
-/**
- * Functions are sent to workers as text, and a worker on another machine cannot import this file by its path. It has loaded the file with
- * the worker module. So the steps find the functions by a registered symbol on the global object.
- */
-export function offerTaskTools(): void {
-  const tools: TaskTools = {
+export const graphTools: TaskRegistry<TaskTools> = createTaskRegistry("tutti.dataset.graph");
+
+export function registerGraphTools(): void {
+  graphTools.register({
     edgePartOperator,
     endpointsOf,
     vertexBlockOperator,
@@ -28,13 +27,7 @@ export function offerTaskTools(): void {
     unpackColumn,
     distanceMaps,
     refuseLost,
-  };
-  (globalThis as Record<symbol, unknown>)[Symbol.for("tutti.dataset.graph")] = tools;
-}
-
-/** Returns a function that finds the tools in a task. It uses nothing of this file, so that it can travel. */
-export function toolFinder(): () => TaskTools {
-  return () => (globalThis as Record<symbol, unknown>)[Symbol.for("tutti.dataset.graph")] as TaskTools;
+  });
 }
 
 function refuseLost(): never {

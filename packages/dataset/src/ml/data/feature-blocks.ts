@@ -15,7 +15,7 @@ import { featureColumns, featureNames, numberColumn, type FeatureList, type Vect
 import type { KernelArgs, KernelName, KernelResult } from "../kernels/kernels.ts";
 import { emptyFrame } from "./read-moments.ts";
 import type { FitOptions } from "../stage.ts";
-import { toolFinder } from "./task-tools.ts";
+import { mlTools } from "./task-tools.ts";
 
 /** Blocks of numbers in the partitions of an RDD. */
 export interface Blocks {
@@ -97,13 +97,13 @@ function kernelStep(
   name: KernelName,
   args: unknown,
 ): (blocks: Iterable<unknown>, partition: number) => Iterable<unknown> {
-  const tools = toolFinder();
+  const tools = mlTools.find;
   return (own, partition) => tools().runKernel(name, own as readonly unknown[], args, partition) as Iterable<unknown>;
 }
 
 function runnerOf(blocks: Rdd<unknown>, signal: FitOptions["signal"]): Blocks["run"] {
   return async <K extends KernelName>(kernel: K, args: KernelArgs<K>) => {
-    const tools = toolFinder();
+    const tools = mlTools.find;
     const results = blocks.mapPartitionsWithIndex((own, index) => [tools().runKernel(kernel, own, args, index)]);
     return (await results.collect({ signal })) as KernelResult<K>[];
   };
@@ -162,7 +162,7 @@ async function readBlocks(
   const splits = await (selected as unknown as FrameActions).split(signal);
   const { host } = sessionOf(frame);
   const batches = host.createRdd({ kind: "frame", as: "columns", open: () => Promise.resolve(splits) });
-  const tools = toolFinder();
+  const tools = mlTools.find;
   const open = () => tools().blockOperator(names);
   const blocks = (batches as unknown as TransformationsHandle).operate(open) as unknown as Rdd<FeatureBlock>;
   return splits.length < host.slotCount() ? blocks.repartition(host.slotCount()) : blocks;
