@@ -123,8 +123,13 @@ public class Client {
         else old.commitTransaction();
       }
     }
-    var offsets = admin.listConsumerGroupOffsets(topic + "-all").partitionsToOffsetAndMetadata().get();
-    print("offset in a transaction", offsets.get(new TopicPartition(topic, 0)).offset());
+    // Apache Kafka applies the offsets of a transaction after it has acknowledged the commit.
+    long offset = -1;
+    for (long end = System.currentTimeMillis() + WAIT_MS; offset != 5 && System.currentTimeMillis() < end; Thread.sleep(20)) {
+      var offsets = admin.listConsumerGroupOffsets(topic + "-all").partitionsToOffsetAndMetadata().get();
+      offset = offsets.get(new TopicPartition(topic, 0)).offset();
+    }
+    print("offset in a transaction", offset);
     old.beginTransaction();
     old.send(new ProducerRecord<>(out, "of a zombie")).get();
     try (var next = producer("transactional.id", topic)) {

@@ -75,6 +75,10 @@ for finish, offset in ((old.abort_transaction, 3), (old.commit_transaction, 5)):
     old.send(out, finish.__name__.encode())
     old.send_offsets_to_transaction({TopicPartition(topic, 0): OffsetAndMetadata(offset, "", -1)}, topic + "-all")
     finish()
+# Apache Kafka applies the offsets of a transaction after it has acknowledged the commit.
+deadline = time.monotonic() + 20
+while all_records.committed(TopicPartition(topic, 0)) != 5 and time.monotonic() < deadline:
+    time.sleep(0.02)
 print("offset in a transaction:", all_records.committed(TopicPartition(topic, 0)))
 all_records.close()
 old.begin_transaction()

@@ -68,6 +68,8 @@ for (const [end, offset] of [
   await transaction.sendOffsets({ consumerGroupId: `${topic}-all`, topics });
   await transaction[end]();
 }
+// Apache Kafka applies the offsets of a transaction after it has acknowledged the commit.
+await until(async () => (await offsetsOf())[0] === 5);
 console.log(`offset in a transaction: ${(await offsetsOf())[0]}`);
 const zombie = await old.transaction();
 await zombie.send({ topic: out, messages: [{ value: "of a zombie" }] });
