@@ -1,4 +1,5 @@
 import type { Tool } from "./install-tools.ts";
+import { publishedPackages } from "./pack-packages.ts";
 import { scriptOf, suites, type Suite } from "./suites.ts";
 
 /** A step of `.ci/run`. */
@@ -41,6 +42,12 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
   return [
     { name: "tests", group: "quick", commands: [script("test")], tools: ["openssl"] },
     { name: "types", group: "quick", commands: [script("typecheck")] },
+    // The packages need explicit types on their exports (isolatedDeclarations), or the API reference cannot be built.
+    {
+      name: "declarations",
+      group: "quick",
+      commands: publishedPackages().map(({ folder }) => ["tsc", "-p", folder, "--noEmit"]),
+    },
     { name: "lint", group: "quick", commands: [script("lint")] },
     { name: "format", group: "quick", commands: [script("format", "--check")] },
     { name: "tidy", group: "quick", commands: [script("tidy")] },
