@@ -40,7 +40,7 @@ function connected(address: LinkAddress, options: ResolvedLinkOptions, signal?: 
       resolve(socket);
     };
     const readiness = tls === undefined ? "connect" : "secureConnect";
-    const cancelTimeout = host.after(helloTimeoutMs, () => fail(`no connection within ${helloTimeoutMs} ms`));
+    const cancelTimeout = host.after(helloTimeoutMs, () => fail(`connection timed out after ${helloTimeoutMs} ms`));
     socket.on("error", onError);
     socket.on(readiness, onReady);
     signal?.addEventListener("abort", onAbort, { once: true });

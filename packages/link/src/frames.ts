@@ -52,7 +52,7 @@ export function* framesOf(record: Uint8Array): Generator<Uint8Array> {
   for (let offset = 0; offset < record.length;) {
     const start = offset + lengthBytes;
     const end = start <= record.length ? start + view.getUint32(offset) : Number.POSITIVE_INFINITY;
-    if (end > record.length) throw new LinkError("malformed", "a frame exceeds its record");
+    if (end > record.length) throw new LinkError("malformed", "frame length exceeds its record");
     yield new Uint8Array(record.buffer, record.byteOffset + start, end - start);
     offset = end;
   }

@@ -63,7 +63,8 @@ class HelloChannel {
           if (bytes === undefined) return;
           end();
           const message = decodeHello(bytes);
-          if (message.kind === "refusal") reject(new LinkError(message.code, `refused by the peer: ${message.detail}`));
+          if (message.kind === "refusal")
+            reject(new LinkError(message.code, `rejected by the peer: ${message.detail}`));
           else resolve({ bytes, message });
         } catch (thrown) {
           end();
@@ -109,7 +110,7 @@ export async function shakeHands(
   socket.setNoDelay(true);
   const channel = new HelloChannel(socket);
   const cancelTimeout = options.host.after(options.helloTimeoutMs, () => {
-    socket.destroy(new LinkError("silent", `no handshake within ${options.helloTimeoutMs} ms`));
+    socket.destroy(new LinkError("silent", `handshake timed out after ${options.helloTimeoutMs} ms`));
   });
   const ignore = (): void => undefined;
   // Ignore errors between two messages. The socket closes after them, which ends the next `receive`.
@@ -145,7 +146,7 @@ function helloOf({ identity, host }: ResolvedLinkOptions): HelloMessage {
 
 function peerOf(received: ReceivedHello, { identity }: ResolvedLinkOptions): Identity {
   const { message } = received;
-  if (message.kind !== "hello") throw new LinkError("malformed", `a ${message.kind} instead of a hello`);
+  if (message.kind !== "hello") throw new LinkError("malformed", `expected a hello message, got ${message.kind}`);
   const problem = problemBetween(identity, message.identity, message.link);
   if (problem !== undefined) throw problem;
   return message.identity;
@@ -162,7 +163,8 @@ function checkProof(
     secret === undefined
       ? message.kind === "welcome"
       : message.kind === "proof" && sameProof(message.proof, proofOf(secret, side, transcript));
-  if (!isProved) throw new LinkError("wrong-secret", "the peer does not know the secret, or expects one");
+  if (!isProved)
+    throw new LinkError("wrong-secret", "authentication failed: the secrets differ, or only one side has a secret");
 }
 
 async function greet(channel: HelloChannel, options: ResolvedLinkOptions): Promise<Agreement> {

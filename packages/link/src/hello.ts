@@ -46,9 +46,9 @@ export function decodeHello(bytes: Uint8Array): HelloMessage {
   try {
     value = JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("utf8"));
   } catch (cause) {
-    throw new LinkError("malformed", "a hello that is not JSON", { cause });
+    throw new LinkError("malformed", "malformed hello message: invalid JSON", { cause });
   }
-  if (!isHelloMessage(value)) throw new LinkError("malformed", "a hello without its fields");
+  if (!isHelloMessage(value)) throw new LinkError("malformed", "malformed hello message: missing fields");
   return value;
 }
 
@@ -90,19 +90,26 @@ function isIdentity(value: unknown): value is Identity {
 
 /** Returns why two peers cannot communicate; undefined if they can. */
 export function problemBetween(own: Identity, peer: Identity, peerLink: number): LinkError | undefined {
-  if (peerLink !== linkVersion) return new LinkError("wrong-version", `link version ${peerLink}, not ${linkVersion}`);
+  if (peerLink !== linkVersion)
+    return new LinkError("wrong-version", `unsupported link version ${peerLink}, expected ${linkVersion}`);
   if (own.protocol !== peer.protocol) {
-    return new LinkError("wrong-protocol", `${peer.node} speaks ${peer.protocol}, not ${own.protocol}`);
+    return new LinkError(
+      "wrong-protocol",
+      `protocol mismatch: ${peer.node} uses ${peer.protocol}, expected ${own.protocol}`,
+    );
   }
   const spoken = Math.min(own.version, peer.version);
   if (spoken < (own.oldestVersion ?? own.version) || spoken < (peer.oldestVersion ?? peer.version)) {
     return new LinkError(
       "wrong-version",
-      `${peer.node} has version ${peer.version} of ${own.protocol}, not ${own.version}`,
+      `version mismatch: ${peer.node} uses version ${peer.version} of ${own.protocol}, expected ${own.version}`,
     );
   }
   if (own.cluster !== "" && peer.cluster !== "" && own.cluster !== peer.cluster) {
-    return new LinkError("wrong-cluster", `${peer.node} belongs to cluster ${peer.cluster}, not to ${own.cluster}`);
+    return new LinkError(
+      "wrong-cluster",
+      `cluster mismatch: ${peer.node} belongs to cluster ${peer.cluster}, expected ${own.cluster}`,
+    );
   }
   return undefined;
 }

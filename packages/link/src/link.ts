@@ -109,12 +109,15 @@ export class SocketLink implements Link {
     if (this.#downReason !== undefined || this.#isClosing) return;
     const { frameBytesMax, unsentBytesMax } = this.#options;
     if (frame.length > frameBytesMax) {
-      throw new LinkError("frame-too-large", `a frame of ${frame.length} bytes is above ${frameBytesMax}`);
+      throw new LinkError("frame-too-large", `frame of ${frame.length} bytes exceeds the limit of ${frameBytesMax}`);
     }
     this.#frames.push(frame);
     this.#queuedBytes += framedBytes(frame);
     if (this.unsentBytes > unsentBytesMax) {
-      const reason = new LinkError("overflow", `${this.unsentBytes} bytes wait for ${this.peer.node}`);
+      const reason = new LinkError(
+        "overflow",
+        `send buffer overflow: ${this.unsentBytes} unsent bytes for ${this.peer.node}`,
+      );
       this.#frames = [];
       queueMicrotask(() => this.destroy(reason));
       return;
@@ -133,7 +136,7 @@ export class SocketLink implements Link {
     // The other side also closes. If it does not, the link ends with `silent`.
   }
 
-  destroy(reason: LinkError = new LinkError("closed", "the link was closed here")): void {
+  destroy(reason: LinkError = new LinkError("closed", "the link was closed locally")): void {
     if (this.#downReason !== undefined) return;
     this.#downReason = reason;
     this.#stopBeats();
@@ -203,10 +206,10 @@ export class SocketLink implements Link {
     const open = this.#reader.openBytes;
     this.#openMs = open === undefined ? 0 : this.#openMs + passedMs;
     if (this.#silentMs >= silenceMs) {
-      this.destroy(new LinkError("silent", `nothing came from ${this.peer.node} for ${silenceMs} ms`));
+      this.destroy(new LinkError("silent", `no data received from ${this.peer.node} for ${silenceMs} ms`));
     } else if (open !== undefined && this.#openMs >= silenceMs + open / openBytesPerMs) {
       // Heartbeats still arrive, but are read as parts of this record.
-      this.destroy(new LinkError("silent", `a record of ${open} bytes from ${this.peer.node} does not end`));
+      this.destroy(new LinkError("silent", `timed out receiving a record of ${open} bytes from ${this.peer.node}`));
     } else if (this.#quietMs >= heartbeatMs) {
       this.#write(heartbeat);
     }

@@ -30,7 +30,7 @@ export async function listenForLinks(address: LinkAddress, options: ListenOption
     const remoteName = `${socket.remoteAddress}:${socket.remotePort}`;
     if (pending.size >= pendingMax) {
       socket.destroy();
-      onFailure?.(new LinkError("refused", `${pendingMax} handshakes are in progress`), remoteName);
+      onFailure?.(new LinkError("refused", `too many pending handshakes (limit ${pendingMax})`), remoteName);
       return;
     }
     pending.add(socket);

@@ -61,7 +61,7 @@ export class RecordReader {
     const head = this.#take(headBytes);
     const length = new DataView(head.buffer, head.byteOffset, lengthBytes).getUint32(0);
     if (length > this.#recordBytesMax) {
-      throw new LinkError("frame-too-large", `a record of ${length} bytes is above ${this.#recordBytesMax}`);
+      throw new LinkError("frame-too-large", `record of ${length} bytes exceeds the limit of ${this.#recordBytesMax}`);
     }
     const check = this.#seal.open(head.subarray(lengthBytes), length);
     const isWhole = (this.#chunks[0]?.length ?? 0) >= length;

@@ -52,7 +52,7 @@ export function createChecksumSeal(): RecordSeal {
         take: checksum.take,
         end() {
           if (checksum.end().equals(tag)) return;
-          throw new LinkError("malformed", "the checksum of a record is wrong");
+          throw new LinkError("malformed", "record checksum mismatch");
         },
       };
     },
@@ -108,7 +108,7 @@ export function createKeyedSeal(key: Uint8Array): RecordSeal {
         take: (part) => void cipher.setAAD(part),
         end() {
           if (timingSafeEqual(tagOf(cipher), tag)) return;
-          throw new LinkError("malformed", "the tag of a record is wrong");
+          throw new LinkError("malformed", "invalid authentication tag of a record");
         },
       };
     },

@@ -36,7 +36,7 @@ test("a full disk refuses records, and keeps those before and after", async () =
   ]);
   server.faults.setDiskFull(true);
   await server.close();
-  expect(warnings).toContainEqual(expect.stringContaining("out-0 could not be closed well"));
+  expect(warnings).toContainEqual(expect.stringContaining("failed to close out-0"));
 });
 
 test("a consumer whose session ends joins again", async () => {

@@ -103,5 +103,7 @@ function refuseImpossibleTimes<Input, Output>(operation: Operation<Input, Output
   const { process, calledAt } = operation;
   const returnedAt = isFinished(operation) ? operation.returnedAt : calledAt;
   if (returnedAt >= calledAt) return;
-  throw new RangeError(`an operation of process ${process} is called at ${calledAt} and returns at ${returnedAt}`);
+  throw new RangeError(
+    `returnedAt must not be before calledAt, got ${returnedAt} and ${calledAt} for an operation of process ${process}`,
+  );
 }

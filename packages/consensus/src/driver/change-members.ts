@@ -10,9 +10,9 @@ export function problemsOfMembers({ voters, observers }: Members, memberMax: num
   const all = [...voters, ...observers];
   const problems = all
     .filter((member) => !Number.isSafeInteger(member) || member < 1 || member > memberMax)
-    .map((member) => `member ${member} is not an integer from 1 to ${memberMax}`);
-  if (voters.length === 0) problems.push("there are no voters");
-  if (new Set(all).size !== all.length) problems.push(`members ${all.join(", ")} are not distinct`);
+    .map((member) => `member id must be an integer from 1 to ${memberMax}, got ${member}`);
+  if (voters.length === 0) problems.push("voters must not be empty");
+  if (new Set(all).size !== all.length) problems.push(`members must be distinct, got ${all.join(", ")}`);
   return problems;
 }
 

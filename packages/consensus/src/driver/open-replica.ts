@@ -155,13 +155,13 @@ function parseOptions(options: ReplicaOptions): DriverSettings {
   const problems: string[] = [];
   const all = [...members.voters, ...members.observers];
   problems.push(...problemsOfMembers(members, options.protocol.capabilities.memberMax));
-  if (!all.includes(id)) problems.push(`id ${id} is not among the members ${all.join(", ")}`);
-  if (!(tickMs > 0)) problems.push(`tickMs is ${tickMs}, not above 0`);
-  if (!(snapshotEntries >= 1)) problems.push(`snapshotEntries is ${snapshotEntries}, not at least 1`);
-  if (!(snapshotBytes >= 1)) problems.push(`snapshotBytes is ${snapshotBytes}, not at least 1`);
-  if (!(requestBytesMax >= 0)) problems.push(`requestBytesMax is ${requestBytesMax}, not at least 0`);
+  if (!all.includes(id)) problems.push(`id must be one of the members ${all.join(", ")}, got ${id}`);
+  if (!(tickMs > 0)) problems.push(`tickMs must be positive, got ${tickMs}`);
+  if (!(snapshotEntries >= 1)) problems.push(`snapshotEntries must be at least 1, got ${snapshotEntries}`);
+  if (!(snapshotBytes >= 1)) problems.push(`snapshotBytes must be at least 1, got ${snapshotBytes}`);
+  if (!(requestBytesMax >= 0)) problems.push(`requestBytesMax must be non-negative, got ${requestBytesMax}`);
   if (options.machine.needsPrimaryOrder === true && !options.protocol.capabilities.primaryOrder) {
-    problems.push(`the machine needs primary order, which ${options.protocol.name} does not have`);
+    problems.push(`the machine requires primary order, which ${options.protocol.name} does not provide`);
   }
   if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
   return { members, tickMs, snapshotEntries, snapshotBytes, requestBytesMax, clock: options.clock ?? processClock };

@@ -110,7 +110,10 @@ export function slotPaxos(options: Partial<SlotPaxosOptions> = {}): Protocol {
     capabilities: { primaryOrder: false, memberMax: ballotMemberMax },
     create: (context) => {
       if (context.recovered.log.entries.length > 0) {
-        throw new ConsensusError("storage-foreign", "the directory holds the log of another protocol, not slots");
+        throw new ConsensusError(
+          "storage-foreign",
+          "the directory contains the log of another protocol, not of slot-paxos",
+        );
       }
       return createSlotPaxosCore({ ...context, slotPaxos: settings });
     },
@@ -119,13 +122,14 @@ export function slotPaxos(options: Partial<SlotPaxosOptions> = {}): Protocol {
 
 function refuseSlots({ recovered }: ProtocolContext, name: string): void {
   if (recovered.log.slots === undefined) return;
-  throw new ConsensusError("storage-foreign", `the directory holds slots of slot-paxos, not a log of ${name}`);
+  throw new ConsensusError("storage-foreign", `the directory contains a log of slot-paxos, not of ${name}`);
 }
 
 function parseSettings(options: Partial<ZabOptions>): ZabOptions {
   const settings: ZabOptions = { ...zabDefaults, ...options };
   const problems = problemsOf(settings);
-  if (settings.counterLimit > 0xffff_ffff) problems.push(`counterLimit is ${settings.counterLimit}, above 4294967295`);
+  if (settings.counterLimit > 0xffff_ffff)
+    problems.push(`counterLimit must be at most 4294967295, got ${settings.counterLimit}`);
   if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
   return settings;
 }
@@ -136,10 +140,10 @@ function problemsOf(settings: SlotPaxosOptions): string[] {
     if (typeof value !== "number") continue;
     const least = name === "retainedEntriesMax" || name === "retainedBytesMax" ? 0 : 1;
     if (!Number.isSafeInteger(value) || value < least)
-      problems.push(`${name} is ${value}, not an integer from ${least}`);
+      problems.push(`${name} must be an integer of at least ${least}, got ${value}`);
   }
   if (settings.silenceTicks <= settings.pingTicks) {
-    problems.push(`silenceTicks (${settings.silenceTicks}) is not larger than pingTicks (${settings.pingTicks})`);
+    problems.push(`silenceTicks must be greater than pingTicks (${settings.pingTicks}), got ${settings.silenceTicks}`);
   }
   return problems;
 }

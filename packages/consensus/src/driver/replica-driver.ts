@@ -193,14 +193,18 @@ export class ReplicaDriver implements Replica {
   async #propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
     if (request.length > this.#settings.requestBytesMax) {
       const limit = this.#settings.requestBytesMax;
-      throw new ConsensusError("proposal-too-large", `${request.length} bytes are above the limit of ${limit}`);
+      throw new ConsensusError(
+        "proposal-too-large",
+        `request of ${request.length} bytes exceeds requestBytesMax (${limit})`,
+      );
     }
     const given = options.request ?? { client: this.#client, sequence: (this.#sequence += 1) };
     // The log stores an unsigned 64-bit client. Convert it first, so that it stays the same.
     const name = { client: BigInt.asUintN(64, given.client), sequence: given.sequence };
-    if (name.client === unnamedClient) throw new ConsensusError("invalid-options", "client 0 is reserved");
+    if (name.client === unnamedClient)
+      throw new ConsensusError("invalid-options", "request.client must not be 0, which is reserved");
     if (!Number.isSafeInteger(name.sequence) || name.sequence < 1) {
-      throw new ConsensusError("invalid-options", `sequence ${name.sequence} is not a positive integer`);
+      throw new ConsensusError("invalid-options", `request.sequence must be a positive integer, got ${name.sequence}`);
     }
     const known = this.#table.lookup(name.client, name.sequence);
     if (known !== undefined && this.#error === undefined) return resultOf(known);
@@ -214,7 +218,9 @@ export class ReplicaDriver implements Replica {
     };
     return this.#wait<ProposeResult>({ ...options, maybeApplied: true }, end, (waiting) => {
       if (this.#byKey.has(requestKey(made))) {
-        waiting.reject(new ConsensusError("overloaded", `request ${requestKey(made)} is already in progress here`));
+        waiting.reject(
+          new ConsensusError("overloaded", `request ${requestKey(made)} is already in flight on this replica`),
+        );
         return;
       }
       const open: OpenProposal = { ...waiting, request: made, answer: undefined, answeredAt: undefined };
@@ -228,7 +234,10 @@ export class ReplicaDriver implements Replica {
   submit(request: Uint8Array): boolean {
     const limit = this.#settings.requestBytesMax;
     if (request.length > limit) {
-      throw new ConsensusError("proposal-too-large", `${request.length} bytes are above the limit of ${limit}`);
+      throw new ConsensusError(
+        "proposal-too-large",
+        `request of ${request.length} bytes exceeds requestBytesMax (${limit})`,
+      );
     }
     if (this.#error !== undefined || !this.#core.isInStep) return false;
     this.#counts.proposed += 1;
@@ -243,7 +252,7 @@ export class ReplicaDriver implements Replica {
   async read<Result>(query: () => Result, options: CallOptions = {}): Promise<Result> {
     checkReadOptions(options);
     if (this.#reads.size >= openReadsMax) {
-      throw new ConsensusError("overloaded", `${openReadsMax} reads are open at this replica`);
+      throw new ConsensusError("overloaded", `too many pending reads on this replica (limit ${openReadsMax})`);
     }
     const read = (this.#calls += 1);
     await this.#wait<void>(
@@ -484,7 +493,7 @@ export class ReplicaDriver implements Replica {
       this.#counts.lost += 1;
       const key = requestKey(open.request);
       const code = outcome.reason === "overloaded" ? "overloaded" : "proposal-lost";
-      open.reject(new ConsensusError(code, `request ${key} is lost (${outcome.reason}) and will never be applied`));
+      open.reject(new ConsensusError(code, `request ${key} was lost (${outcome.reason}) and will never be applied`));
     } else if (open.answer !== undefined) {
       end(open, open.answer);
     }
@@ -575,14 +584,17 @@ export class ReplicaDriver implements Replica {
 
 function resultOf(known: Answer | "expired"): ProposeResult {
   if (known === "expired") {
-    throw new ConsensusError("proposal-expired", "the answer to this request is no longer kept", {
+    throw new ConsensusError("proposal-expired", "the result of this request has expired", {
       maybeApplied: true,
     });
   }
   const { position, rejected, answer, thrown } = known;
   if (rejected) {
     const why = thrown === undefined ? "" : `: ${messageOf(thrown)}`;
-    throw new ConsensusError("proposal-rejected", `the machine refused the request${why}`, { answer, cause: thrown });
+    throw new ConsensusError("proposal-rejected", `the state machine rejected the request${why}`, {
+      answer,
+      cause: thrown,
+    });
   }
   return { position, answer };
 }

@@ -61,10 +61,7 @@ export async function seedStorage(options: SeedOptions): Promise<void> {
 
 async function seed(disk: Disk, id: NodeId, chunks: Iterable<Uint8Array>): Promise<void> {
   if ((await disk.list()).length > 0) {
-    throw new ConsensusError(
-      "storage-foreign",
-      "the directory is not empty: only an empty directory can get an initial state",
-    );
+    throw new ConsensusError("storage-foreign", "cannot seed the storage: the directory is not empty");
   }
   const wal = await openWal({ disk, node: id });
   try {

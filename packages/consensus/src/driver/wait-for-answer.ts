@@ -37,7 +37,7 @@ export async function waitForAnswer<Value>(
 ): Promise<Value> {
   const stopped = stoppedBy();
   if (stopped !== undefined) throw stopped;
-  if (signal?.aborted === true) throw new ConsensusError("canceled", "the call was canceled before it began");
+  if (signal?.aborted === true) throw new ConsensusError("canceled", "the call was canceled before it started");
   const linked = linkSignals([signal, closing]);
   let cancelTimeout: (() => void) | undefined;
   try {
@@ -54,7 +54,7 @@ export async function waitForAnswer<Value>(
       });
       if (timeoutMs !== undefined) {
         cancelTimeout = clock.after(timeoutMs, () => {
-          reject(new ConsensusError("timeout", `no answer within ${timeoutMs} ms`, { maybeApplied }));
+          reject(new ConsensusError("timeout", `the call timed out after ${timeoutMs} ms`, { maybeApplied }));
         });
       }
       begin({ resolve, reject });

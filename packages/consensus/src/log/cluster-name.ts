@@ -17,7 +17,7 @@ export async function checkCluster(disk: Disk, cluster: string | undefined): Pro
   const bytes = await disk.read(fileName);
   const known = bytes === undefined ? "" : new TextDecoder().decode(bytes);
   if (bytes !== undefined && known !== cluster) {
-    const wanted = cluster === "" ? "one without a name" : JSON.stringify(cluster);
+    const wanted = cluster === "" ? "an unnamed ensemble" : JSON.stringify(cluster);
     throw new ConsensusError(
       "storage-foreign",
       `the directory belongs to the ensemble ${JSON.stringify(known)}, not to ${wanted}: use the right directory, or give the right name`,

@@ -95,7 +95,7 @@ async function loadChain(
     const bytes = await disk.read(segmentName(number));
     const header = bytes === undefined ? undefined : decodeSegmentHeader(bytes);
     if (bytes === undefined || header === undefined || header.number !== number) {
-      damage.push(`the header of ${segmentName(number)} does not verify`);
+      damage.push(`the header of ${segmentName(number)} is corrupt`);
       if (wanted !== undefined) break;
       continue;
     }
@@ -117,7 +117,7 @@ async function loadSnapshots(disk: Disk, names: readonly string[], damage: strin
     const bytes = await disk.read(name);
     const snapshot = bytes === undefined ? undefined : decodeSnapshot(bytes);
     if (snapshot?.position === position) found.push(snapshot);
-    else damage.push(`${name} does not verify`);
+    else damage.push(`${name} is corrupt`);
   }
   return found;
 }
@@ -155,7 +155,7 @@ function replayChain(chain: readonly Loaded[], blank: Epochs, damage: string[]):
       offset === endBytes ? undefined : { segment: header.number, offset, bytes: copyBytes(bytes, offset, endBytes) };
     replay.tornBytes += content.tornBytes;
     if (follows && !content.damaged) continue;
-    damage.push(`${segmentName(header.number)} does not verify at byte ${content.endBytes}`);
+    damage.push(`${segmentName(header.number)} is corrupt at byte ${content.endBytes}`);
     break;
   }
   return { ...replay, tail };
@@ -209,7 +209,7 @@ function assemble(replay: Replay, snapshots: readonly Snapshot[], damage: string
   const end = entries.at(-1)?.zxid ?? base;
   const newest = snapshots.at(-1) ?? emptySnapshot;
   const fitting = [emptySnapshot, ...snapshots].findLast(({ position }) => position >= base && position <= end);
-  if (fitting === undefined) damage.push("no snapshot that verifies meets the log");
+  if (fitting === undefined) damage.push("no valid snapshot connects to the log");
   const epochs = damage.length === 0 ? replay.epochs : withoutVote(replay.epochs);
   if (fitting === undefined || (damage.length > 0 && newest.position > end)) {
     return { log: { snapshot: newest, base: newest.position, entries: [] }, epochs };
@@ -240,7 +240,7 @@ function assembleSlots(
   damage: string[],
 ): RecoveredState {
   const newest = snapshots.at(-1) ?? emptySnapshot;
-  if (newest.position < base) damage.push("no snapshot that verifies meets the log");
+  if (newest.position < base) damage.push("no valid snapshot connects to the log");
   const snapshot = newest;
   const { position } = snapshot;
   if (damage.length > 0) {

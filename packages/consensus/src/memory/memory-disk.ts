@@ -47,7 +47,7 @@ export function createMemoryDisk(): Disk {
     },
     rename: async (source, target) => {
       const file = files.get(source);
-      if (file === undefined) throw new Error(`there is no file ${source} to rename`);
+      if (file === undefined) throw new Error(`cannot rename ${source}: no such file`);
       files.delete(source);
       files.set(target, file);
     },

@@ -41,6 +41,6 @@ export async function lockDirectory(directory: string): Promise<DiskLock> {
 }
 
 function refusalOf(directory: string, owner: Rival | undefined): ConsensusError {
-  const remedy = "stop it first, or give each its own directory";
-  return new ConsensusError("storage-in-use", `${directory} belongs to ${owner?.name}: ${remedy}`);
+  const remedy = "stop that process, or use another directory";
+  return new ConsensusError("storage-in-use", `${directory} is locked by ${owner?.name}: ${remedy}`);
 }

@@ -42,12 +42,12 @@ export class FragmentJoiner {
     const part = frame.subarray(1);
     if (mark === wholeMark && this.#parts.length === 0) return part;
     if (mark !== moreMark && (mark !== lastMark || this.#parts.length === 0)) {
-      throw malformed(`a fragment with mark ${mark} after ${this.#parts.length} others`);
+      throw malformed(`unexpected fragment mark ${mark} after ${this.#parts.length} fragments`);
     }
     this.#parts.push(part);
     this.#bytes += part.length;
     if (this.#bytes > this.#messageBytesMax) {
-      throw malformed(`a message of more than ${this.#messageBytesMax} bytes`);
+      throw malformed(`message exceeds the limit of ${this.#messageBytesMax} bytes`);
     }
     if (mark === moreMark) return undefined;
     const message = new Uint8Array(this.#bytes);

@@ -145,12 +145,12 @@ const optionNames: OptionNames<TcpTransportOptions> = {
 
 function checkValues({ id, listen, secret, tls, isNetworkTrusted = false }: TcpTransportOptions): void {
   const problems: string[] = [];
-  if (!Number.isSafeInteger(id) || id < 1) problems.push(`id ${id} is not a positive integer`);
+  if (!Number.isSafeInteger(id) || id < 1) problems.push(`id must be a positive integer, got ${id}`);
   if (secret !== undefined && secret.length < secretBytesMin) {
-    problems.push(`the secret has ${secret.length} bytes, fewer than ${secretBytesMin}`);
+    problems.push(`secret must be at least ${secretBytesMin} bytes, got ${secret.length}`);
   }
   if (secret === undefined && tls === undefined && !isNetworkTrusted && !isLoopback(listen.host)) {
-    problems.push(`${listen.host} is not loopback: give a secret, TLS, or isNetworkTrusted`);
+    problems.push(`listening on the non-loopback address ${listen.host} requires secret, tls or isNetworkTrusted`);
   }
   if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
 }
@@ -203,7 +203,7 @@ class LinkHub implements Transport, TransportPort {
         const peer = Number(node);
         if (this.#listener === undefined) return "not ready yet";
         if (!Number.isSafeInteger(peer) || peer < 1 || peer === this.#options.id)
-          return `${node} is not another member`;
+          return `${node} is not a valid peer id`;
         return this.#refusalOf(peer);
       },
       onLink: (link) => void this.#add(Number(link.peer.node), link),
@@ -220,16 +220,19 @@ class LinkHub implements Transport, TransportPort {
   #refusalOf(peer: NodeId): string | undefined {
     if (this.#peers.has(peer)) {
       const isOurs = peer < this.#options.id && this.#links.has(peer);
-      return isOurs ? `${this.#options.id} dials ${peer}` : undefined;
+      return isOurs ? `duplicate link: member ${this.#options.id} already has a link to ${peer}` : undefined;
     }
     let guests = 0;
     for (const member of this.#links.keys()) if (!this.#peers.has(member)) guests += 1;
-    return guests < guestsMax ? undefined : `there are already ${guestsMax} links to unknown members`;
+    return guests < guestsMax ? undefined : `too many links from unknown members (limit ${guestsMax})`;
   }
 
   attach(id: NodeId, peers: readonly NodeId[], listener: TransportListener): TransportPort {
     if (id !== this.#options.id) {
-      throw new ConsensusError("invalid-options", `the transport of member ${this.#options.id} was given to ${id}`);
+      throw new ConsensusError(
+        "invalid-options",
+        `the transport of member ${this.#options.id} cannot be attached to member ${id}`,
+      );
     }
     this.#listener = listener;
     this.setPeers(peers);
@@ -255,7 +258,7 @@ class LinkHub implements Transport, TransportPort {
       // upgraded.
       const reason = new LinkError(
         "wrong-version",
-        `member ${peer} is too old to understand ${message.kind}; upgrade it`,
+        `member ${peer} does not support ${message.kind} messages; upgrade it`,
       );
       queueMicrotask(() => current.link.destroy(reason));
       return;
@@ -263,7 +266,10 @@ class LinkHub implements Transport, TransportPort {
     const bytes = encodeMessage(message, wholeMark);
     if (message.kind === "snap" || message.kind === "state") current.snapshotBytes += bytes.length;
     else if (current.link.unsentBytes - current.snapshotBytes > this.#unsentBytesMax) {
-      const reason = new LinkError("overflow", `more than ${this.#unsentBytesMax} bytes wait for member ${peer}`);
+      const reason = new LinkError(
+        "overflow",
+        `send buffer overflow: more than ${this.#unsentBytesMax} unsent bytes for member ${peer}`,
+      );
       queueMicrotask(() => current.link.destroy(reason));
       return;
     }

@@ -37,7 +37,7 @@ export async function replayScenario(scenario: Scenario, options: ReplayOptions 
   const { level, protocol, seed, voters, observers, durationMs } = scenario;
   const plant = (level === "A" ? plantedFaults : stackFaults).find(({ name }) => name === scenario.plant);
   if (scenario.plant !== undefined && plant === undefined) {
-    throw new RangeError(`there is no planted fault ${scenario.plant} at level ${level}`);
+    throw new RangeError(`unknown planted fault ${scenario.plant} at level ${level}`);
   }
   const planted = plant === undefined ? {} : { plant };
   const shared = { protocol, seed, voters, observers, durationMs, script: scenario, ...options, ...planted };

@@ -319,7 +319,7 @@ export function createSimDisk(options: SimDiskOptions = {}): SimDisk {
     rename: async (source, target) => {
       begin();
       const content = names.get(source);
-      if (content === undefined) throw new Error(`there is no file ${source} to rename`);
+      if (content === undefined) throw new Error(`cannot rename ${source}: no such file`);
       names.delete(source);
       names.set(target, content);
       await during("rename", target);
@@ -339,7 +339,7 @@ export function createSimDisk(options: SimDiskOptions = {}): SimDisk {
 }
 
 function readOnly(names: ReadonlyMap<string, Content>): Disk {
-  const refuse = (): Promise<never> => Promise.reject(new Error("what is durable is only looked at"));
+  const refuse = (): Promise<never> => Promise.reject(new Error("the durable view of a disk is read-only"));
   const files = new Map([...names].map(([name, content]) => [name, content.durable.slice(0, content.durableLength)]));
   return {
     list: async () => [...files.keys()],

@@ -198,7 +198,7 @@ class World implements SimWorld {
 
   host(id: NodeId): SimHost {
     const host = this.#hosts.get(id);
-    if (host === undefined) throw new RangeError(`there is no machine ${id}, only ${this.ids.join(", ")}`);
+    if (host === undefined) throw new RangeError(`id must be one of ${this.ids.join(", ")}, got ${id}`);
     return host;
   }
 

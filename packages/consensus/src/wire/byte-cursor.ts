@@ -100,7 +100,7 @@ export class ByteReader {
 
   count(): number {
     const value = this.#view.getFloat64(this.#take(8), true);
-    if (!Number.isSafeInteger(value)) throw malformed(`${value} is not a count`);
+    if (!Number.isSafeInteger(value)) throw malformed(`invalid count ${value}`);
     return value;
   }
 
@@ -117,12 +117,12 @@ export class ByteReader {
 
   end(): void {
     const left = this.#bytes.length - this.#offset;
-    if (left > 0) throw malformed(`${left} bytes follow the end`);
+    if (left > 0) throw malformed(`${left} trailing bytes after the message`);
   }
 
   #take(length: number): number {
     const start = this.#offset;
-    if (start + length > this.#bytes.length) throw malformed("the message ends early");
+    if (start + length > this.#bytes.length) throw malformed("truncated message");
     this.#offset = start + length;
     return start;
   }

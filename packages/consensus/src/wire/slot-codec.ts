@@ -156,7 +156,7 @@ export function decodeSlotMessage(bytes: Uint8Array): SlotMessage {
   const reader = new ByteReader(bytes);
   const number = reader.byte();
   const kind = kindOf.get(number);
-  if (kind === undefined) throw malformed(`there is no message of kind ${number}`);
+  if (kind === undefined) throw malformed(`unknown message kind ${number}`);
   const message = read(reader, kind);
   reader.end();
   return message;
@@ -215,7 +215,7 @@ function readRecord(reader: ByteReader): AcceptedEntry | undefined {
 function readEntry(reader: ByteReader): Entry {
   const [zxid, mark] = [reader.long(), reader.byte()];
   const kind = entryKinds[mark % withMembers];
-  if (kind === undefined || mark >= 2 * withMembers) throw malformed(`there is no entry of kind ${mark}`);
+  if (kind === undefined || mark >= 2 * withMembers) throw malformed(`unknown entry kind ${mark}`);
   const [client, sequence] = [reader.long(), reader.count()];
   const change = mark < withMembers ? {} : { configuration: readConfiguration(reader) };
   return { zxid, kind, client, sequence, ...change, payload: reader.rest() };

@@ -250,7 +250,7 @@ export function decodeZabMessage(bytes: Uint8Array): ZabMessage {
   const number = reader.byte();
   if (number === requestOfMembers) return readRequestOfMembers(reader);
   const kind = kindOf.get(number);
-  if (kind === undefined) throw malformed(`there is no message of kind ${number}`);
+  if (kind === undefined) throw malformed(`unknown message kind ${number}`);
   const message = readMessage(reader, kind);
   reader.end();
   return message;
@@ -270,7 +270,7 @@ function readRequestOfMembers(reader: ByteReader): ZabMessage {
 
 export function readIds(reader: ByteReader): readonly NodeId[] {
   const count = reader.count();
-  if (count < 0 || count * 8 > reader.left) throw malformed(`${count} members do not fit into the message`);
+  if (count < 0 || count * 8 > reader.left) throw malformed(`member count ${count} exceeds the size of the message`);
   return Array.from({ length: count }, () => reader.count());
 }
 
@@ -286,7 +286,7 @@ export function readLogged(reader: ByteReader): LoggedConfiguration {
 
 function readHeartbeat(reader: ByteReader): Heartbeat {
   const [round, isAnswer, state] = [reader.count(), reader.flag(), states[reader.byte()]];
-  if (state === undefined) throw malformed("a heartbeat from a member in no known state");
+  if (state === undefined) throw malformed("unknown member state in a heartbeat");
   const [settled, connected, zxid, epoch] = [reader.flag(), reader.flag(), reader.long(), reader.count()];
   const mark = reader.byte();
   const [voting, electable] = [mark === 1 || mark === votesOnly, mark === 1];
@@ -296,7 +296,7 @@ function readHeartbeat(reader: ByteReader): Heartbeat {
 
 function readNotification(reader: ByteReader): Notification {
   const state = states[reader.byte()];
-  if (state === undefined) throw malformed("a vote from a member in no known state");
+  if (state === undefined) throw malformed("unknown member state in a vote");
   return {
     kind: "notification",
     state,
@@ -374,7 +374,7 @@ function readEntry(reader: ByteReader): Entry {
   const zxid = reader.long();
   const mark = reader.byte();
   const kind = entryKinds[mark % withConfiguration];
-  if (kind === undefined || mark >= 2 * withConfiguration) throw malformed(`there is no entry of kind ${mark}`);
+  if (kind === undefined || mark >= 2 * withConfiguration) throw malformed(`unknown entry kind ${mark}`);
   const [client, sequence] = [reader.long(), reader.count()];
   const change = mark < withConfiguration ? {} : { configuration: readConfiguration(reader) };
   return { zxid, kind, client, sequence, ...change, payload: reader.rest() };

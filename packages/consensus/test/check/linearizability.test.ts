@@ -151,7 +151,7 @@ test("a search that reaches its limit returns unknown", () => {
 
 test("an operation that returns before its call is refused, and the error names its process", () => {
   expect(() => checkLinearizability(registerModel(0), [write(7, 1, 5, 4)])).toThrow(
-    /process 7 is called at 5 and returns at 4/,
+    /got 4 and 5 for an operation of process 7/,
   );
 });
 

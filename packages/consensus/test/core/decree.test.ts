@@ -150,6 +150,6 @@ describe("a decree in memory", () => {
 
   test("a node that is not a member has no proposer", () => {
     const decree = createDecree<string>({ members: [1, 2, 3] });
-    expect(() => decree.proposer(9)).toThrow("9 is not one of the members 1, 2, 3");
+    expect(() => decree.proposer(9)).toThrow("id must be one of the members 1, 2, 3, got 9");
   });
 });

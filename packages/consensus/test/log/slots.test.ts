@@ -174,7 +174,7 @@ describe("slots in the log", () => {
     const [name = ""] = (await disk.list()).filter((one) => one.startsWith("log-"));
     disk.flipBit(name, 200 * 8);
     const { recovered, report } = await open(disk);
-    expect(report.damage).toMatch(/does not verify/);
+    expect(report.damage).toMatch(/is corrupt/);
     expect(recovered.epochs.voting).toBe(false);
     expect(recovered.log.slots).toBeUndefined();
     expect(recovered.log.snapshot.position).toBe(0n);

@@ -266,7 +266,7 @@ describe("a flipped bit", () => {
     await wal.close();
     disk.flipBit(segmentName(1), 8);
     const { recovered, report } = await open(disk);
-    expect(report.damage).toContain("the header of log-0000000001 does not verify");
+    expect(report.damage).toContain("the header of log-0000000001 is corrupt");
     expect(recovered.epochs.voting).toBe(false);
     // A member that has accepted an epoch does not take part in a first start.
     expect(recovered.epochs.accepted).toBeGreaterThan(0);

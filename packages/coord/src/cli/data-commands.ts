@@ -64,7 +64,7 @@ export async function runImport(given: readonly string[], print: Print): Promise
 async function fetchSnapshot(admin: string, authorization: string): Promise<Response> {
   const response = await fetch(new URL("/commands/snapshot", admin), { headers: { authorization } }).catch(
     (cause: unknown) => {
-      throw new CoordError("connection-lost", `${admin} does not respond`, { cause });
+      throw new CoordError("connection-lost", `no response from ${admin}`, { cause });
     },
   );
   if (response.ok) return response;

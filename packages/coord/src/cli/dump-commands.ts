@@ -80,7 +80,7 @@ them. If a node is not readable, the dump has all others, and the command ends w
     if (ephemeralCount > 0) io.print(`${ephemeralCount} ephemeral nodes left out\n`);
     const [path] = unreadable;
     if (path === undefined) return;
-    const message = `the dump lacks ${unreadable.length} nodes that are not readable, and what is below them: ${path}`;
+    const message = `the dump omits unreadable nodes (${unreadable.length}) and their descendants: ${path}`;
     throw new CoordError("no-auth", `${message}${unreadable.length > 1 ? " …" : ""}; use --auth`, { path });
   },
 };
@@ -89,7 +89,7 @@ function parsedLine(line: string, number: number): unknown {
   try {
     return JSON.parse(line);
   } catch (cause) {
-    throw new CoordError("malformed-record", `line ${number} of the dump is not JSON`, { cause });
+    throw new CoordError("malformed-record", `line ${number} of the dump is not valid JSON`, { cause });
   }
 }
 

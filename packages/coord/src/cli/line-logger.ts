@@ -22,10 +22,10 @@ function isLevel(level: string): level is LogLevel {
 export function createLineLogger(options: LineLoggerOptions): Logger {
   const { level: levelMin = "info", format = "text", write, now = () => new Date() } = options;
   if (!isLevel(levelMin)) {
-    throw new CoordError("invalid-options", `--log-level ${levelMin} is not one of ${logLevels.join(", ")}`);
+    throw new CoordError("invalid-options", `--log-level must be one of ${logLevels.join(", ")}, got ${levelMin}`);
   }
   if (format !== "text" && format !== "json") {
-    throw new CoordError("invalid-options", `--log-format ${format} is not text or json`);
+    throw new CoordError("invalid-options", `--log-format must be text or json, got ${format}`);
   }
   const log = (level: LogLevel, message: string): void => {
     if (logLevels.indexOf(level) < logLevels.indexOf(levelMin)) return;

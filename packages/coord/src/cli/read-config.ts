@@ -174,7 +174,7 @@ async function memberOptionsOf(
   resolvePath: (file: string) => string,
 ): Promise<MemberOptions> {
   const { servers, secretFile, options, listensOnAll } = config;
-  const text = (await read(join(options.dataDir, "myid"), "the number of this server in")).trim();
+  const text = (await read(join(options.dataDir, "myid"), "the server id file")).trim();
   const id = Number(text);
   const own = servers.get(id);
   if (own === undefined)

@@ -97,7 +97,7 @@ function parse(name: string, command: TreeCommand, given: readonly string[]): Co
     const message = cause instanceof Error ? cause.message : String(cause);
     throw new CoordError("invalid-options", message, { cause });
   }
-  throw new CoordError("invalid-options", `${name} takes ${command.usage || "no arguments"}; see --help`);
+  throw new CoordError("invalid-options", `${name} expects ${command.usage || "no arguments"}; see --help`);
 }
 
 function sayError(thrown: unknown, { io, json }: { io: CommandIo; json: boolean }): void {

@@ -46,7 +46,7 @@ export class CommandArguments {
     if (text === undefined) return undefined;
     const number = /^-?\d+$/.test(text) ? Number(text) : Number.NaN;
     if (Number.isSafeInteger(number) && number >= min) return number;
-    throw new CoordError("invalid-options", `--${name} is "${text}" and must be a whole number from ${min}`);
+    throw new CoordError("invalid-options", `--${name} must be an integer of at least ${min}, got "${text}"`);
   }
 }
 

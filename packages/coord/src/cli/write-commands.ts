@@ -16,8 +16,7 @@ async function givenData(args: CommandArguments, io: CommandIo): Promise<Uint8Ar
   const file = args.text("file");
   const text = args.positionals[1];
   const count = Number(file !== undefined) + Number(text !== undefined) + Number(args.has("stdin"));
-  if (count > 1)
-    throw new CoordError("invalid-options", "give the data only once: as an argument, with --file or with --stdin");
+  if (count > 1) throw new CoordError("invalid-options", "DATA, --file and --stdin are mutually exclusive");
   if (file !== undefined) {
     return readFile(file).catch((cause: unknown) => {
       throw new CoordError("invalid-options", `--file ${file} is not readable`, { cause });
@@ -45,7 +44,7 @@ function parseAcl(text: string): readonly Acl[] {
     if (first < 1 || last === first || given === "" || perms.includes(undefined)) {
       throw new CoordError(
         "invalid-options",
-        `"${entry}" is not an ACL such as world:anyone:cdrwa or digest:user:hash:r`,
+        `an ACL entry must be like world:anyone:cdrwa or digest:user:hash:r, got "${entry}"`,
       );
     }
     const sum = perms.reduce<number>((all, one) => all | (one ?? 0), 0);
@@ -104,7 +103,7 @@ export const set: TreeCommand = {
   run: async ({ session, args, io, json }) => {
     const version = args.number("version", -1) ?? -1;
     const data = await givenData(args, io);
-    if (data === undefined) throw new CoordError("invalid-options", "set needs DATA, --file or --stdin");
+    if (data === undefined) throw new CoordError("invalid-options", "set requires DATA, --file or --stdin");
     const stat = await session.set(args.path, data, { version });
     await io.write(json ? jsonLine({ path: args.path, ...stat }) : `${stat.version}\n`);
   },
@@ -123,7 +122,7 @@ export const remove: TreeCommand = {
     const version = args.number("version", -1);
     if (!args.has("recursive")) await session.delete(args.path, { version: version ?? -1 });
     else if (version === undefined) await session.deleteRecursive(args.path);
-    else throw new CoordError("invalid-options", "--version and --recursive exclude each other");
+    else throw new CoordError("invalid-options", "--version and --recursive are mutually exclusive");
     if (json) await io.write(jsonLine({ path: args.path }));
   },
 };

@@ -18,6 +18,6 @@ export function checkAcl(acl: readonly Acl[], path: string, operation: string): 
     return Number.isInteger(entry?.perms) && typeof entry?.scheme === "string" && typeof entry.id === "string";
   };
   if (Array.isArray(acl) && acl.every(fits)) return;
-  const message = `${operation} ${path}: an ACL is a list of entries { perms, scheme, id }`;
+  const message = `${operation} ${path}: acl must be an array of { perms, scheme, id }`;
   throw new CoordError("invalid-options", message, { path, operation });
 }

@@ -8,7 +8,7 @@ const delayMsMax = 0x7fff_ffff;
 export function checkedTimeoutMs(timeoutMs: number | undefined): number | undefined {
   if (timeoutMs === undefined) return undefined;
   if (typeof timeoutMs !== "number" || !(timeoutMs >= 0)) {
-    throw new CoordError("invalid-options", `timeoutMs is ${String(timeoutMs)} and must be a number from 0`);
+    throw new CoordError("invalid-options", `timeoutMs must be a non-negative number, got ${String(timeoutMs)}`);
   }
   return timeoutMs > delayMsMax ? undefined : timeoutMs;
 }

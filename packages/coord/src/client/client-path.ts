@@ -2,18 +2,19 @@ import { CoordError } from "../coord-error.ts";
 import { isForbiddenUnit } from "../core/zookeeper-path.ts";
 
 function problemOf(path: string): string | undefined {
-  if (typeof path !== "string") return "it is not a string";
-  if (path === "") return "it is empty";
-  if (!path.startsWith("/")) return "it does not start with /";
+  if (typeof path !== "string") return "path must be a string";
+  if (path === "") return "path must not be empty";
+  if (!path.startsWith("/")) return "path must start with /";
   if (path === "/") return undefined;
-  if (path.endsWith("/")) return "it ends with /";
+  if (path.endsWith("/")) return "path must not end with /";
   for (const name of path.slice(1).split("/")) {
-    if (name === "") return "it has an empty name";
-    if (name === "." || name === "..") return `it has the relative name ${name}`;
+    if (name === "") return "path must not contain an empty node name";
+    if (name === "." || name === "..") return `path must not contain the relative name ${name}`;
   }
   for (let index = 0; index < path.length; index += 1) {
     const unit = path.charCodeAt(index);
-    if (isForbiddenUnit(unit)) return `character ${index} is U+${unit.toString(16).padStart(4, "0")}`;
+    if (isForbiddenUnit(unit))
+      return `path has the invalid character U+${unit.toString(16).padStart(4, "0")} at index ${index}`;
   }
   return undefined;
 }

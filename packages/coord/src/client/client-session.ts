@@ -230,7 +230,7 @@ export class ClientSession implements Session {
     checkCall("session.reconfig: the change", change, reconfigNames);
     const { joining = null, leaving = null, newMembers = null, fromVersion = -1n } = change;
     if (typeof fromVersion !== "bigint") {
-      throw new CoordError("invalid-options", `fromVersion is ${String(fromVersion)} and must be a bigint`);
+      throw new CoordError("invalid-options", `fromVersion must be a bigint, got ${String(fromVersion)}`);
     }
     const body = { joining, leaving, newMembers, curConfigId: fromVersion };
     const { data, stat } = await this.#do("reconfig", body, options);
@@ -305,11 +305,11 @@ export class ClientSession implements Session {
   #bytes(data: Data, path: string, operation: string): Uint8Array | null {
     const bytes = typeof data === "string" ? encoder.encode(data) : data;
     if (bytes !== null && !(bytes instanceof Uint8Array)) {
-      const message = `${operation} ${path}: the data is ${typeof data} and must be text, a Uint8Array or null`;
+      const message = `${operation} ${path}: data must be a string, a Uint8Array or null, got ${typeof data}`;
       throw new CoordError("invalid-options", message, { path, operation });
     }
     if (bytes !== null && bytes.length > this.#dataBytesMax) {
-      const message = `${operation} ${path}: ${bytes.length} bytes are above the limit of ${this.#dataBytesMax}`;
+      const message = `${operation} ${path}: data of ${bytes.length} bytes exceeds the limit of ${this.#dataBytesMax}`;
       throw new CoordError("data-too-large", message, { path, operation });
     }
     return bytes;

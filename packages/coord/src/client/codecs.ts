@@ -17,7 +17,7 @@ export const text: DataCodec<string> = {
     try {
       return decoder.decode(bytes);
     } catch (cause) {
-      throw new CoordError("malformed-record", "the data is not UTF-8", { cause });
+      throw new CoordError("malformed-record", "the data is not valid UTF-8", { cause });
     }
   },
 };
@@ -27,10 +27,10 @@ function jsonOf(value: unknown): string {
   try {
     json = JSON.stringify(value);
   } catch (cause) {
-    throw new CoordError("invalid-options", `the value has no JSON: ${String(cause)}`, { cause });
+    throw new CoordError("invalid-options", `the value is not JSON-serializable: ${String(cause)}`, { cause });
   }
   if (typeof json === "string") return json;
-  throw new CoordError("invalid-options", `the value has no JSON: it is ${typeof value}`);
+  throw new CoordError("invalid-options", `the value must be JSON-serializable, got ${typeof value}`);
 }
 
 /**
@@ -57,7 +57,7 @@ export function json<Value>(parse: (value: unknown) => Value = (value) => value 
       try {
         value = JSON.parse(text.decode(bytes));
       } catch (cause) {
-        throw new CoordError("malformed-record", "the data is not JSON", { cause });
+        throw new CoordError("malformed-record", "the data is not valid JSON", { cause });
       }
       return parse(value);
     },

@@ -94,7 +94,7 @@ export function resolveConnectOptions(options: ConnectOptions): ResolvedConnectO
   const problems = numberOptions.flatMap((name) => {
     const value = resolved[name];
     const fits = Number.isInteger(value) && value >= 1 && value <= int32Max;
-    return fits ? [] : [`${name} is ${value} and must be a whole number from 1 to ${int32Max}`];
+    return fits ? [] : [`${name} must be an integer from 1 to ${int32Max}, got ${value}`];
   });
   if (problems.length > 0) throw new CoordError("invalid-options", problems.join("; "));
   if (options.tls !== undefined) checkTls(options.tls);

@@ -20,7 +20,10 @@ export function parseConnectString(text: string): ConnectTarget {
   const hosts = list.split(",").map((part) => {
     const parsed = parseAddress(part.trim(), portDefault);
     if (parsed === undefined || parsed.port === 0) {
-      throw new CoordError("invalid-options", `"${part}" in the connect string "${text}" is not host:port`);
+      throw new CoordError(
+        "invalid-options",
+        `each server in the connect string "${text}" must be host:port, got "${part}"`,
+      );
     }
     return parsed;
   });

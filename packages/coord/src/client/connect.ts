@@ -25,9 +25,9 @@ function targetOf(target: string | Dialable, { tls, unref }: ResolvedConnectOpti
   const clock = processClock;
   if (typeof target !== "string") {
     if (typeof target?.dial !== "function") {
-      throw new CoordError("invalid-options", "connect needs `host:port` or a server of this process");
+      throw new CoordError("invalid-options", "connect: server must be a host:port string or an in-process server");
     }
-    const nameOf = (): string => "the server of this process";
+    const nameOf = (): string => "the in-process server";
     return { chroot: "", hostCount: 1, dial: () => target.dial(), clock, nameOf };
   }
   const { hosts, chroot } = parseConnectString(target);

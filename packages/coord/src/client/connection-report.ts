@@ -67,7 +67,7 @@ export class ConnectionReport {
   }
 
   timedOut(): void {
-    this.lost(new CoordError("timeout", `${this.#nameOf(this.#host)} does not answer`));
+    this.lost(new CoordError("timeout", `${this.#nameOf(this.#host)} does not respond`));
   }
 
   /** Returns the reason for a new state, and logs it. */
@@ -92,10 +92,10 @@ export class ConnectionReport {
       case "suspended":
         return this.#cause?.message ?? "the client looks for a server that accepts writes";
       case "uncertain":
-        return `no server has answered for ${timeoutMs} ms${last}`;
+        return `no server has responded for ${timeoutMs} ms${last}`;
       case "expired":
         if (this.#isEndedByServer) return "the servers have ended the session";
-        return `no server has answered for ${Math.round((timeoutMs * 4) / 3)} ms${last}`;
+        return `no server has responded for ${Math.round((timeoutMs * 4) / 3)} ms${last}`;
       case "refused":
         return this.#refusal;
       case "closed":

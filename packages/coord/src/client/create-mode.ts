@@ -21,11 +21,11 @@ const ttlMsMax = 0xff_ffff_ffff;
 export function flagsOf(mode: CreateMode): number {
   if (typeof mode === "string") {
     if (Object.hasOwn(createFlags, mode)) return createFlags[mode];
-    throw new CoordError("invalid-options", `mode is "${String(mode)}" and must be one of ${modeNames.join(", ")}`);
+    throw new CoordError("invalid-options", `mode must be one of ${modeNames.join(", ")}, got "${String(mode)}"`);
   }
   checkOptions("create: mode", mode, ttlNames);
   if (!Number.isInteger(mode.ttlMs) || mode.ttlMs < 1 || mode.ttlMs > ttlMsMax) {
-    throw new CoordError("invalid-options", `ttlMs is ${mode.ttlMs} and must be a whole number from 1 to ${ttlMsMax}`);
+    throw new CoordError("invalid-options", `ttlMs must be an integer from 1 to ${ttlMsMax}, got ${mode.ttlMs}`);
   }
   return mode.sequential === true ? createFlags.ttlSequential : createFlags.ttl;
 }

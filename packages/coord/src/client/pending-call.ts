@@ -116,7 +116,7 @@ export class PendingCall {
     const cancel =
       timeoutMs === undefined
         ? undefined
-        : clock.after(timeoutMs, () => this.fail("timeout", `no answer within ${timeoutMs} ms`));
+        : clock.after(timeoutMs, () => this.fail("timeout", `no response within ${timeoutMs} ms`));
     // Named first, because V8 puts a function literal that is assigned to a property into the old generation.
     const release = (): void => {
       signal?.removeEventListener("abort", onAbort);

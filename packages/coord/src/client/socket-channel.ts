@@ -15,7 +15,7 @@ export function checkTls(tls: ClientTls): void {
     createSecureContext(tls);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CoordError("invalid-options", `tls is not usable: ${reason}`, { cause });
+    throw new CoordError("invalid-options", `invalid tls options: ${reason}`, { cause });
   }
 }
 

@@ -152,7 +152,7 @@ export class WireSession {
     if (this.#unsent.length + this.#sent.length < callsMax) return undefined;
     for (const call of this.#unsent.takeAll()) if (!call.isSettled) this.#unsent.push(call);
     const isFull = this.#unsent.length + this.#sent.length >= callsMax;
-    return isFull ? ["overloaded", `${callsMax} calls are already waiting`] : undefined;
+    return isFull ? ["overloaded", `too many pending calls (callsMax is ${callsMax})`] : undefined;
   }
 
   #sendWaiting(): void {
@@ -170,7 +170,7 @@ export class WireSession {
     if (frame === undefined) return;
     const { frameBytesMax } = this.options;
     if (frame.length - 4 > frameBytesMax) {
-      call.fail("data-too-large", `the request has ${frame.length - 4} bytes; the limit is ${frameBytesMax}`);
+      call.fail("data-too-large", `request of ${frame.length - 4} bytes exceeds frameBytesMax (${frameBytesMax})`);
       return;
     }
     call.xid = this.#xid;
@@ -309,7 +309,7 @@ export class WireSession {
         const step = this.#decoder.next();
         if (step.kind === "partial") return;
         if (step.kind === "illegal-length") {
-          throw new CoordError("malformed-record", `the server sent a frame of length ${step.length}`);
+          throw new CoordError("malformed-record", `invalid frame length ${step.length} from the server`);
         }
         this.#handleFrame(step.payload);
       }
@@ -357,7 +357,7 @@ export class WireSession {
     if (call?.xid !== xid) {
       throw new CoordError(
         "malformed-record",
-        `the server replied to request ${xid}, but the next one is ${call?.xid ?? "none"}`,
+        `out-of-order response: got xid ${xid}, expected ${call?.xid ?? "none"}`,
       );
     }
     this.#sent.shift();
@@ -374,7 +374,7 @@ export class WireSession {
     } catch (thrown) {
       // The start of the next reply is uncertain, so the connection must be closed. Fail this call here, because it is
       // already removed from the sent ones.
-      call.fail("malformed-record", "the reply is invalid", thrown);
+      call.fail("malformed-record", "malformed response", thrown);
       throw thrown;
     }
     if (this.#isReady) this.#sendWaiting();
@@ -383,7 +383,7 @@ export class WireSession {
   /** Ends the session, because another attempt would have the same result. */
   #refuse(err: number): void {
     const isDemand = err === errorCodes.sessionClosedRequireAuth;
-    const demand = "the server demands authentication: use `auth`, `sasl` or a certificate, as its operator says";
+    const demand = "the server requires authentication: use `auth`, `sasl` or a client certificate";
     this.#report.refused(isDemand ? demand : "the server rejected the credentials");
     this.#step({ kind: "end", state: "refused" });
   }

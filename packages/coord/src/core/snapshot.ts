@@ -105,7 +105,7 @@ export function decodeSnapshot(chunks: Iterable<Uint8Array>): SnapshotState {
       if (head.magic !== magic || head.version !== formatVersion) {
         throw new CoordError(
           "malformed-record",
-          `not a snapshot of this version: it begins with ${head.magic} ${head.version}`,
+          `unsupported snapshot format: unexpected header ${head.magic} ${head.version}`,
         );
       }
       lastZxid = head.lastZxid;

@@ -74,6 +74,6 @@ export function readWriteRequest(reader: JuteReader): WriteRequest {
   const own = ownTypes.get(opcode);
   if (own !== undefined) return { ...rest, op: { type: own, ...ownOps[own].read(reader) } as OwnOp };
   const type = requestTypeOf(opcode);
-  if (type === undefined) throw new CoordError("malformed-record", `a write request has the unknown opcode ${opcode}`);
+  if (type === undefined) throw new CoordError("malformed-record", `unknown opcode ${opcode} in a write request`);
   return { ...rest, op: decodeRequestBody(type, reader) as ClientOp };
 }

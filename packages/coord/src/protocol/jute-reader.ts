@@ -54,7 +54,7 @@ export class JuteReader {
   bufferView(): Uint8Array | null {
     const length = this.int();
     if (length === -1) return null;
-    if (length < 0) throw malformed(`a buffer has length ${length}`);
+    if (length < 0) throw malformed(`invalid buffer length ${length}`);
     const start = this.#take(length);
     return new Uint8Array(this.#memory, this.#bytes.byteOffset + start, length);
   }
@@ -69,7 +69,7 @@ export class JuteReader {
   ustring(): string | null {
     const length = this.int();
     if (length === -1) return null;
-    if (length < 0) throw malformed(`a string has length ${length}`);
+    if (length < 0) throw malformed(`invalid string length ${length}`);
     const start = this.#take(length);
     const end = start + length;
     // Most texts are short paths in ASCII. The decoder takes several times as long for them.
@@ -98,14 +98,14 @@ export class JuteReader {
   count(elementBytesMin: number): number {
     const count = this.int();
     if (count === -1) return 0;
-    if (count < 0 || count * elementBytesMin > this.remaining) throw malformed(`a vector has ${count} elements`);
+    if (count < 0 || count * elementBytesMin > this.remaining) throw malformed(`invalid vector length ${count}`);
     return count;
   }
 
   #take(length: number): number {
     const start = this.#offset;
     if (length > this.#bytes.length - start) {
-      throw malformed(`${length} bytes are needed, but only ${this.#bytes.length - start} are left`);
+      throw malformed(`truncated record: expected ${length} bytes, got ${this.#bytes.length - start}`);
     }
     this.#offset = start + length;
     return start;

@@ -72,7 +72,7 @@ function rejectBadFlags(op: { readonly type: string }): void {
   const flags = op.flags as number;
   const highest = op.type === "createTtl" ? createFlags.ttlSequential : createFlags.container;
   if (flags < createFlags.persistent || flags > highest) {
-    throw new CoordError("malformed-record", `${op.type} in a multi has the invalid flags ${flags}`);
+    throw new CoordError("malformed-record", `invalid flags ${flags} for ${op.type} in a multi`);
   }
 }
 

@@ -61,7 +61,7 @@ export const multiResponseCodec: Codec<MultiResponse> = {
       }
       const type = requestTypeOf(header.type);
       if (type === undefined || !Object.hasOwn(codecs, type)) {
-        throw new CoordError("malformed-record", `a multi response has a result of the unknown type ${header.type}`);
+        throw new CoordError("malformed-record", `unknown result type ${header.type} in a multi response`);
       }
       const body = (codecs[type as keyof ResultBodies] as Codec<object>).read(reader);
       results.push({ type, ...body } as MultiResult);

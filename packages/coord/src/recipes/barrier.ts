@@ -106,7 +106,7 @@ export function createDoubleBarrier(
   checkOptions("createDoubleBarrier", options, { count: true });
   const { count } = options;
   if (!Number.isInteger(count) || count < 1) {
-    throw new CoordError("invalid-options", `count is ${count} and must be a whole number from 1`, { path });
+    throw new CoordError("invalid-options", `count must be a positive integer, got ${count}`, { path });
   }
   const ready = childPath(path, readyName);
   let own: string | undefined;

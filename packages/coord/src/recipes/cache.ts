@@ -161,7 +161,7 @@ class WatchedCache implements NodeCache {
     // Compare zxids, because a node that was deleted and created again may have the same version.
     if (old?.stat.mzxid === node.stat.mzxid && old.stat.czxid === node.stat.czxid) return true;
     if (old === undefined && this.nodes.size >= this.#nodesMax) {
-      throw new CoordError("overloaded", `cache ${this.#root}: more than ${this.#nodesMax} nodes`, {
+      throw new CoordError("overloaded", `cache ${this.#root}: too many nodes (nodesMax is ${this.#nodesMax})`, {
         path: this.#root,
       });
     }

@@ -45,7 +45,7 @@ export async function claimId(
   const taken = (): CoordError => {
     const who = `session 0x${BigInt.asUintN(64, owner ?? 0n).toString(16)}`;
     const advice = "use another id, or `takeOver: true` if only an earlier run of this program can have it";
-    return new CoordError("node-exists", `${what}: ${who} has this id; ${advice}`, { path });
+    return new CoordError("node-exists", `${what}: the id is in use by ${who}; ${advice}`, { path });
   };
   const onTaken = (found: TakenNode): boolean => {
     owner = found.owner;

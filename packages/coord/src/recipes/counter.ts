@@ -92,7 +92,7 @@ export function createCounter(session: Session, path: string): Counter {
     get: async (options = {}) => (await read(session, path, checked("counter.get", options))).value,
     add: async (delta, options = {}) => {
       if (typeof delta !== "bigint" && !Number.isInteger(delta)) {
-        throw new CoordError("invalid-options", `the number to add is ${String(delta)} and must be a whole number`);
+        throw new CoordError("invalid-options", `delta must be an integer, got ${String(delta)}`);
       }
       return (await write((value) => value + BigInt(delta), checked("counter.add", options))) ?? 0n;
     },

@@ -60,7 +60,7 @@ export function createDelayQueue(session: Session, path: string): DelayQueue {
     put: async (data, given) => {
       const { delayMs = 0, ...options } = checked("delayQueue.put", given, putNames);
       if (!(delayMs >= 0 && delayMs <= delayMsMax)) {
-        throw new CoordError("invalid-options", `delayMs is ${delayMs} and must be a number from 0 to ${delayMsMax}`);
+        throw new CoordError("invalid-options", `delayMs must be a number from 0 to ${delayMsMax}, got ${delayMs}`);
       }
       const name = `entry-${String(Math.ceil(Date.now() + delayMs)).padStart(15, "0")}-`;
       const mode = "persistentSequential";

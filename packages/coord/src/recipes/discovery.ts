@@ -81,8 +81,8 @@ export async function registerService(
   options: ClaimOptions = {},
 ): Promise<Registration> {
   const { name, id } = instance;
-  checkNodeName(name, "the name of the service");
-  checkNodeName(id, "the id of the instance");
+  checkNodeName(name, "service name");
+  checkNodeName(id, "instance id");
   checkWeight(instance);
   let current = instance;
   const registrationTimeUTC = Date.now();
@@ -111,7 +111,7 @@ export async function registerService(
 
 function checkWeight({ weight = 1 }: ServiceInstance): void {
   if (weight > 0 && Number.isFinite(weight)) return;
-  throw new CoordError("invalid-options", `weight is ${weight} and must be above 0`);
+  throw new CoordError("invalid-options", `weight must be a positive finite number, got ${weight}`);
 }
 
 /**
@@ -146,7 +146,7 @@ export async function discoverService(
   if (!["random", "roundRobin"].includes(strategy)) {
     warnOnce(`discoverService: strategy must be "random" or "roundRobin", got "${strategy}"; using "roundRobin"`);
   }
-  checkNodeName(name, "the name of the service");
+  checkNodeName(name, "service name");
   const path = childPath(base, name);
   const what = `service ${name}`;
   await withLimits(limits, { what, session }, (signal) => retry(() => session.ensurePath(path, { signal })));
@@ -171,7 +171,7 @@ export async function discoverService(
     pick: () => {
       const instances = all();
       const [first] = instances;
-      if (first === undefined) throw new CoordError("no-node", `service ${name}: there is no instance`, { path });
+      if (first === undefined) throw new CoordError("no-node", `service ${name}: no instance is registered`, { path });
       if (strategy === "random") return pickByWeight(instances, prng) ?? first;
       turn += 1;
       return instances[(turn - 1) % instances.length] ?? first;

@@ -71,7 +71,7 @@ export function createElection(session: Session, path: string, given: ElectionOp
   checkOptions("createElection", given, { id: true, names: true });
   const { id = "", names = "latch" } = given;
   if (!Object.hasOwn(kinds, names)) {
-    throw new CoordError("invalid-options", `names is "${String(names)}" and must be latch, selector or kazoo`);
+    throw new CoordError("invalid-options", `names must be "latch", "selector" or "kazoo", got "${String(names)}"`);
   }
   const contention: Contention = {
     session,
@@ -105,7 +105,8 @@ export function createElection(session: Session, path: string, given: ElectionOp
       checkOptions("election.run", options, { signal: true });
       // Programs without types may forget it. Then nothing could end the election.
       const signal = (options as { readonly signal?: AbortSignal } | undefined)?.signal;
-      if (signal === undefined) throw new CoordError("invalid-options", "election.run needs a signal", { path });
+      if (signal === undefined)
+        throw new CoordError("invalid-options", "election.run requires the option signal", { path });
       await lead({ session, campaign }, task, signal);
     },
     leader: async (options) => (await participants(checked("election.leader", options)))[0],

@@ -5,5 +5,5 @@ import { isValidPath } from "../core/zookeeper-path.ts";
 export function checkNodeName(name: string, what: string): void {
   if (typeof name === "string" && !name.includes("/") && isValidPath(`/${name}`) && name !== "") return;
   const rule = "it must not be empty, `.` or `..`, and must have no slash and no control character";
-  throw new CoordError("invalid-options", `${what} ${JSON.stringify(name)} cannot be the name of a node: ${rule}`);
+  throw new CoordError("invalid-options", `${what} ${JSON.stringify(name)} is not a valid node name: ${rule}`);
 }

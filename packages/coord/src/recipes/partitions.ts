@@ -80,9 +80,9 @@ export async function joinPartitions(
 export async function joinPartitions(session: Session, path: string, given: PartitionsOptions): Promise<Partitions> {
   const { id, partitions, ...claiming } = checked("joinPartitions", given, partitionsNames);
   if (new Set(partitions).size !== partitions.length) {
-    throw new CoordError("invalid-options", "partitions must have different names", { path });
+    throw new CoordError("invalid-options", "partition names must be unique", { path });
   }
-  for (const name of partitions) checkNodeName(name, "the partition");
+  for (const name of partitions) checkNodeName(name, "partition");
   const group = await joinGroup(session, childPath(path, "members"), { id, ...claiming });
   const events = guardListeners(new EventEmitter<PartitionsEvents>());
   const owned = new Map<string, Lease>();

@@ -60,7 +60,7 @@ export function createQueue(session: Session, path: string): Queue {
     put: async (data, given) => {
       const { priority = 100, ...options } = checked("queue.put", given, putNames);
       if (!Number.isInteger(priority) || priority < 0 || priority > 999) {
-        throw new CoordError("invalid-options", `priority is ${priority} and must be a whole number from 0 to 999`);
+        throw new CoordError("invalid-options", `priority must be an integer from 0 to 999, got ${priority}`);
       }
       const name = `entry-${String(priority).padStart(3, "0")}-`;
       const mode = "persistentSequential";

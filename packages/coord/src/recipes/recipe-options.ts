@@ -113,7 +113,7 @@ function abandonment(signal: AbortSignal, session: Session | undefined): Disposa
 }
 
 function timeoutOf({ timeoutMs }: CallOptions, what: string, maybeApplied: boolean): CoordError {
-  return new CoordError("timeout", `${what}: not finished within ${timeoutMs} ms`, { operation: what, maybeApplied });
+  return new CoordError("timeout", `${what}: timed out after ${timeoutMs} ms`, { operation: what, maybeApplied });
 }
 
 function abortOf(signal: AbortSignal | undefined, what: string, maybeApplied = false): CoordError {

@@ -51,7 +51,7 @@ export function createSemaphore(
   checkOptions("createSemaphore", options, { permitsMax: true, id: true });
   const { permitsMax, id = "" } = options;
   if (!Number.isInteger(permitsMax) || permitsMax < 1) {
-    throw new CoordError("invalid-options", `permitsMax is ${permitsMax} and must be a whole number from 1`, { path });
+    throw new CoordError("invalid-options", `permitsMax must be a positive integer, got ${permitsMax}`, { path });
   }
   const leases = childPath(path, "leases");
   const lock = createLock(session, childPath(path, "locks"));

@@ -114,8 +114,11 @@ function checkThatLogsExist(files: Files, hasDigest: boolean, { source, logSourc
   const isBackup = snapshots.length === 1 && !hasDigest;
   if (isBackup) return;
   const places = source === logSource ? source : `${source} and ${logSource}`;
-  const advice = "name ZooKeeper's dataLogDir with --log-source, or accept the loss with --snapshot-only";
-  throw new CoordError("invalid-options", `no log in ${places}: all changes since the snapshot are missing; ${advice}`);
+  const advice = "pass ZooKeeper's dataLogDir as --log-source, or accept the loss with --snapshot-only";
+  throw new CoordError(
+    "invalid-options",
+    `no transaction log in ${places}: all changes since the snapshot are missing; ${advice}`,
+  );
 }
 
 async function readState(options: ImportOptions): Promise<SnapshotState> {
@@ -123,7 +126,7 @@ async function readState(options: ImportOptions): Promise<SnapshotState> {
   const files = await filesIn(source);
   const logFiles = (logSource === source ? files : await filesIn(logSource)).filter(({ kind }) => kind === "log");
   if (files.length + logFiles.length === 0) {
-    throw new CoordError("invalid-options", `${source} has no snapshots or logs of ZooKeeper`);
+    throw new CoordError("invalid-options", `${source} contains no ZooKeeper snapshots or logs`);
   }
   const { state: snapshot, hasDigest } = await newestSnapshot(files);
   if (logFiles.length === 0 && !snapshotOnly) checkThatLogsExist(files, hasDigest, options);

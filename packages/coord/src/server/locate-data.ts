@@ -41,7 +41,7 @@ export async function locateConfiguredData(dataDir: string, dataLogDir: string |
   const places = [dataDir, join(dataDir, folder), ...(dataLogDir === undefined ? [] : [join(dataLogDir, folder)])];
   const found = await withData([...new Set(places)]);
   if (found.length > 1) {
-    const message = `both ${found.join(" and ")} have data of a server. Move away the one that is out of date`;
+    const message = `both ${found.join(" and ")} contain server data; move the stale directory away`;
     throw new CoordError("invalid-options", message);
   }
   return found[0] ?? join(dataLogDir ?? dataDir, folder);

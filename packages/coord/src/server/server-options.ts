@@ -215,19 +215,21 @@ function problemsOf(options: ResolvedOptions): readonly string[] {
   const problems = numberRules.flatMap(({ name, min, max }) => {
     const value = options[name];
     const fits = Number.isInteger(value) && value >= min && value <= max;
-    return fits ? [] : [`${name} is ${value} and must be a whole number from ${min} to ${max}`];
+    return fits ? [] : [`${name} must be an integer from ${min} to ${max}, got ${value}`];
   });
   if (options.sessionTimeoutMsMin > options.sessionTimeoutMsMax) {
-    problems.push(`sessionTimeoutMsMin ${options.sessionTimeoutMsMin} exceeds ${options.sessionTimeoutMsMax}`);
+    problems.push(
+      `sessionTimeoutMsMin must be at most sessionTimeoutMsMax (${options.sessionTimeoutMsMax}), got ${options.sessionTimeoutMsMin}`,
+    );
   }
   for (const name of ["tls", "admin", "metrics"] as const) {
     const port = options[name]?.port ?? 0;
     const fits = Number.isInteger(port) && port >= 0 && port <= 65_535;
-    if (!fits) problems.push(`${name}.port is ${port} and must be a whole number from 0 to 65535`);
+    if (!fits) problems.push(`${name}.port must be an integer from 0 to 65535, got ${port}`);
   }
   for (const [name, value] of Object.entries(options.connectionThrottle ?? {})) {
     const fits = Number.isInteger(value) && value >= 1;
-    if (!fits) problems.push(`connectionThrottle.${name} is ${value} and must be a whole number from 1`);
+    if (!fits) problems.push(`connectionThrottle.${name} must be a positive integer, got ${value}`);
   }
   // Any other value would admit clients without a certificate.
   const { clientAuth = "need" } = options.tls ?? {};
@@ -236,17 +238,18 @@ function problemsOf(options: ResolvedOptions): readonly string[] {
   }
   const known: readonly string[] = fourLetterWords;
   for (const word of options.fourLetterWords) {
-    if (!known.includes(word)) problems.push(`fourLetterWords has "${word}", which is not one of ${known.join(" ")}`);
+    if (!known.includes(word))
+      problems.push(`each of fourLetterWords must be one of ${known.join(" ")}, got "${word}"`);
   }
   if (options.superDigest !== undefined && !/^[^:]*:[A-Za-z0-9+/]+=*$/.test(options.superDigest)) {
     problems.push('superDigest must be a name, ":" and a hash in base64, such as super:D/InIHSb7yEEbrWz8b9l71RjZJU=');
   }
   if (!getHashes().includes(options.digestAlgorithm)) {
-    problems.push(`digestAlgorithm ${options.digestAlgorithm} is not one that Node.js has`);
+    problems.push(`digestAlgorithm must be a hash that Node.js supports, got "${options.digestAlgorithm}"`);
   }
   for (const scheme of options.requiredSchemes) {
     if (!schemes.includes(scheme))
-      problems.push(`requiredSchemes has "${scheme}", which is not one of ${schemes.join(" ")}`);
+      problems.push(`each of requiredSchemes must be one of ${schemes.join(" ")}, got "${scheme}"`);
   }
   return problems;
 }

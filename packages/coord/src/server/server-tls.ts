@@ -35,13 +35,13 @@ export interface ServerTls extends ServerCertificates, TlsPolicy {
 /** Throws `invalid-options` if the certificates are not usable, so that no port is opened with them. */
 export function checkCertificates(tls: ServerCertificates & TlsPolicy): void {
   if (tls.cert === undefined || tls.key === undefined) {
-    throw new CoordError("invalid-options", "tls needs cert and key, both as PEM");
+    throw new CoordError("invalid-options", "tls requires cert and key, both in PEM format");
   }
   try {
     createSecureContext(contextOptionsOf(tls));
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CoordError("invalid-options", `the certificate or the key of tls is not usable: ${reason}`, { cause });
+    throw new CoordError("invalid-options", `invalid tls certificate or key: ${reason}`, { cause });
   }
 }
 

@@ -56,10 +56,10 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Ense
   const { size = 3, observers = 0, dataDir, signal, ...rest } = options;
   warnOfUnknownServerOptions("startEnsemble", options, { size, observers });
   if (!Number.isInteger(size) || size < 1 || size > sizeMax) {
-    throw new CoordError("invalid-options", `size is ${size} and must be a whole number from 1 to ${sizeMax}`);
+    throw new CoordError("invalid-options", `size must be an integer from 1 to ${sizeMax}, got ${size}`);
   }
   if (!Number.isInteger(observers) || observers < 0) {
-    throw new CoordError("invalid-options", `observers is ${observers} and must be a whole number from 0`);
+    throw new CoordError("invalid-options", `observers must be a non-negative integer, got ${observers}`);
   }
   const ids = Array.from({ length: size + observers }, (_, index) => index + 1);
   const members: Members = { voters: ids.slice(0, size), observers: ids.slice(size) };

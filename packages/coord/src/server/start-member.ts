@@ -103,10 +103,7 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
   // Programs without types may forget it.
   const own = (servers as MemberOptions["servers"] | undefined)?.get(id);
   if (own === undefined || !Number.isInteger(id) || id < 1 || id > idMax) {
-    throw new CoordError(
-      "invalid-options",
-      `id is ${id}. It must be a whole number from 1 to ${idMax} and a key of servers`,
-    );
+    throw new CoordError("invalid-options", `id must be an integer from 1 to ${idMax} and a key of servers, got ${id}`);
   }
   for (const server of servers.values())
     checkOptions<MemberServer>("startMember: an entry of servers", server, serverNames);

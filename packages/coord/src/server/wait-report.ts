@@ -44,7 +44,7 @@ export class WaitReport {
     const others = [...servers.values()].filter(({ id }) => id !== this.#id);
     const parts = others.map(({ id, host, port }) => {
       if (this.#linked.has(id)) return `server ${id} is connected`;
-      return `server ${id} at ${host}:${port} is not connected (${this.#problems.get(id) ?? "it has not answered yet"})`;
+      return `server ${id} at ${host}:${port} is not connected (${this.#problems.get(id) ?? "no response yet"})`;
     });
     const hint = others.every(({ id }) => this.#linked.has(id))
       ? ". All are connected: if only some have data, those without it get no vote. If the data comes from a server that " +

@@ -32,7 +32,7 @@ function requiredSchemesOf(given: ReadonlyMap<string, string>, problems: string[
   if (isOn(given.get("sessionRequireClientSASLAuth"))) return ["sasl"];
   if (!isOn(given.get("enforce.auth.enabled"))) return [];
   const schemes = listOf(given.get("enforce.auth.schemes"));
-  if (schemes.length === 0) problems.push("enforce.auth.enabled=true needs enforce.auth.schemes");
+  if (schemes.length === 0) problems.push("enforce.auth.enabled=true requires enforce.auth.schemes");
   return schemes;
 }
 

@@ -67,7 +67,7 @@ function versionsOf(text: string | undefined, key: string, problems: string[]): 
   const last = known.at(-1);
   const span = first === undefined || last === undefined ? 0 : versions.indexOf(last) - versions.indexOf(first) + 1;
   if (first === undefined || last === undefined || known.length !== wanted.size || span !== known.length) {
-    problems.push(`${key}=${text} is not a list of successive versions such as TLSv1.2,TLSv1.3`);
+    problems.push(`${key} must be a list of consecutive versions such as TLSv1.2,TLSv1.3, got ${text}`);
     return {};
   }
   return { minVersion: first, maxVersion: last };
@@ -90,12 +90,12 @@ function isOn(value: string | undefined): boolean {
 function filesOf(given: ReadonlyMap<string, string>, prefix: string, problems: string[]): TlsFiles {
   const crl = given.get("tutti.crlFile");
   if (isOn(given.get(`${prefix}.ocsp`))) {
-    problems.push(
-      `${prefix}.ocsp=true: Node.js cannot ask whether a client's certificate is revoked; use tutti.crlFile`,
-    );
+    problems.push(`${prefix}.ocsp=true: OCSP checks of client certificates are not supported; use tutti.crlFile`);
   }
   if (isOn(given.get(`${prefix}.crl`)) && crl === undefined) {
-    problems.push(`${prefix}.crl=true: Node.js does not download lists; name a PEM file with them in tutti.crlFile`);
+    problems.push(
+      `${prefix}.crl=true: downloading revocation lists is not supported; set tutti.crlFile to a PEM file of them`,
+    );
   }
   return {
     keyStore: given.get(`${prefix}.keyStore.location`) ?? "",
@@ -117,10 +117,10 @@ export function secureOf(
   const files = filesOf(given, "ssl", problems);
   const clientAuth = (given.get("ssl.clientAuth") ?? "need").toLowerCase();
   if (files.keyStore === "") {
-    problems.push("secureClientPort needs ssl.keyStore.location, a PEM file of certificate and key");
+    problems.push("secureClientPort requires ssl.keyStore.location, a PEM file with the certificate and key");
   }
   if (clientAuth !== "none" && clientAuth !== "want" && clientAuth !== "need") {
-    problems.push(`ssl.clientAuth=${clientAuth} is not none, want or need`);
+    problems.push(`ssl.clientAuth must be none, want or need, got ${clientAuth}`);
     return undefined;
   }
   return {
@@ -142,7 +142,9 @@ export function adminSecureOf(given: ReadonlyMap<string, string>, problems: stri
   const prefix = given.has("ssl.quorum.keyStore.location") ? "ssl.quorum" : "ssl";
   const files = filesOf(given, prefix, problems);
   if (files.keyStore === "") {
-    problems.push("admin.forceHttps=true needs ssl.quorum.keyStore.location, a PEM file of certificate and key");
+    problems.push(
+      "admin.forceHttps=true requires ssl.quorum.keyStore.location, a PEM file with the certificate and key",
+    );
   }
   const needClientAuth = isOn(given.get("admin.needClientAuth"));
   return { ...files, needClientAuth, policy: policyOf(given, prefix, problems) };

@@ -151,7 +151,7 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
     if (problem !== undefined) problems.push(problem);
     else if (server !== null) {
       const parsed = parseServerSpec(Number(server[1]), value);
-      if (parsed === undefined) problems.push(`${key}=${value} is not host:port:port[:type][;clientPort]`);
+      if (parsed === undefined) problems.push(`${key} must be host:port:port[:type][;clientPort], got ${value}`);
       else servers.set(Number(server[1]), parsed);
     } else if (key === "dataDir") dataDir = value;
     else if (key === "dataLogDir") dataLogDir = value;
@@ -172,7 +172,7 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
     // Somebody expects protection from them.
     ignored.push(...[...secureGiven.keys()].filter((key) => /crl|ocsp|rotocol|ciphersuites|needClientAuth/.test(key)));
   }
-  if (dataDir === undefined) problems.push("dataDir is missing");
+  if (dataDir === undefined) problems.push("dataDir is required");
   if (problems.length > 0) throw new CoordError("invalid-options", problems.join("; "));
   return {
     options: { ...(options as ServerOptions), ...operationsOf(operationsGiven), ...auth, dataDir: dataDir ?? "" },

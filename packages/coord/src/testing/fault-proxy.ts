@@ -106,7 +106,7 @@ class Proxy implements FaultProxy {
 
   delay(delayMs: number): void {
     if (!(delayMs >= 0) || delayMs > 0x7fff_ffff) {
-      throw new CoordError("invalid-options", `delayMs is ${delayMs} and must be a number from 0`);
+      throw new CoordError("invalid-options", `delayMs must be a non-negative number, got ${delayMs}`);
     }
     this.#delayMs = delayMs;
   }
@@ -114,7 +114,7 @@ class Proxy implements FaultProxy {
   async expire(sessionId: bigint): Promise<void> {
     const response = this.#connectResponses.get(sessionId);
     if (response === undefined) {
-      throw new CoordError("invalid-options", `session ${sessionId} did not come through this proxy`);
+      throw new CoordError("invalid-options", `session ${sessionId} did not connect through this proxy`);
     }
     await endSession(this.#target, response);
     this.#connectResponses.delete(sessionId);

@@ -76,7 +76,7 @@ describe("a data directory of Apache ZooKeeper", () => {
     const log = await readFile(join(source, "log.1"));
     log[400] = (log[400] ?? 0) ^ 1;
     await writeFile(join(source, "log.1"), log);
-    await expect(importDataDirectory({ source, dataDir })).rejects.toThrow(/log\.(1: damaged|a: transactions)/);
+    await expect(importDataDirectory({ source, dataDir })).rejects.toThrow(/log\.(1: corrupt|a: transactions)/);
   });
 
   test("must exist, and is imported only into an empty directory", async () => {
@@ -124,7 +124,9 @@ describe("the command import", () => {
 
   test("refuses a data directory without logs, unless the loss is accepted", async () => {
     await writeFile(config, `dataDir=${dataDir}\nclientPort=0\n`);
-    await expect(runImport([source, "--config", config], quiet)).rejects.toThrow(/no log in .*source.*--log-source/);
+    await expect(runImport([source, "--config", config], quiet)).rejects.toThrow(
+      /no transaction log in .*source.*--log-source/,
+    );
     await rm(join(source, "snapshot.0"), { force: true });
     expect(await codeOf(runImport([source, "--config", config], quiet))).toBe("invalid-options");
     expect(await runImport([source, "--config", config, "--snapshot-only"], quiet)).toBe(0);

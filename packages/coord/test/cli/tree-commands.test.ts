@@ -140,7 +140,7 @@ test("one node that is not readable ends neither tree nor dump, but a dump then 
   const dumped = await run("dump", ["/"]);
   expect([dumped.code, dumped.printed]).toEqual([
     1,
-    containing("not readable, and what is below them: /b; use --auth"),
+    containing("unreadable nodes (1) and their descendants: /b; use --auth"),
   ]);
   expect(dumped.out.split("\n").filter((line) => /"path":"\/[abc]"/.test(line))).toHaveLength(2);
 });

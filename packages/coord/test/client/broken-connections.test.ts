@@ -144,7 +144,7 @@ test("a server that sends invalid data is disconnected, and calls do not hang", 
     (thrown: unknown) => thrown,
   );
   expect(failure).toMatchObject({ code: "timeout" });
-  expect(String(failure)).toContain("frame of length -1");
+  expect(String(failure)).toContain("invalid frame length -1");
 });
 
 test("an invalid reply fails its call", async () => {

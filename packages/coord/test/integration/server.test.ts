@@ -194,7 +194,9 @@ describe("four-letter commands", () => {
 describe("start and stop", () => {
   test("one error names all invalid options", async () => {
     const wrong = startServer({ port: -1, tickTimeMs: 0.5, sessionTimeoutMsMin: 9, sessionTimeoutMsMax: 8 });
-    await expect(wrong).rejects.toThrow(/^\[invalid-options\] port is -1 .*tickTimeMs is 0\.5 .*sessionTimeoutMsMin/);
+    await expect(wrong).rejects.toThrow(
+      /^\[invalid-options\] port must be .*got -1; tickTimeMs must be .*got 0\.5; .*sessionTimeoutMsMin/,
+    );
   });
 
   test("a port in use is reported as address-in-use", async () => {

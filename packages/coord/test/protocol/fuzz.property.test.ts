@@ -47,7 +47,7 @@ test("a damaged request is decoded or rejected with one code", () => {
 
 test("a vector that claims two billion elements is rejected before memory is allocated", () => {
   const bytes = new Uint8Array(16).fill(0x7f);
-  expect(() => decodeRequestBody("setWatches", new JuteReader(bytes))).toThrow(/vector has 2139062143 elements/);
+  expect(() => decodeRequestBody("setWatches", new JuteReader(bytes))).toThrow(/invalid vector length 2139062143/);
 });
 
 test("frames are complete, however the stream is split", () => {

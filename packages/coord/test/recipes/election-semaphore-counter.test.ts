@@ -65,7 +65,9 @@ test("a semaphore has at most permitsMax holders", async () => {
   expect(await codeOf(semaphore.acquire({ timeoutMs: 30 }))).toBe("timeout");
   expect(await semaphore.count()).toBe(1);
   await permit.release();
-  expect(() => createSemaphore(session, "/s", { permitsMax: 0 })).toThrow("permitsMax is 0");
+  expect(() => createSemaphore(session, "/s", { permitsMax: 0 })).toThrow(
+    "permitsMax must be a positive integer, got 0",
+  );
 });
 
 test("the permit of a lost client is free again", async () => {

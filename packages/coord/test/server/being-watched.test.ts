@@ -83,6 +83,6 @@ describe("the log of tutti-coord serve", () => {
       "1970-01-01T00:00:00.000Z WARN  the leader is lost\n",
       '{"time":"1970-01-01T00:00:00.000Z","level":"info","message":"a"}\n',
     ]);
-    expect(() => createLineLogger({ write, level: "loud" })).toThrow(/--log-level loud/);
+    expect(() => createLineLogger({ write, level: "loud" })).toThrow(/--log-level must be .*, got loud/);
   });
 });

@@ -147,7 +147,9 @@ describe("tutti-coord serve uses", () => {
     await cp(join(root, "both"), join(root, "copy"), { recursive: true });
     await rm(join(root, "both/tutti"), { recursive: true });
     await cp(join(root, "copy"), join(root, "both/tutti"), { recursive: true });
-    await expect(placeOf(`dataDir=${root}/both`)).rejects.toThrow(/both \S+\/both and \S+\/both\/tutti have data/);
+    await expect(placeOf(`dataDir=${root}/both`)).rejects.toThrow(
+      /both \S+\/both and \S+\/both\/tutti contain server data/,
+    );
     expect(await stored(join(root, "both"))).toBe("embedded");
   });
 });

@@ -12,7 +12,9 @@ test("the tree rejects a protocol without primary order, because its transaction
     const machine = new ReplicatedMachine(new CoordMachine(rules), { onConfig: () => undefined, clock: processClock });
     return openReplica({ id: 1, members: [1], machine, protocol, storage: createMemoryDisk(), transport });
   };
-  await expect(open(slotPaxos())).rejects.toThrow("the machine needs primary order, which slot-paxos does not have");
+  await expect(open(slotPaxos())).rejects.toThrow(
+    "the machine requires primary order, which slot-paxos does not provide",
+  );
   const replica = await open(zab());
   await replica.close();
 });

@@ -26,7 +26,7 @@ const ann = { scheme: "digest", credential: "ann:secret" };
 test("a client without the required authentication is told so at once, instead of connecting for ever", async () => {
   const server = await serve({ requiredSchemes: ["digest", "sasl"], saslUsers: { ann: "secret" } });
   await expect(connect(server.connectString)).rejects.toThrow(
-    /\[auth-failed\] connect: the server demands authentication/,
+    /\[auth-failed\] connect: the server requires authentication/,
   );
   const byDigest = await open(server, { auth: [ann] });
   expect(await codeOf(byDigest.create("/a"))).toBe("ok");

@@ -82,7 +82,7 @@ describe("a zoo.cfg", () => {
 
   test("is rejected with all its errors at once", () => {
     const broken = (): unknown => parseZooCfg("server.1=nowhere\nforceSync=no\n");
-    expect(broken).toThrow(/server\.1=nowhere.*forceSync.*dataDir is missing/);
+    expect(broken).toThrow(/server\.1 must be .*got nowhere.*forceSync.*dataDir is required/);
   });
 });
 

@@ -46,6 +46,6 @@ test("a named job refuses RDDs that are persisted for one driver", async () => {
   const driver = await cluster.comeBack();
   const tutti = createContext({ executor: driver.detachedAs("nightly"), ownsExecutor: false });
   const kept = tutti.parallelize([1, 2, 3]).persist();
-  await expect(kept.count()).rejects.toThrow(/outlives its driver, and keeps its output under/);
+  await expect(kept.count()).rejects.toThrow(/the detached job .* persists its output as/);
   await tutti.close();
 });

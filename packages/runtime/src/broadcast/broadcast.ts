@@ -59,7 +59,7 @@ export function broadcast<T>(value: T): Broadcast<T> {
   let held: { readonly value: T } | undefined = { value };
   const made: Broadcast<T> = Object.freeze({
     get value() {
-      if (held === undefined) throw destroyed("its value is gone");
+      if (held === undefined) throw destroyed("its value cannot be read");
       return held.value;
     },
     get: () => made.value,
@@ -92,7 +92,10 @@ export function capturedBroadcastOf(value: object, path: () => string): Captured
 export function reviveBroadcast({ payload }: BroadcastShipment): Broadcast<unknown> {
   let decoded: { readonly value: unknown } | undefined;
   const refuse = (): never => {
-    throw new RuntimeError("invalid-argument", "a broadcast is freed by the program that made it, not by its tasks");
+    throw new RuntimeError(
+      "invalid-argument",
+      "a broadcast can only be released by the program that created it, not by a task",
+    );
   };
   const revived: Broadcast<unknown> = Object.freeze({
     get value() {
@@ -107,5 +110,5 @@ export function reviveBroadcast({ payload }: BroadcastShipment): Broadcast<unkno
 }
 
 function destroyed(what: string): RuntimeError {
-  return new RuntimeError("invalid-argument", `the broadcast was destroyed: ${what}; make another one`);
+  return new RuntimeError("invalid-argument", `the broadcast was destroyed: ${what}; create a new one`);
 }

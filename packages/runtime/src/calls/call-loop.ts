@@ -140,7 +140,10 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
       // A moved buffer is not available for a second attempt.
       const limits = transfers.length === 0 ? { attemptsMax, retriesMax } : { attemptsMax: 1, retriesMax: 0 };
       if (!queue.add({ id, ...limits })) {
-        throw new RuntimeError("queue-full", `${callsMax} calls wait or run already; wait for some of them`);
+        throw new RuntimeError(
+          "queue-full",
+          `too many pending calls (limit ${callsMax}); await some before submitting more`,
+        );
       }
       const done = Promise.withResolvers<unknown>();
       open.set(id, { code, args, transfers, done });
@@ -150,7 +153,7 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
     close() {
       isClosed = true;
       for (const id of [...open.keys()]) {
-        cancel(id, new RuntimeError("executor-closed", "the executor was closed before the call had ended"));
+        cancel(id, new RuntimeError("executor-closed", "the executor was closed before the call finished"));
       }
     },
   };
@@ -160,5 +163,5 @@ function callError(thrown: unknown, attemptCount: number): RuntimeError {
   if (thrown instanceof RuntimeError && thrown.code !== "task-failed") return thrown;
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   const times = attemptCount === 1 ? "" : ` (${attemptCount} attempts)`;
-  return new RuntimeError("task-failed", `the function of a call failed${times}: ${message}`, { cause: thrown });
+  return new RuntimeError("task-failed", `the submitted function failed${times}: ${message}`, { cause: thrown });
 }

@@ -85,7 +85,7 @@ function isPromise(value: unknown): boolean {
 
 function checkFunction(operation: string, fn: unknown): void {
   if (typeof fn !== "function") {
-    throw new RuntimeError("invalid-argument", `${operation} takes a function; it was given ${typeof fn}`);
+    throw new RuntimeError("invalid-argument", `${operation}: fn must be a function, got ${typeof fn}`);
   }
 }
 
@@ -94,11 +94,11 @@ function checkValues({ concurrency, retriesMax, attemptsMax, timeoutMs }: MapOpt
   checkCount("retriesMax", retriesMax, 0);
   checkCount("attemptsMax", attemptsMax, 1);
   if (timeoutMs !== undefined && !(timeoutMs >= 0)) {
-    throw new RuntimeError("invalid-argument", `timeoutMs is ${String(timeoutMs)}; it must be a number from 0`);
+    throw new RuntimeError("invalid-argument", `timeoutMs must be a non-negative number, got ${String(timeoutMs)}`);
   }
 }
 
 function checkCount(name: string, value: number | undefined, min: number): void {
   if (value === undefined || (Number.isSafeInteger(value) && value >= min)) return;
-  throw new RuntimeError("invalid-argument", `${name} is ${String(value)}; it must be a whole number from ${min}`);
+  throw new RuntimeError("invalid-argument", `${name} must be an integer of at least ${min}, got ${String(value)}`);
 }

@@ -16,7 +16,7 @@ export function followSignals({ signal, timeoutMs }: Limits, onEnd: (error: Runt
   if (signal?.aborted === true) throw canceled();
   const linked = signal && linkSignals([signal]);
   linked?.signal.addEventListener("abort", () => onEnd(canceled()), { once: true });
-  const late = (): void => onEnd(new RuntimeError("timeout", `the call took longer than ${timeoutMs} ms`));
+  const late = (): void => onEnd(new RuntimeError("timeout", `the call timed out after ${timeoutMs} ms`));
   const timer = timeoutMs === undefined ? undefined : setTimeout(late, timeoutMs);
   return () => {
     clearTimeout(timer);

@@ -21,7 +21,8 @@ export async function mapItems(items: Iterable<unknown> | AsyncIterable<unknown>
 
   const end = (error: unknown): void => {
     failure ??= { error };
-    for (const one of underWay) one.cancel(new RuntimeError("canceled", "another item of the map had failed"));
+    for (const one of underWay)
+      one.cancel(new RuntimeError("canceled", "canceled because another item of the map failed"));
     change?.resolve();
   };
   const follow = async (started: StartedCall, index: number): Promise<void> => {

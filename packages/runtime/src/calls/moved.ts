@@ -48,7 +48,7 @@ const claimed = new WeakSet<ArrayBuffer>();
 export function claimTransfers(args: readonly unknown[]): ArrayBuffer[] {
   const buffers = transfersOf(args);
   if (buffers.some((buffer) => claimed.has(buffer))) {
-    throw new RuntimeError("invalid-argument", "a buffer was given to move() twice; the first call has it");
+    throw new RuntimeError("invalid-argument", "a buffer was passed to move() twice; the first call owns it");
   }
   for (const buffer of buffers) claimed.add(buffer);
   return buffers;

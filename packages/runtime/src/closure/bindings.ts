@@ -23,7 +23,7 @@ const bindingsOfFunctions = new WeakMap<AnyFunction, Bindings>();
  */
 export function withBindings<F extends AnyFunction>(fn: F, bindings: Bindings): F {
   if (typeof fn !== "function") {
-    throw new RuntimeError("invalid-argument", `withBindings expects a function, not ${typeof fn}`);
+    throw new RuntimeError("invalid-argument", `withBindings: fn must be a function, got ${typeof fn}`);
   }
   bindingsOfFunctions.set(fn, { ...bindings });
   return fn;

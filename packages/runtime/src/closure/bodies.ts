@@ -5,25 +5,25 @@ import { ownProperty, type OwnProperty } from "./properties.ts";
 
 /** Returns why an object has hidden state that cannot be read. undefined: it has none. */
 export function hiddenState(value: object): readonly [reason: RefusalReason, finding: string] | undefined {
-  if (types.isSharedArrayBuffer(value)) return ["E_SHARED", "a SharedArrayBuffer belongs to this process"];
+  if (types.isSharedArrayBuffer(value)) return ["E_SHARED", "a SharedArrayBuffer cannot be sent to another process"];
   if (types.isArrayBuffer(value) && (value.detached || value.resizable)) {
-    return ["E_UNSERIALIZABLE", "an ArrayBuffer that is detached or resizable cannot be sent"];
+    return ["E_UNSERIALIZABLE", "a detached or resizable ArrayBuffer cannot be serialized"];
   }
-  if (types.isModuleNamespaceObject(value)) return ["E_NAMESPACE", "the module of this namespace is not known"];
-  if (types.isPromise(value)) return ["E_UNSERIALIZABLE", "a Promise cannot be sent"];
-  if (types.isWeakMap(value)) return ["E_UNSERIALIZABLE", "a WeakMap cannot be read"];
-  if (types.isWeakSet(value)) return ["E_UNSERIALIZABLE", "a WeakSet cannot be read"];
-  if (types.isGeneratorObject(value)) return ["E_UNSERIALIZABLE", "a running generator cannot be sent"];
+  if (types.isModuleNamespaceObject(value)) return ["E_NAMESPACE", "the module of this namespace object is unknown"];
+  if (types.isPromise(value)) return ["E_UNSERIALIZABLE", "a Promise cannot be serialized"];
+  if (types.isWeakMap(value)) return ["E_UNSERIALIZABLE", "a WeakMap cannot be serialized"];
+  if (types.isWeakSet(value)) return ["E_UNSERIALIZABLE", "a WeakSet cannot be serialized"];
+  if (types.isGeneratorObject(value)) return ["E_UNSERIALIZABLE", "a running generator cannot be serialized"];
   if (types.isMapIterator(value) || types.isSetIterator(value))
-    return ["E_UNSERIALIZABLE", "a running iterator cannot be sent"];
-  if (types.isArgumentsObject(value)) return ["E_UNSERIALIZABLE", "an `arguments` object cannot be sent"];
-  if (types.isExternal(value)) return ["E_NATIVE", "it is a handle of native code"];
+    return ["E_UNSERIALIZABLE", "a running iterator cannot be serialized"];
+  if (types.isArgumentsObject(value)) return ["E_UNSERIALIZABLE", "an `arguments` object cannot be serialized"];
+  if (types.isExternal(value)) return ["E_NATIVE", "a native handle cannot be serialized"];
   const tag = Object.prototype.toString.call(value);
   if (tag === "[object WeakRef]" || tag === "[object FinalizationRegistry]") {
-    return ["E_UNSERIALIZABLE", `${tag.slice("[object ".length, -1)} cannot be read`];
+    return ["E_UNSERIALIZABLE", `a ${tag.slice("[object ".length, -1)} cannot be serialized`];
   }
   if (/^\[object (?:\w+ )*(?:Iterator|Iterator Helper)\]$/.test(tag) && !Object.hasOwn(value, Symbol.toStringTag)) {
-    return ["E_UNSERIALIZABLE", "a running iterator cannot be sent"];
+    return ["E_UNSERIALIZABLE", "a running iterator cannot be serialized"];
   }
   return undefined;
 }

@@ -55,8 +55,7 @@ export function checkClosures(functions: readonly AnyFunction[]): void {
 
 function graphOf(functions: readonly AnyFunction[]): { graph: ClosureGraph; broadcasts: CapturedBroadcast[] } {
   for (const fn of functions) {
-    if (typeof fn !== "function")
-      throw new RuntimeError("invalid-argument", `A function was expected, not ${typeof fn}`);
+    if (typeof fn !== "function") throw new RuntimeError("invalid-argument", `Expected a function, got ${typeof fn}`);
   }
   threadReader ??= new FunctionReader(openFunctionInspector());
   const writer = new GraphWriter(threadReader);

@@ -163,14 +163,14 @@ class FreeVariables {
       case "Identifier":
         return this.#reference(node.name, scope, around, true);
       case "ThisExpression":
-        if (!around.ownThis) this.#refuse("E_THIS", "it uses the `this` around it");
+        if (!around.ownThis) this.#refuse("E_THIS", "it uses the enclosing `this`");
         return;
       case "Super":
         if (!around.ownSuper) this.#refuse("E_SUPER", "it uses `super` outside its class");
         return;
       case "MetaProperty":
         if (node.meta.name === "import") this.#refuse("E_IMPORT_META", "it uses `import.meta`");
-        else if (!around.ownThis) this.#refuse("E_THIS", "it uses the `new.target` around it");
+        else if (!around.ownThis) this.#refuse("E_THIS", "it uses the enclosing `new.target`");
         return;
       case "FunctionExpression":
       case "FunctionDeclaration":
@@ -227,7 +227,7 @@ class FreeVariables {
         return;
       case "PrivateIdentifier":
         if (this.#privateNames.some((names) => names.has(node.name))) return;
-        return this.#refuse("E_PRIVATE", `it uses #${node.name}, which belongs to the class around it`);
+        return this.#refuse("E_PRIVATE", `it uses #${node.name}, which is private to the enclosing class`);
       case "LabeledStatement":
         return this.#visit(node.body, scope, around);
       case "BreakStatement":
@@ -322,7 +322,7 @@ class FreeVariables {
 
   #reference(name: string, scope: Scope, around: Surroundings, isUsed: boolean): void {
     if (name === "arguments" && !isDeclared(name, scope)) {
-      if (!around.ownArguments) this.#refuse("E_ARGUMENTS", "it uses the `arguments` around it");
+      if (!around.ownArguments) this.#refuse("E_ARGUMENTS", "it uses the enclosing `arguments`");
       return;
     }
     if (name === "undefined" || isDeclared(name, scope)) return;
@@ -335,7 +335,7 @@ class FreeVariables {
     declarePattern(target as Pattern, names);
     for (const name of names) {
       if (isDeclared(name, scope)) continue;
-      this.#refuse("E_WRITE", `it assigns the captured variable "${name}"`);
+      this.#refuse("E_WRITE", `it assigns to the captured variable "${name}"`);
     }
   }
 }

@@ -54,7 +54,11 @@ export class FunctionReader {
     const isReadAsText = bindings !== undefined || this.#inspector === undefined;
     if (isReadAsText && !isNativeText(text)) return readText(text, bindings, path);
     if (this.#inspector === undefined) {
-      throw refuse("E_ENGINE", path(), "this engine has no synchronous inspector, which a native function needs");
+      throw refuse(
+        "E_ENGINE",
+        path(),
+        "this JavaScript engine has no synchronous inspector, which is required for a native function",
+      );
     }
     const internals = this.#inspector.internalsOf(fn);
     if (internals.bound !== undefined) return { kind: "bound", bound: internals.bound };
@@ -129,14 +133,14 @@ function isNativeText(text: string): boolean {
 
 function analyzed(text: string, path: () => string): FunctionAnalysis {
   const analysis = analyzeFunction(text);
-  if (analysis === undefined) throw refuse("E_UNPARSABLE", path(), "the text of the function cannot be read");
+  if (analysis === undefined) throw refuse("E_UNPARSABLE", path(), "the source of the function cannot be read");
   if (analysis.obstacle !== undefined)
     throw refuse(analysis.obstacle.reason, path(), sentence(analysis.obstacle.finding));
   return analysis;
 }
 
 function sentence(finding: string): string {
-  return `The function cannot travel: ${finding}`;
+  return `The function cannot be serialized: ${finding}`;
 }
 
 /** Reads a function without an inspector. Its variables must be in the bindings. undefined: there are none. */
@@ -148,7 +152,11 @@ function readText(text: string, bindings: Bindings | undefined, path: () => stri
       captures.push([name, { kind: "value", value: bindings[name] }]);
     } else if (isUsed && !isStandardGlobal(name)) {
       if (bindings === undefined)
-        throw refuse("E_ENGINE", path(), `this engine has no synchronous inspector to read the variable "${name}"`);
+        throw refuse(
+          "E_ENGINE",
+          path(),
+          `this JavaScript engine has no synchronous inspector to read the variable "${name}"`,
+        );
       throw refuse("E_UNRESOLVED", path(), `"${name}" is used by the function and missing from its bindings`);
     }
   }
@@ -171,7 +179,7 @@ function capturesOf(analysis: FunctionAnalysis, around: Around): [string, Captur
       throw refuse(
         "E_UNRESOLVED",
         around.path(),
-        `The variable "${name}" is in no scope of the function, or was needed only to define it`,
+        `The variable "${name}" is not in scope of the function, or was only used to define it`,
       );
     }
   }
@@ -227,7 +235,7 @@ function readVariable(scope: LiveScope, name: string, around: Around): unknown {
   try {
     return scope.object[name];
   } catch (cause) {
-    const refusal = refuse("E_UNRESOLVED", around.path(), `The variable "${name}" is not initialised yet`);
+    const refusal = refuse("E_UNRESOLVED", around.path(), `The variable "${name}" is not initialized yet`);
     refusal.cause = cause;
     throw refusal;
   }

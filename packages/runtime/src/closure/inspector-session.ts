@@ -239,10 +239,10 @@ class ThreadInspector implements FunctionInspector {
       outcome = { failure, answer };
     });
     const { failure, answer } = outcome ?? {
-      failure: new Error(`${method} was not answered at once`),
+      failure: new Error(`The inspector did not respond to ${method} synchronously`),
       answer: undefined,
     };
-    if (failure !== null) throw new Error(`The inspector refused ${method}`, { cause: failure });
+    if (failure !== null) throw new Error(`The inspector rejected ${method}`, { cause: failure });
     return answer as Answer;
   }
 }

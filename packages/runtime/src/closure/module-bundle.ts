@@ -39,8 +39,8 @@ export function bundleModules(modules: readonly ModuleReference[]): ModuleBundle
     const text = readText(url);
     totalBytes += text.length;
     if (totalBytes > bundleBytesMax) {
-      const what = `the modules that functions import are more than ${bundleBytesMax} bytes, with ${url}`;
-      throw new RuntimeError("cannot-travel", `${what}; install them as a package where the workers run`);
+      const what = `the modules that functions import exceed the limit of ${bundleBytesMax} bytes at ${url}`;
+      throw new RuntimeError("cannot-travel", `${what}; install them as a package on the workers`);
     }
     files.set(url, { text, type: typeOf(url) });
     for (const specifier of importsOf(url, text)) pending.push(...[fileUrlOf(specifier, url) ?? []].flat());

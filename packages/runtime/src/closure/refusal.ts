@@ -3,12 +3,12 @@ import { RuntimeError, type RefusalReason } from "../runtime-error.ts";
 /** Advice for each reason. All messages end with it. */
 const advice: { readonly [R in RefusalReason]: string } = {
   E_THIS: "Copy what you need from `this` into a `const` outside the function.",
-  E_WRITE: "Every worker would change a copy of its own; return the value, or use an accumulator.",
+  E_WRITE: "Each worker would modify its own copy; return the value, or use an accumulator.",
   E_PRIVATE:
     "Give its class a method [Symbol.for('tutti.serialize')]() and a static [Symbol.for('tutti.deserialize')](data).",
-  E_SUPER: "Ship the whole class, or call the base function directly.",
+  E_SUPER: "Capture the whole class, or call the base function directly.",
   E_ARGUMENTS: "Use rest parameters.",
-  E_EVAL: "Write the code out, because its captured variables cannot be determined.",
+  E_EVAL: "Avoid dynamic code, because its captured variables cannot be determined.",
   E_IMPORT_META: "Capture the value you need from it in a `const` outside the function.",
   E_DYNIMPORT: "Use a literal specifier of a package, a `node:` module or an absolute URL.",
   E_NATIVE: "Create it inside the function.",
@@ -19,13 +19,13 @@ const advice: { readonly [R in RefusalReason]: string } = {
   E_LARGE: "Use a broadcast variable: it is sent to each thread or worker once, not with every job.",
   E_NAMESPACE: "Import the module statically, in the file of the function.",
   E_PROTO: "Use a class.",
-  E_UNRESOLVED: "Initialise the variable before the function is passed on.",
-  E_UNPARSABLE: "Pass the values explicitly, with withBindings(fn, { ... }), to a function that can be printed.",
+  E_UNRESOLVED: "Initialize the variable before passing the function.",
+  E_UNPARSABLE: "Pass the values explicitly with withBindings(fn, { ... }), to a function whose source is available.",
   E_ENGINE:
     "Name the variables of the function: withBindings(fn, { ... }) of @tutti/runtime. Or run it in this thread: threads: 0.",
 };
 
-/** Returns the error for something that cannot travel. `finding` is a sentence without its full stop. */
+/** Returns the error for something that cannot be serialized. `finding` is a sentence without its full stop. */
 export function refuse(reason: RefusalReason, path: string, finding: string): RuntimeError {
   const message = `${finding} (${reason}, at ${path}). ${advice[reason]}`;
   return new RuntimeError("cannot-travel", message, { refusal: { reason, path } });

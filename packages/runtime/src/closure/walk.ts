@@ -113,7 +113,7 @@ export class GraphWriter {
     const intrinsic = intrinsicPathOf(value);
     if (intrinsic !== undefined) return { kind: "intrinsic", ...intrinsic };
     if (typeof value === "symbol") return this.#symbolNode(id, value);
-    if (types.isProxy(value)) throw this.#refuse("E_PROXY", id, "A Proxy cannot be looked into");
+    if (types.isProxy(value)) throw this.#refuse("E_PROXY", id, "A Proxy cannot be serialized");
     const builtin = builtinExportOf(value);
     if (builtin !== undefined) return this.#builtinNode(builtin);
     const imported = this.#importable.get(value);
@@ -124,7 +124,7 @@ export class GraphWriter {
 
   #symbolNode(id: NodeId, value: symbol): GraphNode {
     const key = Symbol.keyFor(value);
-    if (key === undefined) throw this.#refuse("E_SYMBOL", id, `${String(value)} is known to this process alone`);
+    if (key === undefined) throw this.#refuse("E_SYMBOL", id, `${String(value)} exists only in this process`);
     return { kind: "symbol", key };
   }
 
@@ -144,7 +144,7 @@ export class GraphWriter {
     const reading = this.#reader.read(fn, () => this.#pathOf(id));
     switch (reading.kind) {
       case "native":
-        throw this.#refuse("E_NATIVE", id, `The function ${fn.name} is part of Node.js or of native code`);
+        throw this.#refuse("E_NATIVE", id, `The function ${fn.name} is built in or native`);
       case "bound": {
         const { target, receiver, args } = reading.bound;
         return {
@@ -214,7 +214,7 @@ export class GraphWriter {
       throw this.#refuse("E_PRIVATE", id, `The class ${fn.name} has static #private state`);
     }
     if (!analysis.hasBase && !isIntrinsicPrototype(Object.getPrototypeOf(fn))) {
-      throw this.#refuse("E_PROTO", id, `The function ${fn.name} inherits from something else than Function`);
+      throw this.#refuse("E_PROTO", id, `The function ${fn.name} has a prototype other than Function.prototype`);
     }
     const { prototype } = fn as unknown as { readonly prototype?: object };
     const removed =
@@ -278,7 +278,11 @@ export class GraphWriter {
       typeof owner !== "function" ||
       typeof (owner as { [deserializeHook]?: unknown })[deserializeHook] !== "function"
     ) {
-      throw this.#refuse("E_PRIVATE", id, "Its class has Symbol.for('tutti.serialize') without its static counterpart");
+      throw this.#refuse(
+        "E_PRIVATE",
+        id,
+        "Its class has Symbol.for('tutti.serialize') but no static Symbol.for('tutti.deserialize')",
+      );
     }
     return {
       kind: "hooked",
@@ -292,7 +296,11 @@ export class GraphWriter {
     const { body, keys } = anatomyOf(value, toSlot, (view) => this.#reader.keysBesideElements(view));
     if (body.kind === "buffer") this.#countBytes(id, body.bytes.length);
     if (!isShippableBase(base, body.kind)) {
-      throw this.#refuse("E_NATIVE", id, `An instance of ${base ?? "nothing"} has state that cannot be read`);
+      throw this.#refuse(
+        "E_NATIVE",
+        id,
+        `An instance of ${base ?? "nothing"} has internal state that cannot be serialized`,
+      );
     }
     const proto = Object.getPrototypeOf(value) as object | null;
     const isNatural = proto !== null && intrinsicPathOf(proto)?.path.join(".") === `${naturalBase(body)}.prototype`;
@@ -308,7 +316,7 @@ export class GraphWriter {
   #countBytes(id: NodeId, bytes: number): void {
     this.#bufferBytes += bytes;
     if (this.#bufferBytes <= bufferBytesMax) return;
-    throw this.#refuse("E_LARGE", id, `The functions close over more than ${bufferBytesMax} bytes of buffers`);
+    throw this.#refuse("E_LARGE", id, `The functions capture more than ${bufferBytesMax} bytes of buffers`);
   }
 
   #protoSlot(id: NodeId, proto: object | null): Slot {

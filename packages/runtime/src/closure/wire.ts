@@ -41,7 +41,7 @@ export function encodeGraph(graph: ClosureGraph): Uint8Array {
 /** Decodes the output of `encodeGraph`. If that fails, the error names the Node.js version that wrote it. */
 export function decodeGraph(bytes: Uint8Array): ClosureGraph {
   if (bytes[0] !== magic[0] || bytes[1] !== magic[1]) {
-    throw new RuntimeError("invalid-argument", `These ${bytes.length} bytes are no captured closure`);
+    throw new RuntimeError("invalid-argument", `The data (${bytes.length} bytes) is not a serialized closure`);
   }
   const payloadOffset = headerBytes + (bytes[3] ?? 0);
   const writer = Buffer.from(bytes.subarray(headerBytes, payloadOffset)).toString("latin1");
@@ -49,11 +49,11 @@ export function decodeGraph(bytes: Uint8Array): ClosureGraph {
   const v8Format = payload[v8FormatOffset] ?? 0;
   const readable = readableFormat() ?? 0;
   if (bytes[2] !== graphVersion || v8Format > readable) {
-    const formats = `its format is ${bytes[2]}.${v8Format}, and ${graphVersion}.${readable} can be read here`;
+    const formats = `its format is ${bytes[2]}.${v8Format}, but this process reads ${graphVersion}.${readable}`;
     throw refuse(
       "E_ENGINE",
       "closure",
-      `A closure written by Node.js ${writer} reached ${process.version}: ${formats}`,
+      `A closure serialized by Node.js ${writer} cannot be read by ${process.version}: ${formats}`,
     );
   }
   return deserialize(payload) as ClosureGraph;

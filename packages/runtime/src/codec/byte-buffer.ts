@@ -109,7 +109,7 @@ export function createByteReader(bytes: Uint8Array): ByteReader {
     const start = offset;
     offset += count;
     if (offset > source.length) {
-      throw new RuntimeError("corrupt-block", `${offset} bytes are needed, the block has ${source.length}`);
+      throw new RuntimeError("corrupt-block", `truncated block: expected ${offset} bytes, got ${source.length}`);
     }
     return start;
   };

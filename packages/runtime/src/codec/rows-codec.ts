@@ -144,7 +144,7 @@ function readColumn(reader: ByteReader, count: number): unknown[] {
     case tags.serialized:
       return deserialize(reader.take(reader.u32()).slice()) as unknown[];
     default:
-      throw new RuntimeError("corrupt-block", `column tag ${tag} is not one of 0 to ${tags.shared}`);
+      throw new RuntimeError("corrupt-block", `column tag must be from 0 to ${tags.shared}, got ${tag}`);
   }
 }
 

@@ -18,7 +18,7 @@ function refuseUnserializable(part: object): void {
   if (types.isProxy(part)) throw cannotTravel("a Proxy");
   const buffer = ArrayBuffer.isView(part) ? part.buffer : part;
   if (buffer instanceof ArrayBuffer && buffer.detached) {
-    throw new RuntimeError("invalid-argument", "a buffer is detached, because it was moved before");
+    throw new RuntimeError("invalid-argument", "a buffer is detached, because it was already moved");
   }
 }
 
@@ -75,7 +75,7 @@ function classNameOf(value: object): string {
 function cannotTravel(what: string): RuntimeError {
   return new RuntimeError(
     "cannot-travel",
-    `${what} cannot be a row on another thread: map it to plain values (numbers, strings, arrays, objects, Map, Set, Date)`,
+    `${what} cannot be serialized for another thread: map it to plain values (numbers, strings, arrays, objects, Map, Set, Date)`,
   );
 }
 

@@ -155,7 +155,7 @@ function makeFolder(folder: string): void {
     mkdirSync(folder, { mode: 0o700 });
   } catch (thrown) {
     if ((thrown as { readonly code?: unknown }).code === "EEXIST") return;
-    const what = `a directory for blocks cannot be made in ${dirname(folder)}: ${String(thrown)}`;
+    const what = `cannot create a directory for blocks in ${dirname(folder)}: ${String(thrown)}`;
     throw new RuntimeError("spill-failed", what, { cause: thrown });
   }
 }
@@ -180,7 +180,7 @@ function lazyFile(path: string, makesFolder: boolean): LazyFile {
         for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written);
       } catch (thrown) {
         if (thrown instanceof RuntimeError) throw thrown;
-        throw new RuntimeError("spill-failed", `${path} cannot be written: ${String(thrown)}`, { cause: thrown });
+        throw new RuntimeError("spill-failed", `cannot write ${path}: ${String(thrown)}`, { cause: thrown });
       }
       const start = length;
       length += bytes.length;

@@ -59,7 +59,8 @@ export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code
     events: emitter,
     async run(job, options = {}) {
       checkRunOptions("executor.run", options);
-      if (closing.signal.aborted) throw new RuntimeError("executor-closed", `${job.name} came after close()`);
+      if (closing.signal.aborted)
+        throw new RuntimeError("executor-closed", `cannot run ${job.name}: the executor is closed`);
       checkJob(job);
       jobCount += 1;
       const { speculation } = parts;

@@ -6,20 +6,20 @@ export function checkJob(job: JobGraph): void {
   if (job.stages.length === 0) throw invalid(job, "it has no stages");
   job.stages.forEach((stage, index) => {
     const where = `stage ${index} (${stage.name})`;
-    if (stage.id !== index) throw invalid(job, `${where} has the id ${stage.id}: ids are positions`);
+    if (stage.id !== index) throw invalid(job, `${where} must have its position as its id, got ${stage.id}`);
     if (!Number.isSafeInteger(stage.partitionCount) || stage.partitionCount < 0) {
-      throw invalid(job, `${where} has ${stage.partitionCount} partitions`);
+      throw invalid(job, `partitionCount of ${where} must be a non-negative integer, got ${stage.partitionCount}`);
     }
     for (const input of stage.inputs) {
       const read = stageReadBy(input);
       if (read !== undefined && !(read >= 0 && read < index)) {
-        throw invalid(job, `${where} reads stage ${read}: only earlier stages can be read`);
+        throw invalid(job, `${where} must read only earlier stages, got stage ${read}`);
       }
     }
     checkDivision(job, stage, where);
     for (const closure of stage.closures) {
       if (typeof closure !== "function")
-        throw invalid(job, `${where} was given ${typeof closure} instead of a function`);
+        throw invalid(job, `the closures of ${where} must be functions, got ${typeof closure}`);
     }
   });
 }
@@ -39,14 +39,14 @@ function checkDivision(job: JobGraph, { division, inputs, partitionCount, ...sta
   if (!Number.isSafeInteger(sharesMax) || sharesMax < 1 || partitionCount !== sliceCount * sharesMax) {
     throw invalid(
       job,
-      `${where} has ${partitionCount} partitions: ${sliceCount} slices in ${sharesMax} shares are not as many`,
+      `${where} must have ${sliceCount} slices times ${sharesMax} shares as its partitionCount, got ${partitionCount}`,
     );
   }
   if (division.inputs.some((input) => inputs[input]?.kind !== "slice")) {
     throw invalid(job, `${where} divides an input that is not a slice`);
   }
   if (stage.keepAs !== undefined || stage.rowsWanted !== undefined) {
-    throw invalid(job, `${where} has a division: it cannot be kept, and cannot end early`);
+    throw invalid(job, `${where} has a division, so it must not have keepAs or rowsWanted`);
   }
 }
 

@@ -65,7 +65,7 @@ function openLane(job: JobGraph, store: BlockStore): Lane<RowBlock> {
       await setImmediate();
       turnStartedAtMs = performance.now();
     }
-    if (isOver) throw new RuntimeError("canceled", `${job.name} is over`);
+    if (isOver) throw new RuntimeError("canceled", `${job.name} has ended`);
   };
 
   const runTask = async (

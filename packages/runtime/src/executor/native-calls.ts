@@ -35,7 +35,7 @@ let isInProcessEnd = false;
 export async function runNative<T>(run: () => Promise<T>, call: NativeCall = {}): Promise<T> {
   checkOptions("runNative", call, callNames);
   const leave = enter(call);
-  if (leave === undefined) throw new RuntimeError("canceled", "the thread is ending");
+  if (leave === undefined) throw new RuntimeError("canceled", "the thread is terminating");
   try {
     return await run();
   } finally {

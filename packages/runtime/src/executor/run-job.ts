@@ -270,7 +270,7 @@ class JobLoop<Block, R> {
       0,
     );
     if ((others ?? 0) + rowCount <= rowsMax) return undefined;
-    return new RuntimeError("too-many-rows", `${name} gives more than ${rowsMax} rows`);
+    return new RuntimeError("too-many-rows", `${name} returned more than ${rowsMax} rows`);
   }
 
   #tellFinished(task: TaskAttempt, output: AttemptOutput<Block>, atMs: number): void {
@@ -520,14 +520,11 @@ function causeOf(thrown: unknown): "task" | "worker" | "input" {
 }
 
 function keptLost(key: string): RuntimeError {
-  return new RuntimeError(
-    "kept-lost",
-    `the outputs that were kept under ${key} were lost with their worker or released`,
-  );
+  return new RuntimeError("kept-lost", `the outputs persisted as ${key} were released, or lost with their worker`);
 }
 
 function interruption(reason: unknown, jobName: string): RuntimeError {
   const isTimeout = reason instanceof Error && reason.name === "TimeoutError";
-  if (isTimeout) return new RuntimeError("timeout", `${jobName} took longer than its timeoutMs`, { cause: reason });
+  if (isTimeout) return new RuntimeError("timeout", `${jobName} timed out (timeoutMs exceeded)`, { cause: reason });
   return new RuntimeError("canceled", `the signal of ${jobName} was aborted`, { cause: reason });
 }

@@ -65,17 +65,17 @@ function readSpilled({ path, offset, bytes, crc32: expected, codec }: SpilledBlo
     try {
       for (let read = 0; read < bytes;) {
         const count = readSync(file, buffer, read, bytes - read, offset + read);
-        if (count === 0) throw new RangeError(`it ends ${bytes - read} bytes early`);
+        if (count === 0) throw new RangeError(`truncated: ${bytes - read} bytes are missing`);
         read += count;
       }
     } finally {
       closeSync(file);
     }
   } catch (thrown) {
-    throw new RuntimeError("spill-failed", `${path} cannot be read: ${String(thrown)}`, { cause: thrown });
+    throw new RuntimeError("spill-failed", `cannot read ${path}: ${String(thrown)}`, { cause: thrown });
   }
   if (crc32(buffer) !== expected) {
-    throw new RuntimeError("corrupt-block", `${path} is damaged between byte ${offset} and ${offset + bytes}`);
+    throw new RuntimeError("corrupt-block", `${path} is corrupt between byte ${offset} and ${offset + bytes}`);
   }
   return unpackedBlock(buffer, codec);
 }

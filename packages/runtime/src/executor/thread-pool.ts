@@ -39,7 +39,7 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
 
   return {
     borrow() {
-      if (isClosed) return Promise.reject(new RuntimeError("executor-closed", "the threads have ended"));
+      if (isClosed) return Promise.reject(new RuntimeError("executor-closed", "the thread pool is closed"));
       const free = idle.pop();
       if (free !== undefined) return Promise.resolve(free);
       if (all.size < threadsMax) return Promise.resolve(add());

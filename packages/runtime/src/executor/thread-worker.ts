@@ -56,7 +56,8 @@ async function runTask(task: TaskMessage): Promise<FromThread> {
       inputs: task.inputs.map((inputs) => readingBlocks(inputs, readBlock)),
       memory: blocks.memory,
       checkpoint: () => {
-        if (Atomics.load(task.jobIsOver, 0) === 1) throw new RuntimeError("canceled", `${stage.message.name} is over`);
+        if (Atomics.load(task.jobIsOver, 0) === 1)
+          throw new RuntimeError("canceled", `${stage.message.name} has ended`);
       },
     });
     const slices = blocks.finish(output.slices);

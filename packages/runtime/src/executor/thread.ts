@@ -104,7 +104,7 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
       code === "ERR_WORKER_OUT_OF_MEMORY"
         ? new RuntimeError(
             "task-failed",
-            `the task needs more memory than a thread may have (${why}); more partitions make tasks smaller`,
+            `the task exceeded the memory limit of its thread (${why}); use more partitions to make tasks smaller`,
             { cause },
           )
         : new RuntimeError("worker-lost", `the thread ended: ${why}`, { cause });
@@ -126,7 +126,7 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
     } else if (message.kind === "failed") settle()?.reject(reviveError(message.error));
     else settle()?.resolve(message);
   });
-  worker.on("messageerror", (cause) => end("its answer could not be read", cause));
+  worker.on("messageerror", (cause) => end("its response could not be deserialized", cause));
   worker.on("error", (cause) => end(cause instanceof Error ? cause.message : String(cause), cause));
   worker.on("exit", (code) => end(`exit code ${code}`));
 
@@ -163,7 +163,7 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
     },
     async terminate(reason) {
       if (reason !== undefined) endWith(reason);
-      end("it was told to");
+      end("it was terminated");
       await endThread(worker, words);
     },
   };

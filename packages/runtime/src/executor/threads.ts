@@ -80,21 +80,21 @@ export function createCheckedThreadExecutor(options: ThreadExecutorOptions): Exe
   if (!Number.isSafeInteger(threadsMax) || threadsMax < 1 || threadsMax > 1024) {
     throw new RuntimeError(
       "invalid-argument",
-      `threadsMax is ${String(threadsMax)}; it must be a whole number from 1 to 1024`,
+      `threadsMax must be an integer from 1 to 1024, got ${String(threadsMax)}`,
     );
   }
   const memoryBytesMax = options.memoryBytesMax ?? defaultMemoryBytes(threadsMax);
   if (!(memoryBytesMax >= 0)) {
     throw new RuntimeError(
       "invalid-argument",
-      `memoryBytesMax is ${String(memoryBytesMax)}; it must be a number from 0`,
+      `memoryBytesMax must be a non-negative number, got ${String(memoryBytesMax)}`,
     );
   }
   const heapBytesMax = options.heapBytesMax ?? defaultHeapBytes(threadsMax);
   if (heapBytesMax !== undefined && !(heapBytesMax >= heapBytesMin)) {
     throw new RuntimeError(
       "invalid-argument",
-      `heapBytesMax is ${String(heapBytesMax)}; it must be a number from ${heapBytesMin}`,
+      `heapBytesMax must be at least ${heapBytesMin}, got ${String(heapBytesMax)}`,
     );
   }
   const store = createBlockStore({
@@ -176,7 +176,7 @@ function openLane(job: JobGraph, { pool, store, slotCount, laneId }: LaneParts):
   };
 
   const runOn = async (thread: Thread, task: TaskAttempt, inputs: Inputs): Promise<AttemptOutput<StoredBlock>> => {
-    if (Atomics.load(jobIsOver, 0) === 1) throw new RuntimeError("canceled", `${job.name} is over`);
+    if (Atomics.load(jobIsOver, 0) === 1) throw new RuntimeError("canceled", `${job.name} has ended`);
     const { partition, attempt } = task;
     const stageKey = keyOf(task.stage);
     const stage = job.stages[task.stage];

@@ -46,7 +46,7 @@ async function loadApi(): Promise<Api> {
   try {
     return await import("@opentelemetry/api");
   } catch (cause) {
-    const what = "traceJobs needs the package @opentelemetry/api: npm install @opentelemetry/api";
+    const what = "traceJobs requires the package @opentelemetry/api: npm install @opentelemetry/api";
     throw new RuntimeError("invalid-argument", what, { cause });
   }
 }

@@ -67,7 +67,7 @@ test("a running job keeps a broadcast that the program destroys, and cannot dest
   const executor = createThreadExecutor({ threadsMax: 2 });
   const sent = broadcast("there");
   const freeing = mapping(() => sent.destroy());
-  await expect(executor.run(freeing)).rejects.toThrow("not by its tasks");
+  await expect(executor.run(freeing)).rejects.toThrow("not by a task");
   const running = executor.run(mapping(() => sent.value));
   sent.destroy();
   expect((await running).partitions.flat()).toEqual(["there", "there", "there", "there"]);

@@ -106,7 +106,7 @@ describe.each([
     };
     const error = await refusal(executor.withOptions({ retriesMax: 2 }).submit(failing));
     executor.events.off("callFailed", onFailed);
-    expect(error.message).toBe("[task-failed] the function of a call failed (3 attempts): again");
+    expect(error.message).toBe("[task-failed] the submitted function failed (3 attempts): again");
     expect(events).toEqual([
       [0, true],
       [1, true],
@@ -145,7 +145,9 @@ describe.each([
     expect(await refusal(executor.submit(counting))).toMatchObject({ refusal: { reason: "E_WRITE" } });
     expect(await refusal(executor.submit(3 as never))).toMatchObject({ code: "invalid-argument" });
     expect(await refusal(executor.map([1], square, { concurrency: 0 }))).toMatchObject({ code: "invalid-argument" });
-    expect(() => executor.withOptions({ retriesMax: -1 })).toThrow("retriesMax is -1");
+    expect(() => executor.withOptions({ retriesMax: -1 })).toThrow(
+      "retriesMax must be an integer of at least 0, got -1",
+    );
   });
 
   test("calls can read a broadcast", async () => {

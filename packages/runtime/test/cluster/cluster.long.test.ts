@@ -135,7 +135,7 @@ describe("lost workers", () => {
     await lost;
     const error = await refusal(executor.run(parityJob()));
     expect(error).toMatchObject({ code: "no-workers" });
-    expect(error.message).toContain("no worker has been there for 3000 ms");
+    expect(error.message).toContain("no worker has been available for 3000 ms");
   });
 
   test("a call whose worker is killed runs again on another one", async () => {
@@ -155,9 +155,9 @@ test("a call that is too large for a message is refused with its size, and the w
   const { executor } = cluster;
   const tooLarge = executor.submit((length: number) => "x".repeat(length), 70_000_000);
   const error = await refusal(tooLarge);
-  expect(error.message).toMatch(/a called message has \d+ bytes, and may have 67108864/);
+  expect(error.message).toMatch(/a called message of \d+ bytes exceeds the limit of 67108864/);
   const argument = await refusal(executor.submit((text: string) => text.length, "x".repeat(70_000_000)));
-  expect(argument.message).toMatch(/a calls message has/);
+  expect(argument.message).toMatch(/a calls message of/);
   expect(await executor.submit((x: number) => x + 1, 1)).toBe(2);
 });
 
@@ -168,7 +168,9 @@ describe("authentication", () => {
   test("an address that other machines reach needs a secret of at least 32 bytes", async () => {
     const open = { host: "0.0.0.0", port: 0 };
     expect(await refusal(startClusterExecutor({ listen: open }))).toMatchObject({ code: "invalid-argument" });
-    expect((await refusal(startClusterExecutor({ secret: Buffer.alloc(8) }))).message).toContain("8 bytes");
+    expect((await refusal(startClusterExecutor({ secret: Buffer.alloc(8) }))).message).toContain(
+      "at least 32 bytes, got 8",
+    );
     expect(await refusal(startWorker({ master: listen, listen: open }))).toMatchObject({ code: "invalid-argument" });
   });
 

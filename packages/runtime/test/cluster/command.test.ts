@@ -95,7 +95,7 @@ describe("a cluster of commands", () => {
   });
 
   test("names a job that does not exist", async () => {
-    expect(await ask("job", "j77")).toMatchObject({ status: 2, said: "[invalid-argument] there is no job j77\n" });
+    expect(await ask("job", "j77")).toMatchObject({ status: 2, said: "[invalid-argument] job j77 not found\n" });
   });
 
   test("does not answer without the secret", async () => {
@@ -107,13 +107,13 @@ describe("a cluster of commands", () => {
 
 describe("a command line", () => {
   test.each([
-    [["fly"], /there is no command "fly"/],
-    [["job"], /job takes the id of a job/],
-    [["workers", "w1"], /workers takes no w1/],
-    [["worker", "--slots", "many"], /--slots is "many"; it must be a whole number/],
-    [["master", "--listen", "here"], /--listen is "here"; it must be host:port/],
-    [["master", "--listen", "0.0.0.0:7077"], /give a secret, or listen on 127.0.0.1/],
-    [["worker", "--tls-cert", "cert.pem"], /TLS needs --tls-cert, --tls-key and --tls-ca/],
+    [["fly"], /unknown command "fly"/],
+    [["job"], /job expects the id of a job/],
+    [["workers", "w1"], /workers expects no arguments, got w1/],
+    [["worker", "--slots", "many"], /--slots must be a positive integer, got "many"/],
+    [["master", "--listen", "here"], /--listen must be host:port, got "here"/],
+    [["master", "--listen", "0.0.0.0:7077"], /requires a secret or tls, .* or listen on 127.0.0.1/],
+    [["worker", "--tls-cert", "cert.pem"], /--tls-cert, --tls-key and --tls-ca must be used together/],
     [["jobs", "--colour"], /--colour/],
   ])("%j is refused with what is wrong", async (args, message) => {
     const { status, said } = await run(args);
@@ -127,7 +127,7 @@ describe("a command line", () => {
     chmodSync(file, 0o644);
     const { status, said } = await run(["jobs"], { TUTTI_SECRET_FILE: file });
     expect(status).toBe(2);
-    expect(said).toContain("a secret needs mode 600");
+    expect(said).toContain("it must have mode 600");
   });
 
   test("help lists the commands", async () => {

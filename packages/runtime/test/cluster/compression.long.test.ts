@@ -75,6 +75,6 @@ test("workers with compression send fewer bytes, and workers without it can read
 test("an unknown codec is refused", async () => {
   const master = { host: "127.0.0.1", port: 1 };
   await expect(startWorker({ master, compression: "lz4" as never })).rejects.toThrow(
-    /compression is lz4; it must be zstd or none/,
+    /compression must be "zstd" or "none", got "lz4"/,
   );
 });

@@ -109,7 +109,7 @@ describe("a job that outlives its driver", () => {
     expect(cluster.began()).toHaveLength(4);
     const other = (await cluster.comeBack()).detachedAs("nightly");
     await expect(other.run(mapped((row) => row))).rejects.toThrow(
-      /mapped was to go on as nightly\/1, which is the job j1/,
+      /cannot resume mapped as nightly\/1: that is the job j1/,
     );
   });
 
@@ -140,7 +140,7 @@ describe("a job that outlives its driver", () => {
     expect((await tutti("forget", "j3")).status).toBe(0);
     expect(await tutti("result", "j3")).toMatchObject({
       status: 1,
-      text: expect.stringMatching(/not kept any longer/) as string,
+      text: expect.stringMatching(/result of the job j3 .* is not available/) as string,
     });
     expect((await tutti("jobs")).text).toMatch(/j3 +mapped +succeeded .*detached, result gone/);
     // The blobs belong to the two failed jobs.
@@ -158,11 +158,11 @@ describe("a job that outlives its driver", () => {
       message: expect.stringMatching(/the job mapped, .* without a blobDirectory/) as string,
     });
     await expect(driver.startDetached({ ...large, stages: [{ ...stage!, keepAs: "key" }] })).rejects.toThrow(
-      /the job mapped outlives its driver, and keeps its output under key/,
+      /the detached job mapped persists its output as key/,
     );
     const verbose = await driver.startDetached(mapped((row: number) => String(row).repeat(200_000)));
     await expect(driver.attach(verbose)).rejects.toThrow(
-      /the result of the job j\d cannot be kept: \d+ bytes; without/,
+      /the result of the job j\d cannot be stored: \d+ bytes exceed the limit of \d+ without/,
     );
     await expect(driver.attach("j77")).rejects.toMatchObject({ code: "no-job" });
     const own = driver.run(mapped((row) => row));

@@ -50,7 +50,7 @@ describe("a worker on which tasks fail", () => {
       {
         worker: bad,
         stage: "j1.0",
-        reason: expect.stringMatching(/^2 tasks of the stage j1\.0 failed there.*cannot be written/) as string,
+        reason: expect.stringMatching(/^2 tasks of the stage j1\.0 failed there.*cannot write/) as string,
       },
     ]);
     const failures = told("taskFailed");
@@ -65,7 +65,7 @@ describe("a worker on which tasks fail", () => {
     await runCommand(["workers", "--coord", cluster.coord], { ...io, signal: new AbortController().signal });
     expect(written).toMatch(new RegExp(`${bad} .* excluded\n`));
     expect(written).toMatch(
-      new RegExp(`${bad} gets no tasks for another \\d+ s: it was excluded from 2 stages; .*cannot be written`),
+      new RegExp(`${bad} gets no tasks for another \\d+ s: it was excluded from 2 stages; .*cannot write`),
     );
     const before = told("taskFailed").length;
     await driver.run(echoes(8));
@@ -105,12 +105,12 @@ describe("a worker on which tasks fail", () => {
     );
     expect(error).toMatchObject({ code: "worker-lost" });
     expect(error?.message).toMatch(
-      /stage 0 \(echo\), partition \d: 4 attempts lost their worker; the last: on w\d+: .*cannot be written/,
+      /stage 0 \(echo\), partition \d: 4 attempts lost their worker; the last: on w\d+: .*cannot write/,
     );
     expect(told("workerSpared")).toMatchObject([
       {
         stage: "j1.0",
-        reason: expect.stringMatching(/^there is no other worker; tasks wait for one, .*: 2 tasks/) as string,
+        reason: expect.stringMatching(/^no other worker is available; tasks wait for one, .*: 2 tasks/) as string,
       },
     ]);
   });

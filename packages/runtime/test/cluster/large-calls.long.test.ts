@@ -66,7 +66,9 @@ describe.each([
     const calls = [small(), executor.submit(create, new Uint8Array(argumentBytes), resultBytes), small()];
     expect(await Promise.allSettled(calls)).toMatchObject([
       { status: "fulfilled" },
-      { reason: { code: "cannot-travel", message: expect.stringContaining("may have 67108864") as string } },
+      {
+        reason: { code: "cannot-travel", message: expect.stringContaining("exceeds the limit of 67108864") as string },
+      },
       { status: "fulfilled" },
     ]);
   });

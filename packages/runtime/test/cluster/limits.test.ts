@@ -37,18 +37,18 @@ function jobOf(exportName: string): JobGraph {
 
 test("a task that uses all memory fails with a message, and the worker goes on", async () => {
   const executor = await start({ heapBytesMax: 64 * 1024 * 1024 });
-  await expect(executor.run(jobOf("hoard"))).rejects.toThrow(/needs more memory than a thread may have/);
+  await expect(executor.run(jobOf("hoard"))).rejects.toThrow(/exceeded the memory limit of its thread/);
   expect(await executor.submit((x: number) => x + 1, 1)).toBe(2);
 });
 
 describe("a worker that takes no functions", () => {
   test("refuses them, and modules that only the driver has", async () => {
     const executor = await start({ allowClosures: false });
-    await expect(executor.submit((x: number) => x + 1, 1)).rejects.toThrow(/takes no functions from drivers/);
+    await expect(executor.submit((x: number) => x + 1, 1)).rejects.toThrow(/rejects functions from drivers/);
     const mapped = jobOf("mapRows");
     const [stage] = mapped.stages;
     const withClosure = { ...mapped, stages: [{ ...stage!, closures: [(row: unknown) => row] }] };
-    await expect(executor.run(withClosure)).rejects.toThrow(/takes no functions from drivers/);
+    await expect(executor.run(withClosure)).rejects.toThrow(/rejects functions from drivers/);
     await expect(executor.run(jobOf("echo"))).rejects.toThrow(/cannot find the module tasks; install it there/);
   });
 });

@@ -40,7 +40,7 @@ describe("a worker process that is short of memory", () => {
     order.push("job");
     expect(error).toMatchObject({ code: "out-of-memory" });
     expect(error?.message).toMatch(
-      /stage 0 \(hoardBuffers\), partition 0: j1\.0\.0\.0 was ended: the process of the worker w1 holds \d+ of 629145600 bytes, \d+ of them in the thread of this task/,
+      /stage 0 \(hoardBuffers\), partition 0: j1\.0\.0\.0 was killed: worker w1 uses \d+ bytes \(limit 629145600\), \d+ of them in the thread of this task/,
     );
     expect(Number(/(\d+) of them/.exec(error?.message ?? "")?.[1])).toBeGreaterThan(300 * 1024 * 1024);
     expect(await later).toBe(2);
@@ -68,6 +68,6 @@ test("native libraries on the threads of a worker share its memory limit", async
 test("a memory limit below the minimum is refused", async () => {
   const master = { host: "127.0.0.1", port: 1 };
   await expect(startWorker({ master, memoryBytesMax: 1_000 })).rejects.toThrow(
-    /memoryBytesMax is 1000; it must be at least/,
+    /memoryBytesMax must be at least 134217728, got 1000/,
   );
 });

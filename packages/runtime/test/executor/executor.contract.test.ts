@@ -125,10 +125,10 @@ describe.each([
 
   test("an invalid division is refused", async () => {
     const wrong: [partial: Partial<Stage>, message: string][] = [
-      [{ partitionCount: 3 }, "2 slices in 2 shares are not as many"],
+      [{ partitionCount: 3 }, "must have 2 slices times 2 shares as its partitionCount, got 3"],
       [{ division: { inputs: [2], sharesMax: 2, rowsMin: 3 } }, "not a slice"],
       [{ inputs: [{ kind: "rows", partitions: [[1]] }] }, "must be slices"],
-      [{ keepAs: "k" }, "cannot be kept"],
+      [{ keepAs: "k" }, "must not have keepAs"],
     ];
     for (const [partial, message] of wrong) {
       const { stages, ...job } = divided({ sharesMax: 2 });
@@ -217,10 +217,10 @@ describe.each([
 
   test("job graphs that could not end are refused with the reason", async () => {
     const bad: readonly (readonly [Partial<Stage>, string])[] = [
-      [{ inputs: [{ kind: "all", from: { stage: 0 } }] }, "reads stage 0"],
-      [{ partitionCount: 1.5 }, "1.5 partitions"],
-      [{ id: 4 }, "has the id 4"],
-      [{ closures: [7 as never] }, "number instead of a function"],
+      [{ inputs: [{ kind: "all", from: { stage: 0 } }] }, "must read only earlier stages, got stage 0"],
+      [{ partitionCount: 1.5 }, "must be a non-negative integer, got 1.5"],
+      [{ id: 4 }, "must have its position as its id, got 4"],
+      [{ closures: [7 as never] }, "must be functions, got number"],
     ];
     for (const [stage, message] of bad) {
       const error = await refusal(executor.run(jobOf({ exportName: "echo", ...stage })));
@@ -274,6 +274,8 @@ test("a task whose thread dies runs again on another", async () => {
 
 test("an invalid number of threads is refused", () => {
   for (const threadsMax of [0, -1, 1.5, NaN, 5000]) {
-    expect(() => createThreadExecutor({ threadsMax })).toThrow(`threadsMax is ${threadsMax}`);
+    expect(() => createThreadExecutor({ threadsMax })).toThrow(
+      `threadsMax must be an integer from 1 to 1024, got ${threadsMax}`,
+    );
   }
 });

@@ -77,12 +77,14 @@ test("kept outputs stay in their files until they are released", async () => {
 
 test("an error names the directory that cannot be written", async () => {
   const executor = createThreadExecutor({ memoryBytesMax: 0, spillDirectory: path.join(directory, "missing") });
-  await expect(executor.run(splitAndEcho())).rejects.toThrow(/a directory for blocks cannot be made in .*missing/);
+  await expect(executor.run(splitAndEcho())).rejects.toThrow(/cannot create a directory for blocks in .*missing/);
   await executor.close();
 });
 
 test("an invalid memory budget is refused", () => {
-  expect(() => createThreadExecutor({ memoryBytesMax: -1 })).toThrow("memoryBytesMax is -1");
+  expect(() => createThreadExecutor({ memoryBytesMax: -1 })).toThrow(
+    "memoryBytesMax must be a non-negative number, got -1",
+  );
 });
 
 test("slices written early come before the others, and spilled rows are deleted with their task", async () => {
@@ -137,9 +139,9 @@ test("a task over the heap limit of its thread fails at once, and the executor g
   executor.events.on("taskFailed", () => (failureCount += 1));
   const hoard: Stage = { ...plain, id: 0, name: "hoard", exportName: "hoard", partitionCount: 1, inputs: [] };
   const failure = executor.run({ name: "hoarding", stages: [hoard] });
-  await expect(failure).rejects.toThrow(/partition 0: .*needs more memory than a thread may have/);
+  await expect(failure).rejects.toThrow(/partition 0: .*exceeded the memory limit of its thread/);
   expect(failureCount).toBe(1);
   expect((await executor.run(splitAndEcho())).partitions).toHaveLength(2);
   await executor.close();
-  expect(() => createThreadExecutor({ heapBytesMax: 1 })).toThrow("heapBytesMax is 1;");
+  expect(() => createThreadExecutor({ heapBytesMax: 1 })).toThrow("heapBytesMax must be at least 16777216, got 1");
 });

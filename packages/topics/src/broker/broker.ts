@@ -107,7 +107,7 @@ export class Broker {
 
   #topic(name: string): Topic {
     const topic = this.table.find(name);
-    if (topic === undefined) throw new TopicsError("unknown-topic", `there is no topic ${name}`);
+    if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
     return topic;
   }
 
@@ -117,7 +117,7 @@ export class Broker {
     const { partitions } = this.#topic(place.topic);
     const found = partitions[place.partition];
     if (found !== undefined) return found;
-    const reason = `${place.topic} has ${partitions.length} partitions, and no partition ${place.partition}`;
+    const reason = `topic ${place.topic} has no partition ${place.partition} (it has ${partitions.length} partitions)`;
     throw new TopicsError("unknown-topic", reason);
   }
 
@@ -129,7 +129,7 @@ export class Broker {
     checkPartitionCount(options.partitions);
     const settings = parseSettings(options.settings);
     return this.#change(name, async () => {
-      if (this.findTopic(name) !== undefined) throw new TopicsError("topic-exists", `the topic ${name} exists already`);
+      if (this.findTopic(name) !== undefined) throw new TopicsError("topic-exists", `topic ${name} already exists`);
       const id = this.#nextTopicId;
       this.#nextTopicId += 1;
       const stored: StoredTopic = { id, partitionCount: options.partitions, settings };
@@ -152,7 +152,7 @@ export class Broker {
       const settings = parseSettings({ ...topic.settings, ...changes });
       checkPartitionCount(partitionCount);
       if (partitionCount < topic.partitions.length) {
-        const message = `${name} has ${topic.partitions.length} partitions, and partitions cannot be removed`;
+        const message = `cannot reduce the number of partitions of topic ${name}, which has ${topic.partitions.length}`;
         throw new TopicsError("invalid-partitions", message);
       }
       await this.#changes.put([{ key: ["topic", name], value: { id: topic.id, partitionCount, settings } }]);
@@ -188,7 +188,10 @@ export class Broker {
     const partition = this.partition(place);
     const { endOffset } = partition.log;
     if (offset > endOffset) {
-      throw new TopicsError("offset-out-of-range", `${partition.name} ends at ${endOffset}, before offset ${offset}`);
+      throw new TopicsError(
+        "offset-out-of-range",
+        `offset ${offset} is beyond the end offset ${endOffset} of ${partition.name}`,
+      );
     }
     await this.#changes.deleteBefore(partition, offset < 0 ? endOffset : offset);
     return partition.log.startOffset;

@@ -24,7 +24,7 @@ export function decompress(bytes: Uint8Array, compression: number): Uint8Array {
       case compressions.zstd:
         return zstdDecompressSync(bytes, { maxOutputLength: bytesMax });
       default:
-        throw new TopicsError("unsupported-compression", `no compression has the number ${compression}`);
+        throw new TopicsError("unsupported-compression", `unsupported compression type ${compression}`);
     }
   } catch (thrown) {
     throw TopicsError.from(thrown, "corrupt-batch");

@@ -54,10 +54,13 @@ export class GroupCoordinator {
 
   join(name: string, request: Omit<JoinRequest, "newMemberId">): Promise<JoinAnswer> {
     const { sessionTimeoutMs, clientId } = request;
-    if (name === "") throw new TopicsError("invalid-group", "a group needs a name");
+    if (name === "") throw new TopicsError("invalid-group", "group id must not be empty");
     if (sessionTimeoutMs < sessionTimeoutMsMin || sessionTimeoutMs > sessionTimeoutMsMax) {
       const limits = `${sessionTimeoutMsMin} to ${sessionTimeoutMsMax} ms`;
-      throw new TopicsError("invalid-session-timeout", `${sessionTimeoutMs} ms is outside of ${limits}`);
+      throw new TopicsError(
+        "invalid-session-timeout",
+        `session timeout must be from ${limits}, got ${sessionTimeoutMs}`,
+      );
     }
     const group = this.#groups.get(name) ?? new Group();
     this.#groups.set(name, group);
@@ -184,8 +187,9 @@ export class GroupCoordinator {
   /** Deletes a group without members, or some of its offsets. */
   async delete(name: string, places?: readonly TopicPartition[]): Promise<void> {
     const group = this.find(name);
-    if (group === undefined) throw new TopicsError("unknown-group", `there is no group ${name}`);
-    if (places === undefined && !group.isEmpty) throw new TopicsError("group-not-empty", `${name} has members`);
+    if (group === undefined) throw new TopicsError("unknown-group", `consumer group ${name} does not exist`);
+    if (places === undefined && !group.isEmpty)
+      throw new TopicsError("group-not-empty", `consumer group ${name} is not empty`);
     await this.#remove(name, places ?? this.offsetsOf(name));
     if (places === undefined) this.#groups.delete(name);
   }

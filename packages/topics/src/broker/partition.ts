@@ -89,23 +89,27 @@ export class Partition {
     };
     const size = batchBytesAt(batch, 0);
     if (size === undefined || batch.length < batchHeaderBytes)
-      return refuse("corrupt-batch", "the batch has no header");
+      return refuse("corrupt-batch", "the record batch has no header");
     if (formatOf(batch) !== currentFormat) {
-      throw new TopicsError("unsupported-format", `${this.name}: batches need format 2, which is Kafka's since 0.11`);
+      throw new TopicsError(
+        "unsupported-format",
+        `${this.name}: unsupported message format; record batches must have format 2 (Kafka 0.11 or newer)`,
+      );
     }
-    if (size !== batch.length) return refuse("invalid-record", "a request must have one batch for each partition");
+    if (size !== batch.length)
+      return refuse("invalid-record", "a produce request must have exactly one record batch for each partition");
     if (size > this.settings.messageBytesMax) {
       const limit = `max.message.bytes=${this.settings.messageBytesMax}`;
-      throw new TopicsError("record-too-large", `${this.name}: a batch of ${size} bytes is over ${limit}`);
+      throw new TopicsError("record-too-large", `${this.name}: record batch of ${size} bytes exceeds ${limit}`);
     }
-    if (!isIntact(batch)) return refuse("corrupt-batch", "the checksum of the batch is wrong");
+    if (!isIntact(batch)) return refuse("corrupt-batch", "record batch checksum mismatch");
     const header = readHeader(batch);
-    if (header.isControl) return refuse("invalid-record", "only the server writes control batches");
+    if (header.isControl) return refuse("invalid-record", "clients must not write control batches");
     if (header.recordCount < 1 || header.lastOffset - header.baseOffset + 1 !== header.recordCount) {
-      return refuse("invalid-record", "the batch does not have as many records as it announces");
+      return refuse("invalid-record", "the record count does not match the batch header");
     }
     if (this.settings.isCompacted && readRecords(batch, header).some(({ key }) => key === null)) {
-      return refuse("invalid-record", "a compacted topic accepts only records with a key");
+      return refuse("invalid-record", "a record for a compacted topic must have a key");
     }
     return header;
   }
@@ -129,8 +133,8 @@ export class Partition {
   async fetch(offset: number, bytesMax: number, isolation: Isolation): Promise<Fetched> {
     const { startOffset, endOffset, state } = this.log;
     if (offset < startOffset || offset > endOffset) {
-      const range = `${this.name} has the offsets ${startOffset} to ${endOffset}`;
-      throw new TopicsError("offset-out-of-range", `there is no offset ${offset}: ${range}`);
+      const range = `${this.name} has offsets ${startOffset} to ${endOffset}`;
+      throw new TopicsError("offset-out-of-range", `offset ${offset} is out of range: ${range}`);
     }
     const stableOffset = state.stableOffset(endOffset);
     const limit = isolation === "committed" ? stableOffset : endOffset;

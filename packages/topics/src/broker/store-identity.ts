@@ -15,11 +15,14 @@ export const ensembleDirectory = "_ensemble";
 export async function checkKind(store: LogStore, kind: "single" | "ensemble"): Promise<void> {
   const names = await store.listDirectories();
   if (kind === "single" && names.includes(ensembleDirectory)) {
-    throw new TopicsError("storage-foreign", "the directory belongs to a server of an ensemble: give its servers, too");
+    throw new TopicsError(
+      "storage-foreign",
+      "the directory belongs to a member of an ensemble: start it with the servers of that ensemble",
+    );
   }
   if (kind === "ensemble" && names.includes(journalDirectory)) {
     const remedy = "start an ensemble with empty directories, and copy the topics with a Kafka client";
-    throw new TopicsError("storage-foreign", `the directory belongs to a server without an ensemble: ${remedy}`);
+    throw new TopicsError("storage-foreign", `the directory belongs to a standalone server: ${remedy}`);
   }
 }
 
@@ -35,7 +38,7 @@ export async function openIdentity(directory: LogDirectory, newClusterId: string
   if (text !== undefined) {
     const found = JSON.parse(text) as StoreIdentity;
     if (found.format <= format) return found;
-    const message = `the topics have format ${found.format}, and this release reads up to ${format}: use a newer one`;
+    const message = `unsupported storage format ${found.format} (this release reads up to ${format}): upgrade @tutti/topics`;
     throw new TopicsError("storage-format", message);
   }
   const created = { format, clusterId: newClusterId };

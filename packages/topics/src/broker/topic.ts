@@ -25,10 +25,10 @@ export function checkTopicName(name: string): void {
   const isValid = /^[\w.-]+$/.test(name) && name !== "." && name !== ".." && name.length <= nameLengthMax;
   if (isValid) return;
   const rule = `1 to ${nameLengthMax} letters, digits, ".", "_" and "-"`;
-  throw new TopicsError("invalid-topic", `${JSON.stringify(name)} is no name for a topic: use ${rule}`);
+  throw new TopicsError("invalid-topic", `topic name must be ${rule}, got ${JSON.stringify(name)}`);
 }
 
 export function checkPartitionCount(count: number): void {
   if (Number.isInteger(count) && count >= 1 && count <= partitionsMax) return;
-  throw new TopicsError("invalid-partitions", `a topic has 1 to ${partitionsMax} partitions, not ${count}`);
+  throw new TopicsError("invalid-partitions", `partitions must be an integer from 1 to ${partitionsMax}, got ${count}`);
 }

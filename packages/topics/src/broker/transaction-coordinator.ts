@@ -97,14 +97,18 @@ export class TransactionCoordinator {
    * identity that the producer had, if it only wants a new epoch.
    */
   begin(name: string, timeoutMs: number, known?: ProducerIdentity): Promise<ProducerIdentity> {
-    if (name === "") throw new TopicsError("invalid-options", "a transactional id must not be empty");
+    if (name === "") throw new TopicsError("invalid-options", "transactional id must not be empty");
     if (timeoutMs <= 0 || timeoutMs > timeoutMsMax) {
-      throw new TopicsError("invalid-transaction-timeout", `${timeoutMs} ms is not between 1 and ${timeoutMsMax} ms`);
+      throw new TopicsError(
+        "invalid-transaction-timeout",
+        `transaction timeout must be from 1 to ${timeoutMsMax} ms, got ${timeoutMs}`,
+      );
     }
     return this.#inTurn(name, async () => {
       let old = this.#states.get(name);
       const error = known === undefined || old === undefined ? undefined : checkProducer(old, known);
-      if (error !== undefined) throw new TopicsError("producer-fenced", `a newer producer uses ${name}`);
+      if (error !== undefined)
+        throw new TopicsError("producer-fenced", `fenced by a newer producer with the transactional id ${name}`);
       if (old?.phase === "open") {
         const fencing = { ...old, producerEpoch: old.producerEpoch + 1, phase: "aborting" } as const;
         await this.#store(name, fencing);
@@ -143,14 +147,19 @@ export class TransactionCoordinator {
     const state = this.#states.get(name);
     const code = checkProducer(state, producer);
     if (code !== undefined || state === undefined) {
-      const reason = code === "producer-fenced" ? "a newer producer uses" : "this producer does not belong to";
+      const reason =
+        code === "producer-fenced" ? "fenced by a newer producer with" : "this producer is not registered for";
       throw new TopicsError(code ?? "unknown-producer", `${reason} the transactional id ${name}`);
     }
     return state;
   }
 
   #decided(name: string, decision: Decision): TransactionState | undefined {
-    if (decision.kind === "refused") throw new TopicsError(decision.code, `the transaction of ${name} cannot do this`);
+    if (decision.kind === "refused")
+      throw new TopicsError(
+        decision.code,
+        `the operation is invalid in the current state of the transaction of ${name}`,
+      );
     return decision.kind === "next" ? decision.state : undefined;
   }
 
@@ -222,7 +231,7 @@ export class TransactionCoordinator {
   verify(name: string | null, producer: ProducerIdentity, place: TopicPartition): void {
     const state = this.#require(name ?? "", producer);
     if (includesPartition(state, place)) return;
-    const message = `the transaction of ${name} does not include ${place.topic}-${place.partition}`;
+    const message = `partition ${place.topic}-${place.partition} was not added to the transaction of ${name}`;
     throw new TopicsError("invalid-transaction-state", message);
   }
 

@@ -36,23 +36,23 @@ function parseValues(args: readonly string[]) {
 }
 
 function numberOf(name: string, value: string): number {
-  return /^\d+$/.test(value) ? Number(value) : refuse(`--${name} ${value} is not a number`);
+  return /^\d+$/.test(value) ? Number(value) : refuse(`--${name} must be a non-negative integer, got ${value}`);
 }
 
 function parseServer(text: string): readonly [id: number, server: KafkaMemberServer] {
   const [, id, clientAddress = "", port] = /^(\d+)=(.+):(\d+)$/.exec(text) ?? [];
   const client = parseAddress(clientAddress);
-  if (client === undefined) return refuse(`--server ${text} is not N=HOST:CLIENTPORT:LINKPORT`);
+  if (client === undefined) return refuse(`--server must be N=HOST:CLIENTPORT:LINKPORT, got ${text}`);
   return [Number(id), { host: client.host, clientPort: client.port, port: Number(port) }];
 }
 
 function memberOptions(values: Values, onWarning: (message: string) => void): KafkaMemberOptions {
   const { id, server: servers = [], directory, host, partitions = "1", "secret-file": secretFile } = values;
   for (const name of ["port", "advertised"] as const) {
-    if (values[name] !== undefined) refuse(`--${name} is part of --server in an ensemble`);
+    if (values[name] !== undefined) refuse(`--${name} cannot be used in an ensemble; set the address in --server`);
   }
-  if (id === undefined) return refuse("a server of an ensemble needs --id");
-  if (directory === undefined) return refuse("a server of an ensemble needs --directory");
+  if (id === undefined) return refuse("--id is required for a server of an ensemble");
+  if (directory === undefined) return refuse("--directory is required for a server of an ensemble");
   const secret = secretFile === undefined ? undefined : readTextSecret(secretFile);
   return {
     id: numberOf("id", id),

@@ -46,10 +46,11 @@ function encode<Value, Key>(
   if (!Number.isSafeInteger(timestampMs) || timestampMs < 0) {
     throw new TopicsError(
       "invalid-options",
-      `timestampMs of a record must be milliseconds since 1970, not ${timestampMs}`,
+      `timestampMs must be a non-negative integer (milliseconds since 1970), got ${timestampMs}`,
     );
   }
-  if (record.value === undefined) throw new TopicsError("invalid-options", "a record needs a value, or null");
+  if (record.value === undefined)
+    throw new TopicsError("invalid-options", "a record must have a value (null for a tombstone), got undefined");
   return {
     index,
     timestampMs,
@@ -90,7 +91,10 @@ function choosePartition<Value, Key>(
 ): number {
   if (given === undefined) return key === null ? spare % partitionCount : partitionOf(key, partitionCount);
   if (Number.isInteger(given) && given >= 0 && given < partitionCount) return given;
-  throw new TopicsError("unknown-topic", `${topic} has the partitions 0 to ${partitionCount - 1}, not ${given}`);
+  throw new TopicsError(
+    "unknown-topic",
+    `partition must be an integer from 0 to ${partitionCount - 1} for topic ${topic}, got ${given}`,
+  );
 }
 
 /** Encodes records, and groups them into batches by partition. Keeps their order within each. */

@@ -175,7 +175,10 @@ export class ConsumerHandle<Value, Key> implements Consumer<Value, Key> {
       if (done.size === 0) return;
       const refused = await this.#membership.commit(done);
       if (refused !== undefined) {
-        throw new TopicsError(refused, `the group ${this.#options.group} gave these partitions to another consumer`);
+        throw new TopicsError(
+          refused,
+          `consumer group ${this.#options.group} has reassigned these partitions to another consumer`,
+        );
       }
       this.#done = new Map();
     });

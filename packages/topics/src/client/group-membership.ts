@@ -111,7 +111,10 @@ export class GroupMembership {
     if (code === "unknown-member") this.#memberId = "";
     this.#generation = -1;
     if (!rejoinCodes.has(code)) {
-      throw new TopicsError(code, `a consumer of ${this.#options.topic} cannot join the group ${this.#options.group}`);
+      throw new TopicsError(
+        code,
+        `a consumer of ${this.#options.topic} cannot join consumer group ${this.#options.group}`,
+      );
     }
   }
 

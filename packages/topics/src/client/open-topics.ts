@@ -20,7 +20,7 @@ const brokers = new WeakMap<Topics, Broker>();
 /** Returns the broker behind topics that `openTopics` has opened. */
 export function brokerOf(topics: Topics): Broker {
   const broker = brokers.get(topics);
-  if (broker === undefined) throw new TopicsError("invalid-options", "`topics` does not come from `openTopics`");
+  if (broker === undefined) throw new TopicsError("invalid-options", "topics must be an object returned by openTopics");
   return broker;
 }
 
@@ -55,10 +55,13 @@ export async function openTopics(options: TopicsOptions = {}): Promise<Topics> {
 export async function openCheckedTopics(options: TopicsOptions): Promise<Topics> {
   const { directory, durability = "process", cleanEveryMs = cleanEveryMsDefault } = options;
   if (durability !== "process" && durability !== "disk") {
-    throw new TopicsError("invalid-options", `durability is "process" or "disk", not ${JSON.stringify(durability)}`);
+    throw new TopicsError(
+      "invalid-options",
+      `durability must be "process" or "disk", got ${JSON.stringify(durability)}`,
+    );
   }
   if (!(cleanEveryMs >= 1))
-    throw new TopicsError("invalid-options", `cleanEveryMs must be at least 1, not ${cleanEveryMs}`);
+    throw new TopicsError("invalid-options", `cleanEveryMs must be at least 1, got ${cleanEveryMs}`);
   const store = directory === undefined ? createMemoryStore() : await openDirectory(directory);
   return openTopicsIn(store, options);
 }

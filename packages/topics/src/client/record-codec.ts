@@ -17,7 +17,7 @@ export const text: RecordCodec<string> = {
     try {
       return decoder.decode(bytes);
     } catch (cause) {
-      throw new TopicsError("malformed-record", "the bytes are not UTF-8", { cause });
+      throw new TopicsError("malformed-record", "the data is not valid UTF-8", { cause });
     }
   },
 };
@@ -30,10 +30,10 @@ function jsonOf(value: unknown): string {
   try {
     json = JSON.stringify(value);
   } catch (cause) {
-    throw new TopicsError("invalid-options", `the value has no JSON: ${String(cause)}`, { cause });
+    throw new TopicsError("invalid-options", `the value is not JSON-serializable: ${String(cause)}`, { cause });
   }
   if (typeof json === "string") return json;
-  throw new TopicsError("invalid-options", `the value has no JSON: it is ${typeof value}`);
+  throw new TopicsError("invalid-options", `the value must be JSON-serializable, got ${typeof value}`);
 }
 
 /** JSON in UTF-8. Pass `parse` to check the values. Without it, the type is not checked. */
@@ -45,7 +45,7 @@ export function json<Value>(parse: (value: unknown) => Value = (value) => value 
       try {
         value = JSON.parse(text.decode(encoded));
       } catch (cause) {
-        throw new TopicsError("malformed-record", "the bytes are not JSON", { cause });
+        throw new TopicsError("malformed-record", "the data is not valid JSON", { cause });
       }
       return parse(value);
     },

@@ -50,7 +50,7 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
 
   get #topic(): StoredTopic {
     const topic = this.#broker.findTopic(this.name);
-    if (topic === undefined) throw new TopicsError("unknown-topic", `there is no topic ${this.name}`);
+    if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${this.name} does not exist`);
     return topic;
   }
 

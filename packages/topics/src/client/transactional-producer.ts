@@ -78,7 +78,7 @@ class OpenTransaction implements Transaction {
     records: readonly NewRecord<Value, Key>[],
   ): Promise<readonly RecordPosition[]> {
     if (!(topic instanceof TopicHandle))
-      throw new TopicsError("invalid-options", "the topic does not come from `openTopic`");
+      throw new TopicsError("invalid-options", "topic must be an object returned by openTopic");
     const { transactions } = this.#broker;
     const identity = { ...this.#producer, transactionalId: this.#id };
     return this.#track(() =>
@@ -99,7 +99,7 @@ class OpenTransaction implements Transaction {
   }
 
   #track<Result>(run: () => Promise<Result>): Promise<Result> {
-    if (this.isOver) throw new TopicsError("closed", `this transaction of ${this.#id} is over`);
+    if (this.isOver) throw new TopicsError("closed", `this transaction of ${this.#id} has already ended`);
     const call = run();
     // `finish` reports its failure, also if the program does not await it.
     call.catch(() => undefined);

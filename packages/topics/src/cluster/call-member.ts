@@ -32,7 +32,9 @@ export async function callMember<N extends RequestName>(options: CallOptions<N>)
       const decoder = new FrameDecoder(answerBytesMax, resolve);
       socket.on("data", (data: Buffer) => decoder.push(data));
       socket.on("error", reject);
-      socket.on("close", () => reject(new TopicsError("not-leader", `${address.host}:${address.port} did not answer`)));
+      socket.on("close", () =>
+        reject(new TopicsError("not-leader", `${address.host}:${address.port} did not respond`)),
+      );
       for (const part of writer.frame()) socket.write(part);
     });
     const reader = new ByteReader(frame, form);

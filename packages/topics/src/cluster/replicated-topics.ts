@@ -120,7 +120,7 @@ export class ReplicatedTopics implements Machine {
     const partition = this.#find(change.place);
     if (partition === undefined) {
       const { topic } = change.place;
-      return Promise.reject(new TopicsError("unknown-topic", `the topic ${topic} was deleted meanwhile`));
+      return Promise.reject(new TopicsError("unknown-topic", `topic ${topic} was deleted concurrently`));
     }
     return this.#changeRecords(partition, change, batch);
   }
@@ -150,7 +150,7 @@ export class ReplicatedTopics implements Machine {
   }
 
   snapshot(): never {
-    throw new TopicsError("storage-failed", "a snapshot needs synced files: use `view`");
+    throw new TopicsError("storage-failed", "a snapshot requires synced files: use `view`");
   }
 
   view(): AsyncIterable<Uint8Array> {

@@ -142,8 +142,8 @@ export class TopicsMember {
   }
 
   #notLeader = (): TopicsError => {
-    const leader = this.#leader === undefined ? "there is no leader at present" : `member ${this.#leader.id} leads`;
-    return new TopicsError("not-leader", `this member does not lead: ${leader}`);
+    const leader = this.#leader === undefined ? "no leader is elected" : `the leader is member ${this.#leader.id}`;
+    return new TopicsError("not-leader", `this member is not the leader: ${leader}`);
   };
 
   #follow(id: number | undefined, term: number): void {

@@ -9,7 +9,7 @@ const dictionaryBit = 0x01;
 const storedBit = 0x8000_0000;
 
 function damaged(): TopicsError {
-  return new TopicsError("corrupt-batch", "the lz4 data is damaged");
+  return new TopicsError("corrupt-batch", "corrupt lz4 data");
 }
 
 /** Output that grows while its size is unknown. Copies refer to earlier bytes, also of earlier blocks. */

@@ -40,7 +40,7 @@ export class ProducerTable {
     const producer = this.#producers.get(producerId);
     if (producer === undefined) return { kind: "next" };
     if (producerEpoch < producer.epoch) {
-      const message = `producer ${producerId} has epoch ${producer.epoch}, the batch has ${producerEpoch}`;
+      const message = `stale epoch ${producerEpoch} of producer ${producerId}, whose current epoch is ${producer.epoch}`;
       return { kind: "refused", code: "stale-producer", message };
     }
     if (baseSequence < 0) return { kind: "next" };

@@ -127,7 +127,7 @@ class RecordReader {
 }
 
 function damaged(): TopicsError {
-  return new TopicsError("corrupt-batch", "the records of a batch do not have the length that they announce");
+  return new TopicsError("corrupt-batch", "the record lengths do not match the size of the batch");
 }
 
 /** Decodes `count` uncompressed records. */

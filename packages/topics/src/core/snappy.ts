@@ -7,7 +7,7 @@ const framedMagic = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00];
 const framedHeaderBytes = 16;
 
 function damaged(): TopicsError {
-  return new TopicsError("corrupt-batch", "the snappy data is damaged");
+  return new TopicsError("corrupt-batch", "corrupt snappy data");
 }
 
 /** Decompresses snappy data, in the framed form or as a single block. */

@@ -90,11 +90,11 @@ export interface LogSettings {
 const policies: ReadonlySet<string> = new Set(["delete", "compact", "compact,delete", "delete,compact"]);
 
 function refuse(name: string, value: string, expected: string): never {
-  throw new TopicsError("invalid-settings", `${name}=${value}: expected ${expected}`);
+  throw new TopicsError("invalid-settings", `${name} must be ${expected}, got ${JSON.stringify(value)}`);
 }
 
 function checkValue(name: string, { kind, min }: SettingRow, value: string): void {
-  if (kind === "policy" && !policies.has(value)) refuse(name, value, "delete, compact, or both with a comma");
+  if (kind === "policy" && !policies.has(value)) refuse(name, value, "delete, compact or compact,delete");
   if (kind === "timestamp" && value !== "CreateTime" && value !== "LogAppendTime") {
     refuse(name, value, "CreateTime or LogAppendTime");
   }
@@ -112,7 +112,7 @@ export function parseSettings(given: GivenSettings): StoredSettings {
     const text = String(value).replaceAll(" ", "");
     const row: SettingRow | undefined = Object.hasOwn(rows, name) ? rows[name as TopicSettingName] : undefined;
     if (row === undefined && !withoutEffect.has(name)) {
-      throw new TopicsError("invalid-settings", `${name} is not a setting of topics`);
+      throw new TopicsError("invalid-settings", `unknown topic setting ${name}`);
     }
     if (row !== undefined) checkValue(name, row, text);
     stored[name] = text;

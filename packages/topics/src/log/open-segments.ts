@@ -58,7 +58,10 @@ async function readRest(
   const place = `${name} at byte ${end}`;
   // An interrupted write ends the last file. Anything else is damage, and may have been acknowledged.
   if (!isLast || (isSynced && (await isFollowedByBatch(read, end)))) {
-    throw new TopicsError("storage-damaged", `${place} has a damaged batch: restore the file, or cut it there`);
+    throw new TopicsError(
+      "storage-damaged",
+      `corrupt record batch in ${place}: restore the file, or truncate it there`,
+    );
   }
   warn(`${place}: removed ${file.byteCount - end} bytes of an interrupted write`);
   await segment.cut();

@@ -236,7 +236,7 @@ export class PartitionLog {
    */
   async #fail(thrown: unknown, taken: readonly QueuedBatch[]): Promise<void> {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
-    const failure = new TopicsError("storage-failed", `${this.#options.name} cannot be written: ${reason}`, {
+    const failure = new TopicsError("storage-failed", `cannot write ${this.#options.name}: ${reason}`, {
       cause: thrown,
     });
     this.#failure = failure;
@@ -348,7 +348,7 @@ export class PartitionLog {
       }
     } catch (thrown) {
       // All records are written. Without the index, the next start reads the segment again.
-      this.#options.warn(`${this.#options.name} could not be closed well: ${String(thrown)}`);
+      this.#options.warn(`failed to close ${this.#options.name}: ${String(thrown)}`);
     }
     this.#failure ??= new TopicsError("closed", `${this.#options.name} is closed`);
     await this.#segments.close();

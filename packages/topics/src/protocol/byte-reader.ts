@@ -25,7 +25,7 @@ export class ByteReader {
     if (count < 0 || start + count > this.bytes.length) {
       throw new TopicsError(
         "malformed-request",
-        `a request ends at byte ${this.bytes.length}, in the middle of a value`,
+        `truncated request: it ends at byte ${this.bytes.length}, inside a value`,
       );
     }
     this.#at = start + count;
@@ -59,7 +59,7 @@ export class ByteReader {
       value += (byte & 0x7f) * factor;
       if (byte < 0x80) return value;
     }
-    throw new TopicsError("malformed-request", "a length has too many bytes");
+    throw new TopicsError("malformed-request", "varint is too long");
   }
 
   /** Length of a list or of bytes; -1: null. */

@@ -57,7 +57,7 @@ export function optionalList<T>(element: Codec<T>): Codec<readonly T[] | null> {
       if (count < 0) return null;
       // Every element has at least one byte.
       if (count > reader.rest) {
-        throw new TopicsError("malformed-request", `a list announces ${count} elements in ${reader.rest} bytes`);
+        throw new TopicsError("malformed-request", `array length ${count} exceeds the remaining ${reader.rest} bytes`);
       }
       // `push` would reserve room for 17.
       if (count === 1) return [element.read(reader)];

@@ -43,7 +43,7 @@ export class FrameDecoder {
     this.#filled += 1;
     if (this.#filled < 4) return;
     if (size < 0 || size > this.#bytesMax) {
-      throw new TopicsError("malformed-request", `a request of ${size} bytes is not between 0 and ${this.#bytesMax}`);
+      throw new TopicsError("malformed-request", `request size must be from 0 to ${this.#bytesMax} bytes, got ${size}`);
     }
     this.#frame = buffers.take(size);
     this.#filled = 0;

@@ -43,7 +43,7 @@ export class RequestContext {
   /** The node's broker. Throws `not-leader` if another node leads. */
   get broker(): Broker {
     const { broker } = this.node;
-    if (broker === undefined) throw new TopicsError("not-leader", "another node leads");
+    if (broker === undefined) throw new TopicsError("not-leader", "this broker is not the leader");
     return broker;
   }
 }

@@ -33,12 +33,15 @@ export function decodeRequest(frame: Uint8Array): DecodedRequest {
   const correlationId = head.int32();
   const clientId = head.text() ?? "";
   const found = rowsByKey.get(key);
-  if (found === undefined) throw new TopicsError("malformed-request", `no request has the number ${key}`);
+  if (found === undefined) throw new TopicsError("malformed-request", `unsupported API key ${key}`);
   const { name, row } = found;
   if (version < row.versions[0] || version > row.versions[1]) {
     if (name === "apiVersions") return { name, row, ...oldestForm, correlationId, clientId, body: undefined };
-    const offered = `the server offers ${row.versions.join(" to ")}`;
-    throw new TopicsError("malformed-request", `${clientId} sent ${name} in version ${version}, ${offered}`);
+    const offered = `supported versions: ${row.versions.join(" to ")}`;
+    throw new TopicsError(
+      "malformed-request",
+      `unsupported version ${version} of ${name} from client ${clientId} (${offered})`,
+    );
   }
   const isFlexible = version >= row.flexibleFrom;
   const reader = new ByteReader(frame, { version, isFlexible, at: frame.length - head.rest });

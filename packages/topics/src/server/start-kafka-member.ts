@@ -80,11 +80,13 @@ function ownServer({ id, servers, partitionsOfNewTopics = 1, directory }: KafkaM
     throw new TopicsError("invalid-options", message);
   };
   if (!Number.isInteger(partitionsOfNewTopics) || partitionsOfNewTopics < 0) {
-    refuse(`partitionsOfNewTopics must be 0 or more, not ${partitionsOfNewTopics}`);
+    refuse(`partitionsOfNewTopics must be a non-negative integer, got ${partitionsOfNewTopics}`);
   }
   // Programs without types may forget them.
-  if (typeof directory !== "string") refuse("a server of an ensemble needs a directory");
-  return (servers as KafkaMemberOptions["servers"] | undefined)?.get(id) ?? refuse(`id ${id} is not a key of servers`);
+  if (typeof directory !== "string") refuse("directory is required for a server of an ensemble");
+  return (
+    (servers as KafkaMemberOptions["servers"] | undefined)?.get(id) ?? refuse(`id must be a key of servers, got ${id}`)
+  );
 }
 
 /**

@@ -70,18 +70,19 @@ const optionRules: OptionRules<KafkaServerOptions> = {
 function parseAdvertised(address: string): HostPort {
   const parsed = parseAddress(address);
   if (parsed !== undefined && parsed.port > 0) return parsed;
-  throw new TopicsError("invalid-options", `advertisedAddress must be host:port, not ${JSON.stringify(address)}`);
+  throw new TopicsError("invalid-options", `advertisedAddress must be host:port, got ${JSON.stringify(address)}`);
 }
 
 function checkValues({ port = 0, partitionsOfNewTopics = 1, topics, directory }: KafkaServerOptions): void {
   const refuse = (message: string): never => {
     throw new TopicsError("invalid-options", message);
   };
-  if (!Number.isInteger(port) || port < 0 || port > 65_535) refuse(`port must be from 0 to 65535, not ${port}`);
+  if (!Number.isInteger(port) || port < 0 || port > 65_535)
+    refuse(`port must be an integer from 0 to 65535, got ${port}`);
   if (!Number.isInteger(partitionsOfNewTopics) || partitionsOfNewTopics < 0) {
-    refuse(`partitionsOfNewTopics must be 0 or more, not ${partitionsOfNewTopics}`);
+    refuse(`partitionsOfNewTopics must be a non-negative integer, got ${partitionsOfNewTopics}`);
   }
-  if (topics !== undefined && directory !== undefined) refuse("give either topics or a directory");
+  if (topics !== undefined && directory !== undefined) refuse("topics and directory are mutually exclusive");
 }
 
 /**

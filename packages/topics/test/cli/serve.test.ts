@@ -38,9 +38,12 @@ test("`tutti-topics serve` serves a directory until it gets a signal", async () 
 });
 
 test.each([
-  [["serve", "--port", "many"], "--port many is not a number"],
+  [["serve", "--port", "many"], "--port must be a non-negative integer, got many"],
   [["serve", "--prot", "1"], "Unknown option '--prot'"],
-  [["serve", "--id", "1", "--directory", "data", "--server", "1=localhost"], "is not N=HOST:CLIENTPORT:LINKPORT"],
+  [
+    ["serve", "--id", "1", "--directory", "data", "--server", "1=localhost"],
+    "must be N=HOST:CLIENTPORT:LINKPORT, got 1=localhost",
+  ],
   [["list"], "unknown command list"],
 ])("%j is refused with exit status 2 and a reason", async (args, reason) => {
   const command = start(...args);

@@ -111,9 +111,13 @@ test("wrong names, settings and partitions are refused with a reason", async () 
   const topics = await openTopics();
   await expect(topics.openTopic("a b")).rejects.toMatchObject({ code: "invalid-topic" });
   await expect(topics.openTopic("a", { partitions: 0 })).rejects.toMatchObject({ code: "invalid-partitions" });
-  await expect(topics.openTopic("a", { settings: { "retention.ms": "soon" } })).rejects.toThrow(/retention.ms=soon/);
+  await expect(topics.openTopic("a", { settings: { "retention.ms": "soon" } })).rejects.toThrow(
+    /retention.ms must be a number, got "soon"/,
+  );
   const topic = await topics.openTopic("a", { partitions: 2 });
-  await expect(topic.send({ partition: 2, value: "x" })).rejects.toThrow("a has the partitions 0 to 1, not 2");
+  await expect(topic.send({ partition: 2, value: "x" })).rejects.toThrow(
+    "partition must be an integer from 0 to 1 for topic a, got 2",
+  );
   await expect(topics.alterTopic("a", { partitions: 1 })).rejects.toMatchObject({ code: "invalid-partitions" });
   await topics.deleteTopic("a");
   await expect(topic.send({ value: "x" })).rejects.toMatchObject({ code: "unknown-topic" });

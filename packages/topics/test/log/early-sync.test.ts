@@ -21,5 +21,5 @@ test("appends do not wait for the early sync of a large segment, and its failure
   for (let count = 0; count < 40; count += 1) await appendMegabyte();
   expect(syncs).toEqual([]);
   first.reject(new Error("EIO"));
-  await expect(appendMegabyte()).rejects.toThrow("large cannot be written: EIO");
+  await expect(appendMegabyte()).rejects.toThrow("cannot write large: EIO");
 });

@@ -39,15 +39,15 @@ test("a client that does not read its answers takes little memory, blocks nobody
 });
 
 test.each([
-  ["an unknown number", frameOf(999, 0, 1), "no request has the number 999"],
+  ["an unknown number", frameOf(999, 0, 1), "unsupported API key 999"],
   [
     "an unknown version",
     frameOf(requests.fetch.key, 99, 1),
-    "test sent fetch in version 99, the server offers 4 to 12",
+    "unsupported version 99 of fetch from client test (supported versions: 4 to 12)",
   ],
   ["an end in the middle", frameOf(requests.fetch.key, 4, 1), "ends at byte"],
-  ["an impossible length", Buffer.from([0x7f, 0xff, 0xff, 0xff]), "is not between 0 and"],
-  ["other protocols", Buffer.from("GET / HTTP/1.1\r\n\r\n"), "is not between 0 and"],
+  ["an impossible length", Buffer.from([0x7f, 0xff, 0xff, 0xff]), "request size must be from 0 to"],
+  ["other protocols", Buffer.from("GET / HTTP/1.1\r\n\r\n"), "request size must be from 0 to"],
 ])("a request with %s closes its connection, and the server goes on", async (_, bytes, warning) => {
   const warnings: string[] = [];
   const server = await startKafkaServer({ onWarning: (message) => warnings.push(message) });
@@ -66,7 +66,7 @@ test.each([
 test("a port in use and wrong options are refused with a reason", async () => {
   const server = await startKafkaServer();
   await expect(startKafkaServer({ port: server.port })).rejects.toMatchObject({ code: "address-in-use" });
-  await expect(startKafkaServer({ port: -1 })).rejects.toThrow("port must be from 0 to 65535, not -1");
+  await expect(startKafkaServer({ port: -1 })).rejects.toThrow("port must be an integer from 0 to 65535, got -1");
   await expect(startKafkaServer({ advertisedAddress: "nowhere" })).rejects.toThrow(
     /advertisedAddress must be host:port/,
   );

@@ -59,7 +59,7 @@ export function createDecree<Value>({ members, onEvent }: DecreeOptions<Value>):
   };
   const known = (id: NodeId): Proposer<Value> => {
     const proposer = proposers.get(id);
-    if (proposer === undefined) throw new RangeError(`${id} is not one of the members ${members.join(", ")}`);
+    if (proposer === undefined) throw new RangeError(`id must be one of the members ${members.join(", ")}, got ${id}`);
     return proposer;
   };
   const acceptor = (id: NodeId): AcceptorState<Value> => acceptors.get(id) ?? newAcceptor;

@@ -121,7 +121,7 @@ export function sendUpToDate(state: ZabState, learner: Learner): void {
 export function cutHistory(state: ZabState, zxid: Zxid): boolean {
   if (zxid < state.delivered || !state.log.holds(zxid)) {
     const held = `log ${formatZxid(state.log.base)}..${formatZxid(state.log.end)}, applied ${formatZxid(state.delivered)}`;
-    state.out.fatal({ reason: "history-mismatch", detail: `asked to cut to ${formatZxid(zxid)}; ${held}` });
+    state.out.fatal({ reason: "history-mismatch", detail: `cannot truncate the log to ${formatZxid(zxid)}; ${held}` });
     return false;
   }
   if (zxid < state.log.end) state.log.truncate(zxid);
@@ -195,7 +195,7 @@ function installHistory(state: ZabState, learning: Learning): boolean {
 export function replaceHistory(state: ZabState, incoming: IncomingHistory): boolean {
   const end = incoming.entries.at(-1)?.zxid ?? incoming.position;
   if (!incoming.complete || end < state.delivered) {
-    const detail = `a snapshot ending at ${formatZxid(end)} came to a replica that applied ${formatZxid(state.delivered)}`;
+    const detail = `cannot install a snapshot ending at ${formatZxid(end)} on a replica that applied ${formatZxid(state.delivered)}`;
     state.out.fatal({ reason: "history-mismatch", detail });
     return false;
   }

@@ -133,7 +133,7 @@ function readOps(type: number, sessionId: bigint, reader: JuteReader): readonly 
     case types.error:
       return [{ type: "nothing" }];
     default:
-      throw new CoordError("malformed-record", `ZooKeeper 3.4 to 3.9 has no transaction of type ${type}`);
+      throw new CoordError("malformed-record", `unknown transaction type ${type} (supported: ZooKeeper 3.4 to 3.9)`);
   }
 }
 

@@ -35,7 +35,7 @@ export function mergeApacheLogs(snapshot: SnapshotState, logs: readonly NamedLog
       lastZxid = txn.zxid;
     }
     if (isTorn && index < logs.length - 1) {
-      throw new CoordError("malformed-record", `${name}: damaged after ${shown(lastZxid)}, but it is not the last log`);
+      throw new CoordError("malformed-record", `${name}: corrupt after ${shown(lastZxid)}, and it is not the last log`);
     }
   }
   return { ...snapshot, lastZxid };

@@ -61,13 +61,13 @@ export function snapshotFileName(lastZxid: bigint): string {
 }
 
 function broken(what: string): CoordError {
-  return new CoordError("malformed-record", `not a complete ZooKeeper snapshot: ${what}`);
+  return new CoordError("malformed-record", `invalid ZooKeeper snapshot: ${what}`);
 }
 
 function checkSeal(bytes: Uint8Array, reader: JuteReader): void {
   const body = bytes.subarray(0, bytes.length - reader.remaining);
-  if (reader.remaining < sealBytes) throw broken("it ends before its checksum");
-  if (reader.long() !== BigInt(adler32(body))) throw broken("its checksum does not match");
+  if (reader.remaining < sealBytes) throw broken("truncated before the checksum");
+  if (reader.long() !== BigInt(adler32(body))) throw broken("checksum mismatch");
 }
 
 /**
@@ -93,7 +93,7 @@ export function decodeApacheSnapshotFile(bytes: Uint8Array, lastZxid: bigint): S
   const reader = new JuteReader(bytes);
   const head = headCodec.read(reader);
   if (head.magic !== magic || head.version !== formatVersion)
-    throw broken(`it begins with ${head.magic} ${head.version}`);
+    throw broken(`unexpected header ${head.magic} ${head.version}`);
   const sessions = new SessionTable();
   for (const { id, timeoutMs } of sessionsCodec.read(reader)) {
     sessions.open(id, { timeoutMs, password: apachePasswordOf(id), serverId: anyServer }, openedBefore);

@@ -23,8 +23,10 @@ export async function snapshotPage(
   context: ServerContext,
   { authorization, signal }: PageRequest,
 ): Promise<HttpPage | undefined> {
-  if (authorization === undefined) return { status: 401, type: "text/plain", body: "only for the superuser\n" };
-  if (!isSuper(context, authorization)) return { status: 403, type: "text/plain", body: "only for the superuser\n" };
+  if (authorization === undefined)
+    return { status: 401, type: "text/plain", body: "superuser authentication required\n" };
+  if (!isSuper(context, authorization))
+    return { status: 403, type: "text/plain", body: "superuser authentication required\n" };
   const backup = await createBackup(context.pipeline.machine, signal);
   if (backup === undefined) return undefined;
   const { lastZxid, chunks } = backup;

@@ -79,12 +79,12 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
 function readTls([cert, key, ca]: readonly (string | undefined)[]): ClusterTls | undefined {
   if (cert === undefined && key === undefined && ca === undefined) return undefined;
   if (cert === undefined || key === undefined || ca === undefined) {
-    throw new RuntimeError("invalid-argument", "TLS needs --tls-cert, --tls-key and --tls-ca, all three");
+    throw new RuntimeError("invalid-argument", "--tls-cert, --tls-key and --tls-ca must be used together");
   }
   try {
     return { cert: readFileSync(cert), key: readFileSync(key), ca: readFileSync(ca) };
   } catch (cause) {
-    throw new RuntimeError("invalid-argument", `a certificate or key cannot be read: ${String(cause)}`, { cause });
+    throw new RuntimeError("invalid-argument", `cannot read a certificate or key: ${String(cause)}`, { cause });
   }
 }
 
@@ -97,25 +97,28 @@ function readSecret(file: string): Uint8Array {
     const secret = readPrivateSecret(file);
     if (secret !== undefined) return secret;
   } catch (cause) {
-    throw new RuntimeError("invalid-argument", `the secret cannot be read from ${file}: ${String(cause)}`, { cause });
+    throw new RuntimeError("invalid-argument", `cannot read the secret file ${file}: ${String(cause)}`, { cause });
   }
-  throw new RuntimeError("invalid-argument", `others may read ${file}: a secret needs mode 600 (chmod 600 ${file})`);
+  throw new RuntimeError(
+    "invalid-argument",
+    `the secret file ${file} is accessible by other users; it must have mode 600 (chmod 600 ${file})`,
+  );
 }
 
 function addressOf(name: string, text: string): ClusterAddress {
   const address = parseAddress(text);
   if (address !== undefined) return address;
-  throw new RuntimeError("invalid-argument", `${name} is ${JSON.stringify(text)}; it must be host:port`);
+  throw new RuntimeError("invalid-argument", `${name} must be host:port, got ${JSON.stringify(text)}`);
 }
 
 function compressionOf(text: string | undefined): "zstd" | "none" | undefined {
   if (text === undefined || text === "zstd" || text === "none") return text;
-  throw new RuntimeError("invalid-argument", `--compression is ${JSON.stringify(text)}; it must be zstd or none`);
+  throw new RuntimeError("invalid-argument", `--compression must be zstd or none, got ${JSON.stringify(text)}`);
 }
 
 function countOf(name: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const count = Number(text);
   if (Number.isSafeInteger(count) && count > 0) return count;
-  throw new RuntimeError("invalid-argument", `${name} is ${JSON.stringify(text)}; it must be a whole number from 1`);
+  throw new RuntimeError("invalid-argument", `${name} must be a positive integer, got ${JSON.stringify(text)}`);
 }

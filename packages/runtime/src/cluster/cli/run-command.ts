@@ -76,7 +76,7 @@ async function run(command: string, given: Arguments, io: CommandIo): Promise<nu
   const [id, ...more] = given.names;
   const wanted = namesWanted[command];
   if (more.length > 0 || (id !== undefined) !== (wanted !== undefined)) {
-    const what = wanted !== undefined ? `${command} takes ${wanted}` : `${command} takes no ${id ?? "name"}`;
+    const what = wanted !== undefined ? `${command} expects ${wanted}` : `${command} expects no arguments, got ${id}`;
     throw new RuntimeError("invalid-argument", `${what}; tutti help lists the commands`);
   }
   switch (command) {
@@ -100,7 +100,7 @@ async function run(command: string, given: Arguments, io: CommandIo): Promise<nu
     default:
       throw new RuntimeError(
         "invalid-argument",
-        `there is no command ${JSON.stringify(command)}; tutti help lists them`,
+        `unknown command ${JSON.stringify(command)}; tutti help lists the commands`,
       );
   }
 }
@@ -112,7 +112,7 @@ function answer(
   { given, io }: { readonly given: Arguments; readonly io: CommandIo },
 ): number {
   const job = report.jobs.find((one) => one.job === id);
-  if (id !== undefined && job === undefined) throw new RuntimeError("invalid-argument", `there is no job ${id}`);
+  if (id !== undefined && job === undefined) throw new RuntimeError("invalid-argument", `job ${id} not found`);
   const shown = job ?? (command === "workers" ? report.workers : report.jobs);
   if (given.isJson) io.write(`${JSON.stringify(shown, undefined, 2)}\n`);
   else if (command === "workers") io.write(showWorkers(report));

@@ -79,7 +79,7 @@ function splitConnectString(coord: string): { hosts: string; root: string } {
   const hosts = slash < 0 ? coord : coord.slice(0, slash);
   const root = slash < 0 ? defaultRoot : coord.slice(slash).replace(/\/+$/, "");
   if (hosts === "") {
-    throw new RuntimeError("invalid-argument", `${JSON.stringify(coord)} names no server; expected host:port/folder`);
+    throw new RuntimeError("invalid-argument", `coord must be host:port/folder, got ${JSON.stringify(coord)}`);
   }
   return { hosts, root: root === "" ? defaultRoot : root };
 }

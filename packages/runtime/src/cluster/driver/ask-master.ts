@@ -42,7 +42,7 @@ export async function askMaster(options: AskOptions, question: MasterQuestion): 
     }
   } catch (cause) {
     if (!signal.aborted) throw cause;
-    const what = `no master of ${options.coord} answered within ${timeoutMs} ms`;
+    const what = `no master of ${options.coord} responded within ${timeoutMs} ms`;
     throw new RuntimeError("no-master", what, { cause: last ?? cause });
   }
 }

@@ -207,7 +207,7 @@ async function interruptibly<T>(
   try {
     return await run(interrupt.signal);
   } catch (thrown) {
-    if (deadline?.aborted === true) throw new RuntimeError("timeout", `${what} took longer than its timeoutMs`);
+    if (deadline?.aborted === true) throw new RuntimeError("timeout", `${what} timed out (timeoutMs exceeded)`);
     throw signal?.aborted === true ? new RuntimeError("canceled", `the signal of ${what} was aborted`) : thrown;
   } finally {
     interrupt[Symbol.dispose]();

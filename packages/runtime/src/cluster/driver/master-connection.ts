@@ -91,7 +91,7 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
 
   const send = (message: FromDriver): void => channel?.send(message);
   const checkOpen = (what: string): void => {
-    if (isClosed) throw new RuntimeError("executor-closed", `${what} came after close()`);
+    if (isClosed) throw new RuntimeError("executor-closed", `cannot run ${what}: the executor is closed`);
   };
   const announcer = createAnnouncer((part) => send(part));
 
@@ -237,7 +237,7 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
     slotCount: () => slots,
     untilSlots(count) {
       const asked = Promise.withResolvers<void>();
-      const what = `${count} slots were not there within ${masterWaitMs} ms: is a master running, and are there workers?`;
+      const what = `timed out after ${masterWaitMs} ms waiting for ${count} slots; check that a master and workers are running`;
       const cancel = clock.after(masterWaitMs, () => asked.reject(new RuntimeError("timeout", what)));
       const check = (): void => {
         if (slots < count) return;
@@ -274,7 +274,7 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
       welcomed = false;
       startWaiting();
       // Jobs are requested again. Calls are not, because another master does not know them.
-      const lost = new RuntimeError("worker-lost", "the link to the master broke during the calls");
+      const lost = new RuntimeError("worker-lost", "the link to the master was lost while calls were in flight");
       for (const one of batches.values()) one.reject(lost);
       batches.clear();
     },

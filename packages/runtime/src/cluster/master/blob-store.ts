@@ -36,7 +36,10 @@ export async function readBlob(store: BlobStore, { name, bytes: expected }: Blob
     );
   }
   if (bytes.length === expected && name.endsWith(hashOf(bytes))) return bytes;
-  throw new RuntimeError("corrupt-block", `${name} has ${bytes.length} other bytes than the ${expected} put there`);
+  throw new RuntimeError(
+    "corrupt-block",
+    `${name} is corrupt: size or checksum mismatch (expected ${expected} bytes, got ${bytes.length})`,
+  );
 }
 
 /** Deletes blobs of jobs that nobody can ask for. `isWanted` returns true for a job that the log knows. */
@@ -81,7 +84,7 @@ export function openBlobStore({ session, path: folder, lease, directory }: BlobS
         if (files !== undefined) return await files.put(name, bytes);
         throw new RuntimeError(
           "too-large",
-          `${bytes.length} bytes; without a blobDirectory that all masters share, ${nodeBytesMax} can be kept`,
+          `${bytes.length} bytes exceed the limit of ${nodeBytesMax} without a blobDirectory that all masters share`,
         );
       }
       // An existing node with this name has the same bytes.
@@ -125,7 +128,7 @@ function openBlobDirectory(directory: string): BlobStore {
     get: (name) => guarded(`${name} cannot be read`, () => readFile(pathOf(name)).catch(unless("ENOENT"))),
     remove: (name) => guarded(`${name} cannot be removed`, () => rm(pathOf(name), { force: true })),
     names: () =>
-      guarded("names cannot be read", async () => {
+      guarded("files cannot be listed", async () => {
         return (await readdir(directory)).filter((name) => /^j\d+\.[0-9a-f]{64}$/.test(name));
       }),
   };
@@ -136,7 +139,7 @@ export function makeBlobDirectory(directory: string): void {
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
   } catch (cause) {
-    throw new RuntimeError("invalid-argument", `the blobDirectory ${directory} cannot be made: ${String(cause)}`, {
+    throw new RuntimeError("invalid-argument", `cannot create the blobDirectory ${directory}: ${String(cause)}`, {
       cause,
     });
   }

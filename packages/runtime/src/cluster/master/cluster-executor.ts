@@ -92,7 +92,7 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
     await server.close();
   };
   try {
-    await within(workerWaitMs, pool.untilWorkers(workersMin), `${workersMin} workers have not registered`);
+    await within(workerWaitMs, pool.untilWorkers(workersMin), `fewer than ${workersMin} workers registered`);
   } catch (thrown) {
     await stop();
     throw thrown;

@@ -79,10 +79,11 @@ export function checkDetached({ name, stages }: JobGraph): void {
   for (const { inputs, keepAs } of stages) {
     const kept = inputs.find((input) => input.kind !== "rows" && "kept" in input.from);
     if (keepAs === undefined && kept === undefined) continue;
-    const what = keepAs === undefined ? "reads what an earlier job kept" : `keeps its output under ${keepAs}`;
+    const what =
+      keepAs === undefined ? "reads the persisted output of an earlier job" : `persists its output as ${keepAs}`;
     throw new RuntimeError(
       "invalid-argument",
-      `the job ${name} outlives its driver, and ${what}, which goes with the driver: run it as a whole, without persist`,
+      `the detached job ${name} ${what}, but persisted outputs end with the driver: run it as one job, without persist`,
     );
   }
 }

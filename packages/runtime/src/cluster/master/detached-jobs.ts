@@ -111,7 +111,7 @@ class Detached implements DetachedJobs {
       const bytes = encodeBody(connection.assemble(sent));
       const job = newJob();
       const body = blobNameOf(job, bytes);
-      await this.#put(blobs, body, bytes, `the job ${sent.graph.name}, with what its functions need,`);
+      await this.#put(blobs, body, bytes, `the job ${sent.graph.name}, including its closures,`);
       const { name } = sent.graph;
       const about = { job, request, driver: connection.driver, name, body: { ...body, shape: shapeOf(sent.graph) } };
       await log.append({ kind: "job", ...about, atMs: this.#parts.clock.wallMs() });
@@ -133,11 +133,11 @@ class Detached implements DetachedJobs {
       return;
     }
     try {
-      if (logged === undefined) throw noJob(`there is no job ${job}; tutti jobs lists those that are known`);
+      if (logged === undefined) throw noJob(`job ${job} not found; tutti jobs lists the known jobs`);
       if (logged.body === undefined) throw noJob(`the job ${job} is not detached: only its driver gets its result`);
       const result = logged.end?.result;
       if (result === undefined) {
-        throw noJob(`the job ${job} is ${logged.end?.outcome}, and its result is not kept any longer`);
+        throw noJob(`the result of the job ${job} (${logged.end?.outcome}) is not available`);
       }
       await deliver(connection, request, decodeResult(await readBlob(blobs, result)));
     } catch (thrown) {
@@ -286,8 +286,8 @@ class Detached implements DetachedJobs {
     const bytes = result.results.flat().reduce((sum, block) => sum + block.length, 0);
     const what = `the result of the job ${job}`;
     if (bytes > resultBytesMax) {
-      const limit = `it has ${bytes} bytes, and masters keep ${resultBytesMax}`;
-      throw new RuntimeError("too-large", `${what} cannot be kept: ${limit}; let the job write files`);
+      const limit = `it has ${bytes} bytes, and resultBytesMax is ${resultBytesMax}`;
+      throw new RuntimeError("too-large", `${what} cannot be stored: ${limit}; let the job write files`);
     }
     const encoded = encodeResult(result);
     const name = blobNameOf(job, encoded);
@@ -302,7 +302,7 @@ class Detached implements DetachedJobs {
     } catch (thrown) {
       if (!(thrown instanceof RuntimeError)) throw thrown;
       const why = thrown.message.replace(/^\[[a-z-]+\] /, "");
-      throw new RuntimeError(thrown.code, `${what} cannot be kept: ${why}`, { cause: thrown });
+      throw new RuntimeError(thrown.code, `${what} cannot be stored: ${why}`, { cause: thrown });
     }
   }
 
@@ -354,7 +354,7 @@ function whyOf({ end }: DetachedResult): { why?: string } {
 }
 
 function anotherJob({ job, request, name }: LoggedJob, { graph }: SentJob): RuntimeError {
-  const what = `${graph.name} was to go on as ${request}, which is the job ${job}, ${name}, of other stages`;
+  const what = `cannot resume ${graph.name} as ${request}: that is the job ${job} (${name}), which has different stages`;
   return new RuntimeError("invalid-argument", `${what}: run the same jobs in the same order, or under another name`);
 }
 

@@ -102,7 +102,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
       const assembled = code.map(({ closures, broadcastIds, bundle: hash }) => {
         const bundle = hash === undefined ? undefined : bundles.get(hash);
         if (hash !== undefined && bundle === undefined) {
-          throw new RuntimeError("invalid-argument", `the modules ${hash} did not come before the job`);
+          throw new RuntimeError("invalid-argument", `the module bundle ${hash} was not sent before the job`);
         }
         return { closures, broadcasts: broadcastsOf(broadcastIds), bundle };
       });
@@ -146,7 +146,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
           for (const id of message.ids) calls.get(id)?.();
           break;
         case "stage":
-          throw new RuntimeError("invalid-argument", "a driver announces jobs, not stages");
+          throw new RuntimeError("invalid-argument", "unexpected stage announcement from a driver");
         default:
           message satisfies never;
       }

@@ -31,7 +31,7 @@ export function openEventLog(path: string | undefined): EventLog {
     try {
       file = openSync(path, "a");
     } catch (cause) {
-      throw new RuntimeError("invalid-argument", `the event log ${path} cannot be written: ${String(cause)}`, {
+      throw new RuntimeError("invalid-argument", `cannot write the event log ${path}: ${String(cause)}`, {
         cause,
       });
     }
@@ -68,6 +68,6 @@ export function readLines(path: string): string[] {
       .filter((line) => line !== "")
       .slice(-linesMax);
   } catch (cause) {
-    throw new RuntimeError("invalid-argument", `the event log ${path} cannot be read: ${String(cause)}`, { cause });
+    throw new RuntimeError("invalid-argument", `cannot read the event log ${path}: ${String(cause)}`, { cause });
   }
 }

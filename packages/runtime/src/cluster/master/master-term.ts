@@ -186,7 +186,7 @@ class Term implements MasterTerm {
   }
 
   loseWorker(worker: string): void {
-    this.#pool.lose(worker, "its session with the coordination service is over");
+    this.#pool.lose(worker, "its session with the coordination service has ended");
   }
 
   async close(): Promise<void> {
@@ -373,7 +373,7 @@ class Term implements MasterTerm {
   #startLease(driver: string): void {
     this.#leases.get(driver)?.();
     const { driverLeaseMs, clock } = this.#parts;
-    const giveUp = (): void => this.#giveUp(driver, `its driver has been away for ${driverLeaseMs} ms`);
+    const giveUp = (): void => this.#giveUp(driver, `its driver has been disconnected for ${driverLeaseMs} ms`);
     this.#leases.set(driver, clock.after(driverLeaseMs, giveUp));
   }
 

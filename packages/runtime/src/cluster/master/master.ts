@@ -127,7 +127,7 @@ export async function startMaster(options: MasterOptions): Promise<ClusterMaster
   const server = await listenForLinks(listen, {
     ...linkOptions("master", {}, options),
     admit: (peer) => {
-      if (term === undefined) return "this master does not lead; the election names the one that does";
+      if (term === undefined) return "this master is not the leader; connect to the elected master";
       return peer.about?.["role"] === "tool" ? undefined : problemWithNode(peer.about ?? {});
     },
     onLink: (link: Link) => (term === undefined ? link.destroy() : term.accept(link)),

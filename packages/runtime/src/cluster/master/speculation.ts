@@ -23,7 +23,7 @@ export function speculationOf(settings: SpeculationSettings | false = {}): Specu
   if (isValid) return { quantile, multiplier, minimumMs };
   throw new RuntimeError(
     "invalid-argument",
-    `speculation has quantile ${quantile} (above 0, at most 1), multiplier ${multiplier} (at least 1), minimumMs ${minimumMs} (at least 10)`,
+    `speculation must have 0 < quantile <= 1, multiplier >= 1 and minimumMs >= 10, got ${quantile}, ${multiplier} and ${minimumMs}`,
   );
 }
 

@@ -163,7 +163,7 @@ export function createWorkerHandle(
       for (const [id, answer] of [...asked]) {
         if (present.has(id)) continue;
         asked.delete(id);
-        answer.reject(new RuntimeError("worker-lost", `the link to ${about.id} broke before ${id} had reached it`));
+        answer.reject(new RuntimeError("worker-lost", `the link to ${about.id} was lost before ${id} was delivered`));
       }
     },
     answer: settle,

@@ -142,7 +142,7 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
       signal,
     });
     try {
-      if (isOver) throw new RuntimeError("canceled", `${job.graph.name} is over`);
+      if (isOver) throw new RuntimeError("canceled", `${job.graph.name} has ended`);
       signal.throwIfAborted();
       const asked = ask(worker, task, inputs);
       tellStarted?.(task, { worker: worker.id, isAdopted: false });
@@ -191,10 +191,12 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
         stoppers.delete(attemptOf(task));
       }
     },
-    stop: (task) => stoppers.get(attemptOf(task))?.abort(new RuntimeError("canceled", "another attempt was faster")),
+    stop: (task) =>
+      stoppers.get(attemptOf(task))?.abort(new RuntimeError("canceled", "superseded by a faster attempt")),
     stopAll() {
       isOver = true;
-      for (const stopper of stoppers.values()) stopper.abort(new RuntimeError("canceled", `${job.graph.name} is over`));
+      for (const stopper of stoppers.values())
+        stopper.abort(new RuntimeError("canceled", `${job.graph.name} has ended`));
     },
     async close(keptStages) {
       isOver = true;
@@ -237,7 +239,7 @@ export async function outputOf(
     bytes.set(chunk, length);
     length += chunk.length;
   });
-  if (problem !== undefined) throw new RuntimeError("worker-lost", `a result cannot be fetched: ${problem.message}`);
+  if (problem !== undefined) throw new RuntimeError("worker-lost", `cannot fetch a result: ${problem.message}`);
   let offset = 0;
   const slices = done.slices.map((own) =>
     own.map((range): ClusterBlock => {

@@ -146,7 +146,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     const key = `${worker} ${exclusion?.stageKey ?? ""}`;
     if (exclusion === undefined || spared.has(key)) return;
     spared.add(key);
-    const what = `there is no other worker; tasks wait for one, or until this one works again`;
+    const what = "no other worker is available; tasks wait for one, or until this worker recovers";
     emitter.emit("workerSpared", {
       worker,
       stage: exclusion.stageKey,
@@ -201,7 +201,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     const hasNoWorker = [...workers.values()].every((worker) => worker.isDraining);
     if (queue.size === 0 || !hasNoWorker || isClosed) return;
     const giveUp = (): void => {
-      const what = `no worker has been there for ${workerWaitMs} ms, and ${queue.size} tasks wait for one`;
+      const what = `no worker has been available for ${workerWaitMs} ms, and ${queue.size} tasks are waiting`;
       queue.rejectAll(new RuntimeError("no-workers", what));
     };
     cancelNoWorker = clock.after(workerWaitMs, giveUp);

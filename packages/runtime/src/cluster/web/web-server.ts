@@ -26,14 +26,14 @@ const unreadBytesMax = 16 * 1024 * 1024;
 /** Serves the page, its events and metrics. Read-only, and only to this machine. */
 export async function startWebServer({ host, port }: ClusterAddress, source: WebSource): Promise<WebServer> {
   if (!isLoopback(host)) {
-    const what = `the web page has no password: ${host} would show it to others; use 127.0.0.1 and a tunnel`;
+    const what = `the web page has no authentication, so its host must be a loopback address, got ${host}; use 127.0.0.1 and a tunnel`;
     throw new RuntimeError("invalid-argument", what);
   }
   const server = createServer((request, response) => answer(request, response, source));
   await new Promise<void>((resolve, reject) => {
     server.once("error", (cause) => {
       reject(
-        new RuntimeError("invalid-argument", `the web page cannot be served at ${host}:${port}: ${cause.message}`, {
+        new RuntimeError("invalid-argument", `cannot serve the web page on ${host}:${port}: ${cause.message}`, {
           cause,
         }),
       );
@@ -53,7 +53,7 @@ export async function startWebServer({ host, port }: ClusterAddress, source: Web
 
 function answer(request: IncomingMessage, response: ServerResponse, source: WebSource): void {
   const { pathname } = new URL(request.url ?? "/", "http://localhost");
-  if (request.method !== "GET") return send(response, 405, "text/plain", "only GET\n");
+  if (request.method !== "GET") return send(response, 405, "text/plain", "method not allowed; use GET\n");
   switch (pathname) {
     case "/":
       return send(response, 200, "text/html; charset=utf-8", page);
@@ -66,7 +66,7 @@ function answer(request: IncomingMessage, response: ServerResponse, source: WebS
     case "/metrics":
       return send(response, 200, "text/plain; version=0.0.4", metricsOf(source.lines()));
     default:
-      send(response, 404, "text/plain", "there are /, /events, /stream, /report and /metrics\n");
+      send(response, 404, "text/plain", "not found; available paths: /, /events, /stream, /report and /metrics\n");
   }
 }
 

@@ -66,7 +66,7 @@ export function openChannel({ link, directory, onMessage, onDown }: ChannelParts
     let problem: FetchProblem | undefined;
     let place = 0;
     try {
-      if (directory === undefined) throw new RuntimeError("invalid-argument", "nothing can be fetched here");
+      if (directory === undefined) throw new RuntimeError("invalid-argument", "this process does not serve blocks");
       for (const [index, range] of ranges.entries()) {
         place = index;
         const open = (bytes: number): Chunk => openChunk(id, bytes);
@@ -156,7 +156,7 @@ export async function* chunksOf(
   { file, offset, bytes, crc32: expected }: FileRange,
   { open = openBare, isChecked = true }: ChunkOptions = {},
 ): AsyncGenerator<Uint8Array> {
-  if (file !== path.basename(file)) throw new RuntimeError("block-lost", `${file} is not the name of a block file`);
+  if (file !== path.basename(file)) throw new RuntimeError("block-lost", `invalid block file name ${file}`);
   const handle = await openFile(path.join(directory, file), "r");
   const read = async (done: number): Promise<Read> => {
     const { frame, room } = open(Math.min(chunkBytes, bytes - done));
@@ -169,7 +169,8 @@ export async function* chunksOf(
     let reading = bytes > 0 ? read(0) : undefined;
     for (let done = 0; reading !== undefined;) {
       const { frame, room, bytesRead } = await reading;
-      if (bytesRead === 0) throw new RuntimeError("block-lost", `${file} ends ${bytes - done} bytes early`);
+      if (bytesRead === 0)
+        throw new RuntimeError("block-lost", `${file} is truncated: ${bytes - done} bytes are missing`);
       done += bytesRead;
       reading = done < bytes ? read(done) : undefined;
       // The error is thrown where the chunk is awaited, unless the reader has left.
@@ -178,7 +179,7 @@ export async function* chunksOf(
       yield frame.subarray(0, frame.length - room.length + bytesRead);
     }
     if (isChecked && checksum !== expected)
-      throw new RuntimeError("block-lost", `${file} is damaged at byte ${offset}`);
+      throw new RuntimeError("block-lost", `${file} is corrupt at byte ${offset}`);
   } finally {
     await handle.close();
   }

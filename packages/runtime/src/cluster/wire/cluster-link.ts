@@ -45,12 +45,12 @@ export const securityNames: OptionNames<ClusterSecurity> = { secret: true, tls: 
 /** Throws for an address that other machines reach, unless there is a secret or TLS. */
 export function checkBind(host: string, { secret, tls }: ClusterSecurity): void {
   if (secret !== undefined && secret.length < secretBytesMin) {
-    throw new RuntimeError("invalid-argument", `the secret has ${secret.length} bytes; it must have ${secretBytesMin}`);
+    throw new RuntimeError("invalid-argument", `secret must be at least ${secretBytesMin} bytes, got ${secret.length}`);
   }
   if (secret !== undefined || tls !== undefined || isLoopback(host)) return;
   throw new RuntimeError(
     "invalid-argument",
-    `${host} can be reached by others, who could run code here: give a secret, or listen on 127.0.0.1`,
+    `listening on ${host} requires a secret or tls, because anyone who reaches it could run code; or listen on 127.0.0.1`,
   );
 }
 

@@ -181,13 +181,13 @@ export function encodeMessage(message: ClusterMessage): Uint8Array {
   try {
     bytes = Buffer.concat([Buffer.from([messageTag]), serialize(message)]);
   } catch (cause) {
-    throw new RuntimeError("cannot-travel", `a ${message.kind} message cannot be sent: ${String(cause)}`, { cause });
+    throw new RuntimeError("cannot-travel", `cannot serialize a ${message.kind} message: ${String(cause)}`, { cause });
   }
   if (bytes.length <= messageBytesMax) return bytes;
-  const what = `a ${message.kind} message has ${bytes.length} bytes, and may have ${messageBytesMax}`;
+  const what = `a ${message.kind} message of ${bytes.length} bytes exceeds the limit of ${messageBytesMax}`;
   throw new RuntimeError(
     "cannot-travel",
-    `${what}: use more partitions, or put what is large into a file or a broadcast`,
+    `${what}: use more partitions, or move large values into a file or a broadcast`,
   );
 }
 

@@ -6,5 +6,5 @@ export function problemWithNode(about: Readonly<Record<string, string>>): string
   const majorOf = (version: string): string => version.replace(/^v/, "").split(".")[0] ?? "";
   const theirs = about["node"] ?? "";
   if (majorOf(theirs) === majorOf(process.version)) return undefined;
-  return `this process runs Node.js ${theirs}, the master ${process.version}: both need the same major version`;
+  return `this process runs Node.js ${theirs} and the master ${process.version}: the major versions must match`;
 }

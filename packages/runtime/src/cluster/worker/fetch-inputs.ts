@@ -140,7 +140,7 @@ async function fetchPortions(
     await Promise.all(Array.from({ length: Math.min(fetchesMax, portions.length) }, fetchMany));
     if (failure !== undefined) throw failure;
   } catch (thrown) {
-    throw new RuntimeError("spill-failed", `${intoPath} cannot be written: ${String(thrown)}`, { cause: thrown });
+    throw new RuntimeError("spill-failed", `cannot write ${intoPath}: ${String(thrown)}`, { cause: thrown });
   } finally {
     if (file !== undefined) closeSync(file);
   }

@@ -14,7 +14,7 @@ export function unpackBundle({ hash, base, files }: ModuleBundle, directory: str
   for (const { path: below, text, type } of files) {
     const target = path.resolve(root, below);
     if (!target.startsWith(root + path.sep)) {
-      throw new RuntimeError("invalid-argument", `a bundle has a file outside of itself: ${below}`);
+      throw new RuntimeError("invalid-argument", `a module bundle has a path outside its directory: ${below}`);
     }
     mkdirSync(path.dirname(target), { recursive: true });
     writeFileSync(target, text);

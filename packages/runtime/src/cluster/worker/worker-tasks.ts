@@ -95,7 +95,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
   const announce = (thread: Thread, key: string): void => {
     const announcement = announcements.get(key);
     if (announcement instanceof RuntimeError) throw announcement;
-    if (announcement === undefined) throw new RuntimeError("canceled", `${key} is over`);
+    if (announcement === undefined) throw new RuntimeError("canceled", `${key} has ended`);
     for (const id of announcement.broadcastIds) {
       const broadcast = broadcasts.get(id);
       if (broadcast !== undefined) thread.share(broadcast);
@@ -118,9 +118,9 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     // The task may have ended while its thread was asked.
     if (largest === undefined || running.get(largest.id)?.thread !== largest.thread) return;
     const { id, thread, bytes } = largest;
-    const process = `the process of the worker ${source.worker} holds ${residentBytes} of ${memoryBytesMax} bytes`;
-    const what = `${id} was ended: ${process}, ${bytes} of them in the thread of this task`;
-    await thread.terminate(new RuntimeError("out-of-memory", `${what}; more partitions make tasks smaller`));
+    const process = `worker ${source.worker} uses ${residentBytes} bytes (limit ${memoryBytesMax})`;
+    const what = `${id} was killed: ${process}, ${bytes} of them in the thread of this task`;
+    await thread.terminate(new RuntimeError("out-of-memory", `${what}; use more partitions to make tasks smaller`));
   };
 
   const memory = watchMemory({
@@ -142,7 +142,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     const thread = await pool.borrow();
     one.thread = thread;
     try {
-      if (isOver(one)) throw new RuntimeError("canceled", "the job is over");
+      if (isOver(one)) throw new RuntimeError("canceled", "the job has ended");
       return await run(thread, one);
     } finally {
       running.delete(id);
@@ -162,8 +162,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     };
     try {
       const { inputs, fetchedBytes, lost } = await fetchInputs(task.inputs, source, fetchPath);
-      if (lost.length > 0)
-        return failed(new RuntimeError("block-lost", `${lost.length} blocks cannot be fetched`), lost);
+      if (lost.length > 0) return failed(new RuntimeError("block-lost", `cannot fetch ${lost.length} blocks`), lost);
       return await onThread(id, async (thread) => {
         announce(thread, key);
         const place = { spillPath, workBytesMax, codec: parts.codec, isTight: memory.isTight };
@@ -179,7 +178,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
         } as const;
         const startedAtMs = performance.now();
         const { slices, rowCount, sliceRows, notes } = await thread.runTask(what);
-        if (isOver(one)) throw new RuntimeError("canceled", "the job is over");
+        if (isOver(one)) throw new RuntimeError("canceled", "the job has ended");
         const done = {
           kind: "done",
           id,
@@ -370,6 +369,6 @@ function hasNoClosures({ closures }: StageAnnouncement): boolean {
 }
 
 function noFunctions(what: string): RuntimeError {
-  const why = "it has allowClosures off, and runs what installed modules export";
-  return new RuntimeError("invalid-argument", `${what}: this worker takes no functions from drivers: ${why}`);
+  const why = "allowClosures is false, so it runs only exports of installed modules";
+  return new RuntimeError("invalid-argument", `${what}: this worker rejects functions from drivers: ${why}`);
 }

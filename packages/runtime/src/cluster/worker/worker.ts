@@ -59,7 +59,10 @@ function codecOf(compression: string | undefined, host: string): BlockCodec | un
   if (compression === "none") return undefined;
   if (compression === "zstd") return "zstd";
   if (compression === undefined) return isLoopback(host) ? undefined : "zstd";
-  throw new RuntimeError("invalid-argument", `compression is ${compression}; it must be zstd or none`);
+  throw new RuntimeError(
+    "invalid-argument",
+    `compression must be "zstd" or "none", got ${JSON.stringify(compression)}`,
+  );
 }
 
 /** How a worker finds its master: by its address, or by the election in a coordination service. */
@@ -149,7 +152,7 @@ export async function startWorker(options: WorkerOptions): Promise<ClusterWorker
   if (!(memoryBytesMax >= memoryBytesMin)) {
     throw new RuntimeError(
       "invalid-argument",
-      `memoryBytesMax is ${memoryBytesMax}; it must be at least ${memoryBytesMin}`,
+      `memoryBytesMax must be at least ${memoryBytesMin}, got ${memoryBytesMax}`,
     );
   }
   const directory = mkdtempSync(path.join(options.directory ?? tmpdir(), "tutti-worker-"));

@@ -106,12 +106,12 @@ export const createTopics: Handler<"createTopics"> = async ({ topics, isDryRun }
     const given = Object.fromEntries(settings.map((setting) => [setting.name, setting.value]));
     const refusal = await attempt(async () => {
       if (replicaCount > server.nodes.length) {
-        const reason = `${name} cannot have ${replicaCount} replicas: the number of nodes is ${server.nodes.length}`;
+        const reason = `replication factor ${replicaCount} of topic ${name} is invalid: the number of brokers is ${server.nodes.length}`;
         throw new TopicsError("invalid-replicas", reason);
       }
       if (isDryRun) {
         parseSettings(given);
-        if (broker.findTopic(name) !== undefined) throw new TopicsError("topic-exists", `${name} exists already`);
+        if (broker.findTopic(name) !== undefined) throw new TopicsError("topic-exists", `topic ${name} already exists`);
       } else await broker.createTopic(name, { partitions, settings: given });
     });
     const stored = broker.findTopic(name)?.settings ?? {};
@@ -149,7 +149,7 @@ export const createPartitions: Handler<"createPartitions"> = async ({ topics, is
       const refusal = await attempt(async () => {
         const present = broker.findTopic(name)?.partitions.length;
         if (present !== undefined && count <= present) {
-          throw new TopicsError("invalid-partitions", `${name} has ${present} partitions already`);
+          throw new TopicsError("invalid-partitions", `topic ${name} already has ${present} partitions`);
         }
         if (!isDryRun) await broker.alterTopic(name, { partitions: count });
       });
@@ -164,7 +164,7 @@ function describeTopic(
   { node }: RequestContext,
 ): readonly DescribedSetting[] {
   const topic = node.table.find(name);
-  if (topic === undefined) throw new TopicsError("unknown-topic", `there is no topic ${name}`);
+  if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
   return listSettings(topic.settings)
     .filter((setting) => names === null || names.length === 0 || names.includes(setting.name))
     .map((setting) => ({
@@ -206,7 +206,7 @@ export const describeConfigs: Handler<"describeConfigs"> = ({ resources }, conte
     try {
       if (kind === topicResource) settings = describeTopic(name, names, context);
       else if (kind === nodeResource) settings = describeNode(names, context);
-      else throw new TopicsError("invalid-options", `resources of kind ${kind} have no settings here`);
+      else throw new TopicsError("invalid-options", `unsupported config resource type ${kind}`);
     } catch (thrown) {
       refusal = refusalOf(thrown);
     }
@@ -220,11 +220,15 @@ export const alterConfigs: Handler<"alterConfigs"> = async ({ resources, isDryRu
     resources.map(async ({ kind, name, settings }) => {
       const refusal = await attempt(async () => {
         const topic = broker.findTopic(name);
-        if (kind !== topicResource) throw new TopicsError("invalid-options", "only settings of topics can change");
-        if (topic === undefined) throw new TopicsError("unknown-topic", `there is no topic ${name}`);
+        if (kind !== topicResource) throw new TopicsError("invalid-options", "only topic configs can be altered");
+        if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
         const changes: Record<string, string | null> = {};
         for (const { name: setting, operation, value } of settings) {
-          if (operation > 1) throw new TopicsError("invalid-settings", `${setting}: give the whole value instead`);
+          if (operation > 1)
+            throw new TopicsError(
+              "invalid-settings",
+              `${setting}: APPEND and SUBTRACT are not supported; set the whole value`,
+            );
           changes[setting] = operation === 1 ? null : value;
         }
         if (isDryRun) parseSettings(changes);
