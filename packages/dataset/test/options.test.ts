@@ -321,7 +321,7 @@ describe("an option that would lose data or change a result throws", () => {
   ])("%s", async (message, action) => {
     await expect(action()).rejects.toMatchObject({
       code: "invalid-argument",
-      message: expect.stringContaining(message),
+      message: expect.stringContaining(message) as string,
     });
   });
 });
