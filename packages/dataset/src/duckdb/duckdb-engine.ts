@@ -31,6 +31,7 @@ import { writeFile } from "../files/output-file.ts";
 import { createRemoteCopies } from "../files/remote-copies.ts";
 import { attemptName } from "../files/attempt-name.ts";
 import { copyTo, filesOfQuery, type CopiedFile, type CopyTarget, type WrittenFiles } from "./write/copy-files.ts";
+import { stableParts } from "./connection/stable-dialect.ts";
 import { checkSqlText } from "./connection/sql-text.ts";
 import { registerJsFunctions } from "./connection/js-plan-functions.ts";
 import { withRoom } from "./sql/with-room.ts";
@@ -210,6 +211,7 @@ export function createFrameEngine({
           ? schemaOfScan(await find(source, connection))
           : await describeSql(source, { connection, leavesOf, readsFiles: sqlReadsFiles, local }),
       ),
+    partsOf: (text) => withConnection((connection) => stableParts(text, connection)),
     run,
     async keep(plan, id, options) {
       await checkFiles(plan, options);

@@ -51,6 +51,8 @@ export type ExplainDetail = "stages" | "text" | "profile";
 export interface FrameEngine {
   /** Returns the columns of files, or of a text in the engine's own language. Does not run the text. */
   readonly schemaOf: (source: ScanNode | TextPlan, run: QueryRun) => Promise<Schema>;
+  /** Returns the parts of a text as the engine must run them. Default: unchanged. */
+  readonly partsOf?: (text: TextPlan) => Promise<readonly string[]>;
   readonly run: (plan: ResolvedPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;
   /** Computes a result once and keeps it. Nodes of the kind `kept` read it by this id. */
   readonly keep: (plan: ResolvedPlan, id: string, run: QueryRun) => Promise<void>;

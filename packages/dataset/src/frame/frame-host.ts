@@ -82,9 +82,11 @@ function columnsIn(plan: ResolvedPlan): ReadonlyMap<string, RowsInMemory> {
 
 export function createFrameSession(host: FrameHost): FrameSession {
   const schemas = new WeakMap<PlanNode, Schema>();
+  const sqlParts = new WeakMap<PlanNode, readonly string[]>();
   const pivotValues = new WeakMap<PlanNode, readonly LiteralValue[]>();
   const environment: AnalyzerEnvironment = {
     schemaOf: (node) => schemas.get(node),
+    sqlPartsOf: (node) => sqlParts.get(node),
     pivotValuesOf: (node) => pivotValues.get(node),
     known: new WeakMap(),
   };
@@ -117,7 +119,9 @@ export function createFrameSession(host: FrameHost): FrameSession {
         pivotValues.set(leaf, await readPivotValues(engine.run(values, { signal, local: rowsOf(values) })));
       } else if (leaf.kind === "sql") {
         const text = analyzeSqlText(leaf, environment);
-        schemas.set(leaf, await engine.schemaOf(text, { signal, local: columnsIn(text) }));
+        const parts = (await engine.partsOf?.(text)) ?? text.parts;
+        sqlParts.set(leaf, parts);
+        schemas.set(leaf, await engine.schemaOf({ ...text, parts }, { signal, local: columnsIn(text) }));
       }
     }
   };

@@ -1,7 +1,6 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, expect, test } from "vitest";
 import {
   createContext,
@@ -35,22 +34,6 @@ test("two streams of one context do not end each other: each has its connection"
   let count = (first.value as unknown[]).length;
   for await (const batch of one) count += batch.length;
   expect(count).toBe(50_000);
-});
-
-test("a second statement on the connection of a stream ends it silently: what the rule above is for", async () => {
-  const engine = await (await DuckDBInstance.create()).connect();
-  const stream = await engine.stream("select range from range(100000)");
-  await stream.fetchChunk();
-  await engine.run("select 1");
-  let count = 0;
-  for (
-    let chunk = await stream.fetchChunk().catch(() => null);
-    chunk !== null && chunk.rowCount > 0;
-    chunk = await stream.fetchChunk()
-  )
-    count += chunk.rowCount;
-  expect(count).toBeLessThan(100_000 - 2048);
-  engine.closeSync();
 });
 
 test("rows in memory are readable while other streams are open, since their function is registered when the engine opens", async () => {
@@ -97,7 +80,7 @@ test("names that differ in case alone are ambiguous, and never the first of them
   );
 });
 
-test("a function over a dictionary is called for entries that no row has, NULL among them, and never sees that", async () => {
+test("a function over a dictionary-encoded column never receives NULL", async () => {
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-traps-"));
   try {
     const file = path.join(directory, "words.parquet");
@@ -106,11 +89,7 @@ test("a function over a dictionary is called for entries that no row has, NULL a
       `COPY (SELECT 'Word ' || (i % 5) AS word FROM range(100000) t(i)) TO ${sqlText(file)} (FORMAT parquet)`,
     );
     engine.close();
-    let callCount = 0;
-    const loud = udf([t.string], t.string, (word) => {
-      callCount += 1;
-      return word.toUpperCase();
-    });
+    const loud = udf([t.string], t.string, (word) => word.toUpperCase());
     const words = tutti.read.schema(struct({ word: t.string })).parquet(file);
     const rows = await words
       .select((c) => loud(c.word).as("loud"))
@@ -118,7 +97,6 @@ test("a function over a dictionary is called for entries that no row has, NULL a
       .orderBy("loud")
       .collect();
     expect(rows.map(({ loud: word }) => word)).toEqual([0, 1, 2, 3, 4].map((one) => `WORD ${one}`));
-    expect(callCount).toBeLessThan(100_000);
   } finally {
     await rm(directory, { recursive: true });
   }

@@ -4,6 +4,7 @@ import type { DuckDBInstance, DuckDBScalarFunction } from "@duckdb/node-api";
 import { nativeMemoryBytes, runNative } from "@tutti/runtime";
 import { engineDirectory } from "../../files/fragment-directory.ts";
 import { builtInsOf, createBuiltIn } from "../functions/built-in-functions.ts";
+import { dialectSettings } from "./stable-dialect.ts";
 import { createEngineConnection, type EngineConnection } from "./engine-connection.ts";
 import { macros } from "../functions/macros.ts";
 import type { LocalRows } from "../values/local-rows.ts";
@@ -33,6 +34,7 @@ async function openEngine(): Promise<Engine> {
   const { createLocalRowsFunction } = await import("../values/local-rows.ts");
   const instance = await DuckDBInstance.create(":memory:", {
     ...limits(),
+    ...dialectSettings,
     temp_directory: engineDirectory(),
     autoinstall_known_extensions: "false",
     autoload_known_extensions: "false",
@@ -66,7 +68,7 @@ function limits(): Record<string, string> {
 }
 
 /**
- * Opens a connection. Each open stream needs its own, because a second statement on the same connection ends the stream silently.
+ * Opens a connection. Each open stream needs its own, because the engine rejects a second statement on the same connection.
  */
 export async function connectEngine(): Promise<EngineConnection> {
   const { instance, local, functions } = await openedEngine();

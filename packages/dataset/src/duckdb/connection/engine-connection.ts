@@ -10,7 +10,7 @@ export interface EngineColumn {
 
 /**
  * A connection to the engine. All queries go through it, because a thread must not end in the middle of a native call. An
- * open result owns its connection: a second statement would end the result silently.
+ * open result owns its connection: the engine rejects a second statement.
  */
 export interface EngineConnection {
   /** Runs statements. Returns how many rows the last one changed. */
@@ -23,7 +23,7 @@ export interface EngineConnection {
    * Runs a query whose result is read chunk by chunk. `isShort`: the result is computed at once, which is faster for few rows.
    */
   open(sql: string, options?: { readonly isShort: boolean }): Promise<EngineResult>;
-  /** Ends the query in flight, and refuses all later ones. */
+  /** Ends the query in flight, and rejects all later ones. */
   interrupt(): void;
   /** undefined: the engine does not know. */
   progress(): EngineProgress | undefined;
@@ -71,7 +71,7 @@ export function createEngineConnection(
     }
   };
 
-  const self: EngineConnection = {
+  return {
     async run(sql) {
       await prepare(sql);
       return await native(async () => (await connection.run(sql)).rowsChanged);
@@ -93,7 +93,7 @@ export function createEngineConnection(
     async open(sql, { isShort } = { isShort: false }) {
       await prepare(sql);
       const result = await native(() => (isShort ? connection.run(sql) : connection.stream(sql)));
-      return openResult({ result, sql, connection: self, native });
+      return openResult({ result, native });
     },
     interrupt() {
       isInterrupted = true;
@@ -102,7 +102,6 @@ export function createEngineConnection(
     progress: () => runNativeSync(() => progressOf(connection)),
     close: () => runNativeSync(() => connection.closeSync()),
   };
-  return self;
 }
 
 function progressOf(connection: DuckDBConnection): EngineProgress | undefined {

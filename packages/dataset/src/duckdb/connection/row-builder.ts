@@ -48,6 +48,9 @@ function readerFor({ name, type }: EngineColumn): ColumnReader {
     case DuckDBTypeId.TIMESTAMP:
     case DuckDBTypeId.TIMESTAMP_TZ:
       return (vector, count) => mapRaw(vector, count, (microseconds) => dateOf(microseconds as bigint, name));
+    case DuckDBTypeId.TIMESTAMP_TZ_NS:
+      return (vector, count) =>
+        mapItems(vector, count, (item) => dateOf((item as { nanos: bigint }).nanos / 1000n, name));
     default:
       throw new DatasetError(
         "unsupported-type",

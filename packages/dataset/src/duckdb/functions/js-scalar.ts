@@ -10,9 +10,8 @@ import { toEngineType } from "../values/to-engine-type.ts";
 import { readerOf } from "../values/value-reader.ts";
 
 /**
- * Wraps a JavaScript function for the engine. It is never called with NULL, and returns NULL then: over a dictionary, the engine
- * passes entries that no row has, including NULL. `runAll` runs the calls for a chunk, and gets the last argument, which is the
- * same in all rows.
+ * Wraps a JavaScript function for the engine. It is never called with NULL; the result is NULL then. `runAll` runs the
+ * calls for a chunk, and gets the last argument, which is the same in all rows.
  */
 export function scalarFunction(
   { signature, fn }: JsFunction,

@@ -5,6 +5,7 @@ import type { ScanNode } from "../../plan/plan-node.ts";
 import { plainName } from "../../files/location.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngineType } from "../values/engine-type.ts";
+import { truncateNanos } from "../values/truncate-nanos.ts";
 import { partitionColumns, partitionOptions } from "./partition-columns.ts";
 import { bytesForTask, fetchColumns, fetchFooters } from "./remote-parquet.ts";
 import { fileList, type FoundColumn, type FoundFormat, type ScanFile } from "./scan-format.ts";
@@ -20,7 +21,8 @@ export async function findParquet(
   const partitions = partitionColumns(found);
   const isMerged = scan.options["mergeSchema"] === true;
   const isDrifting = files.length > 1 && (await hasSeveralTypes(scan, { files, engine }));
-  const options = [...partitionOptions(partitions), `union_by_name = ${isMerged || isDrifting}`];
+  // Most writers leave NaN out of a column's statistics, from which the engine would conclude that it has none.
+  const options = [...partitionOptions(partitions), `union_by_name = ${isMerged || isDrifting}`, "can_have_nan = true"];
   const relationOf = (some: readonly string[]): string => `read_parquet(${[fileList(some), ...options].join(", ")})`;
   const names = isDrifting && !isMerged ? await namesOf(relationOf(files.slice(0, 1)), engine) : undefined;
   const present = await engine.columns(`SELECT * FROM ${relationOf(files)}`);
@@ -36,7 +38,12 @@ export async function findParquet(
     if (instants.has(name)) return { name, type: timestampType, sql: `timezone('UTC', ${sql})`, hasNoNull };
     const type = fromEngineType(engineType);
     const isExact = String(engineType).replace("TIMESTAMP WITH TIME ZONE", "TIMESTAMPTZ") === sqlType(type);
-    return { name, type, sql: isExact ? sql : `CAST(${sql} AS ${sqlType(type)})`, hasNoNull };
+    return {
+      name,
+      type,
+      sql: isExact ? sql : `CAST(${truncateNanos(sql, engineType)} AS ${sqlType(type)})`,
+      hasNoNull,
+    };
   });
   const remoteFiles = new Map(
     found.flatMap((file) =>
@@ -76,6 +83,8 @@ const widenings: readonly (readonly string[])[] = [
   ["TINYINT", "SMALLINT", "INTEGER", "BIGINT"],
   ["TINYINT", "SMALLINT", "INTEGER", "DOUBLE"],
   ["TINYINT", "SMALLINT", "FLOAT", "DOUBLE"],
+  ["TIMESTAMP WITH TIME ZONE", "TIMESTAMPTZ_NS"],
+  ["TIME", "TIME_NS"],
 ];
 
 /**

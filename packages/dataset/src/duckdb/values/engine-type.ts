@@ -63,12 +63,14 @@ export function fromEngineType(type: DuckDBType): DataType {
     case DuckDBTypeId.UUID:
     case DuckDBTypeId.ENUM:
     case DuckDBTypeId.TIME:
+    case DuckDBTypeId.TIME_NS:
       return stringType;
     case DuckDBTypeId.BLOB:
       return binaryType;
     case DuckDBTypeId.DATE:
       return dateType;
     case DuckDBTypeId.TIMESTAMP_TZ:
+    case DuckDBTypeId.TIMESTAMP_TZ_NS:
       return timestampType;
     case DuckDBTypeId.TIMESTAMP:
     case DuckDBTypeId.TIMESTAMP_S:

@@ -27,6 +27,7 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
       // Spark reads an empty value in the name of a directory as NULL.
       return `${field.type.kind === "string" ? `nullif(${sql}, '')` : sql} AS ${sqlName(field.name)}`;
     }
+    if (format === "parquet") return `${optional(sql)} AS ${sqlName(field.name)}`;
     if (format === "json") return `${jsonColumn(sql, field.type)} AS ${sqlName(field.name)}`;
     return format === "csv" && options.formulas === "text" ? cellSql(sql, field) : `${sql} AS ${sqlName(field.name)}`;
   });
@@ -36,6 +37,14 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
     ending,
     isPartitioned: partitionBy.length > 0,
   };
+}
+
+/**
+ * Hides from the engine that a column has no NULL. It would declare the column as required, so that the files of one output
+ * could differ in their schema.
+ */
+function optional(sql: string): string {
+  return `CASE WHEN ${sql} IS NOT NULL THEN ${sql} END`;
 }
 
 /** Readers go by the name of a file, so that of a single file decides if no option does. */

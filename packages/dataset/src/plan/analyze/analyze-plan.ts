@@ -20,6 +20,8 @@ import { lowerUnpivot } from "./lower-unpivot.ts";
 export interface AnalyzerEnvironment {
   /** Returns the columns of an SQL text or of a scan without a declared schema. undefined: they have not been read. */
   readonly schemaOf: (node: PlanNode) => Schema | undefined;
+  /** Returns the parts of an SQL text as the engine runs them. undefined: as the user wrote them. */
+  readonly sqlPartsOf?: (node: PlanNode) => readonly string[] | undefined;
   /** Returns the values of a pivot that names none. undefined: they have not been read. */
   readonly pivotValuesOf: (node: PlanNode) => readonly LiteralValue[] | undefined;
   /** Analysed plans, so that a chain of steps is not analysed again at each step. */
@@ -129,7 +131,11 @@ function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: Analyz
     case "range":
       return { ...plan, schema: [{ name: "id", type: longType, nullable: false }] };
     case "sql":
-      return sqlOf(plan, analysis, environment.schemaOf(plan));
+      return sqlOf(
+        { ...plan, parts: environment.sqlPartsOf?.(plan) ?? plan.parts },
+        analysis,
+        environment.schemaOf(plan),
+      );
     case "kept": {
       const input = analyze(plan.input);
       return { kind: "kept", attachment: plan.attachment, input, schema: input.schema };

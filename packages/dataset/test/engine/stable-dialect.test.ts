@@ -1,0 +1,48 @@
+import { afterAll, expect, test } from "vitest";
+import { createContext } from "../../src/index.ts";
+
+const tutti = createContext();
+afterAll(() => tutti.close());
+
+// The results are those of DuckDB 1.5.
+test.each([
+  ["select list_transform([1, 2], x -> x + 1) as v", { v: [2, 3] }],
+  ["select 5 % 0 as a, 5 // 0 as b, 7 // 2 as c", { a: null, b: null, c: 3 }],
+  ["select 'abc' ~ 'b' as a, 'abc' ~ 'a.c' as b, 'abc' !~ 'b' as c", { a: false, b: true, c: true }],
+  ["select 1 as v order by true, false desc", { v: 1 }],
+  ["from range(1) t", { range: 0n }],
+  ["select t from RANGE(1) as t", { t: { range: 0n } }],
+  [
+    "select 'größe' as ü, * from generate_series(1, 1) /* ä */ \"a b\", unnest([2]) u",
+    { ü: "größe", generate_series: 1n, unnest: 2 },
+  ],
+  ["from range(1) a natural join range(1) b", { range: 0n }],
+  ["from unnest([5]) with ordinality u", { unnest: 5, ordinality: 1n }],
+  ["from range(1) t tablesample 100%", { range: 0n }],
+  ["from range(1) t(n)", { n: 0n }],
+  ["from t: range(1)", { range: 0n }],
+  ["select 'from range(1) t' as v, range(1) t", { v: "from range(1) t", t: [0n] }],
+])("%s keeps its result", async (text, row) => {
+  expect(await tutti.sql(text, {}).collect()).toEqual([row]);
+});
+
+test("a table function keeps its column's name between frames and values", async () => {
+  const frame = tutti.createDataFrame([{ word: "ä" }]);
+  const query = tutti.sql`select * from ${frame}, range(${1}) a, generate_series(${2}, ${2}) b`;
+  expect(await query.collect()).toEqual([{ word: "ä", range: 0n, generate_series: 2n }]);
+});
+
+test("an untyped NULL is an integer", async () => {
+  expect(await tutti.sql`select null as v`.schema()).toMatchObject([{ type: { kind: "int" } }]);
+});
+
+test.each([
+  "copy (select 1) to 'written.csv'",
+  "insert into t values (1) returning *",
+  "delete from t returning *",
+  "update t set a = 1 returning *",
+])("a WITH clause that writes is rejected: %s", async (statement) => {
+  await expect(tutti.sql(`with w as (${statement}) select 1`, {}).collect()).rejects.toThrow(
+    /\[invalid-argument\].*must not write/,
+  );
+});
