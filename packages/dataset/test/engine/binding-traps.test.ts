@@ -16,6 +16,7 @@ import {
   size,
   sequence,
   lit,
+  mode,
   udf,
 } from "../../src/index.ts";
 import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
@@ -72,6 +73,24 @@ test("functions that the engine gives 64 bits are 32 where Spark's are, and numb
     )
     .collect();
   expect(row).toEqual({ length: 3, year: 1970, rank: 1, sum: 1n, avg: 1, size: 3 });
+});
+
+test("mode picks the first of equally frequent values, also in a pivot and a window", async () => {
+  const frame = tutti.createDataFrame([3, 3, 9, 9, 4, 4, 7, 7].map((a) => ({ a, k: "x" })));
+  expect(await frame.select((c) => mode(c.a).over(window()).as("x")).first()).toEqual({ x: 3 });
+  expect(
+    await frame
+      .groupBy()
+      .agg((c) => ({ x: mode(c.a) }))
+      .collect(),
+  ).toEqual([{ x: 3 }]);
+  expect(
+    await frame
+      .groupBy()
+      .pivot("k", ["x"])
+      .agg((c) => ({ m: mode(c.a) }))
+      .collect(),
+  ).toEqual([{ x: 3 }]);
 });
 
 test("names that differ in case alone are ambiguous, and never the first of them", async () => {

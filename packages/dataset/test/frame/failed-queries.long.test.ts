@@ -108,6 +108,9 @@ describe.each(Object.entries(packers))("a compressed file (.%s)", (ending, pack)
     const file = path.join(directory, `first-rows.csv.${ending}`);
     await writeFile(file, packed.subarray(0, packed.length / 2));
     expect(await tutti.read.csv(file).take(1)).toEqual([{ id: 0n, value: 0n }]);
+    await expect(tutti.read.csv(file).count()).rejects.toMatchObject({ code: "unreadable" });
+    await writeFile(file, packed);
+    expect(await tutti.read.csv(file).count()).toBe(rowCount);
   });
 
   test("is read completely if it consists of several joined files", async () => {

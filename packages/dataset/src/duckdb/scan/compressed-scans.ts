@@ -9,8 +9,8 @@ import type { FoundScan } from "./scan-format.ts";
 const whole = new WeakSet<FoundScan>();
 
 /**
- * Throws `unreadable` if a compressed file ends too early. The engine takes the end of such a file for the end of its data, so
- * that half of an upload would look like all of it.
+ * Throws `unreadable` if a compressed file ends too early. The engine takes the end of a `.zst` file or of a copy for the end of its
+ * data, so that half of an upload would look like all of it.
  */
 export async function checkWhole(found: FoundScan, signal: AbortSignal | undefined): Promise<void> {
   if (whole.has(found)) return;

@@ -132,6 +132,7 @@ const faults: readonly (readonly [
     laterAdvice,
     "mixedLineEnds",
   ],
+  [/Unexpected end of GZIP stream/, () => "the compressed file is truncated", "write or copy it again", "truncated"],
 ];
 
 /** A malformed row. The engine counts its line without the lines that begin in quotes. */
@@ -153,7 +154,8 @@ export function badRowOf(error: unknown): BadRow | undefined {
 /** Returns the error for a file that the engine cannot read. undefined: the message is about something else. */
 export function badFileError(message: string, cause: unknown): DatasetError | undefined {
   const file =
-    /^\s*file = (.*)$/m.exec(message)?.[1] ?? /(?:JSON in|reading|read) file "(.*?)"[,: ]/.exec(message)?.[1];
+    /(?:^\s*file =|GZIP stream:) (.*)$/m.exec(message)?.[1] ??
+    /(?:JSON in|reading|read) file "(.*?)"[,: ]/.exec(message)?.[1];
   if (file === undefined) return undefined;
   const line = Number(/(?:CSV Error on Line:|at byte \d+ in (?:line|record\/value)) (\d+)/.exec(message)?.[1] ?? 0);
   for (const [pattern, describe, advice, trait] of faults) {

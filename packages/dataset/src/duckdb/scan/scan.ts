@@ -7,7 +7,7 @@ import { suggest } from "../../plan/nearest-names.ts";
 import type { RemoteCopies } from "../../files/remote-copies.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn } from "../../plan/resolved-plan.ts";
-import { findFilesDeep } from "../../files/find-files.ts";
+import { findFilesDeep, type FoundFile } from "../../files/find-files.ts";
 import { findCsv } from "./csv-scan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
@@ -29,9 +29,13 @@ export interface ScanTools {
 /** Finds the files of a scan and their columns. Reads only headers, footers and first rows. */
 export async function findScan(scan: ScanNode, tools: ScanTools): Promise<FoundScan> {
   const found = await findFilesDeep(scan.paths);
+  const isTruncated = (file: FoundFile): boolean => tools.copies.traitsOf(file).has("truncated");
   const files = await Promise.all(
     found.map(async (file): Promise<ScanFile> => {
       const remote = await tools.remoteCopies.copyOf(file);
+      // The engine rejects a truncated `.gz` file at once. From a copy, a query can still take its first rows.
+      if (isTruncated(file))
+        return { ...file, source: await tools.copies.copyOf(file, { encoding: "utf-8", isTruncated: true }), remote };
       return { ...file, source: remote?.path ?? file.path, remote };
     }),
   );
@@ -44,7 +48,9 @@ export async function findScan(scan: ScanNode, tools: ScanTools): Promise<FoundS
   }
   if (files.length === 0) return { files: [], bytes, columns: [], relationOf: () => "", isCopied: false };
   try {
-    return { bytes, ...(await findFormat(scan, files, tools)) };
+    const format = await findFormat(scan, files, tools);
+    const truncated = found.filter(isTruncated).map(({ path }) => path);
+    return { bytes, ...format, compressed: [...(format.compressed ?? []), ...truncated] };
   } catch (thrown) {
     throw unreadable(scan, thrown);
   }

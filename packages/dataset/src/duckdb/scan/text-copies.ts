@@ -17,7 +17,7 @@ export interface TextCopies {
 }
 
 /** Traits of a file that its first rows may not show. */
-export type FileTrait = "mixedLineEnds" | "longLines" | "linesOfSpaces";
+export type FileTrait = "mixedLineEnds" | "longLines" | "linesOfSpaces" | "truncated";
 
 interface Copy {
   readonly version: string;

@@ -1,5 +1,5 @@
 import { pipeline, Readable, type Transform } from "node:stream";
-import { createGunzip, createZstdDecompress } from "node:zlib";
+import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { baseName } from "../../files/location.ts";
 import { chunksOf, chunksOfWhole, openReader } from "../../files/read-file.ts";
@@ -33,6 +33,20 @@ async function* decompressed(path: string): AsyncGenerator<Buffer> {
     }
   } finally {
     await file.close();
+  }
+}
+
+/** Decompresses a truncated `.gz` file up to its last line feed. */
+export async function* completeLinesOf(path: string): AsyncGenerator<Buffer> {
+  let held: Buffer[] = [];
+  for await (const chunk of inflated(
+    chunksOfWhole(path),
+    createGunzip({ finishFlush: constants.Z_SYNC_FLUSH }),
+    path,
+  )) {
+    const end = chunk.lastIndexOf("\n") + 1;
+    if (end > 0) yield* [...held, chunk.subarray(0, end)];
+    held = end > 0 ? [chunk.subarray(end)] : [...held, chunk];
   }
 }
 

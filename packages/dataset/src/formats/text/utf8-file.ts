@@ -1,5 +1,5 @@
 import { openWriter } from "../../files/read-file.ts";
-import { contentOf } from "../compression/decompressed.ts";
+import { completeLinesOf, contentOf } from "../compression/decompressed.ts";
 import { createDecoder } from "./text-encoding.ts";
 
 export interface Utf8Options {
@@ -10,6 +10,8 @@ export interface Utf8Options {
   readonly clearsSpaces?: boolean;
   /** Puts the long numbers of JSON in quotes, so that readers keep their digits. */
   readonly quotesNumbers?: boolean;
+  /** Writes the complete lines of a truncated `.gz` file, instead of throwing. */
+  readonly isTruncated?: boolean;
 }
 
 /** Writes a text file again in UTF-8, decompressed and without a byte-order mark. Its lines keep their numbers. */
@@ -18,7 +20,7 @@ export async function writeUtf8(source: string, target: string, options: Utf8Opt
   const clean = cleanerOf(options);
   const writer = await openWriter(target);
   try {
-    for await (const chunk of contentOf(source)) {
+    for await (const chunk of options.isTruncated === true ? completeLinesOf(source) : contentOf(source)) {
       await writer.append(clean(decoder.decode(chunk, false), false));
     }
     await writer.append(clean(decoder.decode(new Uint8Array(), true), true));

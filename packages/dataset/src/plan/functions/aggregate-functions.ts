@@ -59,6 +59,16 @@ const cast =
   (args, type, over) =>
     `${fill(template, args, over)}::${sqlType(type)}`;
 
+/**
+ * Of equally frequent values, the first one wins. The engine would rewrite `mode` as a grouping, which picks any of them, but
+ * it leaves a call with a volatile filter alone.
+ */
+const firstMode: FunctionRow["sql"] = ([value], _, over = "") => {
+  const filter = " FILTER (WHERE ";
+  const rest = over.startsWith(filter) ? ` AND ${over.slice(filter.length)}` : `)${over}`;
+  return `mode(${value?.sql})${filter}random() < 1${rest}`;
+};
+
 const sameNames = ["var_pop", "var_samp", "stddev_pop", "stddev_samp", "kurtosis"] as const;
 
 const pairNames = [
@@ -104,7 +114,7 @@ export const aggregates: readonly FunctionRow[] = [
   aggregate("bit_or", ["integral", "first", "bit_or($1)$over"]),
   aggregate("bit_xor", ["integral", "first", "bit_xor($1)$over"]),
   aggregate("product", ["numeric", doubleType, "product($1)$over"]),
-  aggregate("mode", ["any", "first", "mode($1)$over"]),
+  aggregate("mode", ["any", "first", firstMode]),
   aggregate("approx_count_distinct", ["any", longType, cast("approx_count_distinct($1)$over")], "never"),
   aggregate("percentile", [
     "numeric double|array",

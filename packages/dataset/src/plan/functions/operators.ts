@@ -150,7 +150,8 @@ export const operators: readonly FunctionRow[] = [
   defineFunction("try_mod", ["sameNumeric sameNumeric", remainderType, ([a, b]) => `${a?.sql} % ${orNull(b)}`], {
     nulls: "always",
   }),
-  defineFunction("negative", ["numeric|interval", "first", "(-$1)"]),
+  // The engine widens the type of a constant whose negation overflows.
+  defineFunction("negative", ["numeric|interval", "first", ([value], type) => `(-${value?.sql})::${sqlType(type)}`]),
   defineFunction("positive", ["numeric|interval", "first", "$1"]),
   compare("eq", "="),
   compare("ne", "<>"),
