@@ -110,10 +110,7 @@ function fieldSql(
       if (count === 2) return `(current_setting('TimeZone') || left((${clock})::VARCHAR, 0))`;
       break;
     case "z": {
-      const noName = sqlError(
-        "invalid-value",
-        "the pattern letter z is only supported in the time zone UTC; use Z or VV",
-      );
+      const noName = sqlError("invalid-value", "the pattern letter z is supported only in UTC; use Z or VV");
       return `CASE WHEN tutti_is_utc() THEN '${count === 4 ? "Coordinated Universal Time" : "UTC"}' ELSE ${noName} END`;
     }
     default:
