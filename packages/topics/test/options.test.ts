@@ -56,7 +56,7 @@ test.each<[unknown, string]>([
 ])("openTopics(%j) is rejected, because records would stay in memory", async (given, remedy) => {
   await expect(openTopics(given as object)).rejects.toMatchObject({
     code: "invalid-options",
-    message: expect.stringContaining(remedy),
+    message: expect.stringContaining(remedy) as string,
   });
 });
 

@@ -15,7 +15,7 @@ import type { Clock } from "../ports/clock.ts";
 import type { TransportPort } from "../ports/transport.ts";
 import { AnswerTable, type Answer } from "./answer-table.ts";
 import { changeOfMachine, prepareChange, problemsOfMembers } from "./change-members.ts";
-import { type Applied, applyOn, messageOf, prepareOn } from "./call-machine.ts";
+import { type Applied, applyOn, prepareOn } from "./call-machine.ts";
 import { type SnapshotSource, writeSnapshot } from "./write-snapshot.ts";
 import type { Machine } from "./machine.ts";
 import { MemberTracker } from "./member-tracker.ts";
@@ -32,6 +32,7 @@ import type {
 import { type SnapshotLimits, SnapshotSchedule } from "./snapshot-schedule.ts";
 import { waitForAnswer, type Waiting, type WaitingOptions } from "./wait-for-answer.ts";
 import { checkProposeOptions, checkReadOptions } from "./call-options.ts";
+import { resultOf } from "./result-of.ts";
 
 export interface DriverSettings extends SnapshotLimits {
   readonly members: Members;
@@ -580,23 +581,6 @@ export class ReplicaDriver implements Replica {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
-}
-
-function resultOf(known: Answer | "expired"): ProposeResult {
-  if (known === "expired") {
-    throw new ConsensusError("proposal-expired", "the result of this request has expired", {
-      maybeApplied: true,
-    });
-  }
-  const { position, rejected, answer, thrown } = known;
-  if (rejected) {
-    const why = thrown === undefined ? "" : `: ${messageOf(thrown)}`;
-    throw new ConsensusError("proposal-rejected", `the state machine rejected the request${why}`, {
-      answer,
-      cause: thrown,
-    });
-  }
-  return { position, answer };
 }
 
 function end(open: OpenProposal, known: Answer | "expired"): void {

@@ -122,7 +122,8 @@ export async function startMembers(options: MemberOptions = {}): Promise<MemberC
   const servers = await startServers(serverCount, (own) => start("server", own), directory);
   const server = serverCount > 0 || options.coord !== undefined ? undefined : await startServer({ tickTimeMs: 100 });
   const coord = `${options.coord ?? server?.connectString ?? servers.connectString}/cluster-${path.basename(directory)}`;
-  const common = { coord, sessionTimeoutMs, silenceMs: 500 };
+  const timeouts = { sessionTimeoutMs, silenceMs: 500 };
+  const common = { coord, ...timeouts };
   const worker = { ...common, slotCount, directory, workBytesMax: 1024 * 1024 };
   const startWorker = (settings: WorkerSettings = {}): Member => start("worker", { ...worker, ...settings });
   const page = web ? { web: { host: "127.0.0.1", port: 0 } } : {};
@@ -141,7 +142,7 @@ export async function startMembers(options: MemberOptions = {}): Promise<MemberC
     const { proxy, addresses } = await reachable();
     workers.push(start("worker", { ...worker, ...addresses }, proxy));
   }
-  const executor = await connectCluster(coord, { ...common, slotsMin: workerCount * slotCount });
+  const executor = await connectCluster(coord, { ...timeouts, slotsMin: workerCount * slotCount });
   return {
     executor,
     coord,
