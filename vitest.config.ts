@@ -1,7 +1,8 @@
 import { availableParallelism } from "node:os";
-import { env, platform } from "node:process";
+import { env, platform, versions } from "node:process";
 import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig } from "vitest/config";
+import { newerNodeTests } from "./scripts/newer-node-tests.ts";
 import { createNoSkipsReporter } from "./scripts/no-skips-reporter.ts";
 
 const conditions = ["@tutti/source"];
@@ -25,6 +26,7 @@ const interop = {
 const otherTargets = Object.entries(interop).flatMap(([name, applies]) =>
   applies ? [] : [`test/interop/${name}.test.ts`],
 );
+const otherNodes = versions.node.localeCompare("22.22.0", "en", { numeric: true }) < 0 ? newerNodeTests : [];
 /** Apache ZooKeeper 3.5 has no multiRead. */
 const inapplicable = target === "apache old" ? ["each read of a multiRead has its own result or error"] : [];
 /** Other systems skip the tests that need Linux. */
@@ -51,7 +53,7 @@ export default defineConfig({
           name,
           root: `packages/${name}`,
           include: ["test/**/*.test.ts"],
-          exclude: ["**/*.long.test.ts", "**/*.plants.test.ts", ...otherTargets],
+          exclude: ["**/*.long.test.ts", "**/*.plants.test.ts", ...otherTargets, ...otherNodes],
           // Saves a third of the time. Tests of settings that apply to a whole process belong to the long ones. Servers of others are
           // started once for each process, and end with its file.
           isolate: target !== undefined,

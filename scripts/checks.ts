@@ -1,4 +1,5 @@
 import type { Tool } from "./install-tools.ts";
+import { newerNodeTests } from "./newer-node-tests.ts";
 import { publishedPackages } from "./pack-packages.ts";
 import { scriptOf, suites, type Suite } from "./suites.ts";
 
@@ -60,6 +61,14 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     ...nightly,
     { name: "plants", group: "extras", commands: [script("test:plants")] },
     { name: "examples", group: "extras", commands: [script("examples")] },
-    { name: "node22", group: "node22", commands: [["node", "scripts/test-on-node.ts", "22.18.0"]], tools: ["openssl"] },
+    {
+      name: "node22",
+      group: "node22",
+      commands: [
+        ["node", "scripts/test-on-node.ts", "22.18.0"],
+        ["node", "scripts/test-on-node.ts", "22.22.0", ...newerNodeTests],
+      ],
+      tools: ["openssl"],
+    },
   ];
 }
