@@ -110,7 +110,7 @@ const checks: Readonly<Record<string, Check>> = {
     const options = { servers: kafka.servers, topic: "deleted", start: { deleted: { 0: 1 } } } as const;
     await assert.rejects(
       copy(tutti, options, "left"),
-      /\[not-found\] the records 1 to 1 of deleted, partition 0, were deleted/,
+      /\[not-found\] offsets 1 to 1 of topic deleted, partition 0, were deleted/,
     );
     await copy(tutti, { ...options, deletedRecords: "skip" }, "left");
     assert.deepEqual(await valuesOf(tutti, kafka.servers, "left"), ["3", "4"]);
@@ -150,7 +150,7 @@ const checks: Readonly<Record<string, Check>> = {
     const query = await read.writeTo(kafkaSink({ servers, topic: "results" }), { trigger: "available-now" });
     await assert.rejects(
       query.finished,
-      /the value of the record 1 in orders, partition 0, cannot be read: it is no JSON/,
+      /cannot read the value of the record at offset 1 of topic orders, partition 0: invalid JSON/,
     );
     await assert.rejects(copy(tutti, { servers, topic: "nothing" }, "results"), /\[not-found\] reading nothing from/);
     await assert.rejects(copy(tutti, { servers, topic: "orders" }, "nothing"), /\[not-found\] writing to nothing at/);
