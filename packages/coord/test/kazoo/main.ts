@@ -10,8 +10,12 @@ import { createTally, fetchFromPypi } from "@tutti/testkit";
 /** This test gives servers only six seconds to stop. It always fails with Apache ZooKeeper 3.8.0, too. */
 const failsOnApacheToo: ReadonlySet<string> = new Set(["test_read_only"]);
 
-/** Tests that skip themselves with every server. Any other skipped test is a failure. */
-const alwaysSkipped: ReadonlySet<string> = new Set([]);
+/** Tests that skip themselves with every server: two need Kerberos, and one checks the setup of kazoo's own CI. Any other skipped test is a failure. */
+const alwaysSkipped: ReadonlySet<string> = new Set([
+  "test_connect_gssapi_auth",
+  "test_invalid_gssapi_auth",
+  "test_zookeeper_version",
+]);
 
 /** The files of `--sample`: requests, watches and the most used recipes. */
 const sampleFiles = ["test_client.py", "test_election.py", "test_lock.py", "test_watchers.py"];
