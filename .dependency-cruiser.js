@@ -1,59 +1,13 @@
 // Which import may point where: between packages, between the rings of a package, and in circles never.
+import { datasetLayerRules } from "./tidy/dataset-layers.ts";
+
 const edges = "^packages/([^/]+)/src/(node|server|client|testing|executor|duckdb|cluster|cli|files|formats|spark)/";
 
 const bundledForSpark = "node_modules/(@bufbuild/protobuf|@connectrpc|@uwdata)/";
 
-/** The layers of dataset, lowest first. A layer imports only itself and the layers before it. */
-const datasetLayers = [
-  ["base/", "worker-module.ts"],
-  ["files/"],
-  ["plan/"],
-  ["formats/"],
-  ["rdd/"],
-  ["frame/"],
-  ["duckdb/"],
-  ["embedded-engine.ts", "engine-settings.ts"],
-  ["spark/", "streaming/", "graph/", "ml/"],
-  ["context.ts"],
-  ["kafka/", "znodes/", "dstream/", "mapreduce/"],
-  ["index.ts", "worker.ts"],
-];
-
-/** Upward imports of types that the public API needs: `toDF`, `writeTo` and `stream(context)`. */
-const upwardTypes = { "rdd/": ["frame/"], "frame/": ["streaming/"], "streaming/": ["context.ts"] };
-/** Upward imports of values: RDDs read Parquet through DuckDB. */
-const upwardValues = { "rdd/": ["embedded-engine.ts"] };
-
-const inDataset = (names) => names.map((name) => `^packages/dataset/src/${name.replaceAll(".", "\\.")}`);
-
-const datasetLayerRules = datasetLayers.flatMap((layer, index) =>
-  layer.flatMap((name) => {
-    const rule = { name: "dataset-imports-lower-layers", severity: "error", from: { path: inDataset([name]) } };
-    const isFolder = name.endsWith("/");
-    // Folders of one layer do not import each other.
-    const allowed = [
-      ...datasetLayers.slice(0, index).flat(),
-      ...(isFolder ? [name] : layer),
-      ...(upwardValues[name] ?? []),
-    ];
-    const types = upwardTypes[name] ?? [];
-    return [
-      { ...rule, to: { path: "^packages/dataset/src/", pathNot: inDataset([...allowed, ...types]) } },
-      ...types.map((one) => ({ ...rule, to: { path: inDataset([one]), dependencyTypesNot: ["type-only"] } })),
-    ];
-  }),
-);
-
 export default {
   forbidden: [
     ...datasetLayerRules,
-    {
-      name: "dataset-lists-every-layer",
-      comment: "add a new top-level file or folder to datasetLayers",
-      severity: "error",
-      from: { path: "^packages/dataset/src/", pathNot: inDataset(datasetLayers.flat()) },
-      to: {},
-    },
     {
       name: "no-circle",
       severity: "error",

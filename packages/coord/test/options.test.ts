@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type CallWithOptions, collectWarnings, uncheckedOptions } from "@tutti/testkit";
+import { collectWarnings, makeCertificate, uncheckedOptions, type CallWithOptions } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { acls, connect, type Session, text } from "../src/index.ts";
 import {
@@ -212,21 +212,15 @@ test("a warning names the function that the user called, and gives a hint for th
   ]);
 });
 
-test("an invalid choice is rejected if ignoring it would be unsafe, and otherwise causes a warning", async () => {
+test("an invalid choice causes a warning that names it", async () => {
   await using server = await startServer();
   await using session = await connect(server);
-  expect(() => createCache(session, "/a", { scope: "all" as "tree" })).toThrow(
-    'scope must be "node", "children" or "tree", got "all"',
-  );
-  expect(() => createReadWriteLock(session, "/a", { names: "java" as "kazoo" })).toThrow(
-    'names must be "curator" or "kazoo", got "java"',
-  );
-  await expect(startServer({ tls: { clientAuth: "required" as "need" } })).rejects.toThrow(
-    'tls.clientAuth must be "none", "want" or "need", got "required"',
-  );
   const warnings = await collectWarnings(async () => {
-    createLock(session, "/a", { names: "java" as "kazoo" });
+    await createCache(session, "/a", { scope: "all" as "tree" }).close();
+    createReadWriteLock(session, "/a", { names: "java" as "kazoo" });
+    createLock(session, "/a", { names: "go" as "kazoo" });
     await (await discoverService(session, "/services", "s", { strategy: "sticky" as "random" })).close();
+    await (await startServer({ tls: { ...makeCertificate(), clientAuth: "required" as "need" } })).close();
   });
-  expect(warnings).toEqual([expect.stringContaining('got "java"'), expect.stringContaining('got "sticky"')]);
+  expect(warnings.map((one) => /got "(\w+)"/.exec(one)?.[1])).toEqual(["all", "java", "go", "sticky", "required"]);
 });

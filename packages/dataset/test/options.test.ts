@@ -333,6 +333,7 @@ describe("any other option causes one warning", () => {
       "writeTo has no option outputMode (use mode) or queryName",
       () => runStream({ outputMode: "update", queryName: "q", mode: "update" }),
     ],
+    ["got 'min'; using \"lowest\"", () => call(ml, "crossValidate", frame, { ...validation, prefer: "min" })],
     ["linearRegression has no option regParam", () => call(ml, "linearRegression", { ...labeled, regParam: 0 })],
     [
       "logisticRegression has no option regParam",

@@ -90,12 +90,18 @@ test("the names of kafkajs get a hint, and a record that was read can be sent wi
   ]);
 });
 
-test("an invalid from is rejected if starting at the oldest record would be wrong", async () => {
+test("an invalid from causes a warning in consume, and an error in read", async () => {
   await using topics = await openTopics();
   const topic = await topics.openTopic("t");
   const consume = (from: unknown): Promise<void> => topic.consume({ group: "g", from: from as "start" }).close();
-  expect(() => consume("latest")).toThrow('from must be "start" or "end", got "latest"');
-  expect(() => consume(5n)).toThrow('from must be "start" or "end", got 5');
-  expect(await collectWarnings(() => consume("earliest"))).toEqual([expect.stringContaining('using "start"')]);
+  for (const from of ["latest", "earliest", 5n])
+    expect(await collectWarnings(() => consume(from))).toEqual([
+      expect.stringMatching(/"start" or "end", got .*using "start"/),
+    ]);
   await expect(topic.read({ from: 5 as unknown as bigint }).next()).rejects.toThrow("a bigint offset or a Date, got 5");
+});
+
+test("durability without a directory causes a warning, because the records stay in memory", async () => {
+  const warnings = await collectWarnings(async () => (await openTopics({ durability: "disk" })).close());
+  expect(warnings).toEqual([expect.stringContaining("has no effect without directory")]);
 });

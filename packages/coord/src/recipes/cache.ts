@@ -1,4 +1,4 @@
-import { checkOptions, guardListeners } from "@tutti/stdx";
+import { checkOptions, guardListeners, warnOnce } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { CallOptions, EventSource, NodeData, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
@@ -202,10 +202,7 @@ class WatchedCache implements NodeCache {
 export function createCache(session: Session, root: string, options: CacheOptions = {}): NodeCache {
   checkOptions("createCache", options, { scope: true, nodesMax: true });
   const { scope = "tree" } = options;
-  if (!Object.hasOwn(depths, scope)) {
-    throw new CoordError("invalid-options", `scope must be "node", "children" or "tree", got "${scope}"`, {
-      path: root,
-    });
-  }
-  return new WatchedCache(session, root, options);
+  if (Object.hasOwn(depths, scope)) return new WatchedCache(session, root, options);
+  warnOnce(`createCache: scope must be "node", "children" or "tree", got "${scope}"; using "tree"`);
+  return new WatchedCache(session, root, { ...options, scope: "tree" });
 }

@@ -3,7 +3,7 @@ import type { CallOptions, Session } from "../client/session.ts";
 import { type Contender, contend, type Contention, participantsOf, tryContend } from "./contention.ts";
 import type { Lease } from "./lease.ts";
 import type { NodeNames } from "./recipe-options.ts";
-import { checked, invalidOptions } from "../client/call-options.ts";
+import { checked } from "../client/call-options.ts";
 
 /** Options of a lock. */
 export interface LockOptions {
@@ -130,10 +130,11 @@ export interface ReadWriteLock {
 export function createReadWriteLock(session: Session, path: string, { id, names }?: LockOptions): ReadWriteLock;
 export function createReadWriteLock(session: Session, path: string, options: LockOptions = {}): ReadWriteLock {
   checkOptions("createReadWriteLock", options, optionNames);
-  const { id = "", names = "curator" } = options;
+  const { id = "", names: given = "curator" } = options;
   // Readers recognize a writer by the name of its node. With other names they would not wait for it.
-  const problem = problemOfNames(names);
-  if (problem !== undefined) throw invalidOptions(problem);
+  const problem = problemOfNames(given);
+  if (problem !== undefined) warnOnce(`createReadWriteLock: ${problem}; using "curator"`);
+  const names = problem === undefined ? given : "curator";
   const shared = { session, parent: path, names, data: id };
   return {
     read: lockOf({

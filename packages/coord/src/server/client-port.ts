@@ -1,5 +1,6 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { createServer as createSecureServer, Server as SecureServer } from "node:tls";
+import { warnOnce } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { TokenBucket } from "../core/token-bucket.ts";
 import { fourLetterWordOf } from "../protocol/four-letter-words.ts";
@@ -137,6 +138,10 @@ function listenOn(server: Server, { host, port }: ServerAddress): Promise<Server
 const handshakeMsMax = 10_000;
 
 function secureServer({ clientAuth = "need", ...tls }: ServerTls): SecureServer {
+  if (!["none", "want", "need"].includes(clientAuth)) {
+    const effect = 'using "want", which admits clients without a certificate';
+    warnOnce(`tls.clientAuth must be "none", "want" or "need", got "${clientAuth}"; ${effect}`);
+  }
   const server = createSecureServer({
     ...contextOptionsOf(tls),
     requestCert: clientAuth !== "none",

@@ -231,11 +231,6 @@ function problemsOf(options: ResolvedOptions): readonly string[] {
     const fits = Number.isInteger(value) && value >= 1;
     if (!fits) problems.push(`connectionThrottle.${name} must be a positive integer, got ${value}`);
   }
-  // Any other value would admit clients without a certificate.
-  const { clientAuth = "need" } = options.tls ?? {};
-  if (!["none", "want", "need"].includes(clientAuth)) {
-    problems.push(`tls.clientAuth must be "none", "want" or "need", got "${clientAuth}"`);
-  }
   const known: readonly string[] = fourLetterWords;
   for (const word of options.fourLetterWords) {
     if (!known.includes(word))

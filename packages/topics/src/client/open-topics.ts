@@ -1,4 +1,5 @@
 import type { Clock } from "@tutti/consensus";
+import { warnOnce } from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
 import { openBroker } from "../broker/open-broker.ts";
 import { createMemoryStore } from "../log/memory-store.ts";
@@ -62,6 +63,8 @@ export async function openCheckedTopics(options: TopicsOptions): Promise<Topics>
   }
   if (!(cleanEveryMs >= 1))
     throw new TopicsError("invalid-options", `cleanEveryMs must be at least 1, got ${cleanEveryMs}`);
+  if (directory === undefined && durability === "disk")
+    warnOnce("durability has no effect without directory; the topics are kept in memory");
   const store = directory === undefined ? createMemoryStore() : await openDirectory(directory);
   return openTopicsIn(store, options);
 }

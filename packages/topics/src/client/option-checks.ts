@@ -127,12 +127,7 @@ export function checkConsumeOptions(options: ConsumeOptions): void {
   checkOptions("topic.consume", options, consumeNames, consumeRules);
   const from: unknown = options.from ?? "start";
   if (from === "start" || from === "end") return;
-  const message = `topic.consume: from must be "start" or "end", got ${shown(from)}`;
-  // An invalid value starts at the oldest record. That is wrong if the value asks for a later one.
-  const asksForLater =
-    typeof from === "string" ? /^(?:end|latest|largest|last|newest|now)$/i.test(from) : Number(from) !== 0;
-  if (asksForLater) throw invalidOptions(message);
-  warnOnce(`${message}; using "start"`);
+  warnOnce(`topic.consume: from must be "start" or "end", got ${shown(from)}; using "start"`);
 }
 
 const recordNames: OptionNames<AnyRecord> = {

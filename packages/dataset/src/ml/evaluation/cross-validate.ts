@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { checkFunction, checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Shape } from "../../frame/column-types.ts";
@@ -57,11 +58,7 @@ export async function crossValidate<S extends Shape, N, M>(
     seed = 42,
     ...fitOptions
   } = checkNames("crossValidate", options);
-  if (prefer !== "highest" && prefer !== "lowest")
-    throw new DatasetError(
-      "invalid-argument",
-      `crossValidate: prefer must be "highest" or "lowest", got ${shorten(prefer)}`,
-    );
+  checkPreference(prefer);
   if (!Array.isArray(candidates) || candidates.length === 0)
     throw new DatasetError(
       "invalid-argument",
@@ -107,4 +104,12 @@ function splitFold<S extends Shape>(
   const [before, test, after] = parts as [DataFrame<S>, DataFrame<S>, DataFrame<S>];
   const isFirst = fold === 0;
   return { test, train: isFirst ? after : fold === foldCount - 1 ? before : (before.union(after as never) as never) };
+}
+
+/** Any value but "highest" picks the lowest score. That is an error, unless the value asks for it. */
+function checkPreference(prefer: string): void {
+  if (prefer === "highest" || prefer === "lowest") return;
+  const message = `crossValidate: prefer must be "highest" or "lowest", got ${shorten(prefer)}`;
+  if (!/^(min|low|small|least)/i.test(prefer)) throw new DatasetError("invalid-argument", message);
+  warnOnce(`${message}; using "lowest"`);
 }

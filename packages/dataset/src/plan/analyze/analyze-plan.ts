@@ -131,11 +131,7 @@ function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: Analyz
     case "range":
       return { ...plan, schema: [{ name: "id", type: longType, nullable: false }] };
     case "sql":
-      return sqlOf(
-        { ...plan, parts: environment.sqlPartsOf?.(plan) ?? plan.parts },
-        analysis,
-        environment.schemaOf(plan),
-      );
+      return sqlOf(withEngineParts(plan, environment), analysis, environment.schemaOf(plan));
     case "kept": {
       const input = analyze(plan.input);
       return { kind: "kept", attachment: plan.attachment, input, schema: input.schema };
@@ -249,6 +245,10 @@ export function analyzeSqlText(
   environment: AnalyzerEnvironment,
 ): Extract<ResolvedPlan, { kind: "sql" }> {
   return sqlOf(plan, analysisOf(environment, undefined), []);
+}
+
+function withEngineParts(plan: SqlNode, { sqlPartsOf }: AnalyzerEnvironment): SqlNode {
+  return { ...plan, parts: sqlPartsOf?.(plan) ?? plan.parts };
 }
 
 function sqlOf(

@@ -60,10 +60,10 @@ const cast =
     `${fill(template, args, over)}::${sqlType(type)}`;
 
 /**
- * Of equally frequent values, the first one wins. The engine would rewrite `mode` as a grouping, which picks any of them, but
+ * The first of equally frequent values wins. The engine would rewrite `mode` as a grouping, which picks any of them, but
  * it leaves a call with a volatile filter alone.
  */
-const firstMode: FunctionRow["sql"] = ([value], _, over = "") => {
+const firstMode: FunctionRow["sql"] = ([value], _, over) => {
   const filter = " FILTER (WHERE ";
   const rest = over.startsWith(filter) ? ` AND ${over.slice(filter.length)}` : `)${over}`;
   return `mode(${value?.sql})${filter}random() < 1${rest}`;

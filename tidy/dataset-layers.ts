@@ -1,0 +1,61 @@
+import type { IForbiddenRuleType } from "dependency-cruiser";
+
+/** The layers of dataset, lowest first. A layer imports only itself and the layers before it. */
+const datasetLayers: readonly (readonly string[])[] = [
+  ["base/", "worker-module.ts"],
+  ["files/"],
+  ["plan/"],
+  ["formats/"],
+  ["rdd/"],
+  ["frame/"],
+  ["duckdb/"],
+  ["embedded-engine.ts", "engine-settings.ts"],
+  ["spark/", "streaming/", "graph/", "ml/"],
+  ["context.ts"],
+  ["kafka/", "znodes/", "dstream/", "mapreduce/"],
+  ["index.ts", "worker.ts"],
+];
+
+type Exceptions = Readonly<Record<string, readonly string[]>>;
+
+/** Upward imports of types that the public API needs: `toDF`, `writeTo` and `stream(context)`. */
+const upwardTypes: Exceptions = { "rdd/": ["frame/"], "frame/": ["streaming/"], "streaming/": ["context.ts"] };
+/** Upward imports of values: RDDs read Parquet through DuckDB. */
+const upwardValues: Exceptions = { "rdd/": ["embedded-engine.ts"] };
+
+const inDataset = (names: readonly string[]): string[] =>
+  names.map((name) => `^packages/dataset/src/${name.replaceAll(".", "\\.")}`);
+
+const orderRules: IForbiddenRuleType[] = datasetLayers.flatMap((layer, index) =>
+  layer.flatMap((name): IForbiddenRuleType[] => {
+    const rule = {
+      name: "dataset-imports-lower-layers",
+      severity: "error",
+      from: { path: inDataset([name]) },
+    } as const;
+    const isFolder = name.endsWith("/");
+    // Folders of one layer do not import each other.
+    const allowed = [
+      ...datasetLayers.slice(0, index).flat(),
+      ...(isFolder ? [name] : layer),
+      ...(upwardValues[name] ?? []),
+    ];
+    const types = upwardTypes[name] ?? [];
+    return [
+      { ...rule, to: { path: "^packages/dataset/src/", pathNot: inDataset([...allowed, ...types]) } },
+      ...types.map((one) => ({ ...rule, to: { path: inDataset([one]), dependencyTypesNot: ["type-only" as const] } })),
+    ];
+  }),
+);
+
+/** The rules of dependency-cruiser for the layers. */
+export const datasetLayerRules: readonly IForbiddenRuleType[] = [
+  ...orderRules,
+  {
+    name: "dataset-lists-every-layer",
+    comment: "add a new top-level file or folder to datasetLayers",
+    severity: "error",
+    from: { path: "^packages/dataset/src/", pathNot: inDataset(datasetLayers.flat()) },
+    to: {},
+  },
+];
