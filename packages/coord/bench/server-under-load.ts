@@ -22,8 +22,8 @@ export interface ServersUnderLoad {
 export type Command = (config: string) => readonly [command: string, args: readonly string[]];
 
 export const ours: Command = (config) => [process.execPath, [command, "serve", "--config", config]];
-/** Fetched here, so that the download is not part of a measured start. */
-const classPath = apacheClassPath();
+/** The version in the guide's measurements. Fetched here, so that the download is not part of a measured start. */
+const classPath = apacheClassPath("3.8.0");
 export const apache: Command = (config) => {
   const options = ["-Xmx1000m", "-Dzookeeper.admin.enableServer=false", "-Djava.net.preferIPv4Stack=true"];
   return ["java", [...options, "-cp", classPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain", config]];
