@@ -99,7 +99,7 @@ export function createFrameEngine({
       leaf: (leaf) => {
         if (leaf.kind === "scan") {
           const scan = found.get(leaf.scan);
-          if (scan === undefined) throw new DatasetError("invalid-plan", "the files of a scan were not looked up");
+          if (scan === undefined) throw new DatasetError("invalid-plan", "the files of a scan were not resolved");
           return scanSql(leaf.scan, scan, { fields: leaf.schema });
         }
         if (leaf.kind === "input") return `SELECT * FROM "${leaf.name}"`;

@@ -103,5 +103,5 @@ function hiddenName(output: string): string {
 }
 
 function outputExists(output: string): DatasetError {
-  return new DatasetError("output-exists", `${output} exists already; remove it or choose another name`);
+  return new DatasetError("output-exists", `${output} already exists; remove it or choose another name`);
 }

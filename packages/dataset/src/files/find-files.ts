@@ -32,7 +32,7 @@ export async function findFiles(pattern: string): Promise<readonly FoundFile[]> 
   }
   if (found.length > 0) return found;
   if (named?.kind === "directory") return [];
-  throw new DatasetError("not-found", `${pattern} is neither a file nor a directory, and no file matches it`);
+  throw new DatasetError("not-found", `${pattern} does not exist, and matches no files`);
 }
 
 /** Finds the files for an RDD. Refuses a directory that has only directories, because its files are not read. */
@@ -44,7 +44,7 @@ export async function findDirectFiles(pattern: string): Promise<readonly FoundFi
   if (inner === undefined) return [];
   throw new DatasetError(
     "not-found",
-    `${pattern} has no files, but directories such as ${inner.name}; name them with a glob such as ${path.join(name, "*", "*")}, or read a frame`,
+    `${pattern} contains only directories, such as ${inner.name}; use a glob such as ${path.join(name, "*", "*")}, or read a frame`,
   );
 }
 

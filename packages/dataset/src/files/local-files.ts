@@ -98,7 +98,7 @@ async function writing<T>(name: string, work: Promise<T>): Promise<T> {
   } catch (thrown) {
     const { code } = thrown as NodeJS.ErrnoException;
     if (code === "ENOTEMPTY" || code === "EEXIST") {
-      throw new DatasetError("output-exists", `${name} exists already; remove it or choose another name`);
+      throw new DatasetError("output-exists", `${name} already exists; remove it or choose another name`);
     }
     throw new DatasetError("write-failed", `${name} cannot be written: ${String(thrown)}`, { cause: thrown });
   }

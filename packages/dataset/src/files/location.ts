@@ -44,7 +44,7 @@ function renaming(files: FileAccess): Store {
  */
 export function locate(name: string): Location {
   if (typeof name !== "string" || name === "") {
-    throw new DatasetError("invalid-argument", `a path must be a non-empty string; it is ${shorten(name)}`);
+    throw new DatasetError("invalid-argument", `a path must be a non-empty string, got ${shorten(name)}`);
   }
   const [, scheme, rest = ""] =
     /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(name.replace(/^hdfs:\/\/\//i, `hdfs://${defaultHost}/`)) ?? [];
@@ -58,7 +58,7 @@ export function locate(name: string): Location {
   }
   throw new DatasetError(
     "invalid-argument",
-    `${shorten(name)} cannot be reached; use a path of this machine, or of a store that is mounted on it`,
+    `a path must be local, or a URL that starts with file:///, s3://, hdfs://, webhdfs://, swebhdfs://, http:// or https://, got ${shorten(name)}`,
   );
 }
 

@@ -205,5 +205,5 @@ async function movePiece(
     onBytes?.(chunk.length);
     recycle(chunk);
   }
-  if (position < end) throw new DatasetError("unreadable", `${name} became shorter while it was read`);
+  if (position < end) throw new DatasetError("unreadable", `${name} was truncated while it was being read`);
 }

@@ -64,14 +64,14 @@ test("only the named columns are read, in the named order, whatever they are cal
 test("a column that is not there is refused with those that are", async () => {
   const file = await write("columns.parquet", "select 1 as origin, 2 as delay");
   const rows = tutti.parquetRows(file, { columns: ["delay", "orgin"] });
-  await expect(rows.collect()).rejects.toThrow("has no column orgin; it has origin, delay");
+  await expect(rows.collect()).rejects.toThrow("has no column orgin; available columns: origin, delay");
 });
 
 test("a type that has no JavaScript value, and a timestamp that a Date cannot hold, are refused by column", async () => {
   const lists = await write("lists.parquet", "select [1, 2] as numbers");
-  await expect(tutti.parquetRows(lists).count()).rejects.toThrow("the column numbers has the type INTEGER[]");
+  await expect(tutti.parquetRows(lists).count()).rejects.toThrow("column numbers has the unsupported type INTEGER[]");
   const fine = await write("fine.parquet", "select timestamp '2001-02-03 04:05:06.789012' as moment");
-  await expect(tutti.parquetRows(fine).collect()).rejects.toThrow("the column moment has a timestamp");
+  await expect(tutti.parquetRows(fine).collect()).rejects.toThrow("column moment: the timestamp");
 });
 
 test("a file without rows has none", async () => {

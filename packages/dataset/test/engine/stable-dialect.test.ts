@@ -43,6 +43,6 @@ test.each([
   "update t set a = 1 returning *",
 ])("a WITH clause that writes is rejected: %s", async (statement) => {
   await expect(tutti.sql(`with w as (${statement}) select 1`, {}).collect()).rejects.toThrow(
-    /\[invalid-argument\].*must not write/,
+    /\[invalid-argument\].*read-only query/,
   );
 });

@@ -124,8 +124,12 @@ test("a connection that the server closed in the meantime is replaced", async ()
 
 test.each([
   ["a body that ends early", "HTTP/1.1 200 OK\r\ncontent-length: 20\r\n\r\nonly this", /closed the connection/],
-  ["another protocol", "SSH-2.0-OpenSSH_9.2\r\n\r\n", /did not answer in HTTP/],
-  ["more bytes than stated", "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok, and more", /sent more/],
+  ["another protocol", "SSH-2.0-OpenSSH_9.2\r\n\r\n", /not valid HTTP/],
+  [
+    "more bytes than stated",
+    "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok, and more",
+    /after the end of its response/,
+  ],
   ["no answer", "", /closed the connection/],
 ])("%s is an error", async (_, answer, message) => {
   await expect(textOf(await serveTexts(answer))).rejects.toThrow(message);

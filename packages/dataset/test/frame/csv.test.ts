@@ -42,7 +42,7 @@ test("a value that does not fit the type of the first rows is an error with its 
   const text = (bad: string): string =>
     `id,v\n${lines(80_000, (i) => (i === 79_998 ? `"a\nb",${bad}` : `${i},${i}`))}\n`;
   const late = await file(text("12.75").replace('"a\nb"', "5"));
-  const what = /^\[invalid-cast\] .*csv, line 80000, column "v"\nthe text "12.75" is no long\n.*read\.schema/;
+  const what = /^\[invalid-cast\] .*csv, line 80000, column "v"\ncannot parse "12.75" as long\n.*read\.schema/;
   await expect(tutti.read.csv(late).collect()).rejects.toThrow(what);
   await expect(tutti.read.csv(late).write.parquet(path.join(directory, "never"))).rejects.toThrow(what);
   // No value is needed to count rows.
@@ -60,24 +60,24 @@ test("late values in other spellings are read where they mean the same, and refu
   };
   expect(await late("0.5", "-12.25")).toBe(-12.25);
   expect(await late("0.5", "12e3")).toBe(12_000);
-  await expect(late("0.5", "1_000")).rejects.toThrow(/line 80002, column "v"\nthe text "1_000" is no double/);
-  await expect(late("0.5", "-05")).rejects.toThrow(/the text "-05" is no double/);
+  await expect(late("0.5", "1_000")).rejects.toThrow(/line 80002, column "v"\ncannot parse "1_000" as double/);
+  await expect(late("0.5", "-05")).rejects.toThrow(/cannot parse "-05" as double/);
   expect(await late("true", "FALSE")).toBe(false);
   expect(await late("2024-05-01 10:00:00", "2024-05-01T10:00:00.5")).toMatchObject({
     epochMicros: 1_714_557_600_500_000n,
   });
-  await expect(late("2024-05-01 10:00:00", "2024-05-01 10:00+02")).rejects.toThrow(/is no timestamp/);
+  await expect(late("2024-05-01 10:00:00", "2024-05-01 10:00+02")).rejects.toThrow(/as timestamp/);
 });
 
 test("a malformed row is an error that names the line as an editor counts it", async () => {
   await expect(read('id,name,n\n"x\ny",a,1\n2,b\n3,c,2\n4,d,3\n')).rejects.toThrow(
-    /csv, line 4\nthe row has 2 values instead of 3: "2,b"\n/,
+    /csv, line 4\nexpected 3 fields, got 2: "2,b"\n/,
   );
   await expect(tutti.read.csv(await file("id,name\n1,a\n2\n3,d\n")).count()).rejects.toThrow(
-    /csv, line 3\nthe row has 1/,
+    /csv, line 3\nexpected 2 fields, got 1/,
   );
-  await expect(read("id,name\n1,a\n2,b,c\n3,d\n")).rejects.toThrow(/csv, line 3\nthe row has 3 values instead of 2/);
-  await expect(read('id,name\n1,"a"b\n2,b\n')).rejects.toThrow(/csv, line 2\na quote in this row has no end/);
+  await expect(read("id,name\n1,a\n2,b,c\n3,d\n")).rejects.toThrow(/csv, line 3\nexpected 2 fields, got 3/);
+  await expect(read('id,name\n1,"a"b\n2,b\n')).rejects.toThrow(/csv, line 2\nthe row has an unterminated quote/);
   await expect(read("name\nSmith, John\n")).rejects.toThrow(/csv, line 2\nthe row has 2 values, and the header/);
   await expect(read("")).rejects.toThrow(/\[unreadable\].*csv\nthe file is empty/);
 });
@@ -129,7 +129,7 @@ test("UTF-16 is detected, and other encodings need a name, which the error asks 
   expect(await read(latin, { encoding: "latin1" })).toEqual(rows);
   expect(await read(Buffer.from("a,b\n1,\x80\n", "latin1"), { encoding: "windows-1252" })).toEqual([{ a: 1n, b: "€" }]);
   const late = await file(Buffer.from(`id,city\n${lines(200_000, () => "1,x")}\n2,Zürich\n`, "latin1"));
-  await expect(tutti.read.csv(late).collect()).rejects.toThrow(/csv, line 200002\nthe row is not UTF-8/);
+  await expect(tutti.read.csv(late).collect()).rejects.toThrow(/csv, line 200002\nthe row is not valid UTF-8/);
 });
 
 test("a partitioned directory may mix encodings", async () => {
@@ -173,7 +173,7 @@ test("declared types take amounts as the options spell them, and refuse others w
   const rows = await tutti.read.schema(Bill).csv(bills, { decimal: ",", thousands: "." }).collect();
   expect(rows.map(({ amount }) => String(amount))).toEqual(["1234.50", "-0.05"]);
   await expect(tutti.read.schema(Bill).csv(bills).collect()).rejects.toThrow(
-    /line 2, column "amount"\nthe text "1.234,50"/,
+    /line 2, column "amount"\ncannot parse "1.234,50"/,
   );
   const large = await file("id,amount\n5000000000,1\n");
   await expect(tutti.read.schema(Bill).csv(large).collect()).rejects.toThrow(/\[overflow\].*line 2, column "id"\n/);
@@ -207,8 +207,8 @@ test("a warning names the option for dates and amounts that are read as texts", 
   await new Promise(setImmediate);
   process.off("warning", listen);
   expect(warnings).toEqual([
-    expect.stringMatching(/column "day": "02\/04\/2024" is read as a text; .* dateFormat/),
-    expect.stringMatching(/column "amount": "1.234,50" is read as a text; .* decimal: ","/),
+    expect.stringMatching(/column "day": "02\/04\/2024" is read as a string; .* dateFormat/),
+    expect.stringMatching(/column "amount": "1.234,50" is read as a string; .* decimal: ","/),
   ]);
 });
 
@@ -223,7 +223,7 @@ test("queries in parts read files of all forms, and refuse the same values", asy
   expect(await read.orderBy("id").select("n").collect()).toEqual([{ n: "x" }, { n: "é" }, { n: "y" }]);
   expect(new Set(await read.rdd.map((row) => row["n"]).collect())).toEqual(new Set(["x", "é", "y"]));
   const wrong = parts.read.schema(struct({ n: t.int })).csv(paths[0] ?? "");
-  await expect(wrong.collect()).rejects.toThrow(/\[invalid-cast\].*column "n"\nthe text "x" is no int/);
+  await expect(wrong.collect()).rejects.toThrow(/\[invalid-cast\].*column "n"\ncannot parse "x" as int/);
   await parts.close();
 });
 

@@ -113,7 +113,7 @@ test("with a schema, values are cast, and NULL and invalid values are refused by
   expect(await tutti.read.schema(Thing).parquet(at("loose")).collect()).toEqual([{ id: 1, name: null, kind: "a" }]);
   const NonNull = struct({ name: t.string });
   await expect(tutti.read.schema(NonNull).parquet(at("loose")).collect()).rejects.toThrow(
-    /\[schema-mismatch\].*"name".*without NULL/,
+    /\[schema-mismatch\].*"name".*non-nullable/,
   );
   const Wrong = struct({ nam: t.string });
   await expect(tutti.read.schema(Wrong).parquet(at("loose")).collect()).rejects.toThrow(
@@ -140,7 +140,7 @@ test("an option decides if a malformed CSV row is an error, NULL, or dropped", a
   const read = (mode?: "permissive" | "dropMalformed") =>
     tutti.read.schema(Row).csv(at("rows.csv"), mode === undefined ? {} : { mode });
   await expect(read().collect()).rejects.toThrow(
-    /\[invalid-cast\].*rows\.csv, line 3, column "id"\nthe text "zwei" is no int/,
+    /\[invalid-cast\].*rows\.csv, line 3, column "id"\ncannot parse "zwei" as int/,
   );
   expect((await read("permissive").collect()).map((row) => row.id)).toEqual([1, null, 3]);
   expect((await read("dropMalformed").collect()).map((row) => row.id)).toEqual([1, 3]);

@@ -63,7 +63,7 @@ test("nested values have types, and whole numbers in them stay whole", async () 
       .schema(Row)
       .json(await file('{"a":{"b":1}}\n{"a":{"b":2.5}}'))
       .collect(),
-  ).rejects.toThrow(/\[invalid-cast\].*column "a"\nthe text "2.5" is no long/);
+  ).rejects.toThrow(/\[invalid-cast\].*column "a"\ncannot parse "2.5" as long/);
 });
 
 test("declared decimals keep all digits, and a fraction is no whole number", async () => {
@@ -78,7 +78,7 @@ test("declared decimals keep all digits, and a fraction is no whole number", asy
   const Id = struct({ id: t.long });
   const ids = await file('{"id":1}\n\n{"id":2.0}\n{"id":5.7}\n');
   await expect(tutti.read.schema(Id).json(ids).collect()).rejects.toThrow(
-    /line 4, column "id"\nthe text "5.7" is no long/,
+    /line 4, column "id"\ncannot parse "5.7" as long/,
   );
   expect(
     await tutti.read
@@ -90,7 +90,7 @@ test("declared decimals keep all digits, and a fraction is no whole number", asy
 
 test("a line that is no JSON is an error with its line, NULL, or left out", async () => {
   const text = '{"a":1}\noops\n{"a":2}\n';
-  await expect(read(text)).rejects.toThrow(/\[unreadable\].*json, line 2\nthis is no JSON/);
+  await expect(read(text)).rejects.toThrow(/\[unreadable\].*json, line 2\ninvalid JSON/);
   expect(await read(text, { mode: "dropMalformed" })).toEqual([{ a: 1n }, { a: 2n }]);
   expect(await read(text, { mode: "permissive" })).toEqual([{ a: 1n }, { a: null }, { a: 2n }]);
 });

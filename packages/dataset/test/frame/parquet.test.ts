@@ -32,7 +32,7 @@ test("a column whose type changes between files keeps its values, or the types a
   const declared = tutti.read.schema(struct({ price: t.double })).parquet([at("prices/day=3"), at("prices/day=2")]);
   expect(await declared.collect()).toEqual([{ price: 10 }, { price: 12.75 }]);
   const whole = tutti.read.schema(struct({ price: t.long })).parquet(at("prices/day=2"));
-  await expect(whole.collect()).rejects.toThrow(/\[invalid-cast\].*column "price"\nthe text "12.75" is no long/);
+  await expect(whole.collect()).rejects.toThrow(/\[invalid-cast\].*column "price"\ncannot parse "12.75" as long/);
 });
 
 test("a column that a later file lacks is an error that names mergeSchema, which reads it as NULL", async () => {

@@ -46,7 +46,7 @@ test("an error of the function ends the query, and a wrong argument is refused b
   });
   await expect(frame.select((c) => fail(c.id).as("x")).collect()).rejects.toThrow(/\[task-failed\].*no 4321/);
   const wrong = udf([t.int], t.int, () => 1.5);
-  await expect(frame.select((c) => wrong(c.id).as("x")).collect()).rejects.toThrow(/\[type-mismatch\].*1.5.*int/);
+  await expect(frame.select((c) => wrong(c.id).as("x")).collect()).rejects.toThrow(/\[type-mismatch\].*int, got 1.5/);
   // @ts-expect-error a text is no number
   expect(() => frame.select((c) => fail(c.word).as("x"))).toThrow(/\[type-mismatch\].*argument 1/);
   expect(await frame.limit(1).select(fail(5).as("five"), lit(1).as("one")).collect()).toEqual([{ five: 5, one: 1 }]);

@@ -26,7 +26,7 @@ test.concurrent("a transactional writer can start again, and then stops the earl
   const second = await log.openWriter("writer");
   await second.transact((add) => add([recordFor("restarts", "2")]));
   await expect(first.transact((add) => add([recordFor("restarts", "3")]))).rejects.toThrow("[output-exists]");
-  await expect(first.reset()).rejects.toThrow("another process writes as writer");
+  await expect(first.reset()).rejects.toThrow("another process uses the transactional id writer");
   await first.close();
   await second.close();
   const values = await readKafka(tutti, { servers: server.address, topic: "restarts" }).select("value").collect();
@@ -36,7 +36,7 @@ test.concurrent("a transactional writer can start again, and then stops the earl
 test.concurrent("writing to a topic that does not exist is an error", async () => {
   const rows = tutti.createDataFrame([{ id: 1 }], struct({ id: t.int }));
   await expect(writeKafka(rows, { servers: server.address, topic: "nowhere" })).rejects.toThrow(
-    `[not-found] writing to nowhere at ${server.address} failed: there is no topic nowhere`,
+    `[not-found] writing to nowhere at ${server.address} failed: topic nowhere does not exist`,
   );
 });
 

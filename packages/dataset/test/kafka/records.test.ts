@@ -83,10 +83,10 @@ test("rows with the columns of a record are that record, and others are JSON obj
 
 test("wrong options are refused when they are given", () => {
   expect(() => kafkaSource({ servers: "http://kafka:9092/", topic: "a" })).toThrow(/\[invalid-argument\].*servers/);
-  expect(() => kafkaSource({ servers: "ada:secret@kafka:9092", topic: "a" })).toThrow(/passwords belong to sasl$/);
+  expect(() => kafkaSource({ servers: "ada:secret@kafka:9092", topic: "a" })).toThrow(/password in sasl$/);
   const signOn = (sasl: object): unknown => kafkaSource({ servers, topic: "a", sasl: sasl as never });
-  expect(() => signOn({ mechanism: "GSSAPI" })).toThrow(/the mechanism 'GSSAPI'; it must be one of PLAIN/);
-  expect(() => signOn({ mechanism: "PLAIN", username: "ada" })).toThrow(/the option sasl needs a password/);
+  expect(() => signOn({ mechanism: "GSSAPI" })).toThrow(/sasl.mechanism must be one of PLAIN.*, got 'GSSAPI'/);
+  expect(() => signOn({ mechanism: "PLAIN", username: "ada" })).toThrow(/sasl.password must be a string/);
   expect(() => kafkaSource({ servers, topic: [] })).toThrow(/the option topic must .*, got \[\]/);
   expect(() => kafkaSource({ servers, topic: "a b" })).toThrow(/the option topic/);
   expect(() => kafkaSource({ servers, topic: "a", start: "first" as never })).toThrow(
@@ -104,7 +104,7 @@ test("wrong options are refused when they are given", () => {
 test("versions of Node.js that the client does not support are named", async () => {
   for (const version of ["22.18.0", "23.5.0", "24.5.1"])
     await expect(loadClient(version)).rejects.toThrow(
-      `needs Node.js 22.22, 24.6 or newer, and this process runs ${version}: update Node.js`,
+      `requires Node.js 22.22, 24.6 or newer, got ${version}; update Node.js`,
     );
   for (const version of ["22.22.0", "24.6.0", "26.0.0"]) expect(await loadClient(version)).toHaveProperty("Producer");
 });

@@ -92,7 +92,7 @@ const checks: Readonly<Record<string, Check>> = {
     const values = Array.from({ length: 12_000 }, (_, id) => ({ value: String(id), topic: "whole" }));
     // The first records have arrived when the last one fails.
     const rows = tutti.createDataFrame([...values, { value: "last", topic: "nothing" }]);
-    await assert.rejects(writeKafka(rows, { servers }), /\[not-found\] .*there is no topic nothing/);
+    await assert.rejects(writeKafka(rows, { servers }), /\[not-found\] .*topic nothing does not exist/);
     await writeKafka(tutti.createDataFrame([{ value: "after" }]), { servers, topic: "whole" });
     const found = await readKafka(tutti, { servers, topic: "whole" }).select("value", "offset").collect();
     assert.deepEqual(

@@ -111,7 +111,7 @@ test("a refused or missing token is an error that names the role, and no secret"
   const { credentials } = await findAwsSettings("pod");
   const error = await credentials().then(String, String);
   expect(error).toMatch(
-    /\[unreadable\].*role\/reader were refused:.* 400 InvalidIdentityToken: The token is not valid/,
+    /\[unreadable\].*role\/reader was rejected:.* 400 InvalidIdentityToken: The token is not valid/,
   );
   expect(error).not.toContain("forged");
   await writeFile(inDirectory("token"), "signed-token");

@@ -35,7 +35,7 @@ test("data nodes behind NAT are reached at the addresses that TUTTI_HDFS_HOSTS l
   expect(hdfs.files.get("/b.txt")?.toString()).toBe("three");
   vi.stubEnv("TUTTI_HDFS_HOSTS", "datanode-1");
   await expect(tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).count()).rejects.toThrow(
-    /TUTTI_HDFS_HOSTS has the entry/,
+    /TUTTI_HDFS_HOSTS has the invalid entry/,
   );
 });
 
@@ -87,7 +87,7 @@ test("a token is not sent to another cluster than its own", async () => {
   expect(hdfs.asked.some((query) => query.has("delegation"))).toBe(false);
   vi.stubEnv("HADOOP_TOKEN", "no-token");
   const error = await tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).count().then(String, String);
-  expect(error).toMatch(/\[unreadable\] HADOOP_TOKEN has no tokens of Hadoop/);
+  expect(error).toMatch(/\[unreadable\] HADOOP_TOKEN does not contain Hadoop delegation tokens/);
   expect(error).not.toContain("no-token");
 });
 

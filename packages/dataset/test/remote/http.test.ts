@@ -59,9 +59,7 @@ test.each(["ranges.txt", "whole.txt", "moved.txt"])("lines are read from a web s
 
 test("a missing file, a directory and an output on a web server are refused", async () => {
   await expect(tutti.textFile(`${address}/none.txt`).count()).rejects.toMatchObject({ code: "not-found" });
-  await expect(tutti.range(0, 1).saveAsTextFile(`${address}/out`)).rejects.toThrow(
-    /\[write-failed\].*only offer files/,
-  );
+  await expect(tutti.range(0, 1).saveAsTextFile(`${address}/out`)).rejects.toThrow(/\[write-failed\].*read-only/);
   expect(requestCount).toBeGreaterThan(0);
 });
 

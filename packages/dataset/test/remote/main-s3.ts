@@ -33,7 +33,7 @@ const checks: Readonly<Record<string, Check>> = {
     await tutti.range(0, 3).saveAsTextFile(`${root}/half`);
     const { files, path: name } = locate(`${root}/half/_tutti_publishing`);
     await files.create(name, "");
-    await assert.rejects(tutti.textFile(`${root}/half`).count(), /\[unreadable\].*is being published/);
+    await assert.rejects(tutti.textFile(`${root}/half`).count(), /\[unreadable\].*is being committed/);
   },
   async "a large object is written in parts"(tutti, root) {
     const line = "x".repeat(1023);
@@ -52,7 +52,7 @@ const checks: Readonly<Record<string, Check>> = {
   async "a profile in the name has its own credentials and address"(tutti, root) {
     await tutti.range(0, 3).saveAsTextFile(root.replace("s3://", "s3://lake@").concat("/by-profile"));
     assert.equal(await tutti.textFile(`${root}/by-profile`).count(), 3);
-    await assert.rejects(tutti.textFile("s3://none@tutti/a").count(), /there is no profile none/);
+    await assert.rejects(tutti.textFile("s3://none@tutti/a").count(), /profile none does not exist/);
   },
 };
 const cluster = await startTestCluster({ workerCount: 2 });

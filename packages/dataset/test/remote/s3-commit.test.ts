@@ -68,9 +68,11 @@ test("after a writer that was killed, readers get a message with the remedy, and
   store.fail = () => undefined;
   expect(names()).toContain(claim);
   await expect(tutti.textFile("s3://lake/out").count()).rejects.toThrow(
-    /being published, or .*write it again after 20/,
+    /being committed, or .*write it again after 20/,
   );
-  await expect(numbers.saveAsTextFile("s3://lake/out")).rejects.toThrow(/\[output-exists\].*write it again after 20/);
+  await expect(numbers.saveAsTextFile("s3://lake/out")).rejects.toThrow(
+    /\[output-exists\].*write the output again after 20/,
+  );
   store.age(hourMs);
   await tutti.range(0, 2, { partitionCount: 1 }).saveAsTextFile("s3://lake/out");
   expect(await tutti.textFile("s3://lake/out").collect()).toEqual(["0", "1"]);

@@ -47,7 +47,9 @@ test("a refusal names the object and the reason, and no secret", async () => {
     response.writeHead(403).end(body);
   };
   const error = await tutti.textFile("s3://closed/a.txt").count().then(String, String);
-  expect(error).toMatch(/\[unreadable\] s3:\/\/closed\/a.txt: the store answered 403; the credentials do not allow it/);
+  expect(error).toMatch(
+    /\[unreadable\] s3:\/\/closed\/a.txt: the store responded with 403; access is denied for the credentials/,
+  );
   expect(error).not.toMatch(/secret|key-id/);
   await expect(tutti.range(0, 1).saveAsTextFile("s3://closed/out")).rejects.toThrow(/403/);
 });

@@ -23,7 +23,7 @@ export function fromEngine(thrown: unknown): DatasetError {
 /** The engine's wording, our code, and our own message if the engine's would mislead. */
 const rules: readonly (readonly [RegExp, DatasetErrorCode, string?])[] = [
   [/^INTERRUPT/i, "canceled"],
-  [/more than one row returned by a subquery/i, "invalid-value", "a frame used as a value has more than one row"],
+  [/more than one row returned by a subquery/i, "invalid-value", "a scalar subquery returned more than one row"],
   [/(date|timestamp) field value out of range/i, "invalid-cast"],
   [/Unknown TimeZone/i, "invalid-value"],
   // The disk for temporary files is full.

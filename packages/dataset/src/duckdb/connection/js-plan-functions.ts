@@ -12,10 +12,7 @@ export async function registerJsFunctions(plan: ResolvedPlan): Promise<void> {
   for (const id of jsFunctionIds(plan)) {
     const made = jsFunctionOf(id);
     if (made === undefined)
-      throw new DatasetError(
-        "invalid-plan",
-        "a JavaScript function that this plan calls does not exist in this process",
-      );
+      throw new DatasetError("invalid-plan", "a JavaScript function of the query is not registered in this process");
     await registerFunction(id, () => scalarFunction(made));
   }
 }

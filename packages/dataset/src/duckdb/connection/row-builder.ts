@@ -54,7 +54,7 @@ function readerFor({ name, type }: EngineColumn): ColumnReader {
     default:
       throw new DatasetError(
         "unsupported-type",
-        `the column ${name} has the type ${String(type)}, which has no JavaScript value; read only the other columns, or a frame: read.parquet(…).rdd`,
+        `column ${name} has the unsupported type ${String(type)}; select the other columns, or read a frame: read.parquet(…).rdd`,
       );
   }
 }
@@ -64,7 +64,7 @@ function dateOf(microseconds: bigint, column: string): Date {
   if (!Number.isInteger(milliseconds)) {
     throw new DatasetError(
       "unsupported-type",
-      `the column ${column} has a timestamp of ${microseconds} microseconds, which a Date cannot hold; read a frame: read.parquet(…).rdd`,
+      `column ${column}: the timestamp of ${microseconds} microseconds cannot be represented as a Date; read a frame: read.parquet(…).rdd`,
     );
   }
   return new Date(milliseconds);

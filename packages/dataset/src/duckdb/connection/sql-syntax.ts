@@ -16,7 +16,7 @@ export async function parseSql(text: string, connection: EngineConnection): Prom
   if (syntax.error) {
     throw new DatasetError(
       "invalid-argument",
-      `the SQL text is not a valid query: ${syntax.error_message ?? "it cannot be parsed"}`,
+      `the SQL text is not a valid query: ${syntax.error_message ?? "syntax error"}`,
     );
   }
   if (syntax.statements?.length !== 1)

@@ -32,7 +32,10 @@ export async function checkSqlText(
   const ofType = (pattern: RegExp): SyntaxNode[] =>
     nodes.filter(({ type }) => typeof type === "string" && pattern.test(type));
   if (ofType(/^(INSERT|UPDATE|DELETE|MERGE|COPY)\w*_NODE$/).length > 0)
-    throw new DatasetError("invalid-argument", "the SQL text must be a query, so its WITH clause must not write");
+    throw new DatasetError(
+      "invalid-argument",
+      "the SQL text must be a read-only query, but its WITH clause modifies data",
+    );
   if (readsFiles) return;
   const known = new Set(
     [...placeholders, ...views.map(({ name }) => name), ...nodes.flatMap(cteNamesOf)].map((name) => name.toLowerCase()),

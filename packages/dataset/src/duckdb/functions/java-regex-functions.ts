@@ -35,8 +35,8 @@ export function runUntil<T>(deadlineMs: number, run: () => T): T {
 function timeoutOf(deadlineMs: number): DatasetError {
   const text =
     deadlineMs === 0
-      ? `a regular expression took longer than ${regexMsMax} ms; write it without nested repetitions, or give the query a timeoutMs`
-      : "the query took longer than its timeout, in a regular expression";
+      ? `a regular expression took longer than ${regexMsMax} ms; remove nested quantifiers, or pass timeoutMs to the query`
+      : "the query timed out in a regular expression";
   return new DatasetError("timeout", text);
 }
 
@@ -58,7 +58,7 @@ function groupOf(match: RegExpExecArray, group: number): string {
 
 function checkGroup({ groupCount }: JavaRegex, group: number): void {
   if (group >= 0 && group <= groupCount) return;
-  throw new DatasetError("invalid-value", `the pattern has ${groupCount} groups and no group ${group}`);
+  throw new DatasetError("invalid-value", `the group index must be from 0 to ${groupCount}, got ${group}`);
 }
 
 export function matches(text: string, pattern: string): boolean {

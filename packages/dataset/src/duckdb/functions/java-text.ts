@@ -60,7 +60,7 @@ export function convertBase(text: string, source: number, target: number): strin
     const digit = /[0-9a-z]/.test(character) ? Number.parseInt(character, 36) : 36;
     if (digit >= source) break;
     value = value * BigInt(source) + BigInt(digit);
-    if (value >= 2n ** 64n) throw new DatasetError("overflow", `${text} does not fit into 64 bits`);
+    if (value >= 2n ** 64n) throw new DatasetError("overflow", `${text} is out of range for a 64-bit integer`);
   }
   // Java negates a number of 64 bits only if it is positive as a signed one.
   if (isNegative) value = value >= 2n ** 63n ? 2n ** 64n - 1n : BigInt.asUintN(64, -value);
@@ -102,7 +102,7 @@ function charsetOf(name: string): Charset {
   if (found !== undefined) return found;
   throw new DatasetError(
     "invalid-value",
-    `the charset ${JSON.stringify(name)} is not known; there are ${Object.keys(charsets).join(", ")}`,
+    `the charset must be one of ${Object.keys(charsets).join(", ")}, got ${JSON.stringify(name)}`,
   );
 }
 
@@ -116,7 +116,8 @@ export function encode(text: string, name: string): Uint8Array {
       const last = charset === "ascii" ? 0x7f : 0xff;
       const characters = Array.from(text);
       const wrong = characters.find((one) => (one.codePointAt(0) ?? 0) > last);
-      if (wrong !== undefined) throw new DatasetError("invalid-value", `${name} has no character ${wrong}`);
+      if (wrong !== undefined)
+        throw new DatasetError("invalid-value", `the character ${wrong} cannot be encoded in ${name}`);
       return Buffer.from(text, "latin1");
     }
     case "utf16le":
@@ -144,18 +145,20 @@ export function decode(bytes: Uint8Array, name: string): string {
     case "ascii":
     case "latin1": {
       if (charset === "ascii" && buffer.some((byte) => byte > 0x7f))
-        throw new DatasetError("invalid-value", `these bytes are not ${name}`);
+        throw new DatasetError("invalid-value", `the bytes are not valid ${name}`);
       return buffer.toString("latin1");
     }
     case "utf32": {
-      if (buffer.length % 4 > 0) throw new DatasetError("invalid-value", `${buffer.length} bytes are not ${name}`);
+      if (buffer.length % 4 > 0)
+        throw new DatasetError("invalid-value", `${name} requires a multiple of 4 bytes, got ${buffer.length}`);
       const codes = Array.from({ length: buffer.length / 4 }, (_, index) => buffer.readUInt32BE(index * 4));
       return String.fromCodePoint(...codes);
     }
     case "utf16le":
     case "utf16be":
     case "utf16": {
-      if (buffer.length % 2 === 1) throw new DatasetError("invalid-value", `an odd number of bytes is not ${name}`);
+      if (buffer.length % 2 === 1)
+        throw new DatasetError("invalid-value", `${name} requires an even number of bytes, got ${buffer.length}`);
       const isLittle = charset === "utf16le" || (charset === "utf16" && buffer[0] === 0xff && buffer[1] === 0xfe);
       const text = (isLittle ? buffer : buffer.swap16()).toString("utf16le");
       return charset === "utf16" ? text.replace(/^\uFEFF/, "") : text;

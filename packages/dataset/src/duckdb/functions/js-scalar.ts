@@ -35,7 +35,7 @@ export function scalarFunction(
     }
     if (value === null || fits(value)) return value;
     throw new Error(
-      `tutti:type-mismatch:the function ${signature.name} returned ${shorten(value)} instead of a value of the type ${typeText(signature.result)}`,
+      `tutti:type-mismatch:the function ${signature.name} must return a value of type ${typeText(signature.result)}, got ${shorten(value)}`,
     );
   };
   const runEach: typeof runAll = (last, run) => {

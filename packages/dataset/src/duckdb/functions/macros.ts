@@ -91,13 +91,13 @@ export const macros: readonly string[] = [
      when len(list_filter(l, lambda e: e is null)) > 0 then null else true end`,
   // The start counts from 1, or from -1 backwards.
   `create macro tutti_slice(l, start, n) as case
-     when start = 0 then error('tutti:invalid-value:slice counts from 1, or from -1 backwards; it was given 0')
-     when n < 0 then error('tutti:invalid-value:slice was given a negative length')
+     when start = 0 then error('tutti:invalid-value:slice: start must be positive (from the start) or negative (from the end), got 0')
+     when n < 0 then error('tutti:invalid-value:slice: length must be non-negative, got ' || n)
      when n = 0 or start > len(l) or len(l) + start < 0 then list_slice(l, 1, 0)
      when start > 0 then list_slice(l, start, start + n - 1)
      else list_slice(l, len(l) + start + 1, len(l) + start + n) end`,
   `create macro tutti_array_insert(l, place, value) as case
-     when place = 0 then error('tutti:invalid-value:arrayInsert counts from 1, or from -1 backwards; it was given 0')
+     when place = 0 then error('tutti:invalid-value:arrayInsert: the position must be positive (from the start) or negative (from the end), got 0')
      when l is null or place is null then null
      when place > 0 then list_concat(list_concat(list_resize(l, least(len(l), place - 1)), list_resize([], greatest(0, place - 1 - len(l)))), list_concat([value], list_slice(l, place, len(l))))
      when -place <= len(l) + 1 then list_concat(list_concat(list_slice(l, 1, len(l) + place + 1), [value]), list_slice(l, len(l) + place + 2, len(l)))
@@ -115,7 +115,7 @@ export const macros: readonly string[] = [
      when 'tu' then 2 when 'tue' then 2 when 'tuesday' then 2 when 'we' then 3 when 'wed' then 3 when 'wednesday' then 3
      when 'th' then 4 when 'thu' then 4 when 'thursday' then 4 when 'fr' then 5 when 'fri' then 5 when 'friday' then 5
      when 'sa' then 6 when 'sat' then 6 when 'saturday' then 6
-     else error('tutti:invalid-value:nextDay knows Mon, Monday and so on; it was given: ' || name) end`,
+     else error('tutti:invalid-value:nextDay: the day of the week must be a name such as Mon or Monday, got ' || name) end`,
   `create macro tutti_next_day(d, name) as
      (d + (1 + (tutti_weekday(name) - dayofweek(d) - 1 + 7) % 7)::INTEGER)::DATE`,
 ];

@@ -107,7 +107,7 @@ async function checkFirstRow(
   if (JSON.stringify(first ?? parts.names.map(() => null)) === JSON.stringify(texts)) return;
   throw readError("unreadable", {
     place: plainName(file.path),
-    what: "it is not clear which row is the first one, because of the lines above it",
+    what: "the first row is ambiguous because of the lines above the header",
     advice: "remove the lines above the header",
   });
 }
@@ -121,8 +121,8 @@ function warnOfTexts({ path, form }: CsvFile, format: TextFormat): void {
     const texts = form.rows.slice(0, hintRows).flatMap(({ values }) => values[index] || []);
     const option = hintFor(texts, format);
     if (name === undefined || option === undefined) continue;
-    const what = `${plainName(path)}, column ${JSON.stringify(name)}: ${JSON.stringify(texts[0])} is read as a text`;
-    process.emitWarning(`${what}; another type needs the option ${option}`, "TuttiWarning");
+    const what = `${plainName(path)}, column ${JSON.stringify(name)}: ${JSON.stringify(texts[0])} is read as a string`;
+    process.emitWarning(`${what}; to parse it, pass the option ${option}`, "TuttiWarning");
   }
 }
 
@@ -196,7 +196,7 @@ function noRows(scan: ScanNode, files: readonly ScanFile[]): FoundFormat {
   if (scan.schema !== undefined) return { files: [], columns: [], relationOf: () => "", isCopied: false };
   throw readError("unreadable", {
     place: files.map(({ path }) => plainName(path)).join(", "),
-    what: "the file is empty, so that it has no names of columns",
+    what: "the file is empty, so its columns cannot be inferred",
     advice: "declare them with read.schema",
   });
 }
@@ -270,7 +270,7 @@ function readCsv(
     throw readError("schema-mismatch", {
       place: plainName(path),
       what: `the file has no column ${JSON.stringify(missing)}, which the first file has`,
-      advice: "read the files apart, and combine them with unionByName",
+      advice: "read the files separately, and combine them with unionByName",
     });
   }
   const all = [
@@ -304,6 +304,6 @@ function readCsv(
 
 /** Fails for a value to the right of all names. */
 function unnamedValue(column: string, file: string): string {
-  const text = `tutti:unreadable:${file}\nthe column of this value has no name: `;
+  const text = `tutti:unreadable:${file}\na value is in a column without a name: `;
   return `error(${sqlText(text)} || ${column} || ${sqlText("\nadd a name to the header")})`;
 }

@@ -137,8 +137,8 @@ function isObject(value: unknown): value is object {
 function noObjects(files: readonly ScanFile[]): Error {
   return readError("unreadable", {
     place: files.map(({ path }) => plainName(path)).join(", "),
-    what: "the beginning of the file has no JSON object",
-    advice: "write one object a line, or an array of objects; or declare the columns with read.schema",
+    what: "no JSON object was found at the start of the file",
+    advice: "write one object per line or an array of objects, or declare the columns with read.schema",
   });
 }
 

@@ -51,7 +51,10 @@ async function layoutOf(
   const columns = wanted ?? present;
   const missing = columns.find((column) => !present.includes(column));
   if (missing !== undefined) {
-    throw new DatasetError("invalid-argument", `${path} has no column ${missing}; it has ${present.join(", ")}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `${path} has no column ${missing}; available columns: ${present.join(", ")}`,
+    );
   }
   // Refuses types without a JavaScript value before any task starts.
   createRowBuilder(await resultColumns(engine, selectRows(path, columns), path));

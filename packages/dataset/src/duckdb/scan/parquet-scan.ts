@@ -61,7 +61,7 @@ export async function findParquet(
     ...(remoteFiles.size === found.length && {
       async remoteBytes(name, part) {
         const file = remoteFiles.get(name);
-        if (file === undefined) throw new DatasetError("invalid-plan", `${name} is no file of this scan`);
+        if (file === undefined) throw new DatasetError("invalid-plan", `${name} is not a file of this scan`);
         return await bytesForTask(file, part);
       },
     }),

@@ -53,9 +53,9 @@ function errorOf(
 ): DatasetError {
   const isTooLarge = numbers.test(type) && /^\s*[+-]?\d+\s*$/.test(value);
   const shown = JSON.stringify(value.length > 100 ? `${value.slice(0, 100)}…` : value);
-  const what = isTooLarge ? `the number ${shown} does not fit into ${type}` : `the text ${shown} is no ${type}`;
+  const what = isTooLarge ? `the number ${shown} is out of range for ${type}` : `cannot parse ${shown} as ${type}`;
   const advice = isGuessed
-    ? "the first rows suggested this type; declare another one with read.schema, or read texts with inferSchema: false"
+    ? "the type was inferred from the first rows; declare another type with read.schema, or read strings with inferSchema: false"
     : 'declare a type that fits, or read such values as NULL with mode: "permissive"';
   return readError(isTooLarge ? "overflow" : "invalid-cast", {
     place: `${placeText(place, paths)}, column ${JSON.stringify(column)}`,
@@ -83,7 +83,7 @@ export function readError(code: DatasetError["code"], { place, what, advice, cau
 }
 
 /** For traits that a query meets after its first rows. The next query expects them. */
-const laterAdvice = "read the file again, because this is expected from now on";
+const laterAdvice = "run the query again; the next read of the file handles this";
 
 /** Faults of CSV and JSON files in the engine's words, and in ours. */
 const faults: readonly (readonly [
@@ -92,28 +92,32 @@ const faults: readonly (readonly [
   advice: string,
   trait?: FileTrait,
 ])[] = [
-  [/^Original Line: +\n.*Found: 1\b/m, () => "the line has only spaces", laterAdvice, "linesOfSpaces"],
+  [/^Original Line: +\n.*Found: 1\b/m, () => "the line contains only spaces", laterAdvice, "linesOfSpaces"],
   [
     /Expected Number of Columns: (\d+) Found: (\d+)/,
-    ([, wanted, found]) => `the row has ${found} values instead of ${wanted}`,
-    'quote values that contain the separator; or pass mode: "permissive" to fill short rows with NULL, or "dropMalformed" to leave them out',
+    ([, wanted, found]) => `expected ${wanted} fields, got ${found}`,
+    'quote values that contain the separator; or pass mode: "permissive" to fill short rows with NULL, or "dropMalformed" to skip them',
   ],
   [
     /unterminated quote/i,
-    () => "a quote in this row has no end, or text follows it",
-    'double the quotes inside of quoted values; or pass escape: "\\\\" if a backslash stands before them, or quote: "" if quotes are part of the text',
+    () => "the row has an unterminated quote, or characters after a closing quote",
+    'double the quotes inside quoted values; or pass escape: "\\\\" if a backslash escapes them, or quote: "" if quotes are part of the values',
   ],
-  [/Invalid unicode/i, () => "the row is not UTF-8", 'pass the encoding of the file, such as encoding: "windows-1252"'],
+  [
+    /Invalid unicode/i,
+    () => "the row is not valid UTF-8",
+    'pass the encoding of the file, such as encoding: "windows-1252"',
+  ],
   [
     /Maximum line size of (\d+) bytes exceeded/i,
-    ([, bytes]) => `the row has more than ${bytes} bytes`,
+    ([, bytes]) => `the row is longer than ${bytes} bytes`,
     laterAdvice,
     "longLines",
   ],
   [
     /Malformed JSON in file .*?: (.*)/,
-    ([, reason]) => `this is no JSON: ${reason?.replace(/\.? *$/, "")}`,
-    'correct the line; or leave such lines out with mode: "dropMalformed"',
+    ([, reason]) => `invalid JSON: ${reason?.replace(/\.? *$/, "")}`,
+    'fix the line, or skip such lines with mode: "dropMalformed"',
   ],
   [
     /column "(.*?)" was read from the original file .* could not be found/,
@@ -122,7 +126,7 @@ const faults: readonly (readonly [
   ],
   [
     /"maximum_object_size" of (\d+) bytes exceeded/,
-    ([, bytes]) => `an object has more than ${bytes} bytes`,
+    ([, bytes]) => `an object is larger than ${bytes} bytes`,
     laterAdvice,
     "longLines",
   ],

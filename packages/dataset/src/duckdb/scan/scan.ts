@@ -43,7 +43,7 @@ export async function findScan(scan: ScanNode, tools: ScanTools): Promise<FoundS
   if (files.length === 0 && scan.schema === undefined) {
     throw new DatasetError(
       "not-found",
-      `there are no files in ${scan.paths.join(", ")}; declare a schema to read them as an empty frame`,
+      `no files found in ${scan.paths.join(", ")}; declare a schema to read them as an empty frame`,
     );
   }
   if (files.length === 0) return { files: [], bytes, columns: [], relationOf: () => "", isCopied: false };
@@ -69,7 +69,7 @@ async function findFormat(scan: ScanNode, files: readonly ScanFile[], tools: Sca
     case "external":
       throw new DatasetError(
         "unknown-table",
-        `this engine has no ${scan.provider ?? "catalog"}: ${scan.paths.join(", ")}`,
+        `the embedded engine does not support ${scan.provider ?? "catalog tables"}: ${scan.paths.join(", ")}`,
       );
   }
 }
@@ -150,7 +150,7 @@ function columnSql(scan: ScanNode, found: FoundScan, field: Field): string {
   const { column } = columnFor(scan, found, field);
   const cast = castSql(scan, column, field);
   if (field.nullable || (column.hasNoNull && scan.options["mode"] !== "permissive")) return cast;
-  const message = `the column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")} is declared without NULL, but contains one`;
+  const message = `column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")} is declared non-nullable, but contains NULL`;
   return `coalesce(${cast}, ${sqlError("schema-mismatch", message)})`;
 }
 
@@ -182,7 +182,7 @@ function castSql(scan: ScanNode, column: FoundColumn, field: Field): string {
     const what = thrown instanceof Error ? thrown.message.replace(/^\[[a-z-]+\] /, "") : "";
     throw new DatasetError(
       "schema-mismatch",
-      `the column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")}: ${what}`,
+      `column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")}: ${what}`,
       {
         cause: thrown,
       },

@@ -83,10 +83,7 @@ function columnSql(column: Extract<Resolved, { kind: "column" }>, scope: Express
   for (let level = 0; level < column.level; level += 1) at = at?.outer;
   const sql = at?.columns[column.index];
   if (sql === undefined)
-    throw new DatasetError(
-      "invalid-plan",
-      `the column ${column.name} does not belong to this query or to one around it`,
-    );
+    throw new DatasetError("invalid-plan", `column ${column.name} does not belong to this query or an enclosing query`);
   return sql;
 }
 
@@ -99,7 +96,8 @@ function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: Expressio
     ...(arg.kind === "literal" ? { literal: arg.value } : {}),
     ...(arg.kind === "lambda" ? { body: bodyOf(arg, scope) } : {}),
   }));
-  if (row === undefined) throw new DatasetError("unknown-function", `the engine has no function ${call.name}`);
+  if (row === undefined)
+    throw new DatasetError("unknown-function", `the embedded engine does not support the function ${call.name}`);
   const long = scope.isWide ? longDecimals(call, args) : undefined;
   if (long !== undefined) return long;
   const filter = call.filter === undefined ? "" : ` FILTER (WHERE ${compileExpression(call.filter, scope)})`;

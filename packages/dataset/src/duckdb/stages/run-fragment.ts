@@ -29,7 +29,7 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
     ({ first, partitionCount }) => partition >= first && partition < first + partitionCount,
   );
   if (branch === undefined)
-    throw new DatasetError("invalid-plan", `the stage ${context.stageName} has no task ${partition}`);
+    throw new DatasetError("invalid-plan", `stage ${context.stageName} has no task ${partition}`);
   checkVersion(program.engineVersion);
   for (const [index, signature] of program.functions.entries()) {
     const fn = context.closures[index] as (...args: unknown[]) => unknown;
@@ -76,7 +76,7 @@ function checkVersion(wanted: string): void {
   if (own === wanted) return;
   throw new DatasetError(
     "invalid-plan",
-    `the driver has DuckDB ${wanted} and this worker ${own}; install the same version of @tutti/dataset`,
+    `the driver runs DuckDB ${wanted}, but this worker runs ${own}; install the same version of @tutti/dataset`,
   );
 }
 
@@ -197,7 +197,7 @@ async function copyAside(
 ): Promise<TaskOutput> {
   const { files, path: directory } = locate(target.directory);
   if ((await files.look(directory)) === undefined) {
-    const what = `the directory ${directory} of the driver does not exist on ${hostname()}; workers write the files of frames, so they must see the same directory`;
+    const what = `the output directory ${directory} does not exist on ${hostname()}; workers write the output files, so they must share this directory with the driver`;
     throw new DatasetError("not-found", what);
   }
   const copied = await copyTo(query, { ...target, attempt: attemptName(context) }, connection);

@@ -221,7 +221,7 @@ function functionsIn(branches: readonly Branch[]): JsFunction[] {
   return Array.from(ids, (id) => {
     const made = jsFunctionOf(id);
     if (made !== undefined) return made;
-    throw new DatasetError("invalid-plan", "a JavaScript function that this plan calls does not exist in this process");
+    throw new DatasetError("invalid-plan", "a JavaScript function of the query is not registered in this process");
   });
 }
 

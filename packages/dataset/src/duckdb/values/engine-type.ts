@@ -104,6 +104,6 @@ function fromNestedType(type: DuckDBType): DataType {
       return { kind: "struct", fields };
     }
     default:
-      throw new DatasetError("unsupported-type", `a column has the type ${String(type)}, which frames do not support`);
+      throw new DatasetError("unsupported-type", `frames do not support the column type ${String(type)}`);
   }
 }

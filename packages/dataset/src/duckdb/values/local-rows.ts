@@ -38,7 +38,7 @@ export function createLocalRowsFunction(lent: ReadonlyMap<string, LocalRows>): D
     bindFunction: (bind) => {
       const rows = lent.get(String(bind.getParameter(0)));
       if (rows === undefined)
-        throw new DatasetError("invalid-plan", "the rows in memory of this query are not registered");
+        throw new DatasetError("invalid-plan", "the in-memory rows of this query are not registered");
       const indexes = String(bind.getParameter(1)).split(",").map(Number);
       const writers = indexes.map((index) => {
         const type = rows.schema[index]?.type ?? { kind: "null" };

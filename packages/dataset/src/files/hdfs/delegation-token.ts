@@ -26,9 +26,9 @@ async function readTokens(): Promise<readonly HadoopToken[]> {
     return file === undefined ? [] : parseTokens(await readFile(file));
   } catch (thrown) {
     // The cause could contain a part of a token.
-    const reason = (thrown as NodeJS.ErrnoException).code ?? "it has another form";
+    const reason = (thrown as NodeJS.ErrnoException).code ?? "invalid format";
     const where = text === undefined ? `the file in HADOOP_TOKEN_FILE_LOCATION, ${file},` : "HADOOP_TOKEN";
-    throw new DatasetError("unreadable", `${where} has no tokens of Hadoop: ${reason}`);
+    throw new DatasetError("unreadable", `${where} does not contain Hadoop delegation tokens: ${reason}`);
   }
 }
 

@@ -80,7 +80,7 @@ export function createHdfsClient({ scheme, nameNodesOf }: HdfsOptions): HdfsClie
     for (;;) {
       const answer = await openActive(host, question, `/webhdfs/v1${file}?${String(query)}`);
       if (answer !== undefined) return answer;
-      if (!(await backoff.wait())) throw new Error("none of its NameNodes is active");
+      if (!(await backoff.wait())) throw new Error("no NameNode is active");
     }
   };
   /** A delegation token tells who the user is. */
@@ -143,10 +143,10 @@ function refusalOf(name: string, { status, headers, body }: HttpAnswer, isWrite:
   let code: DatasetErrorCode = isWrite ? "write-failed" : "unreadable";
   if (status === 404) code = "not-found";
   if (exception === "FileAlreadyExistsException") code = "output-exists";
-  const what = `HDFS answered ${status} ${exception} ${message.split("\\n")[0]}`.trimEnd();
+  const what = `HDFS responded with ${status} ${exception} ${message.split("\\n")[0]}`.trimEnd();
   const isKerberos = status === 401 && /negotiate/i.test(String(headers["www-authenticate"]));
   const advice = isKerberos
-    ? "; the cluster has Kerberos, which needs a delegation token: write one with `hdfs fetchdt token-file`, and set HADOOP_TOKEN_FILE_LOCATION to that file"
+    ? "; the cluster uses Kerberos, so a delegation token is required: fetch one with `hdfs fetchdt token-file`, and set HADOOP_TOKEN_FILE_LOCATION to that file"
     : "";
   return new DatasetError(code, `${name}: ${what}${advice}`);
 }

@@ -19,10 +19,10 @@ function readHosts(): ReadonlyMap<string, string> {
     entries.map((entry) => {
       const [from = "", to = "", ...rest] = entry.split("=").map((part) => part.trim());
       if (from !== "" && rest.length === 0 && URL.canParse(`http://${to}`)) return [from.toLowerCase(), to];
-      const what = `TUTTI_HDFS_HOSTS has the entry ${entry}`;
+      const what = `TUTTI_HDFS_HOSTS has the invalid entry ${entry}`;
       throw new DatasetError(
         "invalid-argument",
-        `${what}; entries are such as datanode-1=10.0.0.7 or datanode-1:9864=gateway:19864`,
+        `${what}; entries must look like datanode-1=10.0.0.7 or datanode-1:9864=gateway:19864`,
       );
     }),
   );

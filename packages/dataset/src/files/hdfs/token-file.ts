@@ -10,7 +10,7 @@ const forms = { writable: 0, protobuf: 1 };
 
 /** Reads the tokens in a file that `hdfs fetchdt` or `hadoop dtutil` wrote. */
 export function parseTokens(file: Buffer): readonly HadoopToken[] {
-  if (file.toString("latin1", 0, magic.length) !== magic) throw new Error("the file has no tokens of Hadoop");
+  if (file.toString("latin1", 0, magic.length) !== magic) throw new Error("the file is not a Hadoop token file");
   const content = file.subarray(magic.length + 1);
   return file[magic.length] === forms.protobuf ? parseMessages(content) : parseWritables(content);
 }
@@ -43,7 +43,7 @@ interface BytesReader {
 function createBytesReader(content: Buffer): BytesReader {
   let position = 0;
   const bytes = (length: number): Buffer => {
-    if (position + length > content.length) throw new Error("a token ends early");
+    if (position + length > content.length) throw new Error("a token is truncated");
     position += length;
     return content.subarray(position - length, position);
   };
@@ -72,7 +72,7 @@ function readLength({ byte, bytes }: BytesReader): number {
   const first = byte();
   if (first < 128) return first;
   const count = 256 - 112 - first;
-  if (count < 1 || count > 4) throw new Error("a token has no valid length");
+  if (count < 1 || count > 4) throw new Error("a token has an invalid length");
   return bytes(count).readUIntBE(0, count);
 }
 

@@ -91,7 +91,7 @@ export function openConnection(origin: URL, { onIdle, onClose }: ConnectionOptio
     body?.fail(error);
   };
   socket.on("error", end).on("close", () => end(new Error("the server closed the connection")));
-  socket.on("timeout", () => socket.destroy(new Error(`no answer for ${silentMsMax} ms`)));
+  socket.on("timeout", () => socket.destroy(new Error(`no response for ${silentMsMax} ms`)));
 
   const connection: DownloadConnection = {
     get: (url, headers) =>
@@ -106,7 +106,7 @@ export function openConnection(origin: URL, { onIdle, onClose }: ConnectionOptio
 }
 
 function surplus(): Error {
-  return new Error("the server sent more than its answer");
+  return new Error("the server sent data after the end of its response");
 }
 
 function openSocket({ protocol, hostname, port }: URL, onread: OnReadOpts) {

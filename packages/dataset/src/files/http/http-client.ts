@@ -128,7 +128,7 @@ function openRequest(url: URL, { method, headers, isOnce }: Omit<Sent, "body">) 
   const isSecure = protocol === "https:";
   const sendBy = isSecure ? httpsRequest : httpRequest;
   const request = sendBy(url, { method, headers, agent: isOnce ? false : agents[isSecure ? "https:" : "http:"] });
-  request.setTimeout(silentMsMax, () => request.destroy(new Error(`no answer for ${silentMsMax} ms`)));
+  request.setTimeout(silentMsMax, () => request.destroy(new Error(`no response for ${silentMsMax} ms`)));
   const response = new Promise<IncomingMessage>((resolve, reject) => {
     request.on("response", resolve).on("error", reject);
   });

@@ -9,7 +9,7 @@ import { namingFailures, unreachable } from "../unreachable.ts";
 export function httpFiles(scheme: "http" | "https"): FileAccess {
   const urlOf = (name: string): string => `${scheme}:/${name}`;
   const readOnly = (name: string): never => {
-    throw new DatasetError("write-failed", `${urlOf(name)} cannot be written; web servers only offer files to read`);
+    throw new DatasetError("write-failed", `${urlOf(name)} cannot be written; HTTP locations are read-only`);
   };
   return {
     async look(name) {
@@ -22,14 +22,14 @@ export function httpFiles(scheme: "http" | "https"): FileAccess {
       if (status !== 200) throw refused(urlOf(name), status);
       const bytes = Number(headers["content-length"]);
       if (headers["content-length"] === undefined || !Number.isSafeInteger(bytes))
-        throw new DatasetError("unreadable", `${urlOf(name)} has no stated length; download the file first`);
+        throw new DatasetError("unreadable", `${urlOf(name)} has no Content-Length; download the file first`);
       return { kind: "file", bytes, modifiedMs: Date.parse(headers["last-modified"] ?? "") || 0 };
     },
     async list(directory) {
-      throw new DatasetError("unreadable", `${urlOf(directory)} cannot be listed; name its files one by one`);
+      throw new DatasetError("unreadable", `${urlOf(directory)} cannot be listed over HTTP; pass the URL of each file`);
     },
     match(directory, pattern) {
-      const what = `${urlOf(path.posix.join(directory, pattern))} does not exist, and web servers have no globs`;
+      const what = `${urlOf(path.posix.join(directory, pattern))} does not exist, and globs are not supported over HTTP`;
       throw new DatasetError("not-found", what);
     },
     openRead: async (name) =>
@@ -49,6 +49,9 @@ export function httpFiles(scheme: "http" | "https"): FileAccess {
 }
 
 function refused(url: string, status: number): DatasetError {
-  const why = status === 401 || status === 403 ? "; it needs other credentials" : "";
-  return new DatasetError(status === 404 ? "not-found" : "unreadable", `${url}: the server answered ${status}${why}`);
+  const why = status === 401 || status === 403 ? "; check the credentials" : "";
+  return new DatasetError(
+    status === 404 ? "not-found" : "unreadable",
+    `${url}: the server responded with ${status}${why}`,
+  );
 }

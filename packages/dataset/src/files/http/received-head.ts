@@ -44,7 +44,7 @@ export function createReceivedHead(): ReceivedHead {
 function parseHead(text: string): Omit<Head, "rest"> {
   const [first = "", ...lines] = text.split("\r\n");
   const [, version, status] = /^HTTP\/1\.([01]) (\d{3})/.exec(first) ?? [];
-  if (status === undefined) throw new Error("the server did not answer in HTTP/1.1");
+  if (status === undefined) throw new Error("the response is not valid HTTP/1.1");
   const headers = Object.fromEntries(
     lines.map((line) => {
       const colon = line.indexOf(":");

@@ -32,7 +32,10 @@ export async function findAwsSettings(profile: string | undefined): Promise<AwsS
   const env = readEnvironment();
   const stored = await readProfile(profile ?? env["AWS_PROFILE"] ?? "default");
   if (profile !== undefined && stored.size === 0) {
-    throw new DatasetError("invalid-argument", `there is no profile ${profile} in ~/.aws/config or ~/.aws/credentials`);
+    throw new DatasetError(
+      "invalid-argument",
+      `profile ${profile} does not exist in ~/.aws/config or ~/.aws/credentials`,
+    );
   }
   const fromEnvironment = {
     region: env["AWS_REGION"] ?? env["AWS_DEFAULT_REGION"],
@@ -92,7 +95,7 @@ async function askProviders(profile: string | undefined): Promise<AwsCredentials
   if (found === undefined) {
     throw new DatasetError(
       "unreadable",
-      `there are no credentials for S3; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws/credentials; for roles and single sign-on, install ${library}`,
+      `no S3 credentials found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws/credentials; for roles and single sign-on, install ${library}`,
     );
   }
   try {

@@ -23,7 +23,7 @@ export function commitByCopy(files: ObjectStore): OutputCommitter {
   return {
     async prepare(output, mode) {
       if (parseS3Name(output).key === "") {
-        throw new DatasetError("invalid-argument", `s3:/${output} is a bucket; name a directory in it`);
+        throw new DatasetError("invalid-argument", `s3:/${output} is a bucket; write to a directory in it`);
       }
       const found = await findClaim(output);
       if (found?.isStale === true) await (await claimSettled(files, output))?.release();
@@ -168,13 +168,13 @@ function withUniqueName(): (name: string) => string {
 }
 
 function outputExists(output: string): DatasetError {
-  return new DatasetError("output-exists", `s3:/${output} exists already; remove it or choose another name`);
+  return new DatasetError("output-exists", `s3:/${output} already exists; remove it or choose another name`);
 }
 
 function isPublished(output: string, staleAt: Date): DatasetError {
-  const until = `in the latter case write it again after ${staleAt.toISOString()}, or remove s3:/${claimOf(output)}`;
+  const until = `if it failed, write the output again after ${staleAt.toISOString()}, or remove s3:/${claimOf(output)}`;
   return new DatasetError(
     "output-exists",
-    `another job publishes s3:/${output} now, or ended in the middle of it; ${until}`,
+    `another job is committing s3:/${output}, or failed during its commit; ${until}`,
   );
 }

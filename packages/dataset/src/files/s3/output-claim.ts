@@ -142,6 +142,6 @@ function parseState(text: string): OutputState | undefined {
 }
 
 function lost(output: string): DatasetError {
-  const why = "this process could not renew its claim on the output in time";
+  const why = "this process could not renew its lease on the output in time";
   return new DatasetError("write-failed", `s3:/${output} was not written, because ${why}; write it again`);
 }

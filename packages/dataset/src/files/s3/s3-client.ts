@@ -159,6 +159,6 @@ export function s3Failure(name: string, { status, body }: HttpAnswer, isWrite: b
   if (status === 412) code = "output-exists";
   const { profile } = parseS3Name(name);
   const who = profile === undefined ? "" : ` of the profile ${profile}`;
-  const advice = status === 403 && reason === "" ? `; the credentials${who} do not allow it` : "";
-  return new DatasetError(code, `s3:/${name}: the store answered ${status} ${reason}`.trimEnd() + advice);
+  const advice = status === 403 && reason === "" ? `; access is denied for the credentials${who}` : "";
+  return new DatasetError(code, `s3:/${name}: the store responded with ${status} ${reason}`.trimEnd() + advice);
 }

@@ -111,9 +111,9 @@ async function listClaimed(directory: string, entries: readonly FileEntry[]): Pr
   if (state?.isWhole === true && !state.surplus.some((name) => name.includes("/"))) {
     return entries.filter(({ name }) => !isClaim(name) && !state.surplus.includes(name));
   }
-  const what = `s3:/${directory} is being published, or its writer ended in the middle of it`;
-  const repair = `write it again after ${staleAt.toISOString()}, which removes what is left, or remove the directory`;
-  throw new DatasetError("unreadable", `${what}; in the latter case ${repair}`);
+  const what = `s3:/${directory} is being committed, or its writer failed during the commit`;
+  const repair = `write it again after ${staleAt.toISOString()}, which removes the leftover files, or remove the directory`;
+  throw new DatasetError("unreadable", `${what}; if it failed, ${repair}`);
 }
 
 async function ask(name: string, request: S3Request): Promise<HttpAnswer> {

@@ -37,7 +37,7 @@ export async function assumeRole({ role, tokenFile, session, endpoint }: WebIden
     const reason = [textIn(text, "Code"), textIn(text, "Message")].filter(Boolean).join(": ");
     throw new DatasetError(
       "unreadable",
-      `${what} were refused: ${endpoint} answered ${answer.status} ${reason}`.trimEnd(),
+      `the request for ${what} was rejected: ${endpoint} responded with ${answer.status} ${reason}`.trimEnd(),
     );
   }
   return {

@@ -12,10 +12,12 @@ export function serversIn(servers: unknown): readonly string[] {
   // A name or an address, in brackets if it has colons, and a port.
   if (brokers.length > 0 && brokers.every((one) => /^(\[[^\]\s]+\]|[^\s/:@]+)(:\d+)?$/.test(one))) return brokers;
   // Text before an @ can be a password.
-  const given = !String(servers).includes("@") ? `it is ${shorten(servers)}` : "names and passwords belong to sasl";
+  const given = !String(servers).includes("@")
+    ? `, got ${shorten(servers)}`
+    : "; pass the username and password in sasl";
   throw new DatasetError(
     "invalid-argument",
-    `the option servers must have addresses such as "kafka-1:9092,kafka-2:9092"; ${given}`,
+    `servers must be a list of addresses such as "kafka-1:9092,kafka-2:9092"${given}`,
   );
 }
 
@@ -35,13 +37,13 @@ export function checkSignOn(sasl: KafkaOptions["sasl"]): void {
   if (names === undefined) {
     throw new DatasetError(
       "invalid-argument",
-      `the option sasl has the mechanism ${shorten(sasl.mechanism)}; it must be one of ${Object.keys(needs).join(", ")}`,
+      `sasl.mechanism must be one of ${Object.keys(needs).join(", ")}, got ${shorten(sasl.mechanism)}`,
     );
   }
   const missing = names.find((name) => !["string", "function"].includes(typeof given[name]));
   if (missing !== undefined)
     throw new DatasetError(
       "invalid-argument",
-      `the option sasl needs a ${missing}: a text, or a function that returns it`,
+      `sasl.${missing} must be a string or a function that returns one, got ${typeof given[missing]}`,
     );
 }

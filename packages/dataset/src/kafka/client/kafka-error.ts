@@ -40,7 +40,7 @@ export function explainKafkaError(thrown: unknown, what: string): DatasetError {
   if (thrown instanceof DatasetError) return thrown;
   const failures = failuresIn(thrown);
   const unknownTopic = failures.map(({ message }) => /^Unknown topic (.+)\.$/.exec(message)?.[1]).find(Boolean);
-  if (unknownTopic !== undefined) return failed("not-found", what, `there is no topic ${unknownTopic}`);
+  if (unknownTopic !== undefined) return failed("not-found", what, `topic ${unknownTopic} does not exist`);
   for (const { apiId = "", code = "", message } of failures) {
     const known = codes[apiId] ?? codes[code];
     if (known !== undefined) return failed(known, what, message);

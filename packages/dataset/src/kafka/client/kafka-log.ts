@@ -37,7 +37,7 @@ export function kafkaLog({ servers, sasl, tls }: KafkaAddress): TopicLog {
       } catch (thrown) {
         // Another query was faster.
         if (!isAnswer(thrown, "TOPIC_ALREADY_EXISTS"))
-          throw explainKafkaError(thrown, `creating the topic ${topic} at ${parts.servers}`);
+          throw explainKafkaError(thrown, `creating topic ${topic} at ${parts.servers}`);
       } finally {
         await admin.close();
       }

@@ -48,7 +48,7 @@ export class KafkaWriter implements RecordWriter {
     try {
       await this.#begin();
     } catch (thrown) {
-      throw explainKafkaError(thrown, `opening the transactions of ${this.#parts.id} at ${this.#parts.servers}`);
+      throw explainKafkaError(thrown, `initializing transactions for ${this.#parts.id} at ${this.#parts.servers}`);
     }
   }
 
@@ -93,8 +93,12 @@ export class KafkaWriter implements RecordWriter {
         await this.#begin();
       } catch (thrown) {
         const isReplaced = isAnswer(thrown, "PRODUCER_FENCED") || isAnswer(thrown, "INVALID_PRODUCER_EPOCH");
-        if (!isReplaced) throw explainKafkaError(thrown, `continuing as ${this.#parts.id} at ${this.#parts.servers}`);
-        throw new DatasetError("output-exists", `another process writes as ${this.#parts.id}, so this one has stopped`);
+        if (!isReplaced)
+          throw explainKafkaError(thrown, `resuming the producer ${this.#parts.id} at ${this.#parts.servers}`);
+        throw new DatasetError(
+          "output-exists",
+          `this producer was fenced, because another process uses the transactional id ${this.#parts.id}`,
+        );
       }
     });
     this.#isLost = false;
@@ -138,7 +142,7 @@ export class KafkaWriter implements RecordWriter {
       if (partition === undefined || (Number.isInteger(partition) && partition >= 0 && partition < count)) continue;
       throw new DatasetError(
         "invalid-value",
-        `a row has the partition ${partition}, but ${topic} has ${count} partitions; remove the column, or correct it`,
+        `partition must be from 0 to ${count - 1} for topic ${topic}, got ${partition}; fix or remove the column`,
       );
     }
   }

@@ -9,14 +9,18 @@ export async function loadClient(nodeVersion: string = process.versions.node): P
   if (!isSupported) {
     throw new DatasetError(
       "invalid-argument",
-      `the client of Kafka needs Node.js 22.22, 24.6 or newer, and this process runs ${nodeVersion}: update Node.js`,
+      `the Kafka client requires Node.js 22.22, 24.6 or newer, got ${nodeVersion}; update Node.js`,
     );
   }
   try {
     return await import("@platformatic/kafka");
   } catch (cause) {
-    throw new DatasetError("invalid-argument", "topics of Kafka need its client: npm install @platformatic/kafka", {
-      cause,
-    });
+    throw new DatasetError(
+      "invalid-argument",
+      "the Kafka client is not installed; run npm install @platformatic/kafka",
+      {
+        cause,
+      },
+    );
   }
 }
