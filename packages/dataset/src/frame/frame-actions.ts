@@ -15,7 +15,7 @@ import type { FrameSession } from "./frame-host.ts";
 import type { FrameSource } from "./frame-source.ts";
 import { registerFrame } from "./frame-plan.ts";
 import { jsonText } from "./rows/json-rows.ts";
-import { signalOf } from "./query-signal.ts";
+import { signalOf, untilAborted } from "./query-signal.ts";
 import type { Struct } from "./schema.ts";
 import { shorten } from "../base/shorten.ts";
 import {
@@ -45,8 +45,8 @@ export abstract class FrameActions {
   protected abstract derive(shape: PlanShape): FrameActions;
 
   async schema(options?: QueryOptions): Promise<Schema> {
-    checkQueryOptions("schema", options);
-    return (await this.session.analyze(this.plan)).schema;
+    const signal = signalOf(checkQueryOptions("schema", options));
+    return (await untilAborted(() => this.session.analyze(this.plan, signal), signal)).schema;
   }
 
   async printSchema(): Promise<string> {
@@ -235,7 +235,7 @@ export abstract class FrameActions {
     const options = checkQueryOptions("toLocal", given);
     if (typeof context?.createDataFrame !== "function")
       throw new DatasetError("invalid-argument", `toLocal: expected a context, got ${shorten(context)}`);
-    const struct = { schema: await this.schema() } as Struct<AnyRow>;
+    const struct = { schema: await this.schema(options) } as Struct<AnyRow>;
     return context.createDataFrame(await this.collect(options), struct);
   }
 

@@ -31,6 +31,7 @@ const server: Server = createServer((request, response) => {
   const url = request.url ?? "";
   const file = tables.get(url);
   if (file !== undefined) return sendTable(file, request, response);
+  if (url === "/silent.csv") return undefined;
   if (url === "/moved.txt") return response.writeHead(302, { location: "/ranges.txt" }).end();
   if (url !== "/ranges.txt" && url !== "/whole.txt") return response.writeHead(404).end("nothing here");
   if (request.method === "HEAD") return response.writeHead(200, { "content-length": content.length }).end();
@@ -82,4 +83,10 @@ test("a compressed table is transferred once, after a look at its first rows", a
 
 test("a compressed table on a web server that ends early is an error", async () => {
   await expect(tutti.read.csv(`${address}/cut.csv.gz`).count()).rejects.toMatchObject({ code: "unreadable" });
+});
+
+test("schema() stops at its timeout or signal while a server does not respond", async () => {
+  const frame = tutti.read.csv(`${address}/silent.csv`);
+  await expect(frame.schema({ timeoutMs: 20 })).rejects.toMatchObject({ code: "timeout" });
+  await expect(frame.schema({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: "canceled" });
 });
