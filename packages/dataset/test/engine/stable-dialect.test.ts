@@ -10,6 +10,12 @@ test.each([
   ["select 5 % 0 as a, 5 // 0 as b, 7 // 2 as c", { a: null, b: null, c: 3 }],
   ["select 'abc' ~ 'b' as a, 'abc' ~ 'a.c' as b, 'abc' !~ 'b' as c", { a: false, b: true, c: true }],
   ["select 1 as v order by true, false desc", { v: 1 }],
+  ["select avg(try(sqrt(x))) as a, count(try(ln(x))) as b from (values (0), (4), (-1)) t(x)", { a: 1, b: 1n }],
+  [
+    "select sqrt(4), log(100), log(2, 8), acos('nan'::double) as n",
+    { "sqrt(4)": 2, "log(100)": 2, "log(2, 8)": 3, n: Number.NaN },
+  ],
+  ["select round_even(2.5, 0) as a, roundbankers(25, -1) as b, 1 / 0 as c", { a: 2, b: 20, c: Infinity }],
   ["from range(1) t", { range: 0n }],
   ["select t from RANGE(1) as t", { t: { range: 0n } }],
   [
@@ -31,6 +37,14 @@ test("a table function keeps its column's name between frames and values", async
   const query = tutti.sql`select * from ${frame}, range(${1}) a, generate_series(${2}, ${2}) b`;
   expect(await query.collect()).toEqual([{ word: "ä", range: 0n, generate_series: 2n }]);
 });
+
+test.each(["sqrt(-1)", "ln(0)", "log(-1)", "log(1, 5)", "log2(0)", "gamma(0)", "cot(0)", "sin(inf)"])(
+  "%s is an error",
+  async (call) => {
+    const query = tutti.sql(`select ${call.replace("inf", "'inf'::double")} as v`, {});
+    await expect(query.collect()).rejects.toThrow(/^\[overflow\] \w+ is undefined for [\w ,]+$/);
+  },
+);
 
 test("an untyped NULL is an integer", async () => {
   expect(await tutti.sql`select null as v`.schema()).toMatchObject([{ type: { kind: "int" } }]);

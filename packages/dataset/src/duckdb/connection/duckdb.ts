@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { isMainThread } from "node:worker_threads";
 import type { DuckDBInstance, DuckDBScalarFunction } from "@duckdb/node-api";
 import { nativeMemoryBytes, runNative } from "@tutti/runtime";
+import { stableMathMacros } from "../functions/stable-math.ts";
 import { engineDirectory } from "../../files/fragment-directory.ts";
 import { builtInsOf, createBuiltIn } from "../functions/built-in-functions.ts";
 import { dialectSettings } from "./stable-dialect.ts";
@@ -43,7 +44,7 @@ async function openEngine(): Promise<Engine> {
   // Registered before any stream is open, because a registration during a stream is lost.
   const connection = await instance.connect();
   try {
-    for (const macro of macros) await connection.run(macro);
+    await connection.run([...macros, ...stableMathMacros].join(";\n"));
     connection.registerTableFunction(createLocalRowsFunction(local));
   } finally {
     connection.closeSync();

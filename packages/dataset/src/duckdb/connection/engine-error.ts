@@ -8,7 +8,8 @@ export function fromEngine(thrown: unknown): DatasetError {
   if (isStackOverflow(thrown)) return frameTooDeep(thrown);
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   if (/Max expression depth limit of \d+ exceeded/.test(message)) return frameTooDeep(thrown);
-  const guarded = /tutti:([a-z-]+):([\s\S]*)$/.exec(message);
+  // The text of a guard ends at `:tutti` if the engine quotes it within a message of its own.
+  const guarded = /tutti:([a-z-]+):([\s\S]*?)(?::tutti'|$)/.exec(message);
   if (guarded !== null) {
     const bad = badValueError(guarded[2] ?? "", thrown);
     if (bad !== undefined) return bad;

@@ -199,6 +199,6 @@ function skewness([given]: readonly SqlArgument[], _: DataType, over: string): s
   const isFinite = `isfinite(${given?.sql})`;
   const arg = { sql: `CASE WHEN ${isFinite} THEN ${given?.sql} END` };
   const n = `(count(${arg.sql})${over})`;
-  const sample = `(skewness(${arg.sql})${over}) * (${n} - 2) / sqrt(${n} * (${n} - 1))`;
+  const sample = `(skewness(${arg.sql})${over}) * (${n} - 2) / system.main.sqrt(${n} * (${n} - 1))`;
   return `CASE WHEN bool_or(NOT ${isFinite})${over} THEN 'NaN'::DOUBLE WHEN ${n} = 0 THEN NULL WHEN ${n} = 1 OR stddev_pop(${arg.sql})${over} = 0 THEN NULL WHEN ${n} = 2 THEN 0.0::DOUBLE ELSE ${sample} END`;
 }

@@ -55,7 +55,7 @@ const round =
     const isWhole = digits === undefined || (typeof digits.literal === "number" && digits.literal >= 0);
     if (halfEven && isWhole && value !== undefined && !isIntegral(value.type))
       return `(${roundHalfEven(value, places)})::${sqlType(type)}`;
-    const name = halfEven ? "round_even" : "round";
+    const name = halfEven ? "system.main.round_even" : "round";
     if (value?.type.kind === "double" || value?.type.kind === "float") {
       // Rounds the decimal text of a double, as Spark does: 2.675 is not 2.67499….
       return `CASE WHEN isfinite(${value.sql}) AND abs(${value.sql}) < 1e15 AND ${places} BETWEEN 0 AND 15 THEN ${name}(CAST(${value.sql}::VARCHAR AS DECIMAL(38,18)), ${places})::${sqlType(type)} ELSE round(${value.sql}, ${places})::${sqlType(type)} END`;
@@ -104,40 +104,46 @@ const toWhole =
     return `CASE WHEN isnan(${value.sql}) THEN 0 WHEN ${whole} >= 9223372036854775807 THEN 9223372036854775807 WHEN ${whole} <= -9223372036854775808 THEN CAST('-9223372036854775808' AS BIGINT) ELSE CAST(${whole} AS BIGINT) END`;
   };
 
+/** `system.main.` reaches the engine's own function where a macro for SQL text has the same name. */
 export const mathFunctions: readonly FunctionRow[] = [
   defineFunction("abs", ["numeric", "first", "abs($1)"]),
-  double("acos", "CASE WHEN abs($1) > 1 THEN 'NaN'::DOUBLE ELSE acos($1) END"),
-  double("asin", "CASE WHEN abs($1) > 1 THEN 'NaN'::DOUBLE ELSE asin($1) END"),
+  double("acos", "CASE WHEN abs($1) > 1 THEN 'NaN'::DOUBLE ELSE system.main.acos($1) END"),
+  double("asin", "CASE WHEN abs($1) > 1 THEN 'NaN'::DOUBLE ELSE system.main.asin($1) END"),
   double("acosh", "CASE WHEN $1 < 1 THEN 'NaN'::DOUBLE ELSE acosh($1) END"),
   double(
     "atanh",
-    "CASE WHEN abs($1) > 1 THEN 'NaN'::DOUBLE WHEN abs($1) = 1 THEN sign($1) * 'inf'::DOUBLE ELSE atanh($1) END",
+    "CASE WHEN abs($1) > 1 THEN 'NaN'::DOUBLE WHEN abs($1) = 1 THEN sign($1) * 'inf'::DOUBLE ELSE system.main.atanh($1) END",
   ),
   ...plain.map((name) => double(name, `${name}($1)`)),
   ...["cos", "sin", "tan"].map((name) =>
-    double(name, `CASE WHEN isfinite($1) THEN ${name}($1) WHEN $1 IS NULL THEN NULL ELSE 'NaN'::DOUBLE END`),
+    double(
+      name,
+      `CASE WHEN isfinite($1) THEN system.main.${name}($1) WHEN $1 IS NULL THEN NULL ELSE 'NaN'::DOUBLE END`,
+    ),
   ),
   // The engine's result is wrong in the last digit (3.0000000000000004 for 27). A step of Newton's method corrects it.
   double(
     "cbrt",
     "CASE WHEN $1 = 0 OR NOT isfinite($1) THEN cbrt($1) ELSE cbrt($1) - (cbrt($1) ** 3 - $1) / (3 * cbrt($1) ** 2) END",
   ),
-  double("cot", "CASE WHEN $1 = 0 THEN 'inf'::DOUBLE ELSE 1 / tan($1) END"),
-  double("csc", "CASE WHEN $1 = 0 THEN 'inf'::DOUBLE ELSE 1 / sin($1) END"),
-  double("sec", "(1 / cos($1))"),
+  double("cot", "CASE WHEN $1 = 0 THEN 'inf'::DOUBLE ELSE 1 / system.main.tan($1) END"),
+  double("csc", "CASE WHEN $1 = 0 THEN 'inf'::DOUBLE ELSE 1 / system.main.sin($1) END"),
+  double("sec", "(1 / system.main.cos($1))"),
   double("exp", "exp($1)"),
   double("expm1", "CASE WHEN abs($1) < 1e-5 THEN $1 + $1 * $1 / 2 ELSE exp($1) - 1 END"),
-  double("sqrt", "CASE WHEN $1 < 0 THEN 'NaN'::DOUBLE ELSE sqrt($1) END"),
+  double("sqrt", "CASE WHEN $1 < 0 THEN 'NaN'::DOUBLE ELSE system.main.sqrt($1) END"),
   // Logarithms of 0 and of negative numbers are NULL.
   ...["ln", "log10", "log2"].map((name) =>
-    defineFunction(name, ["double", doubleType, `CASE WHEN $1 > 0 THEN ${name}($1) END`], { nulls: "always" }),
+    defineFunction(name, ["double", doubleType, `CASE WHEN $1 > 0 THEN system.main.${name}($1) END`], {
+      nulls: "always",
+    }),
   ),
   defineFunction(
     "log1p",
     [
       "double",
       doubleType,
-      "CASE WHEN $1 > -1 THEN CASE WHEN abs($1) < 1e-5 THEN $1 - $1 * $1 / 2 ELSE ln(1 + $1) END END",
+      "CASE WHEN $1 > -1 THEN CASE WHEN abs($1) < 1e-5 THEN $1 - $1 * $1 / 2 ELSE system.main.ln(1 + $1) END END",
     ],
     { nulls: "always" },
   ),
@@ -148,16 +154,16 @@ export const mathFunctions: readonly FunctionRow[] = [
       doubleType,
       ([a, b]) =>
         b === undefined
-          ? `CASE WHEN ${a?.sql} > 0 THEN ln(${a?.sql}) END`
-          : `CASE WHEN ${a?.sql} > 0 AND ${b.sql} > 0 THEN ln(${b.sql}) / ln(${a?.sql}) END`,
+          ? `CASE WHEN ${a?.sql} > 0 THEN system.main.ln(${a?.sql}) END`
+          : `CASE WHEN ${a?.sql} > 0 AND ${b.sql} > 0 THEN system.main.ln(${b.sql}) / system.main.ln(${a?.sql}) END`,
     ],
     { nulls: "always" },
   ),
   defineFunction("pow", ["double double", doubleType, "pow($1, $2)"]),
   defineFunction("power", ["double double", doubleType, "pow($1, $2)"]),
   defineFunction("atan2", ["double double", doubleType, "atan2($1, $2)"]),
-  defineFunction("hypot", ["double double", doubleType, "sqrt($1 * $1 + $2 * $2)"]),
-  double("rint", "round_even($1, 0)"),
+  defineFunction("hypot", ["double double", doubleType, "system.main.sqrt($1 * $1 + $2 * $2)"]),
+  double("rint", "system.main.round_even($1, 0)"),
   defineFunction("round", ["numeric int?", roundType, round(false)]),
   defineFunction("bround", ["numeric int?", roundType, round(true)]),
   defineFunction("ceil", ["numeric int?", wholeType, toWhole("ceil")]),
@@ -210,9 +216,13 @@ export const mathFunctions: readonly FunctionRow[] = [
     ],
     { nulls: "never" },
   ),
-  defineFunction("randn", ["", doubleType, "(sqrt(-2 * ln(1 - random())) * cos(2 * pi() * random()))"], {
-    nulls: "never",
-  }),
+  defineFunction(
+    "randn",
+    ["", doubleType, "(system.main.sqrt(-2 * system.main.ln(1 - random())) * system.main.cos(2 * pi() * random()))"],
+    {
+      nulls: "never",
+    },
+  ),
   defineFunction("monotonically_increasing_id", ["", longType, "(row_number() OVER () - 1)::BIGINT"], {
     nulls: "never",
   }),

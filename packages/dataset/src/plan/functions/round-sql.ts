@@ -8,7 +8,7 @@ export function roundHalfEven(value: SqlArgument, digits: string): string {
   if (value.type.kind === "decimal") return evenDecimal(`(${value.sql})`, digits);
   // For a constant, the engine computes the inner condition even if the outer one is false.
   const exact = evenDecimal(`TRY_CAST((${value.sql})::VARCHAR AS DECIMAL(38,18))`, digits);
-  return `CASE WHEN isfinite(${value.sql}) AND abs(${value.sql}) < 1e15 AND ${digits} BETWEEN 0 AND 15 THEN ${exact}::DOUBLE ELSE round_even((${value.sql})::DOUBLE, ${digits}) END`;
+  return `CASE WHEN isfinite(${value.sql}) AND abs(${value.sql}) < 1e15 AND ${digits} BETWEEN 0 AND 15 THEN ${exact}::DOUBLE ELSE system.main.round_even((${value.sql})::DOUBLE, ${digits}) END`;
 }
 
 /** Doubles of up to 15 digits are exact enough to see that a digit is odd. */
