@@ -48,6 +48,7 @@ export type {
   JsonReadOptions,
   MalformedMode,
   ParquetReadOptions,
+  FileReadOptions,
   TextReadOptions,
 } from "./frame/frame-reader.ts";
 export type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame/frame-writer.ts";

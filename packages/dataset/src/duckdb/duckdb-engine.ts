@@ -17,7 +17,7 @@ import type { FrameEngineOptions } from "./stages/engine-options.ts";
 import { fromEngineType } from "./values/engine-type.ts";
 import { fileFormOf } from "./write/file-form.ts";
 import { followProgress } from "./connection/follow-progress.ts";
-import { findScan, scanSql, scanVersion, schemaOfScan } from "./scan/scan.ts";
+import { filesOfScan, findScan, scanSql, scanVersion, schemaOfScan } from "./scan/scan.ts";
 import type { FoundScan } from "./scan/scan-format.ts";
 import { createTextCopies } from "./scan/text-copies.ts";
 import type { Compile, CompileOptions, EngineHost } from "./stages/engine-host.ts";
@@ -75,10 +75,11 @@ export function createFrameEngine({
 
   const find = async (scan: ScanNode, connection: EngineConnection): Promise<FoundScan> => {
     const key = JSON.stringify([scan.format, scan.paths, scan.options, scan.schema]);
-    const version = await scanVersion(scan);
+    const files = await filesOfScan(scan);
+    const version = scanVersion(files);
     const known = scans.get(key);
     if (known?.version === version) return known.found;
-    const found = await findScan(scan, { engine: connection, copies, remoteCopies });
+    const found = await findScan(scan, files, { engine: connection, copies, remoteCopies });
     if (scans.size >= scansMax) scans.clear();
     scans.set(key, { version, found });
     return found;

@@ -8,8 +8,11 @@ export interface FileAccess {
   look(name: string): Promise<FileStatus | undefined>;
   /** Returns the direct entries of a directory, in no order. */
   list(directory: string): Promise<readonly FileEntry[]>;
-  /** Returns the names below a directory that match a glob, relative to the directory and in no order. */
-  match(directory: string, pattern: string): AsyncIterable<string>;
+  /**
+   * Returns the names below a directory that match a glob, relative to the directory and in no order.
+   * A store without globs of its own lists the directories with `lister`.
+   */
+  match(directory: string, pattern: string, lister: Pick<FileAccess, "list">): AsyncIterable<string>;
   openRead(name: string): Promise<FileReader>;
   /** Replaces a file of this name. */
   openWrite(name: string): Promise<FileWriter>;

@@ -1,67 +1,127 @@
 import path from "node:path";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { FileAccess, FileEntry } from "./file-access.ts";
-import { locate } from "./location.ts";
+import type { FileAccess, FileEntry, FileStatus } from "./file-access.ts";
+import { findTableAbove } from "./find-table.ts";
+import { locate, type Location } from "./location.ts";
+import type { PartitionValue } from "./paths/partition-name.ts";
+import { partitionOf, selectFiles, type Selection, type SelectOptions } from "./paths/select-files.ts";
+import { sinkLogName } from "./paths/sink-log.ts";
+import { isTableData } from "./paths/table-format.ts";
+import { withListing } from "./with-listing.ts";
 
-/** A file to read, with its size and time when it was found. */
-export interface FoundFile {
+/** A file to read, with its status when it was found. */
+export interface FoundFile extends Omit<FileStatus, "kind"> {
   /** With the scheme of the path that was searched. */
   readonly path: string;
-  /** The directory that the caller named. `name=value` directories below it are columns. */
-  readonly directory: string;
-  readonly bytes: number;
-  readonly modifiedMs: number;
+  /** The values of the `name=value` directories below the path that was searched. */
+  readonly partition: readonly PartitionValue[];
 }
+
+export type FindOptions = Partial<Pick<SelectOptions, "isRecursive" | "isRaw">>;
 
 /**
- * Finds the files of a path: a single file, the files of a directory, or the matches of a glob, ordered by name. A name that exists is
- * that name, whatever characters it has. Skips hidden files in directories and globs, as Spark does. Their names begin with `.` or
- * `_`, such as `_SUCCESS`.
+ * Finds the files of a path: a single file, a directory or a glob. A name that exists is that name, whatever characters it has.
+ * {@link selectFiles} has the rules. Warns if visible files or directories are not read.
  */
-export async function findFiles(pattern: string): Promise<readonly FoundFile[]> {
-  const { files, path: name, nameOf } = locate(pattern);
-  const named = await files.look(name);
-  if (named?.kind === "file") return [{ ...named, path: pattern, directory: nameOf(path.dirname(name)) }];
-  const { directory, entries } =
-    named?.kind === "directory" ? await entriesOf(files, name) : await matchesOf(files, name);
-  const found: FoundFile[] = [];
-  const shown = entries.filter((one) => !isHidden(path.basename(one.name)));
-  for (const one of shown.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    const status = one.status ?? (await files.look(one.name));
-    if (status?.kind === "file") found.push({ ...status, path: nameOf(one.name), directory: nameOf(directory) });
-  }
-  if (found.length > 0) return found;
-  if (named?.kind === "directory") return [];
-  throw new DatasetError("not-found", `${pattern} does not exist, and matches no files`);
+export async function findFiles(pattern: string, options: FindOptions = {}): Promise<readonly FoundFile[]> {
+  const { files, skipped } = await search(pattern, options);
+  warnOfSkipped(pattern, skipped);
+  return files;
 }
 
-/** Finds the files for an RDD. Refuses a directory that has only directories, because its files are not read. */
+/** Finds the files for an RDD. Rejects a directory that has only plain directories, because their files are not read. */
 export async function findDirectFiles(pattern: string): Promise<readonly FoundFile[]> {
-  const found = await findFiles(pattern);
-  if (found.length > 0) return found;
-  const { files, path: name } = locate(pattern);
-  const inner = (await files.list(name)).find((entry) => entry.kind === "directory" && !isHidden(entry.name));
-  if (inner === undefined) return [];
-  throw new DatasetError(
-    "not-found",
-    `${pattern} contains only directories, such as ${inner.name}; use a glob such as ${path.join(name, "*", "*")}, or read a frame`,
+  const { files, skipped } = await search(pattern, {});
+  const [inner] = skipped;
+  if (files.length === 0 && inner !== undefined) {
+    const remedy = `use a glob such as ${inner.slice(0, -path.basename(inner).length)}${path.join("*", "*")}, or read a frame`;
+    throw new DatasetError(
+      "not-found",
+      `${pattern} contains only directories, such as ${path.basename(inner)}; ${remedy}`,
+    );
+  }
+  warnOfSkipped(pattern, skipped);
+  return files;
+}
+
+/** Returns a file that was named by itself, with the partition values of its directories below `directory`. */
+export function below(directory: string, file: FoundFile): FoundFile {
+  const name = path.relative(locate(directory).path, locate(file.path).path);
+  return { ...file, partition: partitionOf(withSlashes(name)) };
+}
+
+function warnOfSkipped(pattern: string, [first]: readonly string[]): void {
+  if (first === undefined) return;
+  warnOnce(
+    `${pattern}: subdirectories that are not partitions (name=value) are not read, such as ${first}; to read one, pass its path`,
   );
 }
 
-interface Matches {
-  readonly directory: string;
-  /** With whole names. */
-  readonly entries: readonly Pick<FileEntry, "name" | "status">[];
+interface Found {
+  readonly files: readonly FoundFile[];
+  readonly skipped: readonly string[];
 }
 
-async function entriesOf(files: FileAccess, directory: string): Promise<Matches> {
-  const entries = await files.list(directory);
-  return { directory, entries: entries.map((entry) => ({ ...entry, name: path.join(directory, entry.name) })) };
+async function search(pattern: string, { isRecursive = false, isRaw = false }: FindOptions): Promise<Found> {
+  const place = locate(pattern);
+  const named = await place.files.look(place.path);
+  if (named?.kind === "file") return { files: [{ ...named, path: pattern, partition: [] }], skipped: [] };
+  const files = { ...place.files, list: listOnce(place.files) };
+  const { directory, glob } =
+    named?.kind === "directory" ? { directory: place.path, glob: undefined } : await expand(files, place.path);
+  const root = { ...place, files, path: directory };
+  const selection = await withListing(root, (listing) => selectFiles(listing, { glob, isRecursive, isRaw }));
+  const nameOf = (name: string): string => place.nameOf(path.join(directory, name));
+  if (!isRaw) await checkLogs(selection, root);
+  if (glob !== undefined && selection.files.length + selection.skipped.length === 0) {
+    throw new DatasetError("not-found", `${pattern} does not exist, and matches no files`);
+  }
+  const found: FoundFile[] = [];
+  for (const { name, entry, partition } of selection.files) {
+    const status = entry.status ?? (await files.look(path.join(directory, name)));
+    if (status !== undefined) found.push({ ...status, path: nameOf(name), partition });
+  }
+  return { files: found, skipped: selection.skipped.map(nameOf) };
 }
 
-/** Matches a glob below the deepest directory whose name exists as it stands. */
-async function matchesOf(files: FileAccess, pattern: string): Promise<Matches> {
-  const parts = pattern.split(/(?<=[/\\])/);
+/** Remembers listings, because the expansion of a glob and the selection need the same directories. */
+function listOnce(files: FileAccess): FileAccess["list"] {
+  const known = new Map<string, Promise<readonly FileEntry[]>>();
+  return (directory) => {
+    const key = path.join(directory, "/");
+    const entries = known.get(key) ?? files.list(directory);
+    known.set(key, entries);
+    return entries;
+  };
+}
+
+async function checkLogs({ files, table, uncommitted }: Selection, root: Location): Promise<void> {
+  const nameOf = (name: string): string => root.nameOf(path.join(root.path, name));
+  for (const directory of uncommitted) {
+    warnOnce(
+      `${nameOf(directory)}: files that are not in ${sinkLogName} are not read; to read them as a frame, pass rawFiles: true`,
+    );
+  }
+  if (!files.some(({ name }) => isTableData(name))) return;
+  const found = table === undefined ? await findTableAbove(root) : { ...table, directory: nameOf(table.directory) };
+  if (found === undefined) return;
+  const what = `${found.format} tables are not supported, and their data files may contain deleted and outdated rows`;
+  throw new DatasetError(
+    "unreadable",
+    `${found.directory}: ${what}; to read all data files anyway, use read.parquet(path, { rawFiles: true })`,
+  );
+}
+
+/** Returns the directory below which the `name=value` directories of a path are columns. */
+export async function findRoot(pattern: string): Promise<string> {
+  const { files, path: name, nameOf } = locate(pattern);
+  return (await files.look(name)) === undefined ? nameOf((await splitGlob(files, name)).directory) : pattern;
+}
+
+/** Splits a glob after the deepest directory whose name exists as it stands. */
+async function splitGlob(files: FileAccess, glob: string): Promise<{ directory: string; pattern: string }> {
+  const parts = glob.split(/(?<=[/\\])/);
   let directory = "";
   let depth = 0;
   for (; depth < parts.length - 1; depth += 1) {
@@ -69,40 +129,16 @@ async function matchesOf(files: FileAccess, pattern: string): Promise<Matches> {
     if ((await files.look(next))?.kind !== "directory") break;
     directory = next;
   }
-  const entries: { readonly name: string }[] = [];
-  for await (const name of files.match(directory || ".", parts.slice(depth).join(""))) {
-    entries.push({ name: directory === "" ? name : path.join(directory, name) });
-  }
-  return { directory: directory || ".", entries };
+  return { directory: directory || ".", pattern: parts.slice(depth).join("") };
 }
 
-/** Finds the files of several paths. Searches a directory without files recursively, because it holds partitioned data. */
-export async function findFilesDeep(patterns: readonly string[]): Promise<readonly FoundFile[]> {
-  const lists = await Promise.all(
-    patterns.map(async (pattern) => {
-      const found = await findFiles(pattern);
-      return found.length > 0 ? found : await filesBelow(pattern, pattern);
-    }),
-  );
-  return lists.flat();
+async function expand(files: FileAccess, glob: string): Promise<{ directory: string } & Pick<SelectOptions, "glob">> {
+  const { directory, pattern } = await splitGlob(files, glob);
+  const matches: string[] = [];
+  for await (const name of files.match(directory, pattern, files)) matches.push(withSlashes(name));
+  return { directory, glob: { pattern: withSlashes(pattern), matches } };
 }
 
-async function filesBelow(directory: string, top: string): Promise<readonly FoundFile[]> {
-  const { files, path: name, nameOf } = locate(directory);
-  const shown = (await files.list(name)).filter((entry) => !isHidden(entry.name));
-  const lists = await Promise.all(
-    shown
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
-      .map(async (entry) => {
-        const full = path.join(name, entry.name);
-        if (entry.kind === "directory") return await filesBelow(nameOf(full), top);
-        const status = entry.status ?? (await files.look(full));
-        return status === undefined ? [] : [{ ...status, path: nameOf(full), directory: top }];
-      }),
-  );
-  return lists.flat();
-}
-
-function isHidden(baseName: string): boolean {
-  return /^[._]/.test(baseName);
+function withSlashes(name: string): string {
+  return name.replaceAll(path.sep, "/");
 }

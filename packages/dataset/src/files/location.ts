@@ -83,8 +83,3 @@ export function plainName(name: string): string {
   const place = locate(name);
   return place.files === localFiles ? place.path : name;
 }
-
-/** Returns the names of the directories between `directory` and a file. */
-export function directoriesBetween(directory: string, file: string): readonly string[] {
-  return file.slice(directory.length).split(/[/\\]/).filter(Boolean).slice(0, -1);
-}

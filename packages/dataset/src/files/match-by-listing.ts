@@ -12,7 +12,9 @@ export async function* matchByListing(
   for (let below = pending.pop(); below !== undefined; below = pending.pop()) {
     for (const { name, kind } of await files.list(path.posix.join(directory, below))) {
       const whole = path.posix.join(below, name);
-      if (path.posix.matchesGlob(whole, pattern)) yield whole;
+      // A pattern that ends with a slash matches only directories.
+      if (path.posix.matchesGlob(kind === "directory" && pattern.endsWith("/") ? `${whole}/` : whole, pattern))
+        yield whole;
       if (kind === "directory" && whole.split("/").length < depth) pending.push(whole);
     }
   }

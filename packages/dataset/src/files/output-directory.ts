@@ -1,5 +1,6 @@
 import type { TaskContext } from "@tutti/runtime";
 import { attemptName } from "./attempt-name.ts";
+import { checkOutput } from "./find-table.ts";
 import { entryName, locate } from "./location.ts";
 import type { OutputPart } from "./output-committer.ts";
 import { openWriter } from "./read-file.ts";
@@ -44,6 +45,7 @@ export async function writeDirectory<W extends { readonly parts: readonly Output
   write: (pending: string) => Promise<W>,
 ): Promise<W | undefined> {
   const place = locate(output);
+  await checkOutput(place, mode);
   const pending = await place.outputs.prepare(place.path, mode);
   if (pending === undefined) return undefined;
   try {

@@ -3,7 +3,7 @@ import path from "node:path";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FileReader, FileStatus } from "./file-access.ts";
 import { openSharedDirectory, type FragmentDirectory } from "./fragment-directory.ts";
-import { baseName, directoriesBetween, isRemote } from "./location.ts";
+import { baseName, isRemote } from "./location.ts";
 import { chunksOf, openReader } from "./read-file.ts";
 import { recycle } from "./http/received-body.ts";
 
@@ -44,8 +44,6 @@ export interface RemoteCopies {
 
 export interface RemoteFile extends Pick<FileStatus, "bytes" | "modifiedMs"> {
   readonly path: string;
-  /** The directory that the caller named. The copy keeps the directories below it, because their names may hold values. */
-  readonly directory: string;
 }
 
 /** Size of one request. */
@@ -64,11 +62,7 @@ export function createRemoteCopies(): RemoteCopies {
   const make = async (file: RemoteFile): Promise<RemoteCopy> => {
     const directory = await (opening ??= openSharedDirectory());
     count += 1;
-    const place = path.join(
-      String(count),
-      ...directoriesBetween(file.directory, file.path),
-      baseName(file.path).slice(-nameLengthMax),
-    );
+    const place = path.join(String(count), baseName(file.path).slice(-nameLengthMax));
     return await openCopy({ name: file.path, bytes: file.bytes, directory: directory.path, place });
   };
 

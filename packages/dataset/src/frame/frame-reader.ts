@@ -20,8 +20,17 @@ export type MalformedMode =
   /** Malformed rows are left out. */
   | "dropMalformed";
 
+/** Which files of a directory are read. */
+export interface FileReadOptions {
+  /**
+   * True if the data files of a Delta Lake, Iceberg or Hudi table are read without its log, including deleted and outdated rows. Also
+   * ignores `_spark_metadata`. Default: false, which rejects such tables.
+   */
+  readonly rawFiles?: boolean;
+}
+
 /** How text files are decoded. */
-export interface TextReadOptions {
+export interface TextReadOptions extends FileReadOptions {
   /**
    * Encoding of the files, such as `windows-1252` or `utf-16le`. Default: UTF-8 or UTF-16, which are detected. A byte-order mark in a
    * file is stronger than this option.
@@ -68,7 +77,7 @@ export interface JsonReadOptions extends TextReadOptions {
 }
 
 /** How Parquet files become a frame. */
-export interface ParquetReadOptions {
+export interface ParquetReadOptions extends FileReadOptions {
   /** True if the frame has the columns of all files, and not only those of the first. Default: false. */
   readonly mergeSchema?: boolean;
 }
@@ -77,7 +86,7 @@ type Paths = string | readonly string[];
 
 /**
  * Reads files as frames. A path names a file, a directory or a glob; a name that exists is never taken for a glob. Hidden files are
- * left out, and `.gz` and `.zst` are decompressed. Directories `name=value` below the path become columns, and files that a filter on
+ * skipped, and `.gz` and `.zst` are decompressed. Directories `name=value` below the path become columns, and files that a filter on
  * them excludes are not opened. Nothing is read before an action, or before a schema is asked for.
  */
 export interface FrameReader<S extends Shape = Row> {
@@ -91,7 +100,8 @@ export interface FrameReader<S extends Shape = Row> {
   text(paths: Paths, options?: TextReadOptions): DataFrame<{ readonly value: string }>;
 }
 
-export function createFrameReader(session: FrameSession, schema?: Schema): FrameReader {
+/** `basePath`: the paths are single files, and the `name=value` directories below this directory are columns. */
+export function createFrameReader(session: FrameSession, schema?: Schema, basePath?: string): FrameReader {
   const scan = <F>(format: FileFormat, paths: Paths, options: object = {}): F =>
     createFrame<F>(
       session,
@@ -99,7 +109,10 @@ export function createFrameReader(session: FrameSession, schema?: Schema): Frame
         kind: "scan",
         format,
         paths: checkPaths(format, paths),
-        options: checkReadOptions(`read.${format}`, { format, options }),
+        options: {
+          ...checkReadOptions(`read.${format}`, { format, options }),
+          ...(basePath !== undefined && { basePath }),
+        },
         ...(format === "text" ? { schema: textSchema } : schema === undefined ? {} : { schema }),
       }),
     );
@@ -131,7 +144,7 @@ const characterOrNone: OptionCheck = [
 ];
 const modes: readonly unknown[] = ["failFast", "permissive", "dropMalformed"];
 
-const textOptions: Readonly<Record<string, OptionCheck>> = { encoding: text };
+const textOptions: Readonly<Record<string, OptionCheck>> = { encoding: text, rawFiles: flag };
 const valueOptions: Readonly<Record<string, OptionCheck>> = {
   ...textOptions,
   dateFormat: text,
@@ -140,7 +153,7 @@ const valueOptions: Readonly<Record<string, OptionCheck>> = {
 };
 
 const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCheck>>>> = {
-  parquet: { mergeSchema: flag },
+  parquet: { mergeSchema: flag, rawFiles: flag },
   csv: {
     header: flag,
     separator: [(value) => typeof value === "string" && /^[^\r\n]{1,4}$/u.test(value), "one to four characters"],

@@ -145,10 +145,11 @@ async function writeFrame(
 }
 
 function checkColumns({ schema }: ResolvedPlan, format: FileFormat, partitionBy: readonly string[]): void {
-  if (format === "text" && (schema.length !== 1 || schema[0]?.type.kind !== "string")) {
+  const stored = schema.filter(({ name }) => !partitionBy.includes(name));
+  if (format === "text" && stored.length > 0 && (stored.length > 1 || stored[0]?.type.kind !== "string")) {
     throw new DatasetError(
       "schema-mismatch",
-      `write.text requires exactly one column of type string, got ${schema.map(({ type }) => typeText(type)).join(", ")}`,
+      `write.text requires exactly one column of type string besides the partition columns, got ${stored.map(({ type }) => typeText(type)).join(", ")}`,
     );
   }
   if (partitionBy.length >= schema.length) {

@@ -128,17 +128,23 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       });
       const { filesPerBatch = Infinity } = given;
       const columns = format === "text" ? lines.schema : declared(format);
-      const reader = createFrameReader(session, columns) as FrameReader<Shape>;
       if (filesPerBatch !== Infinity && (!Number.isInteger(filesPerBatch) || filesPerBatch < 1))
         throw new DatasetError(
           "invalid-argument",
           `filesPerBatch must be a positive integer, got ${shorten(filesPerBatch)}`,
         );
-      const open: (paths: readonly string[], own: object) => AnyFrame = reader[format];
-      const read = (paths: readonly string[]): AnyFrame => open(paths, options);
+      const read = (paths: readonly string[], basePath?: string): AnyFrame => {
+        const reader = createFrameReader(session, columns, basePath) as FrameReader<Shape>;
+        const open: (paths: readonly string[], own: object) => AnyFrame = reader[format];
+        return open(paths, options);
+      };
       // An invalid path fails here, not in the first batch.
       read([directory]);
-      return frameOf(fileSource({ path: directory, filesPerBatch, read }), `${format} files of ${directory}`, columns);
+      return frameOf(
+        fileSource({ path: directory, filesPerBatch, isRaw: options["rawFiles"] === true, read }),
+        `${format} files of ${directory}`,
+        columns,
+      );
     };
   const reader = {
     schema: ({ schema: columns }: Struct<unknown>) => readerFor(session, columns),

@@ -9,7 +9,8 @@ import { hintFor } from "../../formats/text/text-hints.ts";
 import { textFormatOf, type TextFormat } from "../../formats/text/text-format.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
-import { partitionColumns, partitionOptions } from "./partition-columns.ts";
+import { partitionColumns, partitionNamed, withPartitions, type PartitionColumn } from "./partition-columns.ts";
+import { partitionSelect } from "./partition-select.ts";
 import { readError } from "./read-error.ts";
 import {
   compressedSources,
@@ -53,33 +54,31 @@ export async function findCsv(
   }
   const [main] = looked;
   if (main === undefined) return noRows(scan, files);
-  const partitions = partitionColumns(files);
-  const names = main.form.names.filter((name) => name !== undefined);
+  const partitions = partitionColumns(looked, scan);
+  const names = namesOf(looked, partitions);
   const types = typesOf(scan, looked, names);
   const format = textFormatOf(scan.options);
   if (scan.schema === undefined && scan.options["inferSchema"] !== false) warnOfTexts(main, format);
-  const columns = names
-    .map((name, index): FoundColumn => ({
-      name,
-      type: types[index] ?? stringType,
-      sql: nullIf(`v${index}`, scan),
-      format,
-      hasNoNull: false,
-    }))
-    .filter(({ name }) => !partitions.some((one) => one.name.toLowerCase() === name.toLowerCase()));
+  const columns = names.map((name, index): FoundColumn => ({
+    name,
+    type: types[index] ?? stringType,
+    sql: nullIf(`v${index}`, scan),
+    format,
+    hasNoNull: false,
+  }));
   for (const file of looked) {
     if (file.form.skipLines === 0) continue;
     await fetchSources([file]);
-    await checkFirstRow(file, { engine, parts: { scan, names, options: [] } });
+    await checkFirstRow(file, { engine, parts: { scan, names, partitions } });
   }
   const byPath = new Map(looked.map((file) => [plainName(file.path), file]));
   return {
     files: [...byPath.keys()],
-    columns: [...columns, ...partitions],
+    columns: withPartitions(columns, partitions),
     relationOf: (some) =>
       unionOf(
         some.flatMap((file) => byPath.get(file) ?? []),
-        { scan, names, options: partitionOptions(partitions) },
+        { scan, names, partitions },
       ),
     locate: async (name, position) => {
       const file = looked.find(({ path, source }) => plainName(source) === name || plainName(path) === name);
@@ -93,6 +92,16 @@ export async function findCsv(
   };
 }
 
+/** Returns the names of the first file, and the partition columns that other files store. */
+function namesOf(files: readonly CsvFile[], partitions: readonly PartitionColumn[]): readonly string[] {
+  const names = files.flatMap(({ form }, index) =>
+    form.names
+      .filter((name) => name !== undefined)
+      .filter((name) => index === 0 || partitionNamed(partitions, name) !== undefined),
+  );
+  return [...new Set(names)];
+}
+
 /**
  * The engine counts skipped lines by itself. If it begins at another row than this code, a row would be lost, or the header would be
  * a row.
@@ -103,7 +112,8 @@ async function checkFirstRow(
 ): Promise<void> {
   const [row] = file.form.rows;
   const texts = parts.names.map((name) => row?.values[file.form.names.indexOf(name)] ?? null);
-  const [first] = await engine.rows(`SELECT * FROM ${unionOf([file], parts)} LIMIT 1`);
+  const columns = parts.names.map((_, index) => `v${index}`);
+  const [first] = await engine.rows(`SELECT ${columns.join(", ")} FROM ${unionOf([file], parts)} LIMIT 1`);
   if (JSON.stringify(first ?? parts.names.map(() => null)) === JSON.stringify(texts)) return;
   throw readError("unreadable", {
     place: plainName(file.path),
@@ -230,25 +240,24 @@ interface UnionParts {
   readonly scan: ScanNode;
   /** Names of the columns of the first file. */
   readonly names: readonly string[];
-  /** Options of the engine for all files. */
-  readonly options: readonly string[];
+  readonly partitions: readonly PartitionColumn[];
 }
 
 /** Returns the rows of files. Neighbours with the same form are read together. */
 function unionOf(files: readonly CsvFile[], parts: UnionParts): string {
   const groups: {
-    readonly call: (list: readonly string[]) => string;
+    readonly call: (list: readonly CsvFile[]) => string;
     readonly key: string;
-    readonly sources: string[];
+    readonly list: CsvFile[];
   }[] = [];
   for (const file of files) {
-    const call = (list: readonly string[]): string => readCsv(file, { ...parts, list });
+    const call = (list: readonly CsvFile[]): string => readCsv(file, { ...parts, list });
     const key = call([]);
     const last = groups.at(-1);
-    if (last?.key === key) last.sources.push(plainName(file.source));
-    else groups.push({ call, key, sources: [plainName(file.source)] });
+    if (last?.key === key) last.list.push(file);
+    else groups.push({ call, key, list: [file] });
   }
-  const relations = groups.map(({ call, sources }) => call(sources));
+  const relations = groups.map(({ call, list }) => call(list));
   return relations.length === 1
     ? (relations[0] ?? "")
     : `(${relations.map((one) => `SELECT * FROM ${one}`).join(" UNION ALL ")})`;
@@ -257,7 +266,7 @@ function unionOf(files: readonly CsvFile[], parts: UnionParts): string {
 /** Returns the rows of files of one form, with the columns `v0`, `v1` … in the order of the first file's names. */
 function readCsv(
   { form, quote, escape, lineBytesMax, path }: CsvFile,
-  { scan, names, options, list }: UnionParts & { readonly list: readonly string[] },
+  { scan, names, partitions, list }: UnionParts & { readonly list: readonly CsvFile[] },
 ): string {
   const { header = true, comment = "", mode } = scan.options;
   const isPermissive = mode === "permissive";
@@ -265,7 +274,9 @@ function readCsv(
     const position = name === undefined ? -1 : names.indexOf(name);
     return position >= 0 ? `v${position}` : `x${index}`;
   });
-  const missing = names.find((_, index) => !columns.includes(`v${index}`));
+  const missing = names.find(
+    (name, index) => !columns.includes(`v${index}`) && partitionNamed(partitions, name) === undefined,
+  );
   if (missing !== undefined) {
     throw readError("schema-mismatch", {
       place: plainName(path),
@@ -273,8 +284,9 @@ function readCsv(
       advice: "read the files separately, and combine them with unionByName",
     });
   }
+  const { items, options } = partitionSelect(partitions, { files: list, stored: [] });
   const all = [
-    fileList(list),
+    fileList(list.map(({ source }) => plainName(source))),
     "auto_detect = false",
     `header = ${header === true}`,
     `skip = ${form.skipLines}`,
@@ -292,14 +304,12 @@ function readCsv(
   ];
   const relation = `read_csv(${all.join(", ")})`;
   const empty = columns.filter((_, index) => form.names[index] === undefined);
-  if (empty.length === 0 && columns.every((column, index) => column === `v${index}`)) return relation;
+  const isPlain = empty.length === 0 && partitions.length === 0;
+  if (isPlain && columns.every((column, index) => column === `v${index}`)) return relation;
   const checks = empty.map((column) => `(coalesce(${column}, '') = '' OR ${unnamedValue(column, plainName(path))})`);
-  const kept = columns
-    .filter((column) => column.startsWith("v"))
-    .sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)));
-  const extra = options.includes("hive_partitioning = true") ? `* EXCLUDE (${columns.join(", ")})` : undefined;
+  const kept = names.map((_, index) => (columns.includes(`v${index}`) ? `v${index}` : `NULL::VARCHAR AS v${index}`));
   const where = checks.length === 0 ? "" : ` WHERE ${checks.join(" AND ")}`;
-  return `(SELECT ${[...kept, ...(extra === undefined ? [] : [extra])].join(", ")} FROM ${relation}${where})`;
+  return `(SELECT ${[...kept, ...items].join(", ")} FROM ${relation}${where})`;
 }
 
 /** Fails for a value to the right of all names. */

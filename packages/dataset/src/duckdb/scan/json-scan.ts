@@ -10,7 +10,8 @@ import { readTextLines } from "../../formats/text/text.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
 import { rawType } from "./json-value.ts";
 import { lineBytesOf } from "./line-bytes.ts";
-import { partitionColumns, partitionOptions } from "./partition-columns.ts";
+import { partitionColumns, partitionNamed, withPartitions, type PartitionColumn } from "./partition-columns.ts";
+import { partitionSelect } from "./partition-select.ts";
 import { readError } from "./read-error.ts";
 import {
   compressedSources,
@@ -40,7 +41,7 @@ export async function findJson(scan: ScanNode, files: readonly ScanFile[], copie
   const looked: JsonFile[] = [];
   for (const file of files) looked.push(await lookAt(file, { scan, copies, isFirst: looked.length === 0 }));
   const format = textFormatOf(scan.options);
-  const partitions = partitionColumns(files);
+  const partitions = partitionColumns(files, scan);
   const schema =
     scan.schema ??
     guessJsonSchema(
@@ -48,19 +49,21 @@ export async function findJson(scan: ScanNode, files: readonly ScanFile[], copie
       format,
     );
   if (schema.length === 0) throw noObjects(files);
-  const stored = schema.filter(({ name }) => !partitions.some((one) => one.name.toLowerCase() === name.toLowerCase()));
+  const stored = schema.filter(({ name }) => {
+    const partition = partitionNamed(partitions, name);
+    return partition === undefined || partition.stray !== undefined || partition.prefersStored;
+  });
   const byPath = new Map(looked.map((file) => [plainName(file.path), file]));
-  const options = partitionOptions(partitions);
   return {
     files: [...byPath.keys()],
-    columns: [
-      ...stored.map(({ name, type }): FoundColumn => ({ name, type, sql: sqlName(name), format, hasNoNull: false })),
-      ...partitions,
-    ],
+    columns: withPartitions(
+      stored.map(({ name, type }): FoundColumn => ({ name, type, sql: sqlName(name), format, hasNoNull: false })),
+      partitions,
+    ),
     relationOf: (some) =>
       unionOf(
         some.flatMap((file) => byPath.get(file) ?? []),
-        { scan, schema: stored, options },
+        { scan, schema: stored, partitions },
       ),
     locate: async (name, position) => {
       const file = looked.find(({ path, source }) => plainName(source) === name || plainName(path) === name);
@@ -145,12 +148,12 @@ function noObjects(files: readonly ScanFile[]): Error {
 interface UnionParts {
   readonly scan: ScanNode;
   readonly schema: Schema;
-  readonly options: readonly string[];
+  readonly partitions: readonly PartitionColumn[];
 }
 
 /** Returns the rows of files. Neighbours with the same form are read together. */
 function unionOf(files: readonly JsonFile[], parts: UnionParts): string {
-  const groups: { readonly file: JsonFile; readonly sources: string[] }[] = [];
+  const groups: { readonly file: JsonFile; readonly list: JsonFile[] }[] = [];
   for (const file of files) {
     const last = groups.at(-1);
     if (
@@ -158,10 +161,10 @@ function unionOf(files: readonly JsonFile[], parts: UnionParts): string {
       last.file.isPlain === file.isPlain &&
       last.file.objectBytesMax === file.objectBytesMax
     ) {
-      last.sources.push(plainName(file.source));
-    } else groups.push({ file, sources: [plainName(file.source)] });
+      last.list.push(file);
+    } else groups.push({ file, list: [file] });
   }
-  const relations = groups.map(({ file, sources }) => readJson(file, sources, parts));
+  const relations = groups.map(({ file, list }) => readJson(file, list, parts));
   return relations.length === 1
     ? (relations[0] ?? "")
     : `(${relations.map((one) => `SELECT * FROM ${one}`).join(" UNION ALL ")})`;
@@ -169,11 +172,13 @@ function unionOf(files: readonly JsonFile[], parts: UnionParts): string {
 
 function readJson(
   { form, isPlain, objectBytesMax }: JsonFile,
-  sources: readonly string[],
-  { scan, schema, options }: UnionParts,
+  files: readonly JsonFile[],
+  { scan, schema, partitions }: UnionParts,
 ): string {
   const { mode } = scan.options;
   const size = objectBytesMax === undefined ? [] : [`maximum_object_size = ${objectBytesMax}`];
+  const sources = files.map(({ source }) => plainName(source));
+  const { items, options } = partitionSelect(partitions, { files, stored: schema });
   const shared = [`format = '${form}'`, ...size, ...options];
   if (mode === "dropMalformed" && form === "newline_delimited") {
     // Only whole objects say which of them are malformed.
@@ -181,12 +186,11 @@ function readJson(
       ({ name, type }) => `CAST(json->${sqlText(`$.${JSON.stringify(name)}`)} AS ${rawType(type)}) AS ${sqlName(name)}`,
     );
     const objects = `read_json_objects(${[fileList(sources), ...shared, "ignore_errors = true"].join(", ")})`;
-    const others = options.includes("hive_partitioning = true") ? ["* EXCLUDE (json)"] : [];
-    return `(SELECT ${[...columns, ...others].join(", ")} FROM ${objects} WHERE json IS NOT NULL)`;
+    return `(SELECT ${[...columns, ...items].join(", ")} FROM ${objects} WHERE json IS NOT NULL)`;
   }
   const columns = schema.map(({ name, type }) => `${sqlName(name)}: ${sqlText(rawType(type))}`);
   const isTolerant = (mode === "permissive" || mode === "dropMalformed") && form === "newline_delimited";
-  return `read_json(${[
+  const rows = `read_json(${[
     fileList(sources),
     "auto_detect = false",
     `columns = {${columns.join(", ")}}`,
@@ -194,4 +198,5 @@ function readJson(
     ...shared,
     ...(isTolerant ? ["ignore_errors = true"] : []),
   ].join(", ")})`;
+  return items.length === 0 ? rows : `(SELECT *, ${items.join(", ")} FROM ${rows})`;
 }

@@ -6,7 +6,8 @@ import { plainName } from "../../files/location.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngineType } from "../values/engine-type.ts";
 import { truncateNanos } from "../values/truncate-nanos.ts";
-import { partitionColumns, partitionOptions } from "./partition-columns.ts";
+import { partitionColumns, partitionNamed, withPartitions, type PartitionColumn } from "./partition-columns.ts";
+import { partitionSelect } from "./partition-select.ts";
 import { bytesForTask, fetchColumns, fetchFooters } from "./remote-parquet.ts";
 import { fileList, type FoundColumn, type FoundFormat, type ScanFile } from "./scan-format.ts";
 
@@ -18,21 +19,24 @@ export async function findParquet(
   await fetchFooters(found);
   // All but the names in results and messages comes from the sources.
   const files = found.map(({ source }) => plainName(source));
-  const partitions = partitionColumns(found);
+  const partitions = partitionColumns(found, scan);
   const isMerged = scan.options["mergeSchema"] === true;
+  const hasStrays = partitions.some(({ stray }) => stray !== undefined);
   const isDrifting = files.length > 1 && (await hasSeveralTypes(scan, { files, engine }));
+  const isUnion = isMerged || isDrifting || hasStrays;
   // Most writers leave NaN out of a column's statistics, from which the engine would conclude that it has none.
-  const options = [...partitionOptions(partitions), `union_by_name = ${isMerged || isDrifting}`, "can_have_nan = true"];
-  const relationOf = (some: readonly string[]): string => `read_parquet(${[fileList(some), ...options].join(", ")})`;
-  const names = isDrifting && !isMerged ? await namesOf(relationOf(files.slice(0, 1)), engine) : undefined;
-  const present = await engine.columns(`SELECT * FROM ${relationOf(files)}`);
+  const options = [`union_by_name = ${isUnion}`, "can_have_nan = true"];
+  const call = (some: readonly string[], more: readonly string[] = ["hive_partitioning = false"]): string =>
+    `read_parquet(${[fileList(some), ...options, ...more].join(", ")})`;
+  const names = isUnion && !isMerged ? await namesOf(call(files.slice(0, 1)), engine) : undefined;
+  const present = (await engine.columns(`SELECT * FROM ${call(files)}`)).filter(
+    ({ name }) => names === undefined || names.has(name) || partitionNamed(partitions, name) !== undefined,
+  );
   const filled = partitions.length > 0 ? new Set<string>() : await columnsWithoutNull(scan, files, engine);
   const instants = present.some(({ type }) => String(type) === "TIMESTAMP")
     ? await instantColumns(files.slice(0, 1), engine)
     : new Set<string>();
-  const columns = present.map(({ name, type: engineType }): FoundColumn => {
-    const partition = partitions.find((one) => one.name === name);
-    if (partition !== undefined) return partition;
+  const stored = present.map(({ name, type: engineType }): FoundColumn => {
     const sql = sqlName(name);
     const hasNoNull = filled.has(name);
     if (instants.has(name)) return { name, type: timestampType, sql: `timezone('UTC', ${sql})`, hasNoNull };
@@ -52,10 +56,17 @@ export async function findParquet(
   );
   const sources = new Map(found.map(({ path, source }) => [plainName(path), plainName(source)]));
   const sourceOf = (name: string): string => sources.get(name) ?? name;
+  const byName = new Map(found.map((file) => [plainName(file.path), file]));
   return {
     files: [...sources.keys()],
-    columns: names === undefined ? columns : columns.filter(({ name }) => names.has(name)),
-    relationOf: (some) => relationOf(some.map(sourceOf)),
+    columns: inStoredOrder(withPartitions(stored, partitions), stored),
+    relationOf: (some) =>
+      partitions.length === 0
+        ? call(some.map(sourceOf))
+        : partitionedRelation(
+            some.flatMap((name) => byName.get(name) ?? []),
+            { call, partitions, present },
+          ),
     sourceOf,
     isCopied: found.some(({ remote }) => remote !== undefined),
     ...(remoteFiles.size === found.length && {
@@ -67,6 +78,35 @@ export async function findParquet(
     }),
     fetch: (wanted, options) => fetchColumns(found, wanted, options),
   };
+}
+
+/** A partition column that the files store keeps its position. The other partition columns follow, ordered by name. */
+function inStoredOrder(columns: readonly FoundColumn[], stored: readonly FoundColumn[]): readonly FoundColumn[] {
+  const positions = new Map(stored.map(({ name }, index) => [name.toLowerCase(), index]));
+  const positionOf = ({ name }: FoundColumn): number => positions.get(name.toLowerCase()) ?? stored.length;
+  return columns.toSorted((left, right) => positionOf(left) - positionOf(right) || (left.name < right.name ? -1 : 1));
+}
+
+interface RelationParts {
+  /** Returns the table function for some sources, with the options for partitions. */
+  readonly call: (sources: readonly string[], options: readonly string[]) => string;
+  readonly partitions: readonly PartitionColumn[];
+  /** The columns that the files store. */
+  readonly present: Awaited<ReturnType<EngineConnection["columns"]>>;
+}
+
+/** Returns the rows of files with their partition values, and with the virtual columns that other parts of a query read. */
+function partitionedRelation(files: readonly ScanFile[], { call, partitions, present }: RelationParts): string {
+  const sources = files.map(({ source }) => plainName(source));
+  const { items, options, fileName } = partitionSelect(partitions, { files, stored: present });
+  const rows = `(SELECT *, ${fileName} AS filename, file_row_number, ${items.join(", ")} FROM ${call(sources, options)})`;
+  // Only stray files store a partition column, and these files may not be among them.
+  const missing = present
+    .filter(({ name }) => partitionNamed(partitions, name)?.stray !== undefined)
+    .map(({ name, type }) => `NULL::${String(type)} AS ${sqlName(name)}`);
+  return missing.length === 0
+    ? rows
+    : `(SELECT * FROM ${rows} UNION ALL BY NAME SELECT ${missing.join(", ")} WHERE false)`;
 }
 
 async function namesOf(relation: string, engine: EngineConnection): Promise<ReadonlySet<string>> {

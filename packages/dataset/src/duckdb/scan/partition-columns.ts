@@ -1,45 +1,113 @@
-import { stringType, type DataType } from "../../plan/data-type.ts";
-import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
+import { warnOnce } from "@tutti/stdx";
+import { isIntegral, isSameType, stringType, type DataType } from "../../plan/data-type.ts";
+import { sqlType } from "../../plan/functions/sql-type.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
 import type { FoundFile } from "../../files/find-files.ts";
+import { plainName } from "../../files/location.ts";
 import { createTypeGuess } from "../../formats/csv/guess-type.ts";
 import type { FoundColumn } from "./scan-format.ts";
 
-/** Spark's name for the directory of rows whose value is NULL. */
-const nullName = "__HIVE_DEFAULT_PARTITION__";
+/** A column whose values are in the names of directories. */
+export interface PartitionColumn {
+  readonly name: string;
+  readonly type: DataType;
+  readonly hasNull: boolean;
+  /** A file that is not in a directory of this column. undefined: all files are. */
+  readonly stray: FoundFile | undefined;
+  /** True if a value in the file wins over the name of the directory, as in streams. */
+  readonly prefersStored: boolean;
+}
 
-/** Returns the columns of `name=value` directories below the path that the caller gave. Directories above it say nothing. */
-export function partitionColumns(files: readonly FoundFile[]): readonly FoundColumn[] {
-  const values = new Map<string, Set<string>>();
-  for (const { path, directory } of files) {
-    const below = path.slice(directory.length);
-    for (const [, name = "", value = ""] of below.matchAll(/(?<=^|[/\\])([^/\\=]+)=([^/\\]*)(?=[/\\])/g)) {
-      const known = values.get(name) ?? new Set();
-      values.set(name, known.add(value));
-    }
-  }
-  return Array.from(values, ([name, texts]): FoundColumn => {
-    const type = typeOf(texts);
-    const sql = sqlName(name);
+/** Returns the columns of the `name=value` directories of files, outermost first. */
+export function partitionColumns(files: readonly FoundFile[], scan: ScanNode): readonly PartitionColumn[] {
+  const names = Map.groupBy(
+    files.flatMap(({ partition }) => partition),
+    ({ name }) => name.toLowerCase(),
+  );
+  return Array.from(names, ([key, [first]]): PartitionColumn => {
+    const values = files.map((file) => partitionValueOf(file, key));
+    const type = typeOf(new Set(values.filter((value) => typeof value === "string")));
+    const prefersStored = scan.options["basePath"] !== undefined;
     return {
-      name,
+      prefersStored,
+      name: first?.name ?? key,
       type,
-      sql: type.kind === "string" ? sql : `CAST(${sql} AS ${sqlType(type)})`,
-      hasNoNull: !texts.has(nullName),
+      hasNull: values.includes(null),
+      stray: files[values.indexOf(undefined)],
     };
   });
 }
 
+/** undefined: the file is not in a directory of this column. */
+export function partitionValueOf({ partition }: FoundFile, column: string): string | null | undefined {
+  return partition.find(({ name }) => name.toLowerCase() === column.toLowerCase())?.value;
+}
+
 /** All values are known here, so that the type is no guess. */
-function typeOf(texts: ReadonlySet<string>): DataType {
+function typeOf(values: ReadonlySet<string>): DataType {
   const guess = createTypeGuess({ decimal: ".", thousands: "", date: undefined, timestamp: undefined });
-  for (const text of texts)
-    if (text !== nullName) guess.add(decodeURIComponent(text.replaceAll(/%(?![0-9a-f]{2})/gi, "%25")));
+  for (const value of values) guess.add(value);
   return ["long", "date"].includes(guess.type.kind) ? guess.type : stringType;
 }
 
-/** Options of the engine for values in the names of directories. They stay texts, because the engine's own types drop zeros. */
-export function partitionOptions(columns: readonly FoundColumn[]): string[] {
-  return columns.length === 0
-    ? ["hive_partitioning = false"]
-    : ["hive_partitioning = true", "hive_types_autocast = false"];
+/** Returns the partition column of this name. undefined: there is none. */
+export function partitionNamed(partitions: readonly PartitionColumn[], name: string): PartitionColumn | undefined {
+  return partitions.find((one) => one.name.toLowerCase() === name.toLowerCase());
+}
+
+interface ItemNames {
+  /** The value as a string. */
+  readonly value: string;
+  /** True if the file is not in a directory of the column. Exists only if the column has a stray file. */
+  readonly isStray: string;
+}
+
+/** Returns the names under which a relation provides a partition column. */
+export function itemNames(index: number): ItemNames {
+  return { value: `tutti_partition_${index}`, isStray: `tutti_stray_${index}` };
+}
+
+/** Appends the partition columns to the columns that the files store. */
+export function withPartitions(
+  stored: readonly FoundColumn[],
+  partitions: readonly PartitionColumn[],
+): readonly FoundColumn[] {
+  const added = partitions.map((partition, index) => {
+    const fallback = stored.find(({ name }) => partitionNamed([partition], name) !== undefined);
+    return columnOf(partition, itemNames(index), fallback);
+  });
+  return [...stored.filter(({ name }) => partitionNamed(partitions, name) === undefined), ...added];
+}
+
+function columnOf(
+  { name, type, hasNull, stray, prefersStored }: PartitionColumn,
+  { value, isStray }: ItemNames,
+  stored: FoundColumn | undefined,
+): FoundColumn {
+  if (prefersStored && stored !== undefined) {
+    return stored.format === undefined ? stored : { ...stored, sql: `coalesce(${stored.sql}, ${value})` };
+  }
+  if (stray === undefined || stored === undefined) {
+    if (stray !== undefined) {
+      warnOnce(
+        `${plainName(stray.path)} is not in a directory ${name}=…, so column ${JSON.stringify(name)} is NULL for its rows`,
+      );
+    }
+    return { name, type, sql: castTo(value, type), hasNoNull: !hasNull && stray === undefined };
+  }
+  const either = `CASE WHEN ${isStray} THEN CAST(${stored.sql} AS VARCHAR) ELSE ${value} END`;
+  const fits = isSameType(type, stored.type) || (isIntegral(type) && isIntegral(stored.type));
+  const common = fits ? type : stringType;
+  return {
+    ...stored,
+    name,
+    type: common,
+    sql: stored.format === undefined ? castTo(either, common) : either,
+    hasNoNull: false,
+  };
+}
+
+/** The cast cannot fail, because the type fits all values. The engine does not skip files by a cast that could fail. */
+function castTo(text: string, type: DataType): string {
+  return type.kind === "string" ? text : `TRY_CAST(${text} AS ${sqlType(type)})`;
 }

@@ -7,7 +7,7 @@ import { suggest } from "../../plan/nearest-names.ts";
 import type { RemoteCopies } from "../../files/remote-copies.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn } from "../../plan/resolved-plan.ts";
-import { findFilesDeep, type FoundFile } from "../../files/find-files.ts";
+import { below, findFiles, type FoundFile } from "../../files/find-files.ts";
 import { findCsv } from "./csv-scan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
@@ -26,9 +26,15 @@ export interface ScanTools {
   readonly remoteCopies: RemoteCopies;
 }
 
-/** Finds the files of a scan and their columns. Reads only headers, footers and first rows. */
-export async function findScan(scan: ScanNode, tools: ScanTools): Promise<FoundScan> {
-  const found = await findFilesDeep(scan.paths);
+/** Lists the files of a scan. The internal option `basePath` of streams names the directory below which partitions count. */
+export async function filesOfScan({ paths, options }: ScanNode): Promise<readonly FoundFile[]> {
+  const { rawFiles, basePath } = options;
+  const lists = await Promise.all(paths.map((one) => findFiles(one, { isRecursive: true, isRaw: rawFiles === true })));
+  return typeof basePath === "string" ? lists.flat().map((file) => below(basePath, file)) : lists.flat();
+}
+
+/** Finds the columns of the files of a scan. Reads only headers, footers and first rows. */
+export async function findScan(scan: ScanNode, found: readonly FoundFile[], tools: ScanTools): Promise<FoundScan> {
   const isTruncated = (file: FoundFile): boolean => tools.copies.traitsOf(file).has("truncated");
   const files = await Promise.all(
     found.map(async (file): Promise<ScanFile> => {
@@ -217,7 +223,6 @@ export function isSplittable({ format, options }: ScanNode): boolean {
 }
 
 /** Returns a text that changes if a file of the scan changes. */
-export async function scanVersion(scan: ScanNode): Promise<string> {
-  const files = await findFilesDeep(scan.paths);
+export function scanVersion(files: readonly FoundFile[]): string {
   return files.map((file) => `${file.path}:${file.bytes}:${file.modifiedMs}`).join("|");
 }

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { openSharedDirectory, type FragmentDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
-import { directoriesBetween, plainName } from "../../files/location.ts";
+import { plainName } from "../../files/location.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { writeUtf8, type Utf8Options } from "../../formats/text/utf8-file.ts";
 import { badRowOf } from "./read-error.ts";
@@ -35,12 +35,7 @@ export function createTextCopies(): TextCopies {
   const write = async (file: FoundFile, options: Utf8Options, old: Copy | undefined): Promise<string> => {
     const directory = await (opening ??= openSharedDirectory());
     count += 1;
-    const target = path.join(
-      directory.path,
-      String(count),
-      ...directoriesBetween(file.directory, file.path),
-      "copy.txt",
-    );
+    const target = path.join(directory.path, String(count), "copy.txt");
     await localFiles.makeDirectory(path.dirname(target));
     await writeUtf8(file.path, target, options);
     originals.set(target, plainName(file.path));

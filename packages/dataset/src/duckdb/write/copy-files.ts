@@ -2,6 +2,8 @@ import path from "node:path";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { entryName, isRemote, plainName } from "../../files/location.ts";
 import type { OutputPart } from "../../files/output-committer.ts";
+import { localFiles } from "../../files/local-files.ts";
+import { formatPartitionName, parsePartitionName } from "../../files/paths/partition-name.ts";
 import { upload } from "../../files/upload.ts";
 import { partName } from "../../files/output-directory.ts";
 import { sqlText } from "../connection/duckdb.ts";
@@ -25,8 +27,11 @@ export async function copyTo(
 ): Promise<CopiedFile> {
   const rows = `SELECT ${form.columns} FROM (${query})`;
   const target = entryName(directory, attempt);
-  const write = (file: string): Promise<number> =>
-    connection.run(`COPY (${rows}) TO ${sqlText(file)} (${form.clauses.join(", ")})`);
+  const write = async (file: string): Promise<number> => {
+    const rowCount = await connection.run(`COPY (${rows}) TO ${sqlText(file)} (${form.clauses.join(", ")})`);
+    if (form.isPartitioned && rowCount > 0) await renamePartitions(file);
+    return rowCount;
+  };
   if (!isRemote(target)) return [attempt, await write(plainName(target))];
   const local = await openFragmentDirectory();
   try {
@@ -36,6 +41,17 @@ export async function copyTo(
     return [attempt, rowCount];
   } finally {
     await local.remove();
+  }
+}
+
+/** The engine escapes partition names as URLs. Hive and Spark would read `K%C3%B6ln` as `KÃ¶ln`, so the directories get their names. */
+async function renamePartitions(directory: string): Promise<void> {
+  for (const { name, kind } of await localFiles.list(directory)) {
+    const partition = kind === "directory" ? parsePartitionName(name) : undefined;
+    if (partition === undefined) continue;
+    await renamePartitions(path.join(directory, name));
+    const wanted = formatPartitionName(partition);
+    if (wanted !== name) await localFiles.rename(path.join(directory, name), path.join(directory, wanted));
   }
 }
 

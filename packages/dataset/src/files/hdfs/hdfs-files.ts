@@ -52,7 +52,7 @@ export function hdfsFiles(options: HdfsOptions): FileAccess {
         if (remainingEntries === 0 || rows.length === 0) return entries;
       }
     },
-    match: (directory, pattern) => matchByListing(files, directory, pattern),
+    match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
     async openRead(name) {
       const status = await files.look(name);
       if (status === undefined) throw new DatasetError("not-found", `${scheme}:/${name} does not exist`);

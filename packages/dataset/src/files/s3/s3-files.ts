@@ -52,7 +52,7 @@ export const s3Files: ObjectStore = {
     const named = entries.filter(({ name }) => name !== "");
     return named.some(({ name }) => isClaim(name)) ? await listClaimed(directory, named) : named;
   },
-  match: (directory, pattern) => matchByListing(s3Files, directory, pattern),
+  match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
   openRead: async (name) =>
     namingFailures(
       `s3:/${name}`,

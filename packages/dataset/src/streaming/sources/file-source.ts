@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { entryName, locate } from "../../files/location.ts";
 import { readWhole } from "../../files/read-file.ts";
 import type { AnyFrame } from "../../frame/column-types.ts";
-import { findFiles } from "../../files/find-files.ts";
+import { findFiles, findRoot } from "../../files/find-files.ts";
 import type { StreamSource } from "../stream-source.ts";
 
 /** The number of files that have been read. Files have positions in the order in which they were found. */
@@ -13,7 +13,10 @@ export interface FileSourceParts {
   /** A directory or a glob. */
   readonly path: string;
   readonly filesPerBatch: number;
-  readonly read: (files: readonly string[]) => AnyFrame;
+  /** True if the logs of tables are ignored. Default: false. */
+  readonly isRaw?: boolean;
+  /** `basePath`: the directory below which `name=value` directories are columns. undefined: the files are in no such directory. */
+  readonly read: (files: readonly string[], basePath: string | undefined) => AnyFrame;
 }
 
 /** How often the source looks for new files. */
@@ -29,7 +32,7 @@ interface FoundFiles {
  * Reads new files of a directory. A file must be complete when it appears, so move it there after writing. Changes of a known
  * file are ignored. The source remembers a file until it is deleted.
  */
-export function fileSource({ path, filesPerBatch, read }: FileSourceParts): StreamSource<FileOffset> {
+export function fileSource({ path, filesPerBatch, isRaw = false, read }: FileSourceParts): StreamSource<FileOffset> {
   const seen = new Set<string>();
   let found: readonly FoundFiles[] = [];
   let count = 0;
@@ -56,7 +59,7 @@ export function fileSource({ path, filesPerBatch, read }: FileSourceParts): Stre
     }
   };
   const look = async (): Promise<void> => {
-    const present = await findFiles(path);
+    const present = await findFiles(path, { isRaw });
     await removeDeleted(new Set(present.map((file) => file.path)));
     const news = present.filter((file) => !seen.has(file.path));
     const files = news.sort((left, right) => left.modifiedMs - right.modifiedMs).map((file) => file.path);
@@ -85,8 +88,12 @@ export function fileSource({ path, filesPerBatch, read }: FileSourceParts): Stre
       if (!isFrozen && count <= after) await look();
       return count > after ? Math.min(count, after + filesPerBatch) : undefined;
     },
-    read: async (after = 0, upTo) =>
-      read(found.flatMap(({ first, files }) => files.slice(Math.max(0, after - first), Math.max(0, upTo - first)))),
+    async read(after = 0, upTo) {
+      const names = found.flatMap(({ first, files }) =>
+        files.slice(Math.max(0, after - first), Math.max(0, upTo - first)),
+      );
+      return read(names, names.some((name) => name.includes("=")) ? await findRoot(path) : undefined);
+    },
     async changed(signal) {
       await delay(lookMs, undefined, { signal }).catch(() => undefined);
     },

@@ -1,0 +1,54 @@
+import path from "node:path";
+import { DatasetError } from "../base/dataset-error.ts";
+import type { FileEntry } from "./file-access.ts";
+import type { Location } from "./location.ts";
+import { parsePartitionName } from "./paths/partition-name.ts";
+import { sinkLogName } from "./paths/sink-log.ts";
+import { tableFormatOf, tableMarkers, type TableFormat } from "./paths/table-format.ts";
+import type { SaveMode } from "./save-mode.ts";
+import { withListing } from "./with-listing.ts";
+
+export interface FoundTable {
+  /** The root of the table, with its scheme. */
+  readonly directory: string;
+  readonly format: TableFormat;
+}
+
+/** Finds the table of which a directory is a partition or, in Iceberg, the directory `data`. undefined: there is none. */
+export async function findTableAbove(place: Location): Promise<FoundTable | undefined> {
+  const name = path.basename(place.path);
+  if (name !== "data" && parsePartitionName(name) === undefined) return undefined;
+  const parent = { ...place, path: path.dirname(place.path) };
+  const table = await findTableAt(parent).catch((thrown: unknown) => {
+    // Credentials may be limited to the directory that the caller named.
+    if (thrown instanceof DatasetError && thrown.code === "unreadable") return undefined;
+    throw thrown;
+  });
+  return table ?? (name === "data" ? undefined : await findTableAbove(parent));
+}
+
+/** Looks only for the markers of tables, because a directory may have very many entries. */
+async function findTableAt(place: Location): Promise<FoundTable | undefined> {
+  const { files, path: root, nameOf } = place;
+  const markerOf = async (name: string): Promise<readonly FileEntry[]> =>
+    (await files.look(path.join(root, name)))?.kind === "directory" ? [{ name, kind: "directory" }] : [];
+  const list = async (directory: string): Promise<readonly FileEntry[]> =>
+    directory === root ? (await Promise.all(tableMarkers.map(markerOf))).flat() : await files.list(directory);
+  const format = await withListing({ ...place, files: { ...files, list } }, (listing) => tableFormatOf(listing, ""));
+  return format && { directory: nameOf(root), format };
+}
+
+/** Rejects a write that would damage a table, or whose rows the readers of a commit log would not see. */
+export async function checkOutput(place: Location, mode: SaveMode): Promise<void> {
+  const changesOutput = mode === "append" || mode === "overwrite";
+  const table = (changesOutput ? await findTableAt(place) : undefined) ?? (await findTableAbove(place));
+  const output = place.nameOf(place.path);
+  if (table !== undefined) {
+    const what = `the write would bypass the log of the ${table.format} table ${table.directory}`;
+    throw new DatasetError("write-failed", `${output} was not written: ${what}; write to another directory`);
+  }
+  if (mode === "append" && (await place.files.look(path.join(place.path, sinkLogName))) !== undefined) {
+    const what = `readers ignore files that are not in its ${sinkLogName}`;
+    throw new DatasetError("write-failed", `${output} was not written: ${what}; append to another directory`);
+  }
+}
