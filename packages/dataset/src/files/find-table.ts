@@ -19,6 +19,8 @@ export async function findTableAbove(place: Location): Promise<FoundTable | unde
   const name = path.basename(place.path);
   if (name !== "data" && parsePartitionName(name) === undefined) return undefined;
   const parent = { ...place, path: path.dirname(place.path) };
+  // In remote stores this is the parent of all buckets or hosts.
+  if (parent.path === "/") return undefined;
   const table = await findTableAt(parent).catch((thrown: unknown) => {
     // Credentials may be limited to the directory that the caller named.
     if (thrown instanceof DatasetError && thrown.code === "unreadable") return undefined;
@@ -40,14 +42,19 @@ async function findTableAt(place: Location): Promise<FoundTable | undefined> {
 
 /** Rejects a write that would damage a table, or whose rows the readers of a commit log would not see. */
 export async function checkOutput(place: Location, mode: SaveMode): Promise<void> {
-  const changesOutput = mode === "append" || mode === "overwrite";
+  const changesOutput =
+    (mode === "append" || mode === "overwrite") && (await place.files.look(place.path))?.kind === "directory";
   const table = (changesOutput ? await findTableAt(place) : undefined) ?? (await findTableAbove(place));
   const output = place.nameOf(place.path);
   if (table !== undefined) {
     const what = `the write would bypass the log of the ${table.format} table ${table.directory}`;
     throw new DatasetError("write-failed", `${output} was not written: ${what}; write to another directory`);
   }
-  if (mode === "append" && (await place.files.look(path.join(place.path, sinkLogName))) !== undefined) {
+  if (
+    changesOutput &&
+    mode === "append" &&
+    (await place.files.look(path.join(place.path, sinkLogName))) !== undefined
+  ) {
     const what = `readers ignore files that are not in its ${sinkLogName}`;
     throw new DatasetError("write-failed", `${output} was not written: ${what}; append to another directory`);
   }

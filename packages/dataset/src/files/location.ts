@@ -24,12 +24,16 @@ const local = renaming(localFiles);
 
 type Store = Pick<Location, "files" | "outputs">;
 
+const s3: Store = { files: s3Files, outputs: commitByCopy(s3Files) };
+
 /** Stores by scheme. Their paths begin with the host: `/host:port/path`. */
 const remote: Readonly<Record<string, Store>> = {
   hdfs: renaming(hdfsFiles({ scheme: "hdfs", nameNodesOf })),
   webhdfs: renaming(hdfsFiles({ scheme: "webhdfs", nameNodesOf: (host) => [`http://${host}`] })),
   swebhdfs: renaming(hdfsFiles({ scheme: "swebhdfs", nameNodesOf: (host) => [`https://${host}`] })),
-  s3: { files: s3Files, outputs: commitByCopy(s3Files) },
+  s3,
+  s3a: s3,
+  s3n: s3,
   http: renaming(httpFiles("http")),
   https: renaming(httpFiles("https")),
 };
@@ -39,27 +43,35 @@ function renaming(files: FileAccess): Store {
 }
 
 /**
- * Finds the store of a name that a caller gave. `file:///data/x` is the path `/data/x`, taken literally as in Spark: it has no
+ * Finds the store of a name that a caller gave. `file:///data/x` and `file:/data/x` are the path `/data/x`, taken literally as in Spark: it has no
  * escapes.
  */
 export function locate(name: string): Location {
   if (typeof name !== "string" || name === "") {
     throw new DatasetError("invalid-argument", `a path must be a non-empty string, got ${shorten(name)}`);
   }
-  const [, scheme, rest = ""] =
-    /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(name.replace(/^hdfs:\/\/\//i, `hdfs://${defaultHost}/`)) ?? [];
+  const [, scheme, rest = ""] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(withAuthority(name)) ?? [];
   if (scheme === undefined) return { ...local, path: name, nameOf: (other) => other };
   if (scheme.toLowerCase() === "file" && rest.startsWith("/")) {
     return { ...local, path: rest, nameOf: (other) => `${scheme}://${other}` };
   }
   const store = remote[scheme.toLowerCase()];
   if (store !== undefined && !rest.startsWith("/") && rest !== "") {
-    return { ...store, path: `/${rest}`, nameOf: (other) => `${scheme}:/${other}` };
+    return {
+      ...store,
+      path: `/${store === s3 ? rest.replace(/\/+$/, "/") : rest}`,
+      nameOf: (other) => `${scheme}:/${other}`,
+    };
   }
   throw new DatasetError(
     "invalid-argument",
     `a path must be local, or a URL that starts with file:///, s3://, hdfs://, webhdfs://, swebhdfs://, http:// or https://, got ${shorten(name)}`,
   );
+}
+
+/** Hadoop also writes `file:/x` and `hdfs:/x`. */
+function withAuthority(name: string): string {
+  return name.replace(/^(file|hdfs):\/(?!\/)/i, "$1:///").replace(/^hdfs:\/\/\//i, `hdfs://${defaultHost}/`);
 }
 
 /** Returns the last part of a name. An address of a web server may have a query after it. */

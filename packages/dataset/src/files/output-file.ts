@@ -13,6 +13,9 @@ export async function writeFile(
   write: (pending: string) => Promise<readonly [name: string, rowCount: number]>,
 ): Promise<number> {
   const { files, outputs, path: target, nameOf } = locate(output);
+  if (target.endsWith("/") && mode !== "ignore") {
+    throw new DatasetError("invalid-argument", `with singleFile, the path must not end with a slash, got ${output}`);
+  }
   if ((await files.look(target))?.kind === "directory" && mode !== "ignore") {
     throw new DatasetError("output-exists", `${output} is a directory; remove it or choose another name`);
   }

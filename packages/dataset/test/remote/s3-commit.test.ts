@@ -1,27 +1,13 @@
-import { afterAll, beforeEach, expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { openWithFolder } from "../open-with-folder.ts";
-import { serveObjects, type ObjectRequest } from "./serve-objects.ts";
+import type { ObjectRequest } from "./serve-objects.ts";
+import { stubS3 } from "./stub-s3.ts";
 
-const store = await serveObjects();
 const { tutti, directory } = await openWithFolder();
+const store = await stubS3(directory);
 const numbers = tutti.range(0, 6, { partitionCount: 3 });
 const claim = "lake/out/_tutti_publishing";
 const hourMs = 3_600_000;
-
-beforeEach(() => {
-  store.objects.clear();
-  store.fail = () => undefined;
-  store.confuse = () => undefined;
-  vi.stubEnv("AWS_ENDPOINT_URL_S3", store.address);
-  vi.stubEnv("AWS_ACCESS_KEY_ID", "key-id");
-  vi.stubEnv("AWS_SECRET_ACCESS_KEY", "secret");
-  vi.stubEnv("AWS_CONFIG_FILE", `${directory}/none`);
-  vi.stubEnv("AWS_SHARED_CREDENTIALS_FILE", `${directory}/none`);
-});
-afterAll(() => {
-  vi.unstubAllEnvs();
-  store.close();
-});
 
 function names(): string[] {
   return [...store.objects.keys()].sort();

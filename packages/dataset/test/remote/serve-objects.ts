@@ -26,6 +26,8 @@ export interface ObjectServer {
   fail: (request: ObjectRequest) => number | undefined;
   /** Returns the status of a write that is done, but whose answer should be an error. */
   confuse: (request: ObjectRequest) => number | undefined;
+  /** Stores an object as another program would. */
+  put(key: string, content: string): void;
   /** Makes all present objects older. */
   age(ms: number): void;
   close(): void;
@@ -39,6 +41,10 @@ export async function serveObjects(): Promise<ObjectServer> {
     objects,
     fail: () => undefined,
     confuse: () => undefined,
+    put(key, content) {
+      const body = Buffer.from(content);
+      objects.set(key, { body, tag: tagOf(body), modifiedMs: 0, writer: undefined });
+    },
     age(ms) {
       for (const [key, one] of objects) objects.set(key, { ...one, modifiedMs: one.modifiedMs - ms });
     },
@@ -66,7 +72,7 @@ export async function serveObjects(): Promise<ObjectServer> {
       const copied = source === undefined ? undefined : objects.get(decodeURIComponent(String(source).slice(1)));
       if (source !== undefined && copied === undefined) return void response.writeHead(404).end();
       const body = copied?.body ?? Buffer.concat(chunks);
-      const tag = `"${createHash("md5").update(body).digest("hex")}"`;
+      const tag = tagOf(body);
       const writer = headers["x-amz-meta-tutti-writer"] as string | undefined;
       objects.set(key, { body, tag, modifiedMs: Date.now(), writer });
       return void response.writeHead(store.confuse({ method, key, headers }) ?? 200, { etag: tag }).end();
@@ -93,11 +99,15 @@ export async function serveObjects(): Promise<ObjectServer> {
   return Object.assign(store, { address: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
 }
 
+function tagOf(body: Buffer): string {
+  return `"${createHash("md5").update(body).digest("hex")}"`;
+}
+
 function listing(objects: ReadonlyMap<string, StoredObject>, bucket: string, query: URLSearchParams): string {
   const prefix = query.get("prefix") ?? "";
   const folders = new Set<string>();
   const files: string[] = [];
-  for (const [name, { body, modifiedMs }] of objects) {
+  for (const [name, { body, modifiedMs, tag }] of objects) {
     const key = name.slice(bucket.length);
     if (!name.startsWith(bucket) || !key.startsWith(prefix)) continue;
     const end = query.has("delimiter") ? key.indexOf("/", prefix.length) : -1;
@@ -105,7 +115,7 @@ function listing(objects: ReadonlyMap<string, StoredObject>, bucket: string, que
     else {
       const modified = new Date(modifiedMs).toISOString();
       const text = `<Key>${encodeURIComponent(key)}</Key><Size>${body.length}</Size><LastModified>${modified}</LastModified>`;
-      files.push(`<Contents>${text}</Contents>`);
+      files.push(`<Contents>${text}<ETag>${tag.replaceAll('"', "&quot;")}</ETag></Contents>`);
     }
   }
   const inner = Array.from(

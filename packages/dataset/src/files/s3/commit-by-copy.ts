@@ -21,7 +21,8 @@ import type { ObjectStore } from "./s3-files.ts";
  */
 export function commitByCopy(files: ObjectStore): OutputCommitter {
   return {
-    async prepare(output, mode) {
+    async prepare(name, mode) {
+      const output = name.replace(/\/$/, "");
       if (parseS3Name(output).key === "") {
         throw new DatasetError("invalid-argument", `s3:/${output} is a bucket; write to a directory in it`);
       }

@@ -40,17 +40,18 @@ export const s3Files: ObjectStore = {
   async look(name) {
     const { bucket, key } = parseS3Name(name);
     if (bucket === "" || key === "") return { kind: "directory", bytes: 0, modifiedMs: 0 };
-    const answer = await callS3(name, { method: "HEAD" });
-    if (answer.status === 200) return statusOf(answer);
-    if (answer.status !== 404) throw s3Failure(name, answer, false);
-    const { entries } = await listPage(name, { delimiter: "/", "max-keys": "1" });
-    return entries.length === 0 ? undefined : { kind: "directory", bytes: 0, modifiedMs: 0 };
+    const object = key.endsWith("/") ? undefined : await lookAtObject(name);
+    // Some programs mark a directory with an empty object of its name. Credentials that may not list still read an empty file.
+    if (object !== undefined && (object.bytes > 0 || !(await hasEntries(name).catch(() => false)))) return object;
+    return object !== undefined || (await hasEntries(name))
+      ? { kind: "directory", bytes: 0, modifiedMs: 0 }
+      : undefined;
   },
   async list(directory) {
     const entries = await listAll(directory, { delimiter: "/" });
     // An object with the name of the directory itself only marks that it exists.
     const named = entries.filter(({ name }) => name !== "");
-    return named.some(({ name }) => isClaim(name)) ? await listClaimed(directory, named) : named;
+    return named.some(({ name }) => isClaim(name)) ? await listClaimed(directory.replace(/\/$/, ""), named) : named;
   },
   match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
   openRead: async (name) =>
@@ -101,6 +102,17 @@ export const s3Files: ObjectStore = {
     });
   },
 };
+
+async function lookAtObject(name: string): Promise<FileStatus | undefined> {
+  const answer = await callS3(name, { method: "HEAD" });
+  if (answer.status === 404) return undefined;
+  if (answer.status !== 200) throw s3Failure(name, answer, false);
+  return statusOf(answer);
+}
+
+async function hasEntries(directory: string): Promise<boolean> {
+  return (await listPage(directory, { delimiter: "/", "max-keys": "1" })).entries.length > 0;
+}
 
 /** Returns the files that a directory had before its writer began, or has after it. */
 async function listClaimed(directory: string, entries: readonly FileEntry[]): Promise<readonly FileEntry[]> {
