@@ -13,7 +13,8 @@ export interface FileAccess {
    * A store without globs of its own lists the directories with `lister`.
    */
   match(directory: string, pattern: string, lister: Pick<FileAccess, "list">): AsyncIterable<string>;
-  openRead(name: string): Promise<FileReader>;
+  /** Reads of a remote file fail once it is not `version` any more. Without it, they keep to the version that they first see. */
+  openRead(name: string, version?: FileVersion): Promise<FileReader>;
   /** Replaces a file of this name. */
   openWrite(name: string): Promise<FileWriter>;
   /**
@@ -29,10 +30,17 @@ export interface FileAccess {
   remove(name: string): Promise<void>;
 }
 
-export interface FileStatus {
-  readonly kind: FileKind;
+/** Identifies the content of a file. Plain data. */
+export interface FileVersion {
   readonly bytes: number;
+  /** 0: the store does not report it. */
   readonly modifiedMs: number;
+  /** Changes when the file is replaced: the ETag, or the file id of HDFS. undefined: the store has none. */
+  readonly tag?: string | undefined;
+}
+
+export interface FileStatus extends FileVersion {
+  readonly kind: FileKind;
 }
 
 export interface FileEntry {

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { FileAccess, FileEntry, FileStatus } from "./file-access.ts";
+import type { FileAccess, FileEntry, FileVersion } from "./file-access.ts";
 import { findTableAbove } from "./find-table.ts";
 import { locate, type Location } from "./location.ts";
 import type { PartitionValue } from "./paths/partition-name.ts";
@@ -11,7 +11,7 @@ import { isTableData } from "./paths/table-format.ts";
 import { withListing } from "./with-listing.ts";
 
 /** A file to read, with its status when it was found. */
-export interface FoundFile extends Omit<FileStatus, "kind"> {
+export interface FoundFile extends FileVersion {
   /** With the scheme of the path that was searched. */
   readonly path: string;
   /** The values of the `name=value` directories below the path that was searched. */

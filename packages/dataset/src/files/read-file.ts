@@ -1,14 +1,14 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
-import type { FileReader, FileWriter } from "./file-access.ts";
+import type { FileReader, FileVersion, FileWriter } from "./file-access.ts";
 import { locate } from "./location.ts";
 
 const chunkBytes = 256 * 1024;
 /** A remote store may end a response early. These retries start again whenever bytes arrive. */
 const resumeRetries: RetryPolicy = { attemptsMax: 3, firstDelayMs: 20, delayMsMax: 100 };
 
-export async function openReader(name: string): Promise<FileReader> {
+export async function openReader(name: string, version?: FileVersion): Promise<FileReader> {
   const { files, path } = locate(name);
-  return await files.openRead(path);
+  return await files.openRead(path, version);
 }
 
 export async function openWriter(name: string): Promise<FileWriter> {

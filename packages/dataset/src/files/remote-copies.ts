@@ -1,7 +1,8 @@
 import { mkdir, open, type FileHandle } from "node:fs/promises";
 import path from "node:path";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { FileReader, FileStatus } from "./file-access.ts";
+import type { FileReader, FileVersion } from "./file-access.ts";
+import { versionKey, versionOf } from "./file-version.ts";
 import { openSharedDirectory, type FragmentDirectory } from "./fragment-directory.ts";
 import { baseName, isRemote } from "./location.ts";
 import { chunksOf, openReader } from "./read-file.ts";
@@ -20,6 +21,8 @@ export interface ByteRange {
 export interface RemoteCopy {
   /** The name of the file in the other store. */
   readonly name: string;
+  /** The version from which all bytes of the copy come. */
+  readonly version: FileVersion;
   /** The directory of all copies with the same owner. */
   readonly directory: string;
   readonly path: string;
@@ -42,7 +45,7 @@ export interface RemoteCopies {
   close(): Promise<void>;
 }
 
-export interface RemoteFile extends Pick<FileStatus, "bytes" | "modifiedMs"> {
+export interface RemoteFile extends FileVersion {
   readonly path: string;
 }
 
@@ -63,13 +66,13 @@ export function createRemoteCopies(): RemoteCopies {
     const directory = await (opening ??= openSharedDirectory());
     count += 1;
     const place = path.join(String(count), baseName(file.path).slice(-nameLengthMax));
-    return await openCopy({ name: file.path, bytes: file.bytes, directory: directory.path, place });
+    return await openCopy({ name: file.path, version: versionOf(file), directory: directory.path, place });
   };
 
   return {
     async copyOf(file) {
       if (!isRemote(file.path)) return undefined;
-      const version = `${file.bytes}:${file.modifiedMs}`;
+      const version = versionKey(file);
       const known = copies.get(file.path);
       if (known?.version === version) return await known.copy;
       const made = { version, copy: make(file) };
@@ -87,35 +90,36 @@ export function createRemoteCopies(): RemoteCopies {
 export interface CopyOptions {
   /** The name of the file in the other store. */
   readonly name: string;
-  readonly bytes: number;
+  readonly version: FileVersion;
   readonly directory: string;
   /** Path of the copy in the directory. */
   readonly place: string;
 }
 
 /** Creates a copy that has no bytes yet. */
-export async function openCopy({ name, bytes, directory, place }: CopyOptions): Promise<RemoteCopy> {
+export async function openCopy({ name, version, directory, place }: CopyOptions): Promise<RemoteCopy> {
   const target = path.join(directory, place);
   await mkdir(path.dirname(target), { recursive: true });
   const handle = await open(target, "w");
-  await handle.truncate(bytes);
+  await handle.truncate(version.bytes);
   await handle.close();
-  return createCopy({ name, directory, target });
+  return createCopy({ name, version, directory, target });
 }
 
 interface CopyNames {
+  readonly version: FileVersion;
   readonly name: string;
   readonly directory: string;
   readonly target: string;
 }
 
-function createCopy({ name, directory, target }: CopyNames): RemoteCopy {
+function createCopy({ name, version, directory, target }: CopyNames): RemoteCopy {
   const transfers = new Map<string, { readonly work: Promise<void>; readonly signal: AbortSignal | undefined }>();
   const missing = (ranges: readonly ByteRange[]): readonly ByteRange[] =>
     ranges.filter((range) => !transfers.has(keyOf(range)));
   const begin = (ranges: readonly ByteRange[], options: TransferOptions): void => {
     if (ranges.length === 0) return;
-    const started = { work: transfer(name, target, { ...options, ranges }), signal: options.signal };
+    const started = { work: transfer(name, target, { ...options, ranges, version }), signal: options.signal };
     for (const range of ranges) transfers.set(keyOf(range), started);
     started.work.catch(() => {
       for (const range of ranges) transfers.delete(keyOf(range));
@@ -123,6 +127,7 @@ function createCopy({ name, directory, target }: CopyNames): RemoteCopy {
   };
   return {
     name,
+    version,
     directory,
     path: target,
     missingBytes: (ranges) => missing(ranges).reduce((sum, { start, end }) => sum + end - start, 0),
@@ -147,11 +152,13 @@ function keyOf({ start, end }: ByteRange): string {
 }
 
 interface Transfer extends TransferOptions {
+  readonly version: FileVersion;
   readonly ranges: readonly ByteRange[];
 }
 
-async function transfer(name: string, target: string, { ranges, ...options }: Transfer): Promise<void> {
-  const [reader, writer] = await Promise.all([openReader(name), open(target, "r+")]);
+async function transfer(name: string, target: string, { ranges, version, ...options }: Transfer): Promise<void> {
+  const reader = await openReader(name, version);
+  const writer = await open(target, "r+");
   const pieces = piecesOf(joined(ranges));
   const work = async (): Promise<void> => {
     for (const piece of pieces) await movePiece(piece, { ...options, name, reader, writer });

@@ -32,9 +32,7 @@ test("a busy store is asked again, and a bucket elsewhere in its own region", as
     count += 1;
     if (count === 1) return void response.writeHead(503).end();
     if (count === 2) return void response.writeHead(301, { "x-amz-bucket-region": "eu-west-3" }).end();
-    const isAfter = /bytes=[1-9]/.test(request.headers.range ?? "");
-    if (isAfter) return void response.writeHead(416).end();
-    response.writeHead(request.method === "GET" ? 206 : 200, { "content-length": 2 }).end("a\n");
+    response.writeHead(200, { "content-length": 2 }).end("a\n");
   };
   expect(await tutti.textFile("s3://elsewhere/a.txt", { partitionCount: 1 }).collect()).toEqual(["a"]);
   expect(regions.slice(0, 3)).toEqual(["us-east-1", "us-east-1", "eu-west-3"]);

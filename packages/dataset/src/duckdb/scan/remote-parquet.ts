@@ -65,10 +65,10 @@ export async function bytesForTask(
   { remote: copy, bytes }: ScanFile & { readonly remote: RemoteCopy },
   { engine, columns, rows }: FilePart,
 ): Promise<RemoteBytes> {
-  if (bytes <= wholeBytesMax) return { copy, bytes, ranges: [{ start: 0, end: bytes }] };
+  if (bytes <= wholeBytesMax) return { copy, ranges: [{ start: 0, end: bytes }] };
   const names = new Set(columns.map((name) => name.toLowerCase()));
   const footer = { start: bytes - endBytes - (await footerLength(copy.path, bytes)), end: bytes };
-  return { copy, bytes, ranges: [footer, ...(await rangesOf(copy.path, { engine, bytes, names, rows }))] };
+  return { copy, ranges: [footer, ...(await rangesOf(copy.path, { engine, bytes, names, rows }))] };
 }
 
 type Chunk = readonly [

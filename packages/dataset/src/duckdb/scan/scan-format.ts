@@ -37,8 +37,6 @@ export interface RowSpan {
 
 export interface RemoteBytes {
   readonly copy: RemoteCopy;
-  /** Size of the whole file. */
-  readonly bytes: number;
   readonly ranges: readonly ByteRange[];
 }
 

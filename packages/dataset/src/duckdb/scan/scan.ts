@@ -8,6 +8,7 @@ import type { RemoteCopies } from "../../files/remote-copies.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn } from "../../plan/resolved-plan.ts";
 import { below, findFiles, type FoundFile } from "../../files/find-files.ts";
+import { versionKey } from "../../files/file-version.ts";
 import { findCsv } from "./csv-scan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
@@ -224,5 +225,5 @@ export function isSplittable({ format, options }: ScanNode): boolean {
 
 /** Returns a text that changes if a file of the scan changes. */
 export function scanVersion(files: readonly FoundFile[]): string {
-  return files.map((file) => `${file.path}:${file.bytes}:${file.modifiedMs}`).join("|");
+  return files.map((file) => `${file.path}:${versionKey(file)}`).join("|");
 }

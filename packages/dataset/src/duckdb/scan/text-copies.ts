@@ -1,5 +1,6 @@
 import path from "node:path";
 import { openSharedDirectory, type FragmentDirectory } from "../../files/fragment-directory.ts";
+import { versionKey } from "../../files/file-version.ts";
 import { localFiles } from "../../files/local-files.ts";
 import { plainName } from "../../files/location.ts";
 import type { FoundFile } from "../../files/find-files.ts";
@@ -58,7 +59,7 @@ export function createTextCopies(): TextCopies {
     traitsOf: ({ path: name }) => traits.get(plainName(name)) ?? new Set(),
     async copyOf(file, options) {
       const key = JSON.stringify([file.path, options]);
-      const version = `${file.bytes}:${file.modifiedMs}`;
+      const version = versionKey(file);
       const known = copies.get(key);
       if (known?.version === version) return await known.path;
       const made = { version, path: write(file, options, known) };

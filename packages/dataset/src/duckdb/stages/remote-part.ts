@@ -1,4 +1,5 @@
 import path from "node:path";
+import type { FileVersion } from "../../files/file-access.ts";
 import type { ByteRange } from "../../files/remote-copies.ts";
 import { openCopy } from "../../files/remote-copies.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
@@ -17,7 +18,7 @@ interface RemotePartFile {
   readonly name: string;
   /** Path of the copy in the directory. */
   readonly place: string;
-  readonly bytes: number;
+  readonly version: FileVersion;
   readonly ranges: readonly ByteRange[];
 }
 
@@ -36,9 +37,9 @@ export async function remotePartOf(
   const parts: RemotePartFile[] = [];
   let directory = "";
   for (const file of files) {
-    const { copy, ...needed } = await remoteBytes(file, { ...options, rows });
+    const { copy, ranges } = await remoteBytes(file, { ...options, rows });
     ({ directory } = copy);
-    parts.push({ ...needed, name: copy.name, place: path.relative(directory, copy.path) });
+    parts.push({ ranges, version: copy.version, name: copy.name, place: path.relative(directory, copy.path) });
   }
   return { directory, files: parts };
 }
@@ -56,8 +57,8 @@ export async function openRemotePart(
   { directory, signal }: OpenPartOptions,
 ): Promise<string> {
   const wanted = [];
-  for (const { name, place, bytes, ranges } of part.files) {
-    wanted.push({ copy: await openCopy({ name, bytes, directory, place }), ranges });
+  for (const { name, place, version, ranges } of part.files) {
+    wanted.push({ copy: await openCopy({ name, version, directory, place }), ranges });
   }
   await fetchRanges(wanted, { signal });
   return query.replaceAll(part.directory, directory);

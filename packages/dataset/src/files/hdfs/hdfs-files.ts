@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess, FileEntry, FileKind, FileStatus } from "../file-access.ts";
+import { fileChanged } from "../file-version.ts";
 import { bodyOf } from "../http/http-client.ts";
 import { matchByListing } from "../match-by-listing.ts";
 import { namingFailures } from "../unreachable.ts";
@@ -11,6 +12,7 @@ interface HdfsStatus {
   readonly type: string;
   readonly length: number;
   readonly modificationTime: number;
+  readonly fileId?: number;
 }
 
 interface ListingPage {
@@ -53,15 +55,25 @@ export function hdfsFiles(options: HdfsOptions): FileAccess {
       }
     },
     match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
-    async openRead(name) {
+    async openRead(name, version) {
       const status = await files.look(name);
       if (status === undefined) throw new DatasetError("not-found", `${scheme}:/${name} does not exist`);
+      const { tag } = version ?? status;
+      if (status.tag !== tag) throw fileChanged(`${scheme}:/${name}`);
       const stream = async function* (start: number, end: number): AsyncGenerator<Buffer> {
         // HDFS refuses an offset after the end.
         const count = Math.min(end, status.bytes) - start;
         if (count <= 0) return;
         const options = { offset: String(start), length: String(count) };
-        yield* (await open(name, { method: "GET", operation: "OPEN", options })).body;
+        const { body } = await open(name, { method: "GET", operation: "OPEN", options });
+        // The response does not identify the file, so the NameNode must confirm that the name still means the same one.
+        try {
+          if (tag !== undefined && (await files.look(name))?.tag !== tag) throw fileChanged(`${scheme}:/${name}`);
+        } catch (thrown) {
+          body.destroy();
+          throw thrown;
+        }
+        yield* body;
       };
       return namingFailures(`${scheme}:/${name}`, {
         stream,
@@ -110,8 +122,8 @@ export function hdfsFiles(options: HdfsOptions): FileAccess {
   return files;
 }
 
-function statusOf({ type, length, modificationTime }: Omit<HdfsStatus, "pathSuffix">): FileStatus {
-  return { kind: kindOf(type), bytes: length, modifiedMs: modificationTime };
+function statusOf({ type, length, modificationTime, fileId }: Omit<HdfsStatus, "pathSuffix">): FileStatus {
+  return { kind: kindOf(type), bytes: length, modifiedMs: modificationTime, tag: fileId?.toString() };
 }
 
 function kindOf(type: string): FileKind {

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess } from "../file-access.ts";
+import { tagOf } from "../file-version.ts";
 import { callHttp, openHttp } from "./http-client.ts";
 import { createHttpReader } from "./http-reader.ts";
 import { namingFailures, unreachable } from "../unreachable.ts";
@@ -23,7 +24,12 @@ export function httpFiles(scheme: "http" | "https"): FileAccess {
       const bytes = Number(headers["content-length"]);
       if (headers["content-length"] === undefined || !Number.isSafeInteger(bytes))
         throw new DatasetError("unreadable", `${urlOf(name)} has no Content-Length; download the file first`);
-      return { kind: "file", bytes, modifiedMs: Date.parse(headers["last-modified"] ?? "") || 0 };
+      return {
+        kind: "file",
+        bytes,
+        modifiedMs: Date.parse(headers["last-modified"] ?? "") || 0,
+        tag: tagOf(headers.etag),
+      };
     },
     async list(directory) {
       throw new DatasetError("unreadable", `${urlOf(directory)} cannot be listed over HTTP; pass the URL of each file`);
@@ -32,10 +38,13 @@ export function httpFiles(scheme: "http" | "https"): FileAccess {
       const what = `${urlOf(path.posix.join(directory, pattern))} does not exist, and globs are not supported over HTTP`;
       throw new DatasetError("not-found", what);
     },
-    openRead: async (name) =>
+    openRead: async (name, version) =>
       namingFailures(
         urlOf(name),
         createHttpReader({
+          name: urlOf(name),
+          version,
+          hasExactTags: false,
           open: (headers, isLarge = false) => openHttp(urlOf(name), { headers, isLarge }),
           refusal: (status) => refused(urlOf(name), status),
         }),

@@ -1,11 +1,12 @@
 import type { DatasetError } from "../../base/dataset-error.ts";
 import type { FileReader } from "../file-access.ts";
 import { bodyOf, type HttpStream } from "./http-client.ts";
+import { createRangeCheck, type RangeSource, type Served } from "./range-check.ts";
 
 /** Ranges from this size on are read by the client for large bodies. */
 const largeBytesMin = 1024 * 1024;
 
-export interface HttpSource {
+export interface HttpSource extends RangeSource {
   readonly open: (headers: Readonly<Record<string, string>>, isLarge?: boolean) => Promise<HttpStream>;
   /** The error for an unexpected status. */
   readonly refusal: (status: number) => DatasetError;
@@ -15,26 +16,37 @@ export interface HttpSource {
  * Reads a file by ranges. Some servers ignore ranges and send the whole file each time. Then one answer stays open, and reads take
  * turns: those that follow each other cost nothing more, and one further ahead or back starts again.
  */
-export function createHttpReader({ open, refusal }: HttpSource): FileReader {
+export function createHttpReader({ open, refusal, ...source }: HttpSource): FileReader {
   let hasRanges: boolean | undefined;
   let whole: WholeBody | undefined;
   let last: Promise<unknown> = Promise.resolve();
 
-  const readRange = async (position: number, length: number): Promise<Buffer> => {
-    const answer = await open({ range: `bytes=${position}-${position + length - 1}` });
-    if (answer.status === 206) {
-      hasRanges = true;
-      return await bodyOf(answer.body);
+  const check = createRangeCheck(source);
+
+  const request = async (start: number, end: number, isLarge: boolean): Promise<readonly [HttpStream, Served]> => {
+    const response = await open({ range: `bytes=${start}-${Number.isFinite(end) ? end - 1 : ""}` }, isLarge);
+    try {
+      if (![200, 206, 416].includes(response.status)) throw refusal(response.status);
+      const served = check(response, start);
+      if (served.kind === "none") response.body.resume();
+      return [response, served];
+    } catch (thrown) {
+      response.body.destroy();
+      throw thrown;
     }
-    if (answer.status === 200) {
+  };
+  const readRange = async (position: number, length: number): Promise<Buffer> => {
+    const [response, served] = await request(position, position + length, false);
+    if (served.kind === "none") return Buffer.alloc(0);
+    hasRanges = served.kind === "range";
+    if (served.kind === "whole") {
       whole?.close();
-      whole = createWholeBody(answer);
-      hasRanges = false;
+      whole = createWholeBody(response);
       return await whole.read(position, length);
     }
-    answer.body.resume();
-    if (answer.status === 416) return Buffer.alloc(0);
-    throw refusal(answer.status);
+    const bytes = await bodyOf(response.body);
+    const isShort = bytes.length > 0 && bytes.length < Math.min(length, served.fileBytes - position);
+    return isShort ? Buffer.concat([bytes, await readRange(position + bytes.length, length - bytes.length)]) : bytes;
   };
   const readInTurn = async (position: number, length: number): Promise<Buffer> =>
     whole !== undefined && position >= whole.position
@@ -43,27 +55,18 @@ export function createHttpReader({ open, refusal }: HttpSource): FileReader {
 
   return {
     async *stream(start, end) {
-      if (start >= end) return;
-      const range = `bytes=${start}-${Number.isFinite(end) ? end - 1 : ""}`;
-      const answer = await open({ range }, end - start >= largeBytesMin);
-      if (answer.status === 206) {
-        yield* answer.body;
-        return;
-      }
-      if (answer.status === 416) {
-        answer.body.resume();
-        return;
-      }
-      if (answer.status !== 200) {
-        answer.body.resume();
-        throw refusal(answer.status);
-      }
-      let position = 0;
-      for await (const chunk of answer.body) {
-        const part = chunk.subarray(Math.max(0, start - position), Math.max(0, end - position));
-        position += chunk.length;
-        if (part.length > 0) yield part;
-        if (position >= end) return;
+      // A server may send less than the requested range.
+      for (let position = start; position < end;) {
+        const [{ body }, served] = await request(position, end, end - position >= largeBytesMin);
+        if (served.kind === "whole") yield* slice(body, position, end);
+        if (served.kind !== "range") return;
+        const first = position;
+        for await (const chunk of body) {
+          position += chunk.length;
+          yield chunk;
+        }
+        if (!(position < served.fileBytes)) return;
+        if (position === first) throw new Error("the server sent an empty range");
       }
     },
     async read(position, length) {
@@ -77,6 +80,17 @@ export function createHttpReader({ open, refusal }: HttpSource): FileReader {
       return Promise.resolve();
     },
   };
+}
+
+/** Returns the bytes [start, end) of a whole file. */
+async function* slice(body: AsyncIterable<Buffer>, start: number, end: number): AsyncGenerator<Buffer> {
+  let position = 0;
+  for await (const chunk of body) {
+    const part = chunk.subarray(Math.max(0, start - position), Math.max(0, end - position));
+    position += chunk.length;
+    if (part.length > 0) yield part;
+    if (position >= end) return;
+  }
 }
 
 interface WholeBody {

@@ -1,5 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess, FileEntry, FileStatus } from "../file-access.ts";
+import { tagOf } from "../file-version.ts";
 import { createHttpReader } from "../http/http-reader.ts";
 import { matchByListing } from "../match-by-listing.ts";
 import { textIn } from "../text-in.ts";
@@ -54,10 +55,13 @@ export const s3Files: ObjectStore = {
     return named.some(({ name }) => isClaim(name)) ? await listClaimed(directory.replace(/\/$/, ""), named) : named;
   },
   match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
-  openRead: async (name) =>
+  openRead: async (name, version) =>
     namingFailures(
       `s3:/${name}`,
       createHttpReader({
+        name: `s3:/${name}`,
+        version,
+        hasExactTags: true,
         open: (headers, isLarge = false) => openS3(name, { headers, isLarge }),
         refusal: (status) => s3Failure(name, { status, headers: {}, body: Buffer.alloc(0) }, false),
       }),
@@ -139,6 +143,7 @@ function statusOf({ headers }: HttpAnswer): FileStatus {
     kind: "file",
     bytes: Number(headers["content-length"] ?? 0),
     modifiedMs: Date.parse(headers["last-modified"] ?? "") || 0,
+    tag: tagOf(headers.etag),
   };
 }
 
@@ -167,7 +172,11 @@ async function listPage(directory: string, query: Readonly<Record<string, string
   const below = (part: string, tag: string): string =>
     decodeURIComponent(textIn(part, tag).replaceAll("+", " ")).slice(prefix.length);
   const files = elementsOf(xml, "Contents").map((part): FileEntry => {
-    const status = { bytes: Number(textIn(part, "Size")), modifiedMs: Date.parse(textIn(part, "LastModified")) };
+    const status = {
+      bytes: Number(textIn(part, "Size")),
+      modifiedMs: Date.parse(textIn(part, "LastModified")),
+      tag: tagOf(textIn(part, "ETag")),
+    };
     return { name: below(part, "Key"), kind: "file", status: { kind: "file", ...status } };
   });
   const directories = elementsOf(xml, "CommonPrefixes").map((part): FileEntry => ({

@@ -1,5 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { FileReader } from "../../files/file-access.ts";
+import type { FileReader, FileVersion } from "../../files/file-access.ts";
+import { versionOf } from "../../files/file-version.ts";
+import { isRemote } from "../../files/location.ts";
 import { chunksOf, openReader } from "../../files/read-file.ts";
 import { contentOf, isCompressed } from "../compression/decompressed.ts";
 import { readHead } from "../compression/file-head.ts";
@@ -12,6 +14,8 @@ export interface TextSplit {
   readonly start: number;
   /** undefined: the file is read whole, because it is compressed or not in UTF-8. */
   readonly end: number | undefined;
+  /** The version of a remote file that all its splits must read. */
+  readonly version?: FileVersion;
   /** Default: UTF-8. */
   readonly encoding?: string;
 }
@@ -62,8 +66,9 @@ function splitsOf(
   if (encoding !== "utf-8") return [{ path: file.path, start: 0, end: undefined, encoding }];
   if (isCompressed(file.path)) return [{ path: file.path, start: 0, end: undefined }];
   const splits: TextSplit[] = [];
+  const pinned = isRemote(file.path) ? { version: versionOf(file) } : {};
   for (let start = 0; start < file.bytes; start += splitBytes) {
-    splits.push({ path: file.path, start, end: Math.min(file.bytes, start + splitBytes) });
+    splits.push({ path: file.path, start, end: Math.min(file.bytes, start + splitBytes), ...pinned });
   }
   return splits;
 }
@@ -75,13 +80,13 @@ function splitsOf(
  * A line belongs to the split in which it starts. A reader skips the rest of a line that started in the split before, and reads past
  * the end of its split to finish its last line. It decodes only whole lines, so that it never cuts a character.
  */
-export async function* readTextLines({ path, start, end, encoding }: TextSplit): AsyncGenerator<string[]> {
+export async function* readTextLines({ path, start, end, encoding, version }: TextSplit): AsyncGenerator<string[]> {
   if (end === undefined) {
     const content = contentOf(path);
     yield* linesOf(encoding === undefined ? content : inUtf8(content, encoding), { path, isStart: true });
     return;
   }
-  const file = await openReader(path);
+  const file = await openReader(path, version);
   try {
     const first = start === 0 ? 0 : await lineStartAfter(file, start - 1);
     const last = await lineStartAfter(file, end - 1);

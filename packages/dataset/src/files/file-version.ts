@@ -1,0 +1,22 @@
+import { DatasetError } from "../base/dataset-error.ts";
+import type { FileVersion } from "./file-access.ts";
+
+/** Returns only the version of a file, for a task. */
+export function versionOf({ bytes, modifiedMs, tag }: FileVersion): FileVersion {
+  return { bytes, modifiedMs, tag };
+}
+
+/** Returns a string that changes with the version, for caches. */
+export function versionKey({ bytes, modifiedMs, tag = "" }: FileVersion): string {
+  return `${bytes}:${modifiedMs}:${tag}`;
+}
+
+/** Returns an ETag without its quotes and without the mark of weak tags, which listings and proxies add or omit. */
+export function tagOf(etag: string | undefined): string | undefined {
+  return etag?.replace(/^W\//, "").replaceAll(/"|&#34;/g, "") || undefined;
+}
+
+/** `name`: a file, with its scheme. */
+export function fileChanged(name: string): DatasetError {
+  return new DatasetError("unreadable", `${name} changed while it was being read; run the query again`);
+}
