@@ -1,5 +1,6 @@
 export { formatAddress, isLoopback, parseAddress, withoutBrackets, type HostPort } from "./address.ts";
 export { assert, InvariantError } from "./assert.ts";
+export { checkFlag } from "./check-flag.ts";
 export { checkOptions, type ForeignOption, type OptionNames, type OptionRules } from "./check-options.ts";
 export { ChurningMap } from "./churning-map.ts";
 export { copyBytes } from "./copy-bytes.ts";
@@ -8,4 +9,6 @@ export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
 export { processClock, type ProcessClock } from "./process-clock.ts";
 export { createBackoff, retry, type Backoff, type RetryPolicy } from "./retry.ts";
+export { showValue } from "./show-value.ts";
 export { warnOnce } from "./warn-once.ts";
+export { withValidCallback } from "./with-valid-callback.ts";

@@ -1,27 +1,50 @@
 /** Words that many names have, so that sharing one says little. */
 const weakWords: ReadonlySet<string> = new Set(["max", "min", "ms", "count", "num", "is", "on", "of", "byte", "col"]);
 
+/** Words that other libraries use for ours. */
+const synonyms: ReadonlyMap<string, string> = new Map([
+  ["charset", "encoding"],
+  ["recurse", "recursive"],
+]);
+
 /**
  * Returns the name that `given` most likely stands for: one that differs by a typo (`signl`), or that shares words with it
  * (`maxDepth` and `depthMax`, `numPartitions` and `partitionCount`). undefined: none is close.
  */
 export function nearestName(given: string, names: readonly string[]): string | undefined {
-  const scored = names.map((name) => ({ name, score: similarity(given, name) }));
-  return scored.filter(({ score }) => score > 0).toSorted((left, right) => right.score - left.score)[0]?.name;
+  return bestAbove(0, given, names);
 }
 
+/** Like {@link nearestName}, but accepts only another spelling (`timeot`, `isEphemeral`), and not a shared word. */
+export function spellingOf(given: string, names: readonly string[]): string | undefined {
+  return bestAbove(1, given, names);
+}
+
+function bestAbove(floor: number, given: string, names: readonly string[]): string | undefined {
+  const scored = names.map((name) => ({ name, score: similarity(given, name) }));
+  return scored.filter(({ score }) => score > floor).toSorted((left, right) => right.score - left.score)[0]?.name;
+}
+
+/** Returns more than 1 for another spelling, up to 1 for shared words, and 0 for unrelated names. */
 function similarity(given: string, name: string): number {
   const [left, right] = [wordsOf(given), wordsOf(name)];
   const edits = editDistance(left.join(""), right.join(""));
   if (edits <= Math.min(2, given.length / 4)) return 4 - edits;
   const shared = left.filter((word) => right.some((other) => isSameWord(word, other)));
-  return shared.every((word) => weakWords.has(word)) ? 0 : shared.length / Math.max(left.length, right.length);
+  const share = shared.length / Math.max(left.length, right.length);
+  const stem = stemOf(left);
+  if (stem !== "" && editDistance(stem, stemOf(right)) <= Math.min(1, stem.length / 5)) return 1.25 + share / 2;
+  return shared.every((word) => weakWords.has(word)) ? 0 : share;
+}
+
+function stemOf(words: readonly string[]): string {
+  return words.filter((word) => !weakWords.has(word)).join("");
 }
 
 /** Splits camelCase, snake_case and dotted names into singular words in lower case. */
 function wordsOf(name: string): string[] {
   const words = name.slice(0, 100).match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+/g) ?? [];
-  return words.map((word) => word.toLowerCase().replace(/(?<=...)s$/, ""));
+  return words.map((word) => word.toLowerCase().replace(/(?<=...)s$/, "")).map((word) => synonyms.get(word) ?? word);
 }
 
 /** True also for an abbreviation, as `dir` of `directory`. */

@@ -1,6 +1,6 @@
 import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { checkOptions, type OptionRules } from "../src/index.ts";
+import { checkOptions, type OptionRules, showValue } from "../src/index.ts";
 import { nearestName } from "../src/nearest-name.ts";
 
 interface Options {
@@ -19,7 +19,7 @@ const check = (caller: string, options: unknown, given = rules) =>
 
 test("unknown options cause one warning that names the nearest option, also in a loop", async () => {
   expect(await check("paint", { size: 1, colour: "red", weight: 2, gloss: true })).toEqual([
-    "paint has no option colour (did you mean color?) or weight or gloss (call polish); it has size, color, signal",
+    "paint has no option colour (did you mean color?) or gloss (call polish) or weight; it has size, color, signal",
   ]);
   expect(await check("paint", { colour: "blue", weight: 3, gloss: false })).toEqual([]);
 });
@@ -63,9 +63,25 @@ test.each([
   ["dataDir", "directory"],
   ["timeout", "timeoutMs"],
   ["TIMEOUT_MS", "timeoutMs"],
+  ["timeot", "timeoutMs"],
   ["maxIter", undefined],
   ["x", undefined],
 ])("the nearest name to %s is %s", (given, expected) => {
   const known = ["signal", "depthMax", "binsMax", "partitionCount", "directory", "sessionTimeoutMs", "timeoutMs", "k"];
   expect(nearestName(given, known)).toBe(expected);
+});
+
+test("a foreign option throws regardless of case and underscores, but not if it is misspelled or null", async () => {
+  await expect(check("snake", { WID_TH: 2 })).rejects.toThrow("WID_TH (use size)");
+  expect(await check("typo", { widht: 2 })).toEqual([expect.stringContaining("widht (use size)")]);
+  expect(await check("absent", { width: null })).toHaveLength(1);
+});
+
+test("a hint does not suggest an option that is set", async () => {
+  expect(await check("both", { size: 1, sizes: 2 })).toEqual(["both has no option sizes; it has size, color, signal"]);
+});
+
+test("values that look like a number are shown with their type", () => {
+  const values = [5, "5", 5n, [5], Object.create(null), null];
+  expect(values.map(showValue)).toEqual(["5", '"5"', "5n", "an array", "an object", "null"]);
 });

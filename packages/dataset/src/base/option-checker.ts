@@ -1,4 +1,11 @@
-import { checkOptions, warnOnce, type ForeignOption, type OptionNames, type OptionRules } from "@tutti/stdx";
+import {
+  checkFlag,
+  checkOptions,
+  type ForeignOption,
+  type OptionNames,
+  type OptionRules,
+  withValidCallback,
+} from "@tutti/stdx";
 import { DatasetError } from "./dataset-error.ts";
 import { shorten } from "./shorten.ts";
 
@@ -11,8 +18,12 @@ export type OptionChecker<Options> = <Given extends Options>(caller: string, opt
 export interface CheckerRules<Options> extends Omit<OptionRules<Options>, "toError"> {
   /** Our option for each name that Spark or another system uses. They only add a hint. */
   readonly aliases?: Readonly<Record<string, keyof Options & string>>;
-  /** Boolean options that change a result. */
+  /** Boolean options that change a result. A string that means false is an error, and any other string causes a warning. */
   readonly flags?: readonly (keyof Options & string)[];
+}
+
+function toError(message: string): DatasetError {
+  return new DatasetError("invalid-argument", message);
 }
 
 /** Creates the check for all functions that take one type of options. */
@@ -24,24 +35,17 @@ export function optionChecker<Options extends object>(
   const rules: OptionRules<Options> = {
     ...others,
     foreign: { ...Object.fromEntries(hints), ...others.foreign },
-    toError: (message) => new DatasetError("invalid-argument", message),
+    toError,
   };
   return <Given extends Options>(caller: string, options: Given | undefined): Given => {
     const given: unknown = options;
     // A string or an array here is probably a second path or a save mode.
     if (rules.isStrict === true && (typeof given === "string" || Array.isArray(given)) && given.length > 0)
-      throw rules.toError(`${caller}: the options must be an object, got ${shorten(given)}`);
+      throw toError(`${caller}: the options must be an object, got ${shorten(given)}`);
     checkOptions<Options>(caller, options, names, rules);
-    for (const name of flags) checkFlag(`${caller}: ${name}`, options?.[name]);
+    for (const name of flags) checkFlag(`${caller}: ${name}`, options?.[name], { toError });
     const known = (Object.keys(names) as (keyof Options)[]).map((name) => [name, options?.[name]] as const);
-    return Object.fromEntries(known.filter(([, value]) => value !== undefined)) as Given;
+    const copy = Object.fromEntries(known.filter(([, value]) => value !== undefined));
+    return withValidCallback(caller, copy, "onProgress") as Given;
   };
-}
-
-/** A non-empty string counts as true. That is an error if the string says the opposite, and otherwise a warning. */
-function checkFlag(subject: string, value: unknown): void {
-  if (typeof value !== "string") return;
-  const message = `${subject} must be a boolean, got ${shorten(value)}`;
-  if (/^(false|no|off|0|desc|descending)$/i.test(value)) throw new DatasetError("invalid-argument", message);
-  warnOnce(message);
 }
