@@ -201,13 +201,13 @@ test("a warning names the function that the user called, and gives a hint for th
   const warnings = await collectWarnings(async () => {
     await using session = await connect(server, { sessionTimeout: 5000 } as object);
     await session.create("/a", "", { ephemeral: true } as object);
-    await session.delete("/a", 0 as unknown as object);
+    await session.delete("/a", "0" as never);
     await createLock(session, "/lock").hold(async () => undefined, { timeout: 5 } as object);
   });
   expect(warnings).toEqual([
     expect.stringContaining("connect has no option sessionTimeout (use sessionTimeoutMs)"),
-    expect.stringContaining('session.create has no option ephemeral (use mode: "ephemeral")'),
-    expect.stringMatching(/^session.delete ignores a number.*did you mean \{ version: /),
+    expect.stringContaining('session.create has no option ephemeral (the node is persistent; use mode: "ephemeral")'),
+    expect.stringMatching(/^session.delete ignores a string.*the write is unconditional; did you mean \{ version: /),
     expect.stringContaining("lock.hold has no option timeout (did you mean timeoutMs?)"),
   ]);
 });
@@ -223,4 +223,88 @@ test("an invalid choice causes a warning that names it", async () => {
     await (await startServer({ tls: { ...makeCertificate(), clientAuth: "required" as "need" } })).close();
   });
   expect(warnings.map((one) => /got "(\w+)"/.exec(one)?.[1])).toEqual(["all", "java", "go", "sticky", "required"]);
+});
+
+test("a bare version makes a write conditional, and -1 matches any version", async () => {
+  await using server = await startServer();
+  await using session = await connect(server);
+  await session.create("/a");
+  const stale = 99 as never;
+  const warnings = await collectWarnings(async () => {
+    for (const write of [
+      () => session.delete("/a", stale),
+      () => session.set("/a", "", stale),
+      () => session.setAcl("/a", acls.open, stale),
+      () => session.transaction().check("/a", stale).commit(),
+      () => session.transaction().set("/a", "", stale).commit(),
+      () => session.transaction().delete("/a", stale).commit(),
+    ])
+      await expect(write()).rejects.toMatchObject({ code: "bad-version" });
+    await session.set("/a", "", 0 as never);
+    await session.delete("/a", -1 as never);
+  });
+  expect(warnings).toEqual([]);
+});
+
+test("the index that Array.map passes is not a version", async () => {
+  await using server = await startServer();
+  await using session = await connect(server);
+  const paths = ["/a", "/b"];
+  for (const path of paths) await session.create(path);
+  await collectWarnings(() => Promise.all(paths.map(session.delete.bind(session) as (path: string) => Promise<void>)));
+  expect(await session.exists("/b")).toBeUndefined();
+});
+
+test.each<[string, (session: Session, server: CoordServer) => unknown]>([
+  [
+    'parents must be a boolean, got "false"; it counts as true',
+    (s) => s.create("/p", "", { parents: "false" as never }),
+  ],
+  ["renew must be a boolean", async (_, server) => (await connect(server, { renew: "false" as never })).close()],
+  ["readOnlyMode must be a boolean", async () => (await startServer({ readOnlyMode: "false" as never })).close()],
+  ["recursive must be a boolean", (s) => s.watch("/a", { recursive: "false" as never })],
+  ["takeOver must be a boolean", async (s) => (await joinGroup(s, "/g", { id: "1", takeOver: "no" as never })).close()],
+  ["expectedVersion (the write is unconditional; did", (s) => s.set("/a", "", { expectedVersion: 9 } as object)],
+  ["the node is persistent; did you mean { mode", (s) => s.create("/m", "", "ephemeral" as never)],
+  ["isEphemeral (the node is persistent; use mode", (s) => s.create("/e", "", { isEphemeral: true } as object)],
+  ["takes no callback and returns a promise", (s) => s.create("/c", "", ignore as never)],
+  ["argument after its options; the call takes no callback", (s) => Reflect.apply(s.set, s, ["/a", "", -1, ignore])],
+  ["or cversion or aversion or", async (s) => s.set("/a", "", (await s.get("/a")).stat)],
+  ["timeot (did you mean timeoutMs?)", (s) => s.get("/a", { timeot: 1 } as object)],
+  ["recurse (did you mean recursive?)", (s) => s.watch("/a", { recurse: true } as object)],
+  ["recurse (to delete a subtree", (s) => s.delete("/a", { recurse: true } as object)],
+  ["maxLeases (use permitsMax)", (s) => expect(() => createSemaphore(s, "/s", { maxLeases: 1 } as never)).toThrow()],
+  ["did you mean { timeoutMs", async (s) => (await createLock(s, "/l").acquire(100 as never)).release()],
+  ["stays in memory; did you mean { dataDir", async () => (await startServer("data/zk" as never)).close()],
+  [
+    "session.get: watch must be a function, got true",
+    async (s) => {
+      await s.get("/a", { watch: true as never });
+      await s.set("/a", "changed");
+    },
+  ],
+  [
+    "without info, warn, error; those messages are dropped",
+    async (_, server) => (await connect(server, { logger: { debug: ignore } as never })).close(),
+  ],
+])("a mistake causes one warning: %s", async (message, action) => {
+  await using server = await startServer();
+  await using session = await connect(server);
+  await session.create("/a");
+  expect(await collectWarnings(() => action(session, server))).toEqual([expect.stringContaining(message)]);
+});
+
+test("an invalid value is rejected at the call, and a string is shown in quotes", async () => {
+  await using server = await startServer(null as never);
+  await using session = await connect(server, null as never);
+  for (const create of [createElection, createLock, createReadWriteLock]) create(session, "/n", null as never);
+  const cases: readonly [string, () => Promise<unknown>][] = [
+    ["connect: logger must have the methods", () => connect(server, { logger: ignore as never })],
+    ["startServer: logger must have the methods", () => startServer({ logger: ignore as never })],
+    ['got "5000"', () => connect(server, { sessionTimeoutMs: "5000" as never })],
+    ['got "0"', () => startServer({ port: "0" as never })],
+    ['got "1"', () => session.delete("/a", { version: "1" as never })],
+    ['got "2"', () => session.get("/a", { timeoutMs: "2" as never })],
+  ];
+  for (const [message, action] of cases) await expect(action()).rejects.toThrow(message);
 });

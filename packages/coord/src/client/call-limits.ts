@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import type { CallOptions } from "./session.ts";
 
@@ -8,7 +9,7 @@ const delayMsMax = 0x7fff_ffff;
 export function checkedTimeoutMs(timeoutMs: number | undefined): number | undefined {
   if (timeoutMs === undefined) return undefined;
   if (typeof timeoutMs !== "number" || !(timeoutMs >= 0)) {
-    throw new CoordError("invalid-options", `timeoutMs must be a non-negative number, got ${String(timeoutMs)}`);
+    throw new CoordError("invalid-options", `timeoutMs must be a non-negative number, got ${showValue(timeoutMs)}`);
   }
   return timeoutMs > delayMsMax ? undefined : timeoutMs;
 }

@@ -1,5 +1,11 @@
-import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
-import { CoordError } from "../coord-error.ts";
+import {
+  checkOptions,
+  type ForeignOption,
+  type OptionNames,
+  type OptionRules,
+  warnOnce,
+  withValidCallback,
+} from "@tutti/stdx";
 import type {
   CallOptions,
   CreateOptions,
@@ -11,8 +17,8 @@ import type {
 } from "./session.ts";
 
 export const callNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
-export const watchNames: OptionNames<WatchOptions> = { watch: true, ...callNames };
-export const versionNames: OptionNames<VersionOptions> = { version: true, ...callNames };
+const watchNames: OptionNames<WatchOptions> = { watch: true, ...callNames };
+const versionNames: OptionNames<VersionOptions> = { version: true, ...callNames };
 export const createNames: OptionNames<CreateOptions> = { mode: true, acl: true, ...callNames };
 export const protectedCreateNames: OptionNames<ProtectedCreateOptions> = {
   ...createNames,
@@ -33,36 +39,53 @@ export const reconfigNames: OptionNames<ReconfigChange> = {
   fromVersion: true,
 };
 
-export function invalidOptions(message: string): CoordError {
-  return new CoordError("invalid-options", message);
-}
+const callbackRemedy = "the call takes no callback and returns a promise";
+const sequentialOption: ForeignOption<CreateOptions> = {
+  use: "mode",
+  remedy: 'use mode: "persistentSequential" or "ephemeralSequential"',
+};
 
 /** Hints for the names that other ZooKeeper clients use in `create`. */
-const createRules: OptionRules<CreateOptions> = {
-  toError: invalidOptions,
-  bare: "mode",
+const createRules: OptionRules<ProtectedCreateOptions> = {
+  bare: (value) => (typeof value === "function" ? undefined : Array.isArray(value) ? "acl" : "mode"),
+  callbackRemedy,
+  effects: { mode: "the node is persistent" },
+  flags: ["parents", "isProtected"],
   foreign: {
-    ephemeral: { remedy: 'use mode: "ephemeral"' },
-    sequence: { remedy: 'use mode: "persistentSequential" or "ephemeralSequential"' },
-    sequential: { remedy: 'use mode: "persistentSequential" or "ephemeralSequential"' },
+    ephemeral: { use: "mode", remedy: 'use mode: "ephemeral"' },
+    sequence: sequentialOption,
+    sequential: sequentialOption,
     flags: { use: "mode" },
-    ttl: { remedy: "use mode: { ttlMs }" },
-    ttlMs: { remedy: "use mode: { ttlMs }" },
+    ttl: { use: "mode", remedy: "use mode: { ttlMs }" },
+    ttlMs: { use: "mode", remedy: "use mode: { ttlMs }" },
     makepath: { remedy: "use session.create with parents: true" },
     recursive: { remedy: "use session.create with parents: true" },
   },
 };
 const versionRules: OptionRules<VersionOptions> = {
-  toError: invalidOptions,
-  bare: "version",
+  bare: (value) => (typeof value === "function" ? undefined : "version"),
+  callbackRemedy,
+  effects: { version: "the write is unconditional" },
   foreign: { recursive: { remedy: "to delete a subtree, call session.deleteRecursive" } },
 };
-const watchRules: OptionRules<WatchOptions> = { toError: invalidOptions, bare: "watch" };
+const watchRules: OptionRules<WatchOptions> = { bare: "watch", callbackRemedy };
+const persistentWatchRules: OptionRules<PersistentWatchOptions> = {
+  bare: (value) => (typeof value === "boolean" ? "recursive" : undefined),
+  callbackRemedy: "read the changes with for await",
+  flags: ["recursive", "initial"],
+};
+const callRules: OptionRules<CallOptions> = {
+  bare: (value) => (typeof value === "number" ? "timeoutMs" : undefined),
+  callbackRemedy,
+};
+const otherRules: OptionRules<{ readonly takeOver?: boolean }> = { callbackRemedy, flags: ["takeOver"] };
 const rulesByNames: ReadonlyMap<object, object> = new Map<object, object>([
+  [callNames, callRules],
   [createNames, createRules],
   [protectedCreateNames, createRules],
   [versionNames, versionRules],
   [watchNames, watchRules],
+  [persistentWatchNames, persistentWatchRules],
 ]);
 
 /** Marks options that a public function has checked. Object spread copies the mark. */
@@ -75,7 +98,7 @@ export function checkCall<Options extends object>(
   names: OptionNames<Options>,
 ): void {
   if (options === undefined || (options as { readonly [checkedMark]?: true } | null)?.[checkedMark] === true) return;
-  checkOptions(caller, options, names, rulesByNames.get(names) as OptionRules<Options> | undefined);
+  checkOptions(caller, options, names, (rulesByNames.get(names) ?? otherRules) as OptionRules<Options>);
 }
 
 /**
@@ -94,4 +117,27 @@ export function checked<Options extends CallOptions>(
     timeoutMs: options?.timeoutMs,
     [checkedMark]: true,
   } as unknown as Options;
+}
+
+/**
+ * Checks the options of a conditional write. A bare version, as node-zookeeper-client takes it, counts as `{ version }`.
+ * `surplus` is the argument after the options.
+ */
+export function checkedVersion(caller: string, options: VersionOptions | undefined, surplus?: unknown): VersionOptions {
+  const given: unknown = options;
+  // In `paths.map(session.delete, session)`, the number is an index.
+  const isVersion = typeof given === "number" && (given | 0) === given && !Array.isArray(surplus);
+  if (surplus !== undefined && !Array.isArray(surplus)) {
+    const remedy = typeof surplus === "function" ? callbackRemedy : "pass one object, such as { version, timeoutMs }";
+    warnOnce(`${caller} ignores the argument after its options; ${remedy}`);
+  }
+  if (isVersion) return { version: given };
+  checkCall(caller, options, versionNames);
+  return options ?? {};
+}
+
+/** Checks the options of a read. Returns them without a `watch` that is not a function. */
+export function checkedWatch(caller: string, options: WatchOptions | undefined): WatchOptions {
+  checkCall(caller, options, watchNames);
+  return withValidCallback(caller, options ?? {}, "watch");
 }

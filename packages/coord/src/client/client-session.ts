@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { specialPaths } from "../core/zookeeper-path.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -41,13 +42,13 @@ import {
   callNames,
   checkCall,
   checked,
+  checkedVersion,
+  checkedWatch,
   createNames,
   ensurePathNames,
   persistentWatchNames,
   protectedCreateNames,
   reconfigNames,
-  versionNames,
-  watchNames,
 } from "./call-options.ts";
 
 /** Space for the path and the other fields of a request. */
@@ -89,7 +90,8 @@ export class ClientSession implements Session {
     return this.#wire.lastZxid;
   }
 
-  async create(path: string, data: Data = null, options: ProtectedCreateOptions = {}): Promise<Created> {
+  async create(path: string, data: Data = null, given?: ProtectedCreateOptions): Promise<Created> {
+    const options = given ?? {};
     if (options.parents || options.isProtected) {
       const {
         isProtected = false,
@@ -106,13 +108,13 @@ export class ClientSession implements Session {
     return { path: this.#shown(made), stat };
   }
 
-  async delete(path: string, options: VersionOptions = {}): Promise<void> {
-    checkCall("session.delete", options, versionNames);
+  async delete(path: string, given?: VersionOptions, surplus?: unknown): Promise<void> {
+    const options = checkedVersion("session.delete", given, surplus);
     await this.#do("delete", { path: this.#path(path, "delete"), version: versionOf(options) }, options);
   }
 
-  async exists(path: string, options: WatchOptions = {}): Promise<Stat | undefined> {
-    checkCall("session.exists", options, watchNames);
+  async exists(path: string, given?: WatchOptions): Promise<Stat | undefined> {
+    const options = checkedWatch("session.exists", given);
     const real = this.#path(path, "exists");
     const kindOf = (err: number): WatchKind => (err === errorCodes.noNode ? "exist" : "data");
     const watches = (err: number): boolean => err === errorCodes.ok || err === errorCodes.noNode;
@@ -120,13 +122,13 @@ export class ClientSession implements Session {
     return found?.stat;
   }
 
-  async get(path: string, options: WatchOptions = {}): Promise<NodeData> {
-    checkCall("session.get", options, watchNames);
+  async get(path: string, given?: WatchOptions): Promise<NodeData> {
+    const options = checkedWatch("session.get", given);
     return this.#getData(this.#path(path, "get"), path, options);
   }
 
-  async getAs<Value>(path: string, codec: DataCodec<Value>, options: WatchOptions = {}): Promise<Value> {
-    checkCall("session.getAs", options, watchNames);
+  async getAs<Value>(path: string, codec: DataCodec<Value>, given?: WatchOptions): Promise<Value> {
+    const options = checkedWatch("session.getAs", given);
     const { data } = await this.#getData(this.#path(path, "get"), path, options);
     try {
       return codec.decode(data);
@@ -136,8 +138,8 @@ export class ClientSession implements Session {
     }
   }
 
-  async set(path: string, data: Data, options: VersionOptions = {}): Promise<Stat> {
-    checkCall("session.set", options, versionNames);
+  async set(path: string, data: Data, given?: VersionOptions, surplus?: unknown): Promise<Stat> {
+    const options = checkedVersion("session.set", given, surplus);
     const body = {
       path: this.#path(path, "set"),
       data: this.#bytes(data, path, "set"),
@@ -146,8 +148,8 @@ export class ClientSession implements Session {
     return (await this.#do("setData", body, options)).stat;
   }
 
-  async children(path: string, options: WatchOptions = {}): Promise<readonly string[]> {
-    checkCall("session.children", options, watchNames);
+  async children(path: string, given?: WatchOptions): Promise<readonly string[]> {
+    const options = checkedWatch("session.children", given);
     const real = this.#path(path, "children");
     const found = await this.#read("getChildren2", real, { ...options, path, kindOf: () => "child" });
     return found?.children ?? [];
@@ -158,8 +160,8 @@ export class ClientSession implements Session {
     return this.#do("getAcl", { path: this.#path(path, "getAcl") }, options);
   }
 
-  async setAcl(path: string, acl: readonly Acl[], options: VersionOptions = {}): Promise<Stat> {
-    checkCall("session.setAcl", options, versionNames);
+  async setAcl(path: string, acl: readonly Acl[], given?: VersionOptions, surplus?: unknown): Promise<Stat> {
+    const options = checkedVersion("session.setAcl", given, surplus);
     const body = { path: this.#path(path, "setAcl"), acl, version: versionOf(options) };
     return (await this.#do("setAcl", body, options)).stat;
   }
@@ -219,8 +221,8 @@ export class ClientSession implements Session {
     this.#wire.addAuth({ authType: 0, scheme, auth: encoder.encode(credential) });
   }
 
-  async config(options: WatchOptions = {}): Promise<NodeData> {
-    checkCall("session.config", options, watchNames);
+  async config(given?: WatchOptions): Promise<NodeData> {
+    const options = checkedWatch("session.config", given);
     // The configuration node is outside of every chroot.
     return this.#getData(specialPaths.config, specialPaths.config, { ...options, operation: "config" });
   }
@@ -230,7 +232,7 @@ export class ClientSession implements Session {
     checkCall("session.reconfig: the change", change, reconfigNames);
     const { joining = null, leaving = null, newMembers = null, fromVersion = -1n } = change;
     if (typeof fromVersion !== "bigint") {
-      throw new CoordError("invalid-options", `fromVersion must be a bigint, got ${String(fromVersion)}`);
+      throw new CoordError("invalid-options", `fromVersion must be a bigint, got ${showValue(fromVersion)}`);
     }
     const body = { joining, leaving, newMembers, curConfigId: fromVersion };
     const { data, stat } = await this.#do("reconfig", body, options);
@@ -244,7 +246,7 @@ export class ClientSession implements Session {
 
   watch(path: string, options: PersistentWatchOptions = {}): AsyncGenerator<WatchedChange, void> {
     checkCall("session.watch", options, persistentWatchNames);
-    return watchChanges({ session: this, wire: this.#wire, path }, options);
+    return watchChanges({ session: this, wire: this.#wire, path }, options ?? {});
   }
 
   ensurePath(path: string, options: Pick<CreateOptions, "acl" | "signal" | "timeoutMs"> = {}): Promise<void> {

@@ -1,7 +1,9 @@
+import { showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { guardLogger, type Logger } from "../ports/logger.ts";
 import type { Acl } from "../protocol/records.ts";
 import { checkAcl } from "./acls.ts";
+import { checkLogger } from "./check-logger.ts";
 import { checkTls, type ClientTls } from "./socket-channel.ts";
 
 /** Options of a session. All are optional. */
@@ -80,7 +82,7 @@ export function resolveConnectOptions(options: ConnectOptions): ResolvedConnectO
     connectTimeoutMs: options.connectTimeoutMs ?? 30_000,
     sasl: options.sasl,
     tls: options.tls,
-    logger: options.logger === undefined ? undefined : guardLogger(options.logger),
+    logger: options.logger ? guardLogger(options.logger) : undefined,
     allowReadOnly: options.allowReadOnly ?? false,
     renew: options.renew ?? false,
     callsMax: options.callsMax ?? 20_000,
@@ -94,9 +96,10 @@ export function resolveConnectOptions(options: ConnectOptions): ResolvedConnectO
   const problems = numberOptions.flatMap((name) => {
     const value = resolved[name];
     const fits = Number.isInteger(value) && value >= 1 && value <= int32Max;
-    return fits ? [] : [`${name} must be an integer from 1 to ${int32Max}, got ${value}`];
+    return fits ? [] : [`${name} must be an integer from 1 to ${int32Max}, got ${showValue(value)}`];
   });
   if (problems.length > 0) throw new CoordError("invalid-options", problems.join("; "));
+  checkLogger("connect", options.logger, "debug");
   if (options.tls !== undefined) checkTls(options.tls);
   if (options.acl !== undefined) checkAcl(options.acl, "/", "connect");
   return resolved;

@@ -8,10 +8,11 @@ import { parseConnectString } from "./connect-string.ts";
 import type { Session } from "./session.ts";
 import { WireSession, type WireTarget } from "./wire-session.ts";
 import { createSocketChannel } from "./socket-channel.ts";
-import { invalidOptions } from "./call-options.ts";
 
 const optionRules: OptionRules<ConnectOptions> = {
-  toError: invalidOptions,
+  bare: (value) => (typeof value === "number" ? "sessionTimeoutMs" : undefined),
+  callbackRemedy: "connect takes no callback and returns a promise",
+  flags: ["allowReadOnly", "renew", "unref"],
   foreign: {
     sessionTimeout: { use: "sessionTimeoutMs" },
     timeout: { remedy: "use sessionTimeoutMs or connectTimeoutMs" },
@@ -56,6 +57,7 @@ function targetOf(target: string | Dialable, { tls, unref }: ResolvedConnectOpti
  * ```
  */
 export async function connect(server: string | Dialable, options: ConnectOptions = {}): Promise<Session> {
+  options ??= {};
   const resolved = resolveConnectOptions(options);
   const { auth = [], chroot: below = "/", signal, acl } = options;
   checkOptions("connect", options, { ...resolved, auth, chroot: below, signal, acl }, optionRules);

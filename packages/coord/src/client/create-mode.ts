@@ -1,4 +1,4 @@
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { checkFlag, checkOptions, type OptionNames, showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { createFlags } from "../protocol/opcodes.ts";
 
@@ -24,8 +24,12 @@ export function flagsOf(mode: CreateMode): number {
     throw new CoordError("invalid-options", `mode must be one of ${modeNames.join(", ")}, got "${String(mode)}"`);
   }
   checkOptions("create: mode", mode, ttlNames);
+  checkFlag("create: mode.sequential", mode.sequential, { isExact: true });
   if (!Number.isInteger(mode.ttlMs) || mode.ttlMs < 1 || mode.ttlMs > ttlMsMax) {
-    throw new CoordError("invalid-options", `ttlMs must be an integer from 1 to ${ttlMsMax}, got ${mode.ttlMs}`);
+    throw new CoordError(
+      "invalid-options",
+      `ttlMs must be an integer from 1 to ${ttlMsMax}, got ${showValue(mode.ttlMs)}`,
+    );
   }
   return mode.sequential === true ? createFlags.ttlSequential : createFlags.ttl;
 }

@@ -6,7 +6,7 @@ import type { Stat } from "../protocol/records.ts";
 import { methodOf } from "./refusal.ts";
 import type { CallOptions, CreateOptions, Data, VersionOptions } from "./session.ts";
 import { versionOf } from "./version-of.ts";
-import { callNames, checkCall, createNames, versionNames } from "./call-options.ts";
+import { callNames, checkCall, checkedVersion, createNames } from "./call-options.ts";
 
 /** The result of a create in a transaction. */
 export interface TransactionCreated {
@@ -59,29 +59,29 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
 
   create(path: string, data: Data = null, options: CreateOptions = {}): Transaction<[...Results, TransactionCreated]> {
     checkCall("transaction.create", options, createNames);
-    return this.#with(this.#context.createOp(path, data, options));
+    return this.#with(this.#context.createOp(path, data, options ?? {}));
   }
 
   set(path: string, data: Data, options: VersionOptions = {}): Transaction<[...Results, Stat]> {
-    checkCall("transaction.set", options, versionNames);
+    const version = versionOf(checkedVersion("transaction.set", options));
     const bytes = this.#context.bytes(data, path, "set");
     return this.#with({
       type: "setData",
       path: this.#context.path(path, "set"),
       data: bytes,
-      version: versionOf(options),
+      version,
     });
   }
 
   delete(path: string, options: VersionOptions = {}): Transaction<[...Results, undefined]> {
-    checkCall("transaction.delete", options, versionNames);
-    return this.#with({ type: "delete", path: this.#context.path(path, "delete"), version: versionOf(options) });
+    const version = versionOf(checkedVersion("transaction.delete", options));
+    return this.#with({ type: "delete", path: this.#context.path(path, "delete"), version });
   }
 
   /** Makes the transaction fail unless the node exists. With `version`, it must also have that version. */
   check(path: string, options: VersionOptions = {}): Transaction<[...Results, undefined]> {
-    checkCall("transaction.check", options, versionNames);
-    return this.#with({ type: "check", path: this.#context.path(path, "check"), version: versionOf(options) });
+    const version = versionOf(checkedVersion("transaction.check", options));
+    return this.#with({ type: "check", path: this.#context.path(path, "check"), version });
   }
 
   /** Adds checks that have no entry in the result. For example, they ensure that a lock is still held. */

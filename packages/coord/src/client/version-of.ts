@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import type { VersionOptions } from "./session.ts";
 
@@ -6,6 +7,6 @@ export function versionOf({ version = -1 }: VersionOptions): number {
   if (Number.isInteger(version) && (version | 0) === version) return version;
   throw new CoordError(
     "invalid-options",
-    `version must be a 32-bit integer (-1 for any version), got ${String(version)}`,
+    `version must be a 32-bit integer (-1 for any version), got ${showValue(version)}`,
   );
 }

@@ -8,12 +8,10 @@ export interface Logger {
   error(message: string): void;
 }
 
-/** Wraps a logger, so that its exceptions do not reach the caller. */
+/** Wraps a logger, so that its exceptions do not reach the caller. Drops messages for which it has no method. */
 export function guardLogger(logger: Logger): Logger {
-  return {
-    debug: (message) => runGuarded(() => logger.debug(message)),
-    info: (message) => runGuarded(() => logger.info(message)),
-    warn: (message) => runGuarded(() => logger.warn(message)),
-    error: (message) => runGuarded(() => logger.error(message)),
+  const guard = (level: keyof Logger) => (message: string) => {
+    if (typeof logger[level] === "function") runGuarded(() => logger[level](message));
   };
+  return { debug: guard("debug"), info: guard("info"), warn: guard("warn"), error: guard("error") };
 }

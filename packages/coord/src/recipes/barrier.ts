@@ -1,4 +1,4 @@
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions, showValue } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { newMark } from "../client/protected-create.ts";
 import { CoordError } from "../coord-error.ts";
@@ -106,7 +106,7 @@ export function createDoubleBarrier(
   checkOptions("createDoubleBarrier", options, { count: true });
   const { count } = options;
   if (!Number.isInteger(count) || count < 1) {
-    throw new CoordError("invalid-options", `count must be a positive integer, got ${count}`, { path });
+    throw new CoordError("invalid-options", `count must be a positive integer, got ${showValue(count)}`, { path });
   }
   const ready = childPath(path, readyName);
   let own: string | undefined;

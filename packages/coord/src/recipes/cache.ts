@@ -200,6 +200,7 @@ class WatchedCache implements NodeCache {
  * ```
  */
 export function createCache(session: Session, root: string, options: CacheOptions = {}): NodeCache {
+  options ??= {};
   checkOptions("createCache", options, { scope: true, nodesMax: true });
   const { scope = "tree" } = options;
   if (Object.hasOwn(depths, scope)) return new WatchedCache(session, root, options);

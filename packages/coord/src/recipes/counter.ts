@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { createMarked, newMark } from "../client/protected-create.ts";
@@ -92,7 +93,7 @@ export function createCounter(session: Session, path: string): Counter {
     get: async (options = {}) => (await read(session, path, checked("counter.get", options))).value,
     add: async (delta, options = {}) => {
       if (typeof delta !== "bigint" && !Number.isInteger(delta)) {
-        throw new CoordError("invalid-options", `delta must be an integer, got ${String(delta)}`);
+        throw new CoordError("invalid-options", `delta must be an integer, got ${showValue(delta)}`);
       }
       return (await write((value) => value + BigInt(delta), checked("counter.add", options))) ?? 0n;
     },

@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import type { CallOptions, Data, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
@@ -60,7 +61,10 @@ export function createDelayQueue(session: Session, path: string): DelayQueue {
     put: async (data, given) => {
       const { delayMs = 0, ...options } = checked("delayQueue.put", given, putNames);
       if (!(delayMs >= 0 && delayMs <= delayMsMax)) {
-        throw new CoordError("invalid-options", `delayMs must be a number from 0 to ${delayMsMax}, got ${delayMs}`);
+        throw new CoordError(
+          "invalid-options",
+          `delayMs must be a number from 0 to ${delayMsMax}, got ${showValue(delayMs)}`,
+        );
       }
       const name = `entry-${String(Math.ceil(Date.now() + delayMs)).padStart(15, "0")}-`;
       const mode = "persistentSequential";

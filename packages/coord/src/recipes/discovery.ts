@@ -1,4 +1,4 @@
-import { createPrng, type OptionNames, type Prng, warnOnce } from "@tutti/stdx";
+import { createPrng, type OptionNames, type Prng, showValue, warnOnce } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
@@ -111,7 +111,7 @@ export async function registerService(
 
 function checkWeight({ weight = 1 }: ServiceInstance): void {
   if (weight > 0 && Number.isFinite(weight)) return;
-  throw new CoordError("invalid-options", `weight must be a positive finite number, got ${weight}`);
+  throw new CoordError("invalid-options", `weight must be a positive finite number, got ${showValue(weight)}`);
 }
 
 /**

@@ -68,6 +68,7 @@ const kinds = {
  */
 export function createElection(session: Session, path: string, { id, names }?: ElectionOptions): Election;
 export function createElection(session: Session, path: string, given: ElectionOptions = {}): Election {
+  given ??= {};
   checkOptions("createElection", given, { id: true, names: true });
   const { id = "", names = "latch" } = given;
   if (!Object.hasOwn(kinds, names)) {

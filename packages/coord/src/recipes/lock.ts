@@ -77,6 +77,7 @@ function lockOf(contention: Contention): Lock {
  */
 export function createLock(session: Session, path: string, { id, names }?: LockOptions): Lock;
 export function createLock(session: Session, path: string, options: LockOptions = {}): Lock {
+  options ??= {};
   checkOptions("createLock", options, optionNames);
   const { id = "", names = "curator" } = options;
   const problem = problemOfNames(names);
@@ -129,6 +130,7 @@ export interface ReadWriteLock {
  */
 export function createReadWriteLock(session: Session, path: string, { id, names }?: LockOptions): ReadWriteLock;
 export function createReadWriteLock(session: Session, path: string, options: LockOptions = {}): ReadWriteLock {
+  options ??= {};
   checkOptions("createReadWriteLock", options, optionNames);
   const { id = "", names: given = "curator" } = options;
   // Readers recognize a writer by the name of its node. With other names they would not wait for it.

@@ -69,7 +69,8 @@ export function createPersistentNode(
   data: Data,
   options: PersistentNodeOptions = {},
 ): PersistentNode {
-  checkOptions("createPersistentNode", options, { takeOver: true });
+  options ??= {};
+  checkOptions("createPersistentNode", options, { takeOver: true }, { flags: ["takeOver"] });
   return keepNodeAlive(session, path, data, options);
 }
 

@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import type { CallOptions, Data, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
@@ -60,7 +61,10 @@ export function createQueue(session: Session, path: string): Queue {
     put: async (data, given) => {
       const { priority = 100, ...options } = checked("queue.put", given, putNames);
       if (!Number.isInteger(priority) || priority < 0 || priority > 999) {
-        throw new CoordError("invalid-options", `priority must be an integer from 0 to 999, got ${priority}`);
+        throw new CoordError(
+          "invalid-options",
+          `priority must be an integer from 0 to 999, got ${showValue(priority)}`,
+        );
       }
       const name = `entry-${String(priority).padStart(3, "0")}-`;
       const mode = "persistentSequential";

@@ -1,4 +1,4 @@
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions, showValue } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { newMark } from "../client/protected-create.ts";
 import { CoordError } from "../coord-error.ts";
@@ -48,10 +48,17 @@ export function createSemaphore(
   path: string,
   options: { readonly permitsMax: number; readonly id?: string },
 ): Semaphore {
-  checkOptions("createSemaphore", options, { permitsMax: true, id: true });
+  checkOptions(
+    "createSemaphore",
+    options,
+    { permitsMax: true, id: true },
+    { bare: "permitsMax", foreign: { maxLeases: { use: "permitsMax" } } },
+  );
   const { permitsMax, id = "" } = options;
   if (!Number.isInteger(permitsMax) || permitsMax < 1) {
-    throw new CoordError("invalid-options", `permitsMax must be a positive integer, got ${permitsMax}`, { path });
+    throw new CoordError("invalid-options", `permitsMax must be a positive integer, got ${showValue(permitsMax)}`, {
+      path,
+    });
   }
   const leases = childPath(path, "leases");
   const lock = createLock(session, childPath(path, "locks"));

@@ -149,7 +149,7 @@ async function readState(options: ImportOptions): Promise<SnapshotState> {
  * is missing or damaged.
  */
 export async function importDataDirectory(options: ImportOptions): Promise<Imported> {
-  checkOptions("importDataDirectory", options, optionNames);
+  checkOptions("importDataDirectory", options, optionNames, { flags: ["snapshotOnly"] });
   const { dataDir, id = 1, servers } = options;
   const state = await readState(options).catch((thrown: unknown) => {
     throw CoordError.from(thrown, "storage-failed");

@@ -1,5 +1,6 @@
-import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { checkFlag, checkOptions, type OptionNames, type OptionRules, showValue } from "@tutti/stdx";
 import { getHashes } from "node:crypto";
+import { checkLogger } from "../client/check-logger.ts";
 import { CoordError } from "../coord-error.ts";
 import { type FourLetterWord, fourLetterWords } from "../protocol/four-letter-words.ts";
 import type { Logger } from "../ports/logger.ts";
@@ -215,21 +216,21 @@ function problemsOf(options: ResolvedOptions): readonly string[] {
   const problems = numberRules.flatMap(({ name, min, max }) => {
     const value = options[name];
     const fits = Number.isInteger(value) && value >= min && value <= max;
-    return fits ? [] : [`${name} must be an integer from ${min} to ${max}, got ${value}`];
+    return fits ? [] : [`${name} must be an integer from ${min} to ${max}, got ${showValue(value)}`];
   });
   if (options.sessionTimeoutMsMin > options.sessionTimeoutMsMax) {
     problems.push(
-      `sessionTimeoutMsMin must be at most sessionTimeoutMsMax (${options.sessionTimeoutMsMax}), got ${options.sessionTimeoutMsMin}`,
+      `sessionTimeoutMsMin must be at most sessionTimeoutMsMax (${options.sessionTimeoutMsMax}), got ${showValue(options.sessionTimeoutMsMin)}`,
     );
   }
   for (const name of ["tls", "admin", "metrics"] as const) {
     const port = options[name]?.port ?? 0;
     const fits = Number.isInteger(port) && port >= 0 && port <= 65_535;
-    if (!fits) problems.push(`${name}.port must be an integer from 0 to 65535, got ${port}`);
+    if (!fits) problems.push(`${name}.port must be an integer from 0 to 65535, got ${showValue(port)}`);
   }
   for (const [name, value] of Object.entries(options.connectionThrottle ?? {})) {
     const fits = Number.isInteger(value) && value >= 1;
-    if (!fits) problems.push(`connectionThrottle.${name} must be a positive integer, got ${value}`);
+    if (!fits) problems.push(`connectionThrottle.${name} must be a positive integer, got ${showValue(value)}`);
   }
   const known: readonly string[] = fourLetterWords;
   for (const word of options.fourLetterWords) {
@@ -310,19 +311,30 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
   return resolved;
 }
 
-const optionRules: OptionRules<ServerOptions> = {
-  toError: (message) => new CoordError("invalid-options", message),
-  bare: "port",
-  foreign: {
-    directory: { use: "dataDir" },
-    clientPort: { use: "port" },
-    clientPortAddress: { use: "host" },
-    maxClientCnxns: { use: "connectionsPerAddressMax" },
-    minSessionTimeout: { use: "sessionTimeoutMsMin" },
-    maxSessionTimeout: { use: "sessionTimeoutMsMax" },
-    snapCount: { use: "snapshotTxns" },
-  },
-};
+const optionRules: OptionRules<ServerOptions & { readonly isNetworkTrusted?: boolean; readonly bootstrap?: boolean }> =
+  {
+    bare: (value) => (typeof value === "string" && !/(^|:)\d+$/.test(value) ? "dataDir" : "port"),
+    effects: { dataDir: "the data stays in memory" },
+    flags: [
+      "audit",
+      "bootstrap",
+      "digestEnabled",
+      "enforceQuota",
+      "extendedTypesEnabled",
+      "isNetworkTrusted",
+      "readOnlyMode",
+      "reconfigEnabled",
+    ],
+    foreign: {
+      directory: { use: "dataDir" },
+      clientPort: { use: "port" },
+      clientPortAddress: { use: "host" },
+      maxClientCnxns: { use: "connectionsPerAddressMax" },
+      minSessionTimeout: { use: "sessionTimeoutMsMin" },
+      maxSessionTimeout: { use: "sessionTimeoutMsMax" },
+      snapCount: { use: "snapshotTxns" },
+    },
+  };
 const certificateNames: OptionNames<ServerCertificates & TlsPolicy> = {
   cert: true,
   key: true,
@@ -342,12 +354,20 @@ const tlsNames: OptionNames<ServerTls> = {
 };
 const throttleNames: OptionNames<TokenBucketOptions> = { tokensMax: true, fillIntervalMs: true, fillCount: true };
 
-/** Warns about options that no server has. `more` has the options that only the function `caller` has. */
+/** Warns about options that no server has, and checks flags and the logger. `more` has the options that only the function `caller` has. */
 export function warnOfUnknownServerOptions(caller: string, options: ServerOptions, more: object = {}): void {
   const { signal, connectionThrottle, logger, admin, metrics } = options;
   const optional = { signal, connectionThrottle, logger, admin, metrics };
-  checkOptions(caller, options, { ...resolveServerOptions({}), ...optional, ...more }, optionRules);
+  checkOptions<ServerOptions>(
+    caller,
+    options,
+    { ...resolveServerOptions({}), ...optional, ...more },
+    optionRules as OptionRules<ServerOptions>,
+  );
+  checkLogger(caller, logger, "info");
   checkOptions(`${caller}: tls`, options.tls, tlsNames);
+  checkFlag(`${caller}: tls.isOnly`, options.tls?.isOnly, { isExact: true });
+  checkFlag(`${caller}: admin.tls.needClientAuth`, admin?.tls?.needClientAuth, { isExact: true });
   checkOptions(`${caller}: connectionThrottle`, connectionThrottle, throttleNames);
   for (const name of ["admin", "metrics"] as const) {
     checkOptions(`${caller}: ${name}`, options[name], { port: true, host: true, tls: true });

@@ -5,7 +5,7 @@ import {
   type LinkProblem,
   type MemberAddress,
 } from "@tutti/consensus";
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { checkOptions, type OptionNames, showValue, withValidCallback } from "@tutti/stdx";
 import { type EnsembleConfig, membersOf, type ServerSpec } from "../core/ensemble-config.ts";
 import { CoordError } from "../coord-error.ts";
 import { guardLogger } from "../ports/logger.ts";
@@ -99,14 +99,18 @@ function specOf(id: number, server: MemberServer): ServerSpec {
 export async function startMember(options: MemberOptions): Promise<CoordServer> {
   warnOfUnknownServerOptions("startMember", options, memberNames);
   const resolved = resolveServerOptions(options);
-  const { id, servers, secret, isNetworkTrusted = false, bootstrap = false, onLinkProblem, signal } = options;
+  const { id, servers, secret, isNetworkTrusted = false, bootstrap = false, signal } = options;
+  const { onLinkProblem } = withValidCallback("startMember", options, "onLinkProblem");
   // Programs without types may forget it.
   const own = (servers as MemberOptions["servers"] | undefined)?.get(id);
   if (own === undefined || !Number.isInteger(id) || id < 1 || id > idMax) {
-    throw new CoordError("invalid-options", `id must be an integer from 1 to ${idMax} and a key of servers, got ${id}`);
+    throw new CoordError(
+      "invalid-options",
+      `id must be an integer from 1 to ${idMax} and a key of servers, got ${showValue(id)}`,
+    );
   }
   for (const server of servers.values())
-    checkOptions<MemberServer>("startMember: an entry of servers", server, serverNames);
+    checkOptions<MemberServer>("startMember: an entry of servers", server, serverNames, { flags: ["isObserver"] });
   let config: EnsembleConfig = new Map([...servers].map(([member, server]) => [member, specOf(member, server)]));
   const wait = new WaitReport(id, () => config);
   const transport = await createTcpTransport({

@@ -24,6 +24,7 @@ const standaloneServerId = 1;
  * ```
  */
 export async function startServer(options: ServerOptions = {}): Promise<CoordServer> {
+  options ??= {};
   warnOfUnknownServerOptions("startServer", options);
   return startCheckedServer(options);
 }

@@ -1,4 +1,5 @@
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
+import { showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { decodeConnectResponse } from "../protocol/connect.ts";
 import { FrameDecoder } from "../protocol/frame-decoder.ts";
@@ -106,7 +107,7 @@ class Proxy implements FaultProxy {
 
   delay(delayMs: number): void {
     if (!(delayMs >= 0) || delayMs > 0x7fff_ffff) {
-      throw new CoordError("invalid-options", `delayMs must be a non-negative number, got ${delayMs}`);
+      throw new CoordError("invalid-options", `delayMs must be a non-negative number, got ${showValue(delayMs)}`);
     }
     this.#delayMs = delayMs;
   }

@@ -38,6 +38,7 @@ const sessionTimeoutMsMax = 40_000;
  * ```
  */
 export async function startTestServer(options: ServerOptions = {}): Promise<TestServer> {
+  options ??= {};
   warnOfUnknownServerOptions("startTestServer", options);
   const server = await startCheckedServer({ tickTimeMs, sessionTimeoutMsMax, ...options });
   const faults = await startFaultProxy(server.address);
