@@ -58,3 +58,20 @@ test("the names of piscina get a hint", async () => {
   const warnings = await collectWarnings(() => createExecutor({ maxThreads: 1 } as object).close());
   expect(warnings).toEqual([expect.stringContaining("createExecutor has no option maxThreads (use threads)")]);
 });
+
+test("a bare number after the function of map gets the hint concurrency", async () => {
+  await using executor = createExecutor(null as never);
+  const warnings = await collectWarnings(() => executor.map([], ignore, 2 as never));
+  expect(warnings).toEqual([expect.stringContaining("did you mean { concurrency: … }?")]);
+});
+
+test("an invalid number of threads is shown in quotes under the caller's name for it", () => {
+  expect(() => createExecutor({ threads: "1" as never })).toThrow('threads must be an integer from 0 to 1024, got "1"');
+});
+
+test("an onEvent that is not a function causes a warning and is not called", async () => {
+  await using server = await startServer();
+  const options = { coord: server.connectString, onEvent: console as never };
+  const warnings = await collectWarnings(async () => (await startMaster(options)).close());
+  expect(warnings).toEqual([expect.stringContaining("startMaster: onEvent must be a function, got an object")]);
+});

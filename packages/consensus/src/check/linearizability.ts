@@ -58,6 +58,7 @@ export function checkLinearizability<State, Input, Output>(
   history: readonly Operation<Input, Output>[],
   options: LinearizabilityOptions = {},
 ): Linearizability<Input, Output> {
+  options ??= {};
   checkOptions("checkLinearizability", options, { stepsMax: true });
   const { stepsMax = 5_000_000 } = options;
   const searches = partitionsOf(model, history).map(([name, operations]) => ({

@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { changeTo, type Configuration, type Members } from "../core/configuration.ts";
 import type { MembershipView, Prepared } from "../core/replica-core.ts";
 import { ConsensusError } from "../consensus-error.ts";
@@ -10,7 +11,7 @@ export function problemsOfMembers({ voters, observers }: Members, memberMax: num
   const all = [...voters, ...observers];
   const problems = all
     .filter((member) => !Number.isSafeInteger(member) || member < 1 || member > memberMax)
-    .map((member) => `member id must be an integer from 1 to ${memberMax}, got ${member}`);
+    .map((member) => `member id must be an integer from 1 to ${memberMax}, got ${showValue(member)}`);
   if (voters.length === 0) problems.push("voters must not be empty");
   if (new Set(all).size !== all.length) problems.push(`members must be distinct, got ${all.join(", ")}`);
   return problems;

@@ -1,4 +1,4 @@
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { checkOptions, type OptionNames, showValue } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
 import { type Members, membersOf } from "../core/configuration.ts";
 import { ConsensusError } from "../consensus-error.ts";
@@ -91,7 +91,7 @@ const snapshotBytesDefault = 64 * 1024 * 1024;
  * ```
  */
 export async function openReplica(options: ReplicaOptions): Promise<Replica> {
-  checkOptions("openReplica", options, optionNames);
+  checkOptions("openReplica", options, optionNames, { flags: ["bootstrap"] });
   const settings = parseOptions(options);
   try {
     const held = await holdDisk(options.storage);
@@ -155,11 +155,11 @@ function parseOptions(options: ReplicaOptions): DriverSettings {
   const problems: string[] = [];
   const all = [...members.voters, ...members.observers];
   problems.push(...problemsOfMembers(members, options.protocol.capabilities.memberMax));
-  if (!all.includes(id)) problems.push(`id must be one of the members ${all.join(", ")}, got ${id}`);
-  if (!(tickMs > 0)) problems.push(`tickMs must be positive, got ${tickMs}`);
-  if (!(snapshotEntries >= 1)) problems.push(`snapshotEntries must be at least 1, got ${snapshotEntries}`);
-  if (!(snapshotBytes >= 1)) problems.push(`snapshotBytes must be at least 1, got ${snapshotBytes}`);
-  if (!(requestBytesMax >= 0)) problems.push(`requestBytesMax must be non-negative, got ${requestBytesMax}`);
+  if (!all.includes(id)) problems.push(`id must be one of the members ${all.join(", ")}, got ${showValue(id)}`);
+  if (!(tickMs > 0)) problems.push(`tickMs must be positive, got ${showValue(tickMs)}`);
+  if (!(snapshotEntries >= 1)) problems.push(`snapshotEntries must be at least 1, got ${showValue(snapshotEntries)}`);
+  if (!(snapshotBytes >= 1)) problems.push(`snapshotBytes must be at least 1, got ${showValue(snapshotBytes)}`);
+  if (!(requestBytesMax >= 0)) problems.push(`requestBytesMax must be non-negative, got ${showValue(requestBytesMax)}`);
   if (options.machine.needsPrimaryOrder === true && !options.protocol.capabilities.primaryOrder) {
     problems.push(`the machine requires primary order, which ${options.protocol.name} does not provide`);
   }

@@ -1,4 +1,4 @@
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions, showValue } from "@tutti/stdx";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { Members } from "../core/configuration.ts";
@@ -129,7 +129,7 @@ function parseSettings(options: Partial<ZabOptions>): ZabOptions {
   const settings: ZabOptions = { ...zabDefaults, ...options };
   const problems = problemsOf(settings);
   if (settings.counterLimit > 0xffff_ffff)
-    problems.push(`counterLimit must be at most 4294967295, got ${settings.counterLimit}`);
+    problems.push(`counterLimit must be at most 4294967295, got ${showValue(settings.counterLimit)}`);
   if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
   return settings;
 }
@@ -140,10 +140,12 @@ function problemsOf(settings: SlotPaxosOptions): string[] {
     if (typeof value !== "number") continue;
     const least = name === "retainedEntriesMax" || name === "retainedBytesMax" ? 0 : 1;
     if (!Number.isSafeInteger(value) || value < least)
-      problems.push(`${name} must be an integer of at least ${least}, got ${value}`);
+      problems.push(`${name} must be an integer of at least ${least}, got ${showValue(value)}`);
   }
   if (settings.silenceTicks <= settings.pingTicks) {
-    problems.push(`silenceTicks must be greater than pingTicks (${settings.pingTicks}), got ${settings.silenceTicks}`);
+    problems.push(
+      `silenceTicks must be greater than pingTicks (${settings.pingTicks}), got ${showValue(settings.silenceTicks)}`,
+    );
   }
   return problems;
 }

@@ -1,4 +1,4 @@
-import { ChurningMap, guardListeners, copyBytes } from "@tutti/stdx";
+import { ChurningMap, copyBytes, guardListeners, showValue } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { Apply, CoreEvent, Effects, Outcome, PendingWrite, Send, Token } from "../core/effects.ts";
 import { requestKey, unnamedClient, type Entry, type ProposalRequest, type Snapshot } from "../core/entry.ts";
@@ -156,6 +156,7 @@ export class ReplicaDriver implements Replica {
     { voters, observers }: Members,
     options: ProposeOptions = {},
   ): Promise<{ readonly position: Zxid }> {
+    options ??= {};
     checkProposeOptions("replica.reconfigure", options);
     const members: Members = { voters: [...voters], observers: [...observers] };
     const problems = problemsOfMembers(members, this.#memberMax);
@@ -187,6 +188,7 @@ export class ReplicaDriver implements Replica {
   }
 
   propose(request: Uint8Array, options: ProposeOptions = {}): Promise<ProposeResult> {
+    options ??= {};
     checkProposeOptions("replica.propose", options);
     return this.#propose(request, options, undefined);
   }
@@ -205,7 +207,10 @@ export class ReplicaDriver implements Replica {
     if (name.client === unnamedClient)
       throw new ConsensusError("invalid-options", "request.client must not be 0, which is reserved");
     if (!Number.isSafeInteger(name.sequence) || name.sequence < 1) {
-      throw new ConsensusError("invalid-options", `request.sequence must be a positive integer, got ${name.sequence}`);
+      throw new ConsensusError(
+        "invalid-options",
+        `request.sequence must be a positive integer, got ${showValue(name.sequence)}`,
+      );
     }
     const known = this.#table.lookup(name.client, name.sequence);
     if (known !== undefined && this.#error === undefined) return resultOf(known);

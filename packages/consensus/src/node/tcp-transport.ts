@@ -1,5 +1,5 @@
 import { keepDialing, LinkError, listenForLinks, type Link, type LinkOptions, type LinkServer } from "@tutti/link";
-import { checkOptions, isLoopback, type OptionNames, runGuarded } from "@tutti/stdx";
+import { checkOptions, isLoopback, type OptionNames, runGuarded, showValue, withValidCallback } from "@tutti/stdx";
 import type { LinkId } from "../core/effects.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
@@ -97,7 +97,8 @@ const patienceMs = 1000;
  * ```
  */
 export function createTcpTransport(options: TcpTransportOptions): Promise<TcpTransport> {
-  checkOptions("createTcpTransport", options, optionNames);
+  checkOptions("createTcpTransport", options, optionNames, { flags: ["isNetworkTrusted"] });
+  options = withValidCallback("createTcpTransport", options, "onProblem");
   return openTcpTransport(options, wireVersion);
 }
 
@@ -145,7 +146,7 @@ const optionNames: OptionNames<TcpTransportOptions> = {
 
 function checkValues({ id, listen, secret, tls, isNetworkTrusted = false }: TcpTransportOptions): void {
   const problems: string[] = [];
-  if (!Number.isSafeInteger(id) || id < 1) problems.push(`id must be a positive integer, got ${id}`);
+  if (!Number.isSafeInteger(id) || id < 1) problems.push(`id must be a positive integer, got ${showValue(id)}`);
   if (secret !== undefined && secret.length < secretBytesMin) {
     problems.push(`secret must be at least ${secretBytesMin} bytes, got ${secret.length}`);
   }

@@ -215,6 +215,7 @@ function grown(bytes: Uint8Array, length: number): Uint8Array {
  */
 export function createSimDisk({ during }?: SimDiskOptions): SimDisk;
 export function createSimDisk(options: SimDiskOptions = {}): SimDisk {
+  options ??= {};
   checkOptions("createSimDisk", options, { during: true });
   const { during = () => undefined } = options;
   let names = new Map<string, Content>();

@@ -1,5 +1,5 @@
 import type { Prng } from "@tutti/stdx";
-import { checkOptions, type OptionNames, warnOnce } from "@tutti/stdx";
+import { checkOptions, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import { createEventQueue, type EventQueue } from "./event-queue.ts";
@@ -198,7 +198,7 @@ class World implements SimWorld {
 
   host(id: NodeId): SimHost {
     const host = this.#hosts.get(id);
-    if (host === undefined) throw new RangeError(`id must be one of ${this.ids.join(", ")}, got ${id}`);
+    if (host === undefined) throw new RangeError(`id must be one of ${this.ids.join(", ")}, got ${showValue(id)}`);
     return host;
   }
 

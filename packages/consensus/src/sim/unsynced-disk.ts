@@ -30,6 +30,7 @@ export interface UnsyncedDiskOptions {
  */
 export function createUnsyncedDisk(disk: Disk, { neverSyncs }?: UnsyncedDiskOptions): Disk;
 export function createUnsyncedDisk(disk: Disk, options: UnsyncedDiskOptions = {}): Disk {
+  options ??= {};
   checkOptions("createUnsyncedDisk", options, { neverSyncs: true });
   const { neverSyncs = () => false } = options;
   return {

@@ -1,4 +1,4 @@
-import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { checkOptions, type OptionNames, type OptionRules, showValue } from "@tutti/stdx";
 import type { AnyFunction } from "../core/job.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { CallLane } from "./call-lane.ts";
@@ -10,8 +10,11 @@ import type { CallOptions, MapOptions, Submitter } from "./submitter.ts";
 const callNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true, retriesMax: true, attemptsMax: true };
 const mapNames: OptionNames<MapOptions> = { ...callNames, concurrency: true, onProgress: true };
 const callRules: OptionRules<CallOptions> = {
-  toError: (message) => new RuntimeError("invalid-argument", message),
   foreign: { transferList: { remedy: "wrap the argument in move()" } },
+};
+const mapRules: OptionRules<MapOptions> = {
+  ...callRules,
+  bare: (value) => (typeof value === "function" ? "onProgress" : "concurrency"),
 };
 
 /** Items queued ahead for each worker, so that it does not wait for the next one. */
@@ -37,7 +40,8 @@ export function createSubmitter<Code>(
     },
     async map(items, fn, mapOptions = {}) {
       checkFunction("map", fn);
-      checkOptions<MapOptions>("executor.map", mapOptions, mapNames, callRules);
+      checkOptions<MapOptions>("executor.map", mapOptions, mapNames, mapRules);
+      mapOptions ??= {};
       checkValues(mapOptions);
       const own = { ...options, ...mapOptions };
       const code = lane.prepare(fn as AnyFunction);
@@ -94,11 +98,11 @@ function checkValues({ concurrency, retriesMax, attemptsMax, timeoutMs }: MapOpt
   checkCount("retriesMax", retriesMax, 0);
   checkCount("attemptsMax", attemptsMax, 1);
   if (timeoutMs !== undefined && !(timeoutMs >= 0)) {
-    throw new RuntimeError("invalid-argument", `timeoutMs must be a non-negative number, got ${String(timeoutMs)}`);
+    throw new RuntimeError("invalid-argument", `timeoutMs must be a non-negative number, got ${showValue(timeoutMs)}`);
   }
 }
 
 function checkCount(name: string, value: number | undefined, min: number): void {
   if (value === undefined || (Number.isSafeInteger(value) && value >= min)) return;
-  throw new RuntimeError("invalid-argument", `${name} must be an integer of at least ${min}, got ${String(value)}`);
+  throw new RuntimeError("invalid-argument", `${name} must be an integer of at least ${min}, got ${showValue(value)}`);
 }

@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { stageReadBy, type JobGraph, type Stage } from "../core/job.ts";
 import { RuntimeError } from "../runtime-error.ts";
 
@@ -6,9 +7,12 @@ export function checkJob(job: JobGraph): void {
   if (job.stages.length === 0) throw invalid(job, "it has no stages");
   job.stages.forEach((stage, index) => {
     const where = `stage ${index} (${stage.name})`;
-    if (stage.id !== index) throw invalid(job, `${where} must have its position as its id, got ${stage.id}`);
+    if (stage.id !== index) throw invalid(job, `${where} must have its position as its id, got ${showValue(stage.id)}`);
     if (!Number.isSafeInteger(stage.partitionCount) || stage.partitionCount < 0) {
-      throw invalid(job, `partitionCount of ${where} must be a non-negative integer, got ${stage.partitionCount}`);
+      throw invalid(
+        job,
+        `partitionCount of ${where} must be a non-negative integer, got ${showValue(stage.partitionCount)}`,
+      );
     }
     for (const input of stage.inputs) {
       const read = stageReadBy(input);
@@ -39,7 +43,7 @@ function checkDivision(job: JobGraph, { division, inputs, partitionCount, ...sta
   if (!Number.isSafeInteger(sharesMax) || sharesMax < 1 || partitionCount !== sliceCount * sharesMax) {
     throw invalid(
       job,
-      `${where} must have ${sliceCount} slices times ${sharesMax} shares as its partitionCount, got ${partitionCount}`,
+      `${where} must have ${sliceCount} slices times ${sharesMax} shares as its partitionCount, got ${showValue(partitionCount)}`,
     );
   }
   if (division.inputs.some((input) => inputs[input]?.kind !== "slice")) {

@@ -35,7 +35,7 @@ const optionNames: Readonly<Record<keyof ExecutorOptions, true>> = {
  */
 export function createExecutor(options: ExecutorOptions = {}): Executor {
   checkOptions("createExecutor", options, optionNames, poolRules("threads"));
-  const { threads, ...others } = options;
+  const { threads, ...others } = options ?? {};
   if (threads === 0) return createInProcessExecutor();
-  return createCheckedThreadExecutor(threads === undefined ? others : { ...others, threadsMax: threads });
+  return createCheckedThreadExecutor(threads === undefined ? others : { ...others, threadsMax: threads }, "threads");
 }

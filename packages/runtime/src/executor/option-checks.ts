@@ -3,9 +3,10 @@ import { RuntimeError } from "../runtime-error.ts";
 import type { RunOptions } from "./executor.ts";
 
 const runNames: OptionNames<RunOptions> = { signal: true, timeoutMs: true };
+const runRules: OptionRules<RunOptions> = { bare: (value) => (typeof value === "number" ? "timeoutMs" : undefined) };
 
 export function checkRunOptions(caller: string, options: RunOptions | undefined): void {
-  checkOptions(caller, options, runNames);
+  checkOptions(caller, options, runNames, runRules);
 }
 
 /** Hints for the options of piscina, workerpool and Node's `Worker`. `threads` is the option for the size of the pool. */

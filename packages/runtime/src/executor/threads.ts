@@ -1,5 +1,5 @@
 import { availableParallelism, tmpdir, totalmem } from "node:os";
-import { assert, checkOptions, type OptionNames } from "@tutti/stdx";
+import { assert, checkOptions, type OptionNames, showValue } from "@tutti/stdx";
 import type { SentFunction } from "../calls/function-table.ts";
 import { createThreadCalls } from "../calls/thread-calls.ts";
 import { captureClosures } from "../closure/capture.ts";
@@ -71,30 +71,33 @@ export interface ThreadExecutorOptions {
  */
 export function createThreadExecutor(options: ThreadExecutorOptions = {}): Executor {
   checkOptions("createThreadExecutor", options, optionNames, poolRules("threadsMax"));
-  return createCheckedThreadExecutor(options);
+  return createCheckedThreadExecutor(options ?? {}, "threadsMax");
 }
 
-/** Creates the executor for a caller that has checked the names of the options. */
-export function createCheckedThreadExecutor(options: ThreadExecutorOptions): Executor {
+/** Creates the executor for a caller that has checked the names of the options. `sizeName` is its name for `threadsMax`. */
+export function createCheckedThreadExecutor(
+  options: ThreadExecutorOptions,
+  sizeName: "threads" | "threadsMax",
+): Executor {
   const threadsMax = options.threadsMax ?? availableParallelism();
   if (!Number.isSafeInteger(threadsMax) || threadsMax < 1 || threadsMax > 1024) {
     throw new RuntimeError(
       "invalid-argument",
-      `threadsMax must be an integer from 1 to 1024, got ${String(threadsMax)}`,
+      `${sizeName} must be an integer from ${sizeName === "threads" ? 0 : 1} to 1024, got ${showValue(threadsMax)}`,
     );
   }
   const memoryBytesMax = options.memoryBytesMax ?? defaultMemoryBytes(threadsMax);
   if (!(memoryBytesMax >= 0)) {
     throw new RuntimeError(
       "invalid-argument",
-      `memoryBytesMax must be a non-negative number, got ${String(memoryBytesMax)}`,
+      `memoryBytesMax must be a non-negative number, got ${showValue(memoryBytesMax)}`,
     );
   }
   const heapBytesMax = options.heapBytesMax ?? defaultHeapBytes(threadsMax);
   if (heapBytesMax !== undefined && !(heapBytesMax >= heapBytesMin)) {
     throw new RuntimeError(
       "invalid-argument",
-      `heapBytesMax must be at least ${heapBytesMin}, got ${String(heapBytesMax)}`,
+      `heapBytesMax must be at least ${heapBytesMin}, got ${showValue(heapBytesMax)}`,
     );
   }
   const store = createBlockStore({

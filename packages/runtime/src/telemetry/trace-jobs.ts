@@ -29,6 +29,7 @@ export interface TraceJobsOptions {
  * ```
  */
 export async function traceJobs(events: EventSource<JobEvents>, options: TraceJobsOptions = {}): Promise<() => void> {
+  options ??= {};
   checkOptions("traceJobs", options, { tracer: true });
   const api = await loadApi();
   const tracer = options.tracer ?? api.trace.getTracer("@tutti/runtime");

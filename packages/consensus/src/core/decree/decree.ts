@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import type { NodeId } from "../entry.ts";
 import { majority } from "../quorum.ts";
 import {
@@ -59,7 +60,8 @@ export function createDecree<Value>({ members, onEvent }: DecreeOptions<Value>):
   };
   const known = (id: NodeId): Proposer<Value> => {
     const proposer = proposers.get(id);
-    if (proposer === undefined) throw new RangeError(`id must be one of the members ${members.join(", ")}, got ${id}`);
+    if (proposer === undefined)
+      throw new RangeError(`id must be one of the members ${members.join(", ")}, got ${showValue(id)}`);
     return proposer;
   };
   const acceptor = (id: NodeId): AcceptorState<Value> => acceptors.get(id) ?? newAcceptor;

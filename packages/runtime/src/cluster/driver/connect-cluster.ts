@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { checkOptions, guardListeners, linkSignals, type OptionNames } from "@tutti/stdx";
+import { checkOptions, guardListeners, linkSignals, type OptionNames, withValidCallback } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { createCallLoop } from "../../calls/call-loop.ts";
 import { createSubmitter } from "../../calls/create-submitter.ts";
@@ -99,6 +99,7 @@ export interface ClusterDriver extends Executor {
  */
 export async function connectCluster(coord: string, options: ConnectClusterOptions = {}): Promise<ClusterDriver> {
   checkOptions("connectCluster", options, driverOptionNames);
+  options = withValidCallback("connectCluster", options ?? {}, "onEvent");
   const { slotsMin = 1, masterWaitMs = 30_000, onEvent = () => undefined } = options;
   const driver = randomUUID();
   const emitter = guardListeners(new EventEmitter<JobEvents>());
@@ -161,7 +162,7 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
   return Object.assign(executor, {
     startDetached: (job: JobGraph, detach: DetachOptions = {}) => {
       checkOptions<Pick<RunOptions, "signal">>("driver.startDetached", detach, { signal: true });
-      return startDetached(job, signalOf(detach));
+      return startDetached(job, signalOf(detach ?? {}));
     },
     attach: (job: string, run: RunOptions = {}) => {
       checkRunOptions("driver.attach", run);

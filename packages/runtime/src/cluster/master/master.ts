@@ -1,7 +1,7 @@
 import { listenForLinks, type Link } from "@tutti/link";
 import type { Lease } from "@tutti/coord/recipes";
 import { setTimeout as delay } from "node:timers/promises";
-import { checkOptions, formatAddress, type OptionNames } from "@tutti/stdx";
+import { checkOptions, formatAddress, type OptionNames, withValidCallback } from "@tutti/stdx";
 import {
   checkBind,
   type ClusterAddress,
@@ -117,6 +117,7 @@ export interface ClusterMaster extends AsyncDisposable {
  */
 export async function startMaster(options: MasterOptions): Promise<ClusterMaster> {
   checkOptions("startMaster", options, masterOptionNames);
+  options = withValidCallback("startMaster", options, "onEvent");
   checkSpeculationNames("startMaster", options.speculation);
   const { listen = defaultListen, onEvent = () => undefined } = options;
   checkBind(listen.host, options);

@@ -1,4 +1,4 @@
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions, showValue } from "@tutti/stdx";
 import type { SpeculationOptions } from "../../core/scheduler.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 
@@ -18,12 +18,12 @@ export interface SpeculationSettings {
 /** Checks the settings. Throws `invalid-argument`. */
 export function speculationOf(settings: SpeculationSettings | false = {}): SpeculationOptions | undefined {
   if (settings === false) return undefined;
-  const { quantile = 0.75, multiplier = 2, minimumMs = 1_000 } = settings;
+  const { quantile = 0.75, multiplier = 2, minimumMs = 1_000 } = settings ?? {};
   const isValid = quantile > 0 && quantile <= 1 && multiplier >= 1 && minimumMs >= 10;
   if (isValid) return { quantile, multiplier, minimumMs };
   throw new RuntimeError(
     "invalid-argument",
-    `speculation must have 0 < quantile <= 1, multiplier >= 1 and minimumMs >= 10, got ${quantile}, ${multiplier} and ${minimumMs}`,
+    `speculation must have 0 < quantile <= 1, multiplier >= 1 and minimumMs >= 10, got ${showValue(quantile)}, ${showValue(multiplier)} and ${showValue(minimumMs)}`,
   );
 }
 

@@ -3,7 +3,14 @@ import { availableParallelism, hostname, tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { listenForLinks } from "@tutti/link";
-import { checkOptions, isLoopback, type OptionNames, type OptionRules } from "@tutti/stdx";
+import {
+  checkOptions,
+  isLoopback,
+  type OptionNames,
+  type OptionRules,
+  showValue,
+  withValidCallback,
+} from "@tutti/stdx";
 import {
   checkBind,
   type ClusterAddress,
@@ -140,7 +147,11 @@ export interface ClusterWorker extends AsyncDisposable {
  * ```
  */
 export async function startWorker(options: WorkerOptions): Promise<ClusterWorker> {
-  checkOptions<WorkerSettings>("startWorker", options, workerOptionNames, optionRules);
+  checkOptions<WorkerSettings>("startWorker", options, workerOptionNames, {
+    ...optionRules,
+    flags: ["allowClosures", "readsNeighborFiles"],
+  });
+  options = withValidCallback("startWorker", options, "onEvent");
   const { listen = defaultListen, onEvent = () => undefined } = options;
   checkBind(listen.host, options);
   const slotCount = options.slotCount ?? availableParallelism();
@@ -152,7 +163,7 @@ export async function startWorker(options: WorkerOptions): Promise<ClusterWorker
   if (!(memoryBytesMax >= memoryBytesMin)) {
     throw new RuntimeError(
       "invalid-argument",
-      `memoryBytesMax must be at least ${memoryBytesMin}, got ${memoryBytesMax}`,
+      `memoryBytesMax must be at least ${memoryBytesMin}, got ${showValue(memoryBytesMax)}`,
     );
   }
   const directory = mkdtempSync(path.join(options.directory ?? tmpdir(), "tutti-worker-"));
@@ -211,7 +222,7 @@ export async function startWorker(options: WorkerOptions): Promise<ClusterWorker
   };
   const drain: ClusterWorker["drain"] = async (limits = {}) => {
     checkOptions("worker.drain", limits, { timeoutMs: true });
-    const { timeoutMs = 60_000 } = limits;
+    const { timeoutMs = 60_000 } = limits ?? {};
     draining.abort();
     const deadline = performance.now() + timeoutMs;
     while (life?.isIdle() === false && performance.now() < deadline && !closing.signal.aborted)
