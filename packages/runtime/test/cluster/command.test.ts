@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -128,6 +129,13 @@ describe("a command line", () => {
     const { status, said } = await run(["jobs"], { TUTTI_SECRET_FILE: file });
     expect(status).toBe(2);
     expect(said).toContain("it must have mode 600");
+  });
+
+  test("tutti without arguments prints its usage", () => {
+    const main = path.join(import.meta.dirname, "../../src/cluster/cli/main.ts");
+    const { status, stderr } = spawnSync(process.execPath, ["--conditions=@tutti/source", main], { encoding: "utf8" });
+    expect(stderr).toContain("usage: tutti COMMAND");
+    expect(status).toBe(2);
   });
 
   test("help lists the commands", async () => {

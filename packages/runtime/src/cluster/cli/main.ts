@@ -6,11 +6,13 @@ await runProgram({
   packageName: "@tutti/runtime",
   moduleUrl: import.meta.url,
   help,
-  run: (command = "", args) =>
-    runCommand([command, ...args], {
-      write: (text) => void process.stdout.write(text),
-      say: (line) => void process.stderr.write(`${line}\n`),
-      environment: process.env,
-      signal: shutdownSignal(),
-    }),
+  run: (command, args) =>
+    command === undefined
+      ? undefined
+      : runCommand([command, ...args], {
+          write: (text) => void process.stdout.write(text),
+          say: (line) => void process.stderr.write(`${line}\n`),
+          environment: process.env,
+          signal: shutdownSignal(),
+        }),
 });

@@ -13,32 +13,57 @@ import { type ClusterWorker, startWorker, workerOptionNames } from "../worker/wo
 import { readArguments, type Arguments } from "./read-arguments.ts";
 import { showJob, showJobs, showWorkers } from "./show-report.ts";
 
-export const help: string = `usage: tutti COMMAND [--coord host:port,host:port/folder] ...
+export const help: string = `usage: tutti COMMAND [OPTIONS]
 
-  master [--listen host:port] [--event-log FILE] [--web host:port]   leads the cluster, or stands by to
-  worker [--listen host:port] [--slots N] [--directory DIR]          runs tasks
-  jobs        jobs that run, and the last that have ended
-  job ID      the stages of one
-  workers     who runs tasks
-  kill ID     ends a job
-  result ID   prints the rows of a job that outlives its driver, a line of JSON each; waits where it runs
-  forget ID   lets such a result go
-  history FILE --web host:port    shows the event log of a cluster that has ended
+Commands:
+  master [--listen host:port] [--event-log FILE] [--web host:port]
+              Start a master. It leads the cluster, or waits as a standby.
+  worker [--listen host:port] [--slots N] [--directory DIR]
+              Start a worker, which runs tasks.
+  jobs        List running and recently finished jobs.
+  job ID      Show the stages of a job.
+  workers     List the workers.
+  kill ID     Cancel a job.
+  result ID   Wait for a detached job, and print its rows as JSON, one per line.
+  forget ID   Delete the stored result of a detached job.
+  history FILE --web host:port
+              Serve the web page for the event log of a stopped cluster.
 
-  --coord       the coordination service and the cluster's folder in it; default TUTTI_COORD, else 127.0.0.1:2181/tutti
-  --secret-file a file of at least 32 bytes, mode 600, that all processes of the cluster know; default TUTTI_SECRET_FILE
-  --tls-cert, --tls-key, --tls-ca   PEM files: TLS on every link, with certificates on both sides
-  --advertise   host:port under which others reach this process, where that is not the address it listens on
-  --blob-directory  of a master: what all masters share, for large jobs and results that outlive their drivers
-  --compression zstd|none  of a worker: how rows between stages are packed; default zstd where it listens to other machines
-  --no-closures  of a worker: it runs what installed modules export, and no functions of drivers
-  --session-timeout-ms  how long a process may be unreachable before others take its part; default 10000
-  --json        prints the result as JSON
-  --version     without a command: prints the version
+Options:
+  --coord host:port,host:port/path
+              The coordination servers and the cluster's path on them.
+              Default: TUTTI_COORD, or else 127.0.0.1:2181/tutti.
+  --secret-file FILE
+              The secret that all processes of the cluster share. The file must
+              have at least 32 bytes and mode 600. Default: TUTTI_SECRET_FILE.
+  --tls-cert FILE, --tls-key FILE, --tls-ca FILE
+              PEM files for mutual TLS on every connection.
+  --advertise host:port
+              The address at which others reach this process, if it differs from
+              the address that it listens on.
+  --blob-directory DIR
+              Master only: a directory that all masters share. It stores large
+              jobs and the results of detached jobs.
+  --compression zstd|none
+              Worker only: the compression of rows between stages.
+              Default: zstd if the worker accepts connections from other machines.
+  --no-closures
+              Worker only: run only functions that installed modules export, and
+              reject functions that drivers send.
+  --session-timeout-ms N
+              How long a process may be unreachable before others take over its
+              work. Default: 10000.
+  --json      Print the result as JSON.
+  --version   Print the version. Use it without a command.
 
-A master and a worker run until SIGTERM or SIGINT; a worker takes no more tasks then, and goes when nobody needs what it has,
-after a minute at the latest. A second signal ends it at once. Who can reach them, and knows the secret if there is one, runs code in
-them. Exit status: 0 done, 1 it failed, 2 wrong command line.
+Masters and workers run until they receive SIGTERM or SIGINT. A worker then stops
+accepting tasks, and exits when its data is not needed any more, or after one
+minute. A second signal stops it immediately.
+
+Anyone who can connect to a master or a worker can run code on it. If a secret is
+set, they also need the secret.
+
+Exit status: 0 success, 1 failure, 2 invalid command line.
 `;
 
 const namesWanted: Readonly<Record<string, string>> = {
