@@ -8,6 +8,7 @@ import {
   type Executor,
   type JobEvents,
 } from "@tutti/runtime";
+import { checkFlag } from "@tutti/stdx";
 import { checkFunction, checkPartitionCount } from "./base/check-argument.ts";
 import { checkRdd } from "./rdd/rdd-handle.ts";
 import { DatasetError } from "./base/dataset-error.ts";
@@ -197,7 +198,9 @@ export interface Context extends FrameSource, AsyncDisposable {
  * ```
  */
 export function createContext(options: ContextOptions = {}): Context {
+  options ??= {};
   checkContextOptions("createContext", options);
+  checkFlag("createContext: ownsExecutor", options.ownsExecutor);
   const executor = executorFor(options);
   const ownsExecutor = options.ownsExecutor ?? true;
   let isClosed = false;

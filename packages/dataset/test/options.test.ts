@@ -1,4 +1,4 @@
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { collectWarnings, functionsWithOptions, uncheckedOptions, type CallWithOptions } from "@tutti/testkit";
 import { openTopics } from "@tutti/topics";
@@ -285,7 +285,7 @@ describe("an option that would lose data or change a result throws", () => {
     ["checkpoint (pass checkpoint in the second argument)", () => runStream({}, { directory, checkpoint: output() })],
     ["{ on: function }, got 'once'", () => runStream({ trigger: "once" })],
     [
-      "{ on: function }, got { processingTime: '1 second' }",
+      "got { processingTime: '1 second' }; use { everyMs }",
       () => runStream({ trigger: { processingTime: "1 second" } }),
     ],
     ["{ on: function }, got { everyMs: '10' }", () => runStream({ trigger: { everyMs: "10" } })],
@@ -310,7 +310,15 @@ describe("an option that would lose data or change a result throws", () => {
       "randomForestClassifier has no option maxDepth (use depthMax)",
       () => call(ml, "randomForestClassifier", { ...labeled, maxDepth: 2 }),
     ],
-    ["sortBy: ascending must be a boolean, got 'desc'", () => call(numbers, "sortBy", first, { ascending: "desc" })],
+    ["max_depth (use depthMax)", () => call(ml, "decisionTreeRegressor", { ...labeled, max_depth: 2 })],
+    ["checkpoint_location (use checkpoint)", () => runStream({ checkpoint_location: output() })],
+    ["checkpointDir (use checkpoint)", () => runStream({ checkpointDir: output() })],
+    ["checkPoint (use checkpoint)", () => runStream({ checkPoint: output() })],
+    ["na.fill: columns must be an array", () => call(frame.na, "fill", "q", { subset: ["name"] })],
+    ["na.drop: columns must be an array", () => call(frame.na, "drop", { columns: "name" })],
+    ["mapReduce: reduce: expected a function", () => call({ mapReduce }, "mapReduce", tutti, { map: nothing })],
+    ['threads must be an integer from 0 to 1024, got "1"', async () => createContext({ threads: "1" as never })],
+    ['sortBy: ascending must be a boolean, got "desc"', () => call(numbers, "sortBy", first, { ascending: "desc" })],
     ["read.csv has no option sep (use separator)", () => call(tutti.read, "csv", file, { sep: ";" })],
     ["read.csv: the options must be an object, got 'b.csv'", () => call(tutti.read, "csv", file, "b.csv")],
     [
@@ -355,6 +363,21 @@ describe("any other option causes one warning", () => {
       "parallelize ignores a number, because its options must be an object; did you mean { partitionCount: … }?",
       () => call(tutti, "parallelize", [1], 4),
     ],
+    ["did you mean { columns: … }?", () => call(frame.na, "drop", ["x"])],
+    ["did you mean { rounds: … }?", () => call(createGraph({ edges }), "pageRank", 1)],
+    ["master (use threads) or appName;", () => createContext({ appName: "a", master: "local" } as object).close()],
+    ["charset (did you mean encoding?)", () => call(tutti, "textFile", file, { charset: "latin1" })],
+    ["reverse (use ascending: false)", () => call(numbers, "sortBy", first, { reverse: true })],
+    ["onProgress must be a function, got true", () => call(frame, "count", { onProgress: true })],
+    ["na.replace replaces nothing", () => call(frame.na, "replace", { n1: "m" })],
+    ["na.fill ignores its second argument", () => call(frame.na, "fill", { x: 0 }, ["x"])],
+    ["frame.union takes 1 argument and ignores the others", () => call(frame, "union", frame, frame)],
+    ["use dropDuplicates", () => call(frame, "distinct", "x")],
+    ["use offset(n).limit(count)", () => call(frame, "limit", 1, 2)],
+    ["ascNullsLast()", () => call(col("x"), "asc", { nulls: "last" })],
+    ["use ilike", () => call(col("name"), "like", "X", { caseInsensitive: true })],
+    ["use repartition", () => call(numbers, "coalesce", 5, true)],
+    ["groups.count takes no arguments", () => call(frame.groupBy("y"), "count", "x")],
     ["reduceByKey ignores a number", () => call(pairs, "reduceByKey", first, 4)],
     ["textFile ignores a number", () => call(tutti, "textFile", file, 4)],
     [
@@ -375,4 +398,58 @@ describe("any other option causes one warning", () => {
 
 test("a trigger without a value is the default trigger", async () => {
   expect(await collectWarnings(() => runStream({ trigger: { everyMs: undefined } }))).toEqual([]);
+});
+
+test("null in place of the options of a context means no options", async () => {
+  await expect(createContext(null as never).close()).resolves.toBeUndefined();
+});
+
+test("unionByName does not suggest a column that both sides have", () => {
+  const union = (): unknown => frame.select("x", "y").unionByName(frame.select("x") as never);
+  expect(union).toThrow(/"y" is missing on the right side; pass .* to fill it with NULL \(in /);
+});
+
+test("the arguments that map, reduce and forEach add, and undefined, are not surplus", async () => {
+  const warnings = await collectWarnings(async () => {
+    [frame, frame].map(frame.except.bind(frame));
+    new Set([frame]).forEach(frame.intersect.bind(frame));
+    [frame, frame].reduce((left, right) => left.exceptAll(right));
+    await call(frame, "offset", 1, undefined);
+  });
+  expect(warnings).toEqual([]);
+});
+
+/** Returns the most parameters that an overload in a line of the API report has. A rest parameter counts as 20. */
+function parameterCount(type: string): number {
+  let flat = type.replace(/^\{ (.*) \}$/, "$1").replaceAll("=>", "");
+  const innermost = /<[^<>]*>|\{[^{}]*\}|\[[^[\]]*\]|(?<=[:|(] ?)\([^()]*\)/g;
+  while (flat.search(innermost) >= 0) flat = flat.replace(innermost, "");
+  const lists = [...flat.matchAll(/\(([^()]*)\)/g)].map(([, list = ""]) => list.split(", "));
+  const isParameter = (one: string): boolean => one !== "" && !one.startsWith("this:");
+  return Math.max(...lists.map((list) => (list.at(-1)!.startsWith("...") ? 20 : list.filter(isParameter).length)));
+}
+
+test.each<[string, object]>([
+  ["DataFrame", frame],
+  ["Column", col("x")],
+  ["Rdd", numbers],
+  ["GroupedFrame", frame.groupBy("y")],
+])("no method of %s warns about an argument that the API report lists", async (type, owner) => {
+  const report = await readFile(new URL("../../../api/dataset.md", import.meta.url), "utf8");
+  const members = new RegExp(`^interface ${type}<.*\\n((?:  .*\\n)+)`, "m").exec(report)![1]!;
+  // The check runs before the method. Without `this` and with symbols as arguments, the method fails before it does work.
+  const warnings = await collectWarnings(async () => {
+    for (const [, name = "", signature = ""] of members.matchAll(/^  (\w+): (.*);$/gm)) {
+      const args = Array.from({ length: parameterCount(signature) }, () => Symbol("invalid"));
+      const method = Reflect.get(owner, name) as (...args: unknown[]) => unknown;
+      await Promise.resolve()
+        .then(() => method(...args))
+        .catch(nothing);
+    }
+  });
+  expect(warnings.filter((one) => /^\w+\.\w+ takes /.test(one))).toEqual([]);
+});
+
+test("an error names the caller's line, although the check of the arguments adds stack frames", () => {
+  expect(() => frame.agg(() => ({ value: col("absent") }) as never)).toThrow("options.test.ts");
 });

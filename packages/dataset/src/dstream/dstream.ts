@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Key } from "../rdd/key.ts";
 import type { Rdd } from "../rdd/rdd.ts";
@@ -98,7 +99,7 @@ export class DStream<T> {
       if (Number.isInteger(batchCount) && batchCount > 0) return batchCount;
       throw new DatasetError(
         "invalid-argument",
-        `window: the length and the slide must be positive multiples of the batch interval (${this.#graph.everyMs} ms), got ${ms} ms`,
+        `window: the length and the slide must be positive multiples of the batch interval (${this.#graph.everyMs} ms), got ${showValue(ms)} ms`,
       );
     }) as [number, number];
     this.#graph.remember(length);

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { showValue } from "@tutti/stdx";
 import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
@@ -61,7 +62,7 @@ export class StreamingContext {
   constructor(tutti: Context, options: StreamingContextOptions) {
     const { everyMs } = checkContextOptions("StreamingContext", options);
     if (!Number.isFinite(everyMs) || everyMs <= 0)
-      throw new DatasetError("invalid-argument", `everyMs must be a positive number, got ${everyMs}`);
+      throw new DatasetError("invalid-argument", `everyMs must be a positive number, got ${showValue(everyMs)}`);
     this.#tutti = tutti;
     this.#everyMs = everyMs;
     this.#graph = {

@@ -1,3 +1,4 @@
+import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Expression, LiteralValue, SortKeyExpression } from "../plan/expression.ts";
 import { shorten } from "../base/shorten.ts";
@@ -198,6 +199,18 @@ class ColumnHandle implements Methods {
     throw new DatasetError("invalid-argument", `${method}() must be called on the result of when(condition, value)`);
   }
 }
+
+warnOfSurplusArguments("column", ColumnHandle.prototype, {
+  hints: {
+    asc: "to place NULL, use ascNullsFirst() or ascNullsLast()",
+    desc: "to place NULL, use descNullsFirst() or descNullsLast()",
+    like: "to ignore case, use ilike",
+    rlike: "to ignore case, start the pattern with (?i)",
+    isIn: "pass the values as one array",
+    and: "chain the calls: a.and(b).and(c)",
+    or: "chain the calls: a.or(b).or(c)",
+  },
+});
 
 function bare(expression: Expression): Expression {
   return expression.kind === "alias" ? expression.input : expression;

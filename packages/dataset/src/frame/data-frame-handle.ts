@@ -1,4 +1,5 @@
 import type { AnyFunction } from "@tutti/runtime";
+import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { RowsInMemory } from "./frame-engine.ts";
@@ -346,13 +347,46 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   async writeTo(target: unknown, options: StreamOptions = {}): Promise<StreamQuery> {
-    return await this.session.host.startStream(this.session, this.plan, { target, options });
+    return await this.session.host.startStream(this.session, this.plan, { target, options: options ?? {} });
   }
 
   asScalar(): unknown {
     return createColumn({ kind: "subquery", mode: "scalar", plan: this.plan });
   }
 }
+
+warnOfSurplusArguments("frame", FrameActions.prototype, { hints: { show: "use show({ rows, truncate })" } });
+warnOfSurplusArguments("frame", FrameHandle.prototype, {
+  counts: {
+    derive: Infinity,
+    select: Infinity,
+    selectExpr: Infinity,
+    drop: Infinity,
+    toDF: Infinity,
+    dropDuplicatesWithinWatermark: Infinity,
+    dropDuplicates: Infinity,
+    orderBy: Infinity,
+    sort: Infinity,
+    groupBy: Infinity,
+    rollup: Infinity,
+    cube: Infinity,
+    describe: Infinity,
+    summary: Infinity,
+    sample: 2,
+    randomSplit: 2,
+    join: 3,
+    writeTo: 2,
+  },
+  hints: {
+    distinct: "to compare only some columns, use dropDuplicates(...names)",
+    limit: "to skip rows, use offset(n).limit(count)",
+    union: "chain the calls: a.union(b).union(c)",
+    filter: "combine conditions with and()",
+    where: "combine conditions with and()",
+    agg: "return all aggregates in one object",
+    persist: "frames have no storage levels",
+  },
+});
 
 /** Creates a frame of an RDD's elements. They are computed when a query first needs them. */
 export function frameOfRdd(

@@ -27,7 +27,7 @@ export const checkExplainOptions: OptionChecker<ExplainOptions> = optionChecker<
 
 export const checkShowOptions: OptionChecker<ShowOptions> = optionChecker<ShowOptions>(
   { rows: true, truncate: true, print: true, ...queryNames },
-  { bare: "rows", aliases: { n: "rows", numRows: "rows" } },
+  { bare: (value) => (typeof value === "boolean" ? "truncate" : "rows"), aliases: { n: "rows", numRows: "rows" } },
 );
 
 export const checkArrowOptions: OptionChecker<ArrowOptions> = optionChecker<ArrowOptions>({

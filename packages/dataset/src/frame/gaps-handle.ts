@@ -1,3 +1,5 @@
+import { warnOnce } from "@tutti/stdx";
+import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { PlanNode, PlanShape } from "../plan/plan-node.ts";
 import { shorten } from "../base/shorten.ts";
@@ -12,17 +14,22 @@ interface DropOptions {
 
 const checkDropOptions: OptionChecker<DropOptions> = optionChecker<DropOptions>(
   { how: true, presentMin: true, columns: true },
-  { bare: "how", aliases: { subset: "columns", thresh: "presentMin", minNonNulls: "presentMin" } },
+  {
+    bare: (value) =>
+      typeof value === "number" ? "presentMin" : value === "any" || value === "all" ? "how" : "columns",
+    aliases: { subset: "columns", thresh: "presentMin", minNonNulls: "presentMin" },
+  },
 );
 
 /** Implements `frame.na`. */
 export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknown): unknown {
-  return {
+  return warnOfSurplusArguments("na", {
     drop(options?: DropOptions): unknown {
       const { how = "any", presentMin, columns } = checkDropOptions("na.drop", options);
       if (how !== "any" && how !== "all") {
         throw new DatasetError("invalid-argument", `na.drop: how must be "any" or "all", got ${shorten(how)}`);
       }
+      checkColumns("na.drop", columns);
       const least = presentMin ?? (how === "all" ? 1 : undefined);
       return derive({
         kind: "dropGaps",
@@ -32,13 +39,19 @@ export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknow
       });
     },
     fill(value: unknown, columns?: readonly string[]): unknown {
-      const fills =
-        typeof value === "object" && value !== null
-          ? Object.entries(value).map(([name, one]) => ({ names: [name], value: literalOf(one) }))
-          : [{ value: literalOf(value), ...(columns === undefined ? {} : { names: columns }) }];
+      const isByColumn = typeof value === "object" && value !== null;
+      if (!isByColumn) checkColumns("na.fill", columns);
+      else if (columns !== undefined)
+        warnOnce("na.fill ignores its second argument, because the first one names the columns");
+      const fills = isByColumn
+        ? Object.entries(value).map(([name, one]) => ({ names: [name], value: literalOf(one) }))
+        : [{ value: literalOf(value), ...(columns === undefined ? {} : { names: columns }) }];
       return derive({ kind: "fillGaps", input, fills });
     },
     replace(pairs: ReadonlyMap<unknown, unknown>, columns?: readonly string[]): unknown {
+      checkColumns("na.replace", columns);
+      if (!(Symbol.iterator in Object(pairs)))
+        warnOnce("na.replace replaces nothing, because pairs is not a Map; use new Map([[from, to]])");
       const literals = Array.from(pairs, ([from, to]) => [literalOf(from), literalOf(to)] as const);
       return derive({
         kind: "replaceValues",
@@ -47,5 +60,13 @@ export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknow
         ...(columns === undefined ? {} : { names: columns }),
       });
     },
-  };
+  });
+}
+
+function checkColumns(caller: string, columns: unknown): void {
+  if (columns === undefined || columns === null || Array.isArray(columns)) return;
+  throw new DatasetError(
+    "invalid-argument",
+    `${caller}: columns must be an array of names, such as ["a"], got ${shorten(columns)}`,
+  );
 }

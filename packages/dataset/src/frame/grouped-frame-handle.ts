@@ -1,3 +1,4 @@
+import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Expression, LiteralValue } from "../plan/expression.ts";
 import type { AggregateNode, PlanNode, PlanShape } from "../plan/plan-node.ts";
@@ -40,7 +41,7 @@ export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedH
         throw new DatasetError("invalid-argument", `${name} on grouped data requires at least one column name`);
       return aggregate(names.map((one) => ({ kind: "call", name, args: [{ kind: "column", path: [one] }] })));
     };
-  return {
+  const methods: GroupedHandle = {
     agg: (make) => {
       const columns = namedColumns("agg", make);
       if (columns.length === 0) throw new DatasetError("invalid-argument", "agg requires at least one aggregate");
@@ -62,4 +63,8 @@ export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedH
     },
     mapWithState: (update, columns) => host.mapWithState(parts, update, columns),
   };
+  return warnOfSurplusArguments("groups", methods, {
+    counts: { sum: Infinity, avg: Infinity, min: Infinity, max: Infinity },
+    hints: { agg: "return all aggregates in one object", count: "to count the values of a column, use agg" },
+  });
 }

@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { QueryOptions } from "./data-frame.ts";
 
@@ -8,7 +9,10 @@ const deadlines = new WeakMap<AbortSignal, number>();
 export function signalOf({ signal, timeoutMs }: QueryOptions): AbortSignal | undefined {
   if (timeoutMs === undefined) return signal;
   if (!Number.isFinite(timeoutMs) || timeoutMs < 0)
-    throw new DatasetError("invalid-argument", `timeoutMs must be a finite non-negative number, got ${timeoutMs}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `timeoutMs must be a finite non-negative number, got ${showValue(timeoutMs)}`,
+    );
   const timeout = AbortSignal.timeout(timeoutMs);
   const both = signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
   deadlines.set(both, Date.now() + timeoutMs);

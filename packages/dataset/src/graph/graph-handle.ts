@@ -115,6 +115,7 @@ export class GraphHandle {
   }
 
   async pageRank(options: PageRankOptions = {}): Promise<VertexValues<VertexId, unknown>> {
+    options ??= {};
     checkRankOptions("pageRank", options);
     checkPageRankOptions(options);
     let scale = 1;

@@ -19,7 +19,7 @@ export const checkPregelOptions: OptionChecker<AnyPregelOptions> = optionChecker
 export const checkRankOptions: OptionChecker<PageRankOptions> = optionChecker<PageRankOptions>(
   { damping: true, rounds: true, tolerance: true, isWeighted: true, sum: true, signal: true },
   {
-    bare: "tolerance",
+    bare: (value) => (typeof value === "number" && value >= 1 ? "rounds" : "tolerance"),
     flags: ["isWeighted"],
     aliases: { maxIter: "rounds", numIter: "rounds", tol: "tolerance", alpha: "damping" },
     foreign: {

@@ -1,3 +1,4 @@
+import { checkFunction } from "../base/check-argument.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { Context } from "../context.ts";
 import type { ActionOptions } from "../rdd/actions.ts";
@@ -69,6 +70,8 @@ export class Job<T, K extends Key & SortKey, V, K2, V2> {
   /** Runs the job. Rejects if it fails. */
   async run(tutti: Context): Promise<MapReduceResult> {
     const { mapper: MapperClass, combiner, reducer, ...others } = this.#options;
+    checkFunction("Job: mapper", MapperClass);
+    checkFunction("Job: reducer", reducer);
     return await runJob(tutti, {
       ...others,
       openMapper: ({ emit, count }) => {

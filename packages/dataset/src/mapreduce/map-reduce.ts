@@ -1,3 +1,5 @@
+import { showValue } from "@tutti/stdx";
+import { checkRdd } from "../rdd/rdd-handle.ts";
 import { checkFunction } from "../base/check-argument.ts";
 import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
@@ -98,9 +100,9 @@ export async function mapReduce<T, K extends Key & SortKey, V, K2, V2>(
   options: MapReduceOptions<T, K, V, K2, V2>,
 ): Promise<MapReduceResult> {
   const { map, combine, reduce, ...others } = checkJobOptions("mapReduce", options);
-  checkFunction("mapReduce", map);
-  checkFunction("mapReduce", reduce);
-  if (combine !== undefined) checkFunction("mapReduce", combine);
+  checkFunction("mapReduce: map", map);
+  checkFunction("mapReduce: reduce", reduce);
+  if (combine !== undefined) checkFunction("mapReduce: combine", combine);
   const openMapper: OpenMapper = ({ emit }) => ({
     take: (record) => map(record as T, emit as Emit<K, V>),
     end: () => undefined,
@@ -134,8 +136,11 @@ export interface JobParts extends ActionOptions {
 export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduceResult> {
   const { input, openMapper, openCombiner, openReducer, reducers = 1, group, output, signal, timeoutMs } = parts;
   if (!Number.isInteger(reducers) || reducers < 1) {
-    throw new DatasetError("invalid-argument", `reducers must be a positive integer, got ${String(reducers)}`);
+    throw new DatasetError("invalid-argument", `reducers must be a positive integer, got ${showValue(reducers)}`);
   }
+  checkRdd("the option input", input);
+  if (!output)
+    throw new DatasetError("invalid-argument", `output must be the path of a directory, got ${showValue(output)}`);
   const totals: Accumulator<Counters> = tutti.accumulator<Counters>({}, addCounters);
   const { add: report } = totals;
   const mapped = operate(input, mapSide({ openMapper, openCombiner, report, bufferSize }));

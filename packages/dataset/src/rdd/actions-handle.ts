@@ -137,8 +137,8 @@ export class ActionsHandle extends PairTransformationsHandle {
 
   async aggregate(zero: unknown, { add, merge }: Aggregation, given?: ActionOptions): Promise<unknown> {
     const options = checkActionOptions("aggregate", given);
-    checkFunction("aggregate", add);
-    checkFunction("aggregate", merge);
+    checkFunction("aggregate: add", add);
+    checkFunction("aggregate: merge", merge);
     checkPlainData("aggregate", zero);
     const sink = { kind: "reduce", fn: add, initial: { value: zero } } as const;
     const { partitions } = await this.runJob("aggregate", { sink, options });
@@ -155,8 +155,8 @@ export class ActionsHandle extends PairTransformationsHandle {
 
   async treeAggregate(zero: unknown, { add, merge }: Aggregation, given?: ActionOptions): Promise<unknown> {
     const options = checkActionOptions("treeAggregate", given);
-    checkFunction("treeAggregate", add);
-    checkFunction("treeAggregate", merge);
+    checkFunction("treeAggregate: add", add);
+    checkFunction("treeAggregate: merge", merge);
     checkPlainData("treeAggregate", zero);
     const parts = await this.#inFewer((rows) => [rows.reduce((sum, row) => add(sum, row), structuredClone(zero))]);
     return await parts.fold(zero, merge, options);

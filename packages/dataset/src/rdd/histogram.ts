@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { Statistics } from "./statistics.ts";
@@ -12,7 +13,7 @@ export function boundsOf({ min, max }: Statistics, bucketCount: number): number[
   if (!Number.isSafeInteger(bucketCount) || bucketCount < 1 || bucketCount > bucketsMax) {
     throw new DatasetError(
       "invalid-argument",
-      `histogram: the number of buckets must be an integer from 1 to ${bucketsMax}, got ${bucketCount}`,
+      `histogram: the number of buckets must be an integer from 1 to ${bucketsMax}, got ${showValue(bucketCount)}`,
     );
   }
   if (!Number.isFinite(min) || !Number.isFinite(max)) {

@@ -1,4 +1,5 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
+import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { encodeBlock } from "../formats/object/object-blocks.ts";
 import { openPartFile, type PartFile } from "../files/output-directory.ts";
@@ -161,7 +162,7 @@ function askSlice(fn: unknown, key: unknown, sliceCount: number): number {
   if (Number.isSafeInteger(slice) && (slice as number) >= 0 && (slice as number) < sliceCount) return slice as number;
   throw new DatasetError(
     "invalid-argument",
-    `the partitioner must return an integer from 0 to ${sliceCount - 1}, got ${String(slice)}`,
+    `the partitioner must return an integer from 0 to ${sliceCount - 1}, got ${showValue(slice)}`,
   );
 }
 

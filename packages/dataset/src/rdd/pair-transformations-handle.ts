@@ -49,8 +49,8 @@ export class PairTransformationsHandle extends TransformationsHandle {
   ): this {
     checkPlainData("aggregateByKey", zero);
     const { add, merge } = functions;
-    checkFunction("aggregateByKey", add);
-    checkFunction("aggregateByKey", merge);
+    checkFunction("aggregateByKey: add", add);
+    checkFunction("aggregateByKey: merge", merge);
     const create = (value: unknown): unknown => add(structuredClone(zero), value);
     return this.combined(checkPartitionOptions("aggregateByKey", options), {
       create,
@@ -64,7 +64,7 @@ export class PairTransformationsHandle extends TransformationsHandle {
     options?: PartitionOptions,
   ): this {
     const { create, add, merge } = functions;
-    for (const fn of [create, add, merge]) checkFunction("combineByKey", fn);
+    for (const [name, fn] of Object.entries({ create, add, merge })) checkFunction(`combineByKey: ${name}`, fn);
     return this.combined(checkPartitionOptions("combineByKey", options), { create, merge: add, mergeCombiners: merge });
   }
 

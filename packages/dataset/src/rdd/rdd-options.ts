@@ -20,16 +20,19 @@ export const checkCollectOptions: OptionChecker<RddCollectOptions> = optionCheck
 
 export const checkSampleOptions: OptionChecker<SampleOptions> = optionChecker<SampleOptions>(
   { withReplacement: true, seed: true },
-  { bare: "seed", flags: ["withReplacement"] },
+  { bare: (value) => (typeof value === "boolean" ? "withReplacement" : "seed"), flags: ["withReplacement"] },
 );
 
 export const checkSortOptions: OptionChecker<SortOptions> = optionChecker<SortOptions>(
   { ascending: true, partitionCount: true },
   {
-    bare: "ascending",
+    bare: (value) => (typeof value === "number" && value > 1 ? "partitionCount" : "ascending"),
     flags: ["ascending"],
     aliases: partitionAliases,
-    foreign: { descending: { remedy: "use ascending: false" } },
+    foreign: {
+      descending: { use: "ascending", remedy: "use ascending: false" },
+      reverse: { use: "ascending", remedy: "use ascending: false" },
+    },
   },
 );
 

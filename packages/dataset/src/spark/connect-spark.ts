@@ -79,6 +79,7 @@ export async function connectSpark(
   address: string = env["SPARK_REMOTE"] ?? "",
   options: SparkOptions = {},
 ): Promise<Spark> {
+  options ??= {};
   const { tls } = checkSparkOptions("connectSpark", options);
   if (typeof tls === "object") checkTls("the option tls of connectSpark", tls);
   if (address === "")

@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Field, Schema } from "../plan/data-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
@@ -95,6 +96,6 @@ function checkOption(format: string, name: string, value: unknown): void {
   if (name.endsWith("Format") && String(value).includes("%"))
     throw new DatasetError(
       "invalid-argument",
-      `on Spark, ${name} must be a pattern such as dd/MM/yyyy, got ${String(value)}`,
+      `on Spark, ${name} must be a pattern such as dd/MM/yyyy, got ${showValue(value)}`,
     );
 }

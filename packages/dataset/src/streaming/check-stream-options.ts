@@ -9,9 +9,11 @@ export const outputModes: readonly OutputMode[] = ["append", "update", "complete
 const checkNames: OptionChecker<StreamOptions> = optionChecker<StreamOptions>(
   { mode: true, trigger: true, checkpoint: true, watermark: true, signal: true, onProgress: true },
   {
-    bare: "mode",
+    bare: (value) => (typeof value === "string" && /[/\\]/.test(value) ? "checkpoint" : "mode"),
     foreign: {
       checkpointLocation: { use: "checkpoint", isHarmful: Boolean },
+      checkpointDir: { use: "checkpoint", isHarmful: Boolean },
+      checkPoint: { use: "checkpoint", isHarmful: Boolean },
       outputMode: { use: "mode", isHarmful: (value) => typeof value === "string" && value.toLowerCase() !== "append" },
       queryName: { remedy: "queries have no names; use query.id" },
       format: { remedy: "pass { directory, format } as the first argument" },
@@ -34,8 +36,11 @@ export function checkStreamOptions(options: StreamOptions): void {
   if (!["smallest", "largest"].includes(watermark ?? "smallest"))
     throw invalid('watermark must be "smallest" or "largest"', watermark);
   if (trigger === undefined || trigger === "available-now") return;
-  if (!isTriggerObject(trigger))
-    throw invalid('trigger must be "available-now", { everyMs: milliseconds } or { on: function }', trigger);
+  if (!isTriggerObject(trigger)) {
+    const rule = 'trigger must be "available-now", { everyMs: milliseconds } or { on: function }';
+    const isInterval = Object.hasOwn(Object(trigger) as object, "processingTime");
+    throw invalid(rule, trigger, isInterval ? "; use { everyMs } for processingTime, such as { everyMs: 1000 }" : "");
+  }
   checkTriggerNames("the trigger of writeTo", trigger);
 }
 
@@ -48,6 +53,6 @@ function isTriggerObject(trigger: unknown): boolean {
   return Object.values(trigger).every((value) => value === undefined);
 }
 
-function invalid(rule: string, value: unknown): DatasetError {
-  return new DatasetError("invalid-argument", `writeTo: ${rule}, got ${shorten(value)}`);
+function invalid(rule: string, value: unknown, remedy: string = ""): DatasetError {
+  return new DatasetError("invalid-argument", `writeTo: ${rule}, got ${shorten(value)}${remedy}`);
 }

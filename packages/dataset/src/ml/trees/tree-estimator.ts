@@ -87,7 +87,7 @@ export function createTreeEstimator<E>({ operation, kind, options, forest }: Tre
     const range = limit === Infinity ? `of at least ${from}` : `from ${from} to ${limit + from - 1}`;
     throw new DatasetError(
       "invalid-argument",
-      `${operation}: ${name} must be an integer ${range}, got ${shorten(value + from - 1)}`,
+      `${operation}: ${name} must be an integer ${range}, got ${shorten(name === "binsMax" ? binsMax : value)}`,
     );
   }
   const modelOf = (list: FeatureList, fitted: Pick<ClassTreeData, "trees"> & Partial<ClassTreeData>): unknown =>

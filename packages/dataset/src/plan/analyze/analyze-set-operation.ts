@@ -67,12 +67,13 @@ function pairByName(left: ResolvedPlan, right: ResolvedPlan, allowMissing: boole
   };
   const missing = (name: string, other: Resolved, schema: Schema): Resolved => {
     if (allowMissing) return { kind: "literal", value: null, type: other.type, nullable: true };
+    const [side, opposite] = schema === left.schema ? ["left", right.schema] : ["right", left.schema];
+    // Only a column without a partner can be a misspelling of this one.
+    const unpaired = schema.map((field) => field.name).filter((one) => find(opposite, one) === undefined);
+    const hint = unpaired.length === 0 ? "" : `, or rename a column; ${suggest(name, unpaired)}`;
     throw new DatasetError(
       "schema-mismatch",
-      `unionByName: column ${JSON.stringify(name)} is missing on one side, and allowMissingColumns is not set; ${suggest(
-        name,
-        schema.map((field) => field.name),
-      )}`,
+      `unionByName: column ${JSON.stringify(name)} is missing on the ${side} side; pass { allowMissingColumns: true } to fill it with NULL${hint}`,
     );
   };
   const ofLeft = left.schema.map(({ name }, index): ColumnPair => {

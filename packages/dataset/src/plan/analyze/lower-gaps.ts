@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { projection } from "./analyze-project.ts";
 import { implicitCast } from "../coercion.ts";
@@ -93,7 +94,10 @@ function dropGaps(plan: Extract<GapNode, { kind: "dropGaps" }>, input: ResolvedP
   const indexes = plan.names?.map((name) => indexOfName(input.schema, name)) ?? input.schema.map((_, index) => index);
   const { presentMin = indexes.length } = plan;
   if (!Number.isSafeInteger(presentMin) || presentMin < 0) {
-    throw new DatasetError("invalid-argument", `na.drop: presentMin must be a non-negative integer, got ${presentMin}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `na.drop: presentMin must be a non-negative integer, got ${showValue(presentMin)}`,
+    );
   }
   const one = literalOf(1, intType);
   const present = indexes.map((index): Resolved => {
