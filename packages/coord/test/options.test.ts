@@ -268,7 +268,10 @@ test.each<[string, (session: Session, server: CoordServer) => unknown]>([
   ["the node is persistent; did you mean { mode", (s) => s.create("/m", "", "ephemeral" as never)],
   ["isEphemeral (the node is persistent; use mode", (s) => s.create("/e", "", { isEphemeral: true } as object)],
   ["takes no callback and returns a promise", (s) => s.create("/c", "", ignore as never)],
-  ["argument after its options; the call takes no callback", (s) => Reflect.apply(s.set, s, ["/a", "", -1, ignore])],
+  [
+    "argument after its options; the call takes no callback",
+    (s) => Reflect.apply(s.set.bind(s), s, ["/a", "", -1, ignore]),
+  ],
   ["or cversion or aversion or", async (s) => s.set("/a", "", (await s.get("/a")).stat)],
   ["timeot (did you mean timeoutMs?)", (s) => s.get("/a", { timeot: 1 } as object)],
   ["recurse (did you mean recursive?)", (s) => s.watch("/a", { recurse: true } as object)],
