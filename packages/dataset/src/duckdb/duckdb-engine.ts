@@ -139,11 +139,11 @@ export function createFrameEngine({
   };
   const cutting = partitioned === undefined ? undefined : createPartitionedRuns(partitioned, host);
   /** Checks compressed files before a result counts as complete, because the engine reads truncated ones without an error. */
-  const checkFiles = async (plan: ResolvedPlan, { signal }: QueryRun): Promise<void> => {
+  const checkFiles = async (plan: ResolvedPlan, run: QueryRun): Promise<void> => {
     const scans = scansIn(plan).filter((scan) => scan.format !== "parquet");
     if (scans.length === 0) return;
     await withConnection(async (connection) => {
-      for (const scan of scans) await checkWhole(await find(scan, connection), signal);
+      for (const scan of scans) await checkWhole(await find(scan, connection), { ...run, engine: connection });
     });
   };
   /** Adds the file and the line to errors of a read. */

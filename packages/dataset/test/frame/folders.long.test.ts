@@ -105,7 +105,7 @@ test.each(formats)(
     const read = tutti.read[format](output);
     expect(await read.orderBy("version").collect()).toEqual(rows);
     expect(await read.orderBy("version").select(inputFileName().as("file")).first()).toEqual({
-      file: expect.stringContaining("=Köln/part-"),
+      file: expect.stringContaining("=Köln/part-") as unknown,
     });
   },
 );

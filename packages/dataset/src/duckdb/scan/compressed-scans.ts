@@ -3,22 +3,30 @@ import { expressionsOf } from "../../plan/walk-plan.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
 import { checkCompressed } from "../../formats/compression/decompressed.ts";
 import { throwIfAborted } from "../../frame/query-signal.ts";
-import type { FoundScan } from "./scan-format.ts";
+import type { ColumnFetchOptions, FoundScan } from "./scan-format.ts";
 
 /** Files that were found whole. A file that changes has another description. */
 const whole = new WeakSet<FoundScan>();
 
 /**
  * Throws `unreadable` if a compressed file ends too early. The engine takes the end of a `.zst` file or of a copy for the end of its
- * data, so that half of an upload would look like all of it.
+ * data, so that half of an upload would look like all of it. Also runs the audit of the format.
  */
-export async function checkWhole(found: FoundScan, signal: AbortSignal | undefined): Promise<void> {
+export async function checkWhole(found: FoundScan, options: ColumnFetchOptions): Promise<void> {
   if (whole.has(found)) return;
+  const { engine, signal } = options;
+  const interrupt = (): void => engine.interrupt();
+  signal?.addEventListener("abort", interrupt, { once: true });
   try {
+    await found.fetch?.([], options);
     for (const file of found.compressed ?? []) await checkCompressed(file, signal);
+    await found.audit?.(options);
+    signal?.throwIfAborted();
   } catch (thrown) {
     throwIfAborted(signal);
     throw thrown;
+  } finally {
+    signal?.removeEventListener("abort", interrupt);
   }
   whole.add(found);
 }

@@ -1,3 +1,5 @@
+import { warnOnce } from "@tutti/stdx";
+import { hideSecrets } from "../../base/hide-secrets.ts";
 import { plainName } from "../../files/location.ts";
 import { stringType, type DataType } from "../../plan/data-type.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
@@ -5,7 +7,7 @@ import type { ScanNode } from "../../plan/plan-node.ts";
 import { createTypeGuess } from "../../formats/csv/guess-type.ts";
 import { lineOfRow, type RowSyntax } from "../../formats/text/line-of-row.ts";
 import { sniffCsv, type CsvForm, type CsvHints } from "../../formats/csv/sniff-csv.ts";
-import { hintFor } from "../../formats/text/text-hints.ts";
+import { groupedByPoints, hasDecimalCommas, hintFor } from "../../formats/text/text-hints.ts";
 import { textFormatOf, type TextFormat } from "../../formats/text/text-format.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
@@ -21,6 +23,7 @@ import {
   type ScanFile,
 } from "./scan-format.ts";
 import type { TextCopies } from "./text-copies.ts";
+import { warnOfUnread } from "./unread-columns.ts";
 import { lineBytesOf, lineOptions } from "./line-bytes.ts";
 
 /** Number of bytes at the beginning of the first file from which types are guessed. */
@@ -56,7 +59,11 @@ export async function findCsv(
   if (main === undefined) return noRows(scan, files);
   const partitions = partitionColumns(looked, scan);
   const names = namesOf(looked, partitions);
-  const types = typesOf(scan, looked, names);
+  const ambiguous = ambiguousColumns(scan, looked);
+  const types = typesOf(scan, looked, names).map((type, index) =>
+    ambiguous.has(names[index] ?? "") ? stringType : type,
+  );
+  if (scan.schema === undefined) warnOfNewColumns(looked, names);
   const format = textFormatOf(scan.options);
   if (scan.schema === undefined && scan.options["inferSchema"] !== false) warnOfTexts(main, format);
   const columns = names.map((name, index): FoundColumn => ({
@@ -120,6 +127,41 @@ async function checkFirstRow(
     what: "the first row is ambiguous because of the lines above the header",
     advice: "remove the lines above the header",
   });
+}
+
+function warnOfNewColumns(files: readonly CsvFile[], names: readonly string[]): void {
+  const known = new Set(names);
+  for (const { path, form } of files) {
+    const added = form.names.filter((name) => name !== undefined).filter((name) => !known.has(name));
+    for (const name of added) known.add(name);
+    warnOfUnread(
+      path,
+      added,
+      "because the first file decides the columns; read the files separately, and combine them with unionByName",
+    );
+  }
+}
+
+/** Returns the columns in which a point may separate thousands, because other columns have decimal commas. Warns of each. */
+function ambiguousColumns({ schema, options }: ScanNode, files: readonly CsvFile[]): ReadonlySet<string> {
+  const ambiguous = new Set<string>();
+  const isDecided = ["decimal", "thousands"].some((name) => options[name] !== undefined);
+  if (schema !== undefined || options["inferSchema"] === false || isDecided) return ambiguous;
+  for (const { path, form } of files) {
+    const isValue = (text: string): boolean => text !== "" && text !== options["nullValue"];
+    const columns = form.names.map((_, index) =>
+      form.rows.map(({ values }) => values[index]?.trim() ?? "").filter(isValue),
+    );
+    if (!columns.some(hasDecimalCommas)) continue;
+    for (const [index, name] of form.names.entries()) {
+      const example = groupedByPoints(columns[index] ?? []);
+      if (name === undefined || example === undefined || ambiguous.has(name)) continue;
+      ambiguous.add(name);
+      const what = `${plainName(path)}, column ${JSON.stringify(name)}: "${example}" is read as a string, because other columns have decimal commas`;
+      warnOnce(hideSecrets(`${what}; pass decimal: "," and thousands: ".", or decimal: "."`));
+    }
+  }
+  return ambiguous;
 }
 
 /** Number of rows that decide if a hint is given. */

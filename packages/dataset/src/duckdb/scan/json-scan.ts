@@ -3,12 +3,14 @@ import type { DataType, Schema } from "../../plan/data-type.ts";
 import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { guessJsonSchema } from "../../formats/json/guess-json-type.ts";
-import { isJson, readJsonStart, type JsonForm } from "../../formats/json/json-values.ts";
+import { invalidKeys } from "../../formats/json/json-keys.ts";
+import { isJson, readJsonStart } from "../../formats/json/json-values.ts";
 import { lineOfRow, type RowPosition, type RowSyntax } from "../../formats/text/line-of-row.ts";
 import { textFormatOf } from "../../formats/text/text-format.ts";
 import { readTextLines } from "../../formats/text/text.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
 import { rawType } from "./json-value.ts";
+import { warnOfLateKeys, type JsonSource } from "./late-json-keys.ts";
 import { lineBytesOf } from "./line-bytes.ts";
 import { partitionColumns, partitionNamed, withPartitions, type PartitionColumn } from "./partition-columns.ts";
 import { partitionSelect } from "./partition-select.ts";
@@ -28,12 +30,15 @@ const sampleBytes = 4 * 1024 * 1024;
 /** The same for each other file. */
 const otherSampleBytes = 256 * 1024;
 
-interface JsonFile extends ScanFile {
-  readonly form: JsonForm;
+/** A sample grows up to this size while it has no complete value. */
+const sampleBytesMax = 64 * 1024 * 1024;
+
+interface JsonFile extends JsonSource {
+  /** True if the sample is the whole file. */
+  readonly isWhole: boolean;
   readonly rows: readonly object[];
   /** True if the values are no objects. */
   readonly isPlain: boolean;
-  readonly objectBytesMax: number | undefined;
 }
 
 /** Finds the form of JSON files and their columns. The engine then reads scalars as texts, because it rounds numbers to fit a type. */
@@ -49,6 +54,7 @@ export async function findJson(scan: ScanNode, files: readonly ScanFile[], copie
       format,
     );
   if (schema.length === 0) throw noObjects(files);
+  if (scan.schema === undefined) checkKeys(looked, schema);
   const stored = schema.filter(({ name }) => {
     const partition = partitionNamed(partitions, name);
     return partition === undefined || partition.stray !== undefined || partition.prefersStored;
@@ -70,10 +76,31 @@ export async function findJson(scan: ScanNode, files: readonly ScanFile[], copie
       if (file === undefined) return undefined;
       return { file: plainName(file.path), line: await lineIn(file, position) };
     },
+    ...(scan.schema === undefined && {
+      audit: (options) =>
+        warnOfLateKeys(
+          looked.filter(({ isWhole }) => !isWhole),
+          [...schema, ...partitions.map((one) => ({ ...one, nullable: true }))],
+          options,
+        ),
+    }),
     compressed: compressedSources(looked),
     isCopied: looked.some(({ path, source }) => source !== path),
     fetch: (_, options) => fetchSources(looked, options),
   };
+}
+
+/** Rejects inferred names that the engine cannot use. Its own error would name neither the file nor the cause. */
+function checkKeys(files: readonly JsonFile[], schema: Schema): void {
+  const what = invalidKeys(schema);
+  if (what === undefined) return;
+  const format = textFormatOf({});
+  const file = files.find(({ rows }) => invalidKeys(guessJsonSchema(rows, format)) === what);
+  throw readError("unreadable", {
+    place: (file === undefined ? files : [file]).map(({ path }) => plainName(path)).join(", "),
+    what,
+    advice: "declare the columns to read with read.schema",
+  });
 }
 
 /** The engine's number of a malformed line may be the next one. So this looks for the first line that is no JSON. */
@@ -98,11 +125,15 @@ interface LookOptions {
 }
 
 async function lookAt(file: ScanFile, { scan, copies, isFirst }: LookOptions): Promise<JsonFile> {
-  const sample = await readSample(file, {
-    bytesMax: isFirst ? sampleBytes : otherSampleBytes,
-    encoding: scan.options["encoding"] as string | undefined,
-  });
-  const { form, values } = readJsonStart(sample.text);
+  const encoding = scan.options["encoding"] as string | undefined;
+  let bytesMax = isFirst ? sampleBytes : otherSampleBytes;
+  let sample = await readSample(file, { bytesMax, encoding });
+  let { form, values } = readJsonStart(sample.text);
+  while (values.length === 0 && !sample.isWhole && bytesMax < sampleBytesMax) {
+    bytesMax *= 4;
+    sample = await readSample(file, { bytesMax, encoding });
+    ({ form, values } = readJsonStart(sample.text));
+  }
   const objects = values.filter(isObject);
   // Other values are a column of their own.
   const isPlain = scan.schema === undefined && objects.length === 0 && values.length > 0;
@@ -112,7 +143,15 @@ async function lookAt(file: ScanFile, { scan, copies, isFirst }: LookOptions): P
   const source = needsCopy
     ? await copies.copyOf(file, { encoding: sample.encoding, quotesNumbers: hasLongNumbers })
     : file.source;
-  return { ...file, source, form, rows, isPlain, objectBytesMax: lineBytesOf(file, copies.traitsOf(file)) };
+  return {
+    ...file,
+    source,
+    form,
+    rows,
+    isWhole: sample.isWhole,
+    isPlain,
+    objectBytesMax: lineBytesOf(file, copies.traitsOf(file)),
+  };
 }
 
 /** The engine reads numbers of JSON as doubles, which keep 15 digits. */

@@ -7,6 +7,7 @@ import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngineType } from "../values/engine-type.ts";
 import { truncateNanos } from "../values/truncate-nanos.ts";
 import { partitionColumns, partitionNamed, withPartitions, type PartitionColumn } from "./partition-columns.ts";
+import { hasSeveralTypes, leavesOf, warnOfLosses } from "./parquet-layout.ts";
 import { partitionSelect } from "./partition-select.ts";
 import { bytesForTask, fetchColumns, fetchFooters } from "./remote-parquet.ts";
 import { fileList, type FoundColumn, type FoundFormat, type ScanFile } from "./scan-format.ts";
@@ -22,7 +23,12 @@ export async function findParquet(
   const partitions = partitionColumns(found, scan);
   const isMerged = scan.options["mergeSchema"] === true;
   const hasStrays = partitions.some(({ stray }) => stray !== undefined);
-  const isDrifting = files.length > 1 && (await hasSeveralTypes(scan, { files, engine }));
+  const leaves = await leavesOf(found, engine);
+  const isDrifting = hasSeveralTypes(scan, leaves);
+  warnOfLosses(
+    scan,
+    leaves.filter(({ name }) => partitionNamed(partitions, name) === undefined),
+  );
   const isUnion = isMerged || isDrifting || hasStrays;
   // Most writers leave NaN out of a column's statistics, from which the engine would conclude that it has none.
   const options = [`union_by_name = ${isUnion}`, "can_have_nan = true"];
@@ -111,44 +117,6 @@ function partitionedRelation(files: readonly ScanFile[], { call, partitions, pre
 
 async function namesOf(relation: string, engine: EngineConnection): Promise<ReadonlySet<string>> {
   return new Set((await engine.columns(`SELECT * FROM ${relation}`)).map(({ name }) => name));
-}
-
-interface TypesOptions {
-  readonly files: readonly string[];
-  readonly engine: EngineConnection;
-}
-
-/** Types that hold all values of the types before them. */
-const widenings: readonly (readonly string[])[] = [
-  ["TINYINT", "SMALLINT", "INTEGER", "BIGINT"],
-  ["TINYINT", "SMALLINT", "INTEGER", "DOUBLE"],
-  ["TINYINT", "SMALLINT", "FLOAT", "DOUBLE"],
-  ["TIMESTAMP WITH TIME ZONE", "TIMESTAMPTZ_NS"],
-  ["TIME", "TIME_NS"],
-];
-
-/**
- * True if a column has different types in different files. The engine would read all files in the types of the first one, and round
- * what does not fit. Throws if no type holds all values, unless a schema declares one.
- */
-async function hasSeveralTypes({ schema, paths }: ScanNode, { files, engine }: TypesOptions): Promise<boolean> {
-  // Nested fields may have the name of a column, so that a file has a list of types for a name.
-  const ofFiles = `SELECT file_name, name, string_agg(duckdb_type, ', ' ORDER BY column_id) AS type FROM parquet_schema(${fileList(files)}) WHERE num_children IS NULL GROUP BY ALL`;
-  const types = `SELECT name, type, min(file_name) AS file FROM (${ofFiles}) GROUP BY ALL`;
-  const query = `SELECT name, list(type ORDER BY file), list(file ORDER BY file) FROM (${types}) GROUP BY name HAVING count(*) > 1`;
-  // A damaged file is reported when its rows are read, because a filter may exclude it.
-  const found = (await engine.rows(query).catch(() => [])) as [string, string[], string[]][];
-  const declared = new Set(schema?.map(({ name }) => name.toLowerCase()));
-  const lost = found.find(
-    ([name, all]) =>
-      !declared.has(name.toLowerCase()) && !widenings.some((wide) => all.every((type) => wide.includes(type))),
-  );
-  if (lost === undefined) return found.length > 0;
-  const [name, all, where] = lost;
-  throw new DatasetError(
-    "schema-mismatch",
-    `${paths.join(", ")}, column ${JSON.stringify(name)}\nthe type is ${all[0]} in ${where[0]}, and ${all[1]} in ${where[1]}\ndeclare a type that fits both with read.schema`,
-  );
 }
 
 /** Returns the columns whose timestamps have 96 bits. Spark, Hive and Impala store instants in them. */

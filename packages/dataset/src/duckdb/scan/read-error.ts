@@ -55,7 +55,7 @@ function errorOf(
   const shown = JSON.stringify(value.length > 100 ? `${value.slice(0, 100)}…` : value);
   const what = isTooLarge ? `the number ${shown} is out of range for ${type}` : `cannot parse ${shown} as ${type}`;
   const advice = isGuessed
-    ? "the type was inferred from the first rows; declare another type with read.schema, or read strings with inferSchema: false"
+    ? "the type was inferred from the first rows; declare another type with read.schema, or read CSV as strings with inferSchema: false"
     : 'declare a type that fits, or read such values as NULL with mode: "permissive"';
   return readError(isTooLarge ? "overflow" : "invalid-cast", {
     place: `${placeText(place, paths)}, column ${JSON.stringify(column)}`,

@@ -74,6 +74,8 @@ export interface FoundFormat {
   readonly sourceOf?: (file: string) => string;
   /** Returns the bytes that a task needs of a file in another store. undefined: tasks cannot read the files by themselves. */
   readonly remoteBytes?: (file: string, part: FilePart) => Promise<RemoteBytes>;
+  /** Warns of data in the files that the columns do not cover. Reads the files, so it runs once, with a query that reads them whole. */
+  readonly audit?: (options: ColumnFetchOptions) => Promise<void>;
   /** Brings columns to this machine, before a query reads them. */
   readonly fetch?: (columns: readonly string[], options: ColumnFetchOptions) => Promise<void>;
 }

@@ -9,6 +9,9 @@ import type { ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn } from "../../plan/resolved-plan.ts";
 import { below, findFiles, type FoundFile } from "../../files/find-files.ts";
 import { versionKey } from "../../files/file-version.ts";
+import { plainName } from "../../files/location.ts";
+import { chunksOfWhole } from "../../files/read-file.ts";
+import { otherFormatError } from "../../formats/file-signature.ts";
 import { findCsv } from "./csv-scan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
@@ -59,7 +62,7 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
     const truncated = found.filter(isTruncated).map(({ path }) => path);
     return { bytes, ...format, compressed: [...(format.compressed ?? []), ...truncated] };
   } catch (thrown) {
-    throw unreadable(scan, thrown);
+    throw (scan.format === "parquet" ? await notParquet(files, thrown) : undefined) ?? unreadable(scan, thrown);
   }
 }
 
@@ -79,6 +82,16 @@ async function findFormat(scan: ScanNode, files: readonly ScanFile[], tools: Sca
         `the embedded engine does not support ${scan.provider ?? "catalog tables"}: ${scan.paths.join(", ")}`,
       );
   }
+}
+
+/** Returns an error that names the format of the file that the engine rejected. undefined: the format is unknown, or Parquet. */
+async function notParquet(files: readonly ScanFile[], thrown: unknown): Promise<DatasetError | undefined> {
+  const file = files.find(({ source }) => String(thrown).includes(`'${plainName(source)}'`));
+  if (file === undefined) return undefined;
+  for await (const start of chunksOfWhole(file.path)) {
+    return start.toString("latin1", 0, 4) === "PAR1" ? undefined : otherFormatError(file.path, start);
+  }
+  return undefined;
 }
 
 function unreadable(scan: ScanNode, thrown: unknown): DatasetError {

@@ -35,14 +35,14 @@ function fieldsOf(objects: readonly object[], format: TextFormat): Schema {
 
 function typeOf(all: readonly unknown[], format: TextFormat): DataType {
   const present = all.filter((value) => value !== null);
-  const values = present.some((value) => typeof value === "number") ? present.map(numberIn) : present;
+  const values = present.some((value) => kindOf(value) === "number") ? present.map(numberIn) : present;
   const [first] = values;
   if (first === undefined || values.some((value) => kindOf(value) !== kindOf(first))) return stringType;
   switch (kindOf(first)) {
     case "boolean":
       return booleanType;
     case "number":
-      return numberType(values as number[]);
+      return numberType(values as (number | bigint)[]);
     case "string":
       return textType(values as string[], format);
     case "array":
@@ -63,13 +63,16 @@ function numberIn(value: unknown): unknown {
 }
 
 function kindOf(value: unknown): string {
+  if (typeof value === "bigint") return "number";
   return Array.isArray(value) ? "array" : typeof value;
 }
 
-/** Numbers beyond 64 bits are texts, because they are ids. */
-function numberType(values: readonly number[]): DataType {
-  if (!values.every(Number.isInteger)) return doubleType;
-  return values.every((value) => Math.abs(value) < longMax) ? longType : stringType;
+/** Integers that the type of the other numbers cannot hold make the column a string, because they are ids. */
+function numberType(values: readonly (number | bigint)[]): DataType {
+  const isWide = (value: number | bigint): boolean => typeof value === "bigint";
+  if (!values.every((value) => isWide(value) || Number.isInteger(value)))
+    return values.some(isWide) ? stringType : doubleType;
+  return values.every((value) => value > -longMax && value < longMax) ? longType : stringType;
 }
 
 function textType(values: readonly string[], format: TextFormat): DataType {

@@ -3,7 +3,7 @@ export type JsonForm = "newline_delimited" | "array" | "unstructured";
 
 export interface JsonStart {
   readonly form: JsonForm;
-  /** The first values. Malformed ones are left out. */
+  /** The first values. Malformed ones are left out. Integers that no double holds are bigints. */
   readonly values: readonly unknown[];
 }
 
@@ -33,11 +33,26 @@ export function isJson(text: string): boolean {
 
 /** In an array, so that `null` is a value, and `undefined` none. */
 function parse(text: string): readonly [unknown] | undefined {
+  const revive = /\d{16}/.test(text) ? keepDigits : undefined;
   try {
-    return [JSON.parse(text)];
+    return [JSON.parse(/NaN|Infinity/.test(text) ? withoutSpecials(text) : text, revive)];
   } catch {
     return undefined;
   }
+}
+
+/** Python writes NaN and Infinity without quotes, and the engine reads them. Any fraction stands for them, because only types matter here. */
+function withoutSpecials(text: string): string {
+  return text.replaceAll(/"[^"\\]*(?:\\[\s\S][^"\\]*)*"|NaN|Infinity/g, (token) =>
+    token.startsWith('"') ? token : "0.5",
+  );
+}
+
+/** Returns a bigint for an integer whose digits a double would change. */
+function keepDigits(_key: string, value: unknown, { source = "" }: { readonly source?: string } = {}): unknown {
+  if (typeof value !== "number" || !/^-?\d{16,}$/.test(source)) return value;
+  const isExact = String(value) === source || (Number.isFinite(value) && BigInt(value) === BigInt(source));
+  return isExact ? value : BigInt(source);
 }
 
 /** Returns the complete objects from a position on. */

@@ -1,6 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { readHead } from "../compression/file-head.ts";
+import { otherFormatError } from "../file-signature.ts";
 import { createDecoder, detectEncoding, encodingOf, invalidByte } from "./text-encoding.ts";
 
 /** The beginning of a text file. */
@@ -21,6 +22,8 @@ export interface SampleOptions {
 
 export async function readSample({ path }: FoundFile, { bytesMax, encoding }: SampleOptions): Promise<TextSample> {
   const { bytes, isWhole } = await readHead(path, bytesMax);
+  const other = otherFormatError(path, bytes);
+  if (other !== undefined) throw other;
   const found = detectEncoding(bytes);
   const isMarked = (found?.markBytes ?? 0) > 0;
   const used = isMarked || encoding === undefined ? found?.encoding : encodingOf(encoding);

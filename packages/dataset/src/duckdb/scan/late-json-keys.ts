@@ -1,0 +1,46 @@
+import { plainName } from "../../files/location.ts";
+import { unknownKeys } from "../../formats/json/json-keys.ts";
+import type { JsonForm } from "../../formats/json/json-values.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import { fileList, type ColumnFetchOptions, type ScanFile } from "./scan-format.ts";
+import { warnOfUnread } from "./unread-columns.ts";
+
+/** Bounds the shapes of objects that are checked for one file. The largest ones come first. */
+const shapesMax = 20_000;
+
+export interface JsonSource extends ScanFile {
+  readonly form: JsonForm;
+  readonly objectBytesMax: number | undefined;
+}
+
+/** Reads files once more, and warns of each key that the inferred columns lack, with the first file that has it. */
+export async function warnOfLateKeys(
+  files: readonly JsonSource[],
+  fields: Schema,
+  { engine, signal }: ColumnFetchOptions,
+): Promise<void> {
+  const reported = new Set<string>();
+  for (const { path, source, form, objectBytesMax } of files) {
+    signal?.throwIfAborted();
+    const options = [
+      fileList([plainName(source)]),
+      `format = '${form}'`,
+      "hive_partitioning = false",
+      ...(objectBytesMax === undefined ? [] : [`maximum_object_size = ${objectBytesMax}`]),
+      ...(form === "newline_delimited" ? ["ignore_errors = true"] : []),
+    ];
+    const shapes = `SELECT DISTINCT json_structure(json)::VARCHAR AS shape FROM read_json_objects(${options.join(", ")})`;
+    // The query itself reports a file that cannot be read, unless a filter excludes the file.
+    const rows = await engine
+      .rows(`FROM (${shapes}) WHERE shape IS NOT NULL ORDER BY length(shape) DESC LIMIT ${shapesMax}`)
+      .catch(() => []);
+    const found = rows.flatMap(([shape]) => unknownKeys(JSON.parse(shape as string), { kind: "struct", fields }));
+    const keys = new Set(found.filter((key) => !reported.has(key)));
+    for (const key of keys) reported.add(key);
+    warnOfUnread(
+      path,
+      [...keys],
+      "because columns are inferred from the start of each file; declare all columns with read.schema",
+    );
+  }
+}

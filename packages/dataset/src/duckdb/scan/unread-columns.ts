@@ -1,0 +1,14 @@
+import { warnOnce } from "@tutti/stdx";
+import { hideSecrets } from "../../base/hide-secrets.ts";
+import { plainName } from "../../files/location.ts";
+
+const namesMax = 10;
+
+/** Warns that a file has columns that the frame lacks. Does nothing if there are no names. */
+export function warnOfUnread(file: string, names: readonly string[], reason: string): void {
+  if (names.length === 0) return;
+  const shown = names.slice(0, namesMax).map((name) => JSON.stringify(name));
+  const list = `${shown.join(", ")}${names.length > namesMax ? ` and ${names.length - namesMax} more` : ""}`;
+  const subject = names.length === 1 ? `column ${list} is` : `columns ${list} are`;
+  warnOnce(`${hideSecrets(plainName(file))}: ${subject} not read, ${reason}`);
+}

@@ -1,0 +1,37 @@
+import type { DataType, Schema } from "../../plan/data-type.ts";
+
+/** Returns the keys of a JSON value that a type has no field for, as paths such as `user.age`. */
+export function unknownKeys(value: unknown, type: DataType): readonly string[] {
+  if (typeof value !== "object" || value === null) return [];
+  if (type.kind === "array") return Object.values(value).flatMap((item) => unknownKeys(item, type.element));
+  if (type.kind === "map") return Object.values(value).flatMap((item) => unknownKeys(item, type.value));
+  // A string column keeps the whole value.
+  if (type.kind !== "struct" || Array.isArray(value)) return [];
+  return Object.entries(value).flatMap(([key, item]) => {
+    const field = type.fields.find(({ name }) => name === key);
+    return field === undefined ? [key] : unknownKeys(item, field.type).map((inner) => `${key}.${inner}`);
+  });
+}
+
+/** Describes keys that cannot be the names of columns or fields. undefined: there are none. */
+export function invalidKeys(fields: Schema): string | undefined {
+  const seen = new Map<string, string>();
+  for (const { name, type } of fields) {
+    if (name === "") return "an object has an empty key, which cannot be a column name";
+    // The engine ignores the case of ASCII letters only.
+    const folded = name.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
+    const other = seen.get(folded);
+    if (other !== undefined)
+      return `the keys ${JSON.stringify(other)} and ${JSON.stringify(name)} differ only in case, which column names ignore`;
+    seen.set(folded, name);
+    const inner = invalidKeys(fieldsIn(type));
+    if (inner !== undefined) return inner;
+  }
+  return undefined;
+}
+
+function fieldsIn(type: DataType): Schema {
+  if (type.kind === "array") return fieldsIn(type.element);
+  if (type.kind === "map") return fieldsIn(type.value);
+  return type.kind === "struct" ? type.fields : [];
+}
