@@ -17,7 +17,8 @@
  * - `malformed-record`: a key or a value is not what the codec of the topic expects.
  * - `corrupt-batch`: the checksum or the structure of a batch is wrong. Nothing was appended.
  * - `invalid-record`: the topic does not accept the record, such as one without a key if the topic is compacted.
- * - `record-too-large`: the batch has more bytes than `max.message.bytes` of the topic.
+ * - `record-too-large`: the batch has more bytes than `max.message.bytes` of the topic, or than 256 MiB when it is
+ *   decompressed.
  * - `unsupported-format`: the batch has the format of Kafka before 0.11.
  * - `unsupported-compression`: the compression of the batch is unknown.
  *
@@ -47,7 +48,7 @@
  * - `malformed-request`: a request has the wrong form. The server closes its connection.
  * - `address-in-use`, `listen-failed`: the server cannot open its port.
  * - `storage-in-use`: another process uses the directory.
- * - `storage-damaged`: a file has wrong bytes before its end. The message names it.
+ * - `storage-damaged`: a file has wrong bytes. The message names it. `tutti-topics repair` removes them.
  * - `storage-format`: the directory was written by a later release.
  * - `storage-foreign`: the directory belongs to a server of an ensemble, or to one that is alone. Start it as before.
  * - `storage-failed`: writing failed, for instance because the disk is full. Nothing of this call was stored.
@@ -115,4 +116,15 @@ export class TopicsError extends Error {
     if (thrown instanceof TopicsError) return thrown;
     return new TopicsError(code, thrown instanceof Error ? thrown.message : String(thrown), { cause: thrown });
   }
+}
+
+/** Returns an error whose message begins with a place. By default it keeps the code. */
+export function errorAt(
+  place: string,
+  error: TopicsError,
+  { code = error.code, remedy }: { readonly code?: TopicsErrorCode; readonly remedy?: string } = {},
+): TopicsError {
+  const reason = error.message.slice(`[${error.code}] `.length);
+  const message = `${place}: ${reason}${remedy === undefined ? "" : `; ${remedy}`}`;
+  return new TopicsError(code, message, { cause: error.cause ?? error });
 }

@@ -105,3 +105,13 @@ test("durability without a directory causes a warning, because the records stay 
   const warnings = await collectWarnings(async () => (await openTopics({ durability: "disk" })).close());
   expect(warnings).toEqual([expect.stringContaining("has no effect without directory")]);
 });
+
+test("options after a record cause a warning, and a partition from a string is read", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  const send = topic.send.bind(topic) as (record: object, options: object) => unknown;
+  expect(await collectWarnings(() => send({ value: "v" }, { partition: 5 }))).toEqual([
+    expect.stringContaining("second argument"),
+  ]);
+  expect((await topic.read({ partition: "0" as never }).next()).value).toMatchObject({ value: "v" });
+});

@@ -173,11 +173,12 @@ export class Broker {
   append(place: TopicPartition, batch: Uint8Array, transactionalId: string | null): Promise<Appended> {
     try {
       const partition = this.partition(place);
-      const header = partition.check(batch);
+      const nowMs = this.#clock.nowMs();
+      const header = partition.check(batch, nowMs);
       if (header.isTransactional && !partition.log.state.isOpen(header.producerId)) {
         this.transactions.verify(transactionalId, header, place);
       }
-      return this.#changes.append(partition, batch, this.#clock.nowMs());
+      return this.#changes.append(partition, batch, nowMs);
     } catch (thrown) {
       return Promise.reject(thrown);
     }
@@ -187,6 +188,7 @@ export class Broker {
   async deleteBefore(place: TopicPartition, offset: number): Promise<number> {
     const partition = this.partition(place);
     const { endOffset } = partition.log;
+    if (offset < -1) throw new TopicsError("offset-out-of-range", `the offset must be -1 or greater, got ${offset}`);
     if (offset > endOffset) {
       throw new TopicsError(
         "offset-out-of-range",

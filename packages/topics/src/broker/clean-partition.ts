@@ -1,9 +1,7 @@
+import { producerExpiryMs } from "../core/producer-table.ts";
 import { expiredSegments } from "../core/retention.ts";
 import { compactPartition } from "./compact-partition.ts";
 import type { Partition } from "./partition.ts";
-
-/** An idempotent producer that sent nothing for this time is forgotten. Kafka's `producer.id.expiration.ms`. */
-const producerExpiryMs = 86_400_000;
 
 export function forgetProducers({ log }: Partition, nowMs: number): void {
   log.state.forgetProducers(nowMs - producerExpiryMs);

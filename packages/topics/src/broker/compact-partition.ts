@@ -1,12 +1,14 @@
 import { copyBytes } from "@tutti/stdx";
+import { repairRemedy } from "../log/find-damage.ts";
+import { TopicsError } from "../topics-error.ts";
 import { groupSegments, segmentsToCompact } from "../core/compaction.ts";
-import { type BatchHeader, hasLogAppendTime, readHeader, rebuildBatch } from "../core/record-batch.ts";
+import { type BatchHeader, hasLogAppendTime, rebuildBatch } from "../core/record-batch.ts";
 import { type BatchRecord, encodeRecords } from "../core/records.ts";
 import { readBatches } from "../log/scan-segment.ts";
-import type { Segment } from "../log/segment.ts";
-import { compress } from "./compression.ts";
+import { segmentName, type Segment } from "../log/segment.ts";
+import { compress } from "../log/compression.ts";
 import type { Partition } from "./partition.ts";
-import { readRecords } from "./read-records.ts";
+import { readRecords, readStoredHeader } from "../log/read-records.ts";
 
 /** Keys that one run remembers. With more, the run ends at an earlier segment, and the next one continues. */
 const keysMax = 500_000;
@@ -52,6 +54,20 @@ export async function compactPartition({ log, settings }: Partition, nowMs: numb
   }
 }
 
+/** Reads the batches of a segment. Throws at a damaged one, because a compaction would drop all that follow it. */
+async function* allBatchesOf(
+  segment: Segment,
+): AsyncGenerator<{ readonly header: BatchHeader; readonly batch: Uint8Array }> {
+  let end = 0;
+  for await (const found of readBatches((position, length) => segment.read(position, length), 0)) {
+    end = found.position + found.batch.length;
+    yield found;
+  }
+  if (end === segment.byteCount) return;
+  const place = `${segmentName(segment.baseOffset, "log")} at byte ${end}`;
+  throw new TopicsError("storage-damaged", `corrupt record batch in ${place}; ${repairRemedy}`);
+}
+
 /** Notes the last offset of each key. Returns the segments that were read. */
 async function mapKeys(
   segments: readonly Segment[],
@@ -61,7 +77,7 @@ async function mapKeys(
   for (const [index, segment] of segments.entries()) {
     if (latest.size > keysMax) return segments.slice(0, index);
     await segment.use(async () => {
-      for await (const { header, batch } of readBatches((position, length) => segment.read(position, length), 0)) {
+      for await (const { header, batch } of allBatchesOf(segment)) {
         if (header.isControl || isAborted(header)) continue;
         for (const { key, offsetDelta } of readRecords(batch, header)) {
           if (key !== null) latest.set(nameOf(key), header.baseOffset + offsetDelta);
@@ -77,7 +93,7 @@ async function copyLatest(sources: readonly Segment[], target: Segment, rules: R
   let bytes = 0;
   const flush = async (): Promise<void> => {
     await target.write(parts);
-    for (const part of parts) target.add(readHeader(part));
+    for (const part of parts) target.add(readStoredHeader(part));
     parts = [];
     bytes = 0;
   };
@@ -87,7 +103,7 @@ async function copyLatest(sources: readonly Segment[], target: Segment, rules: R
     const isKept = (header: BatchHeader, { key, value, offsetDelta }: BatchRecord): boolean =>
       key !== null && rules.latest.get(nameOf(key)) === header.baseOffset + offsetDelta && !(forgets && value === null);
     await source.use(async () => {
-      for await (const { header, batch } of readBatches((position, length) => source.read(position, length), 0)) {
+      for await (const { header, batch } of allBatchesOf(source)) {
         const kept = keepRecords(batch, header, { forgets, isKept, isAborted: rules.isAborted });
         if (kept === undefined) continue;
         if (kept.hasDeletion) {
@@ -117,15 +133,17 @@ function keepRecords(
   // Markers end transactions for readers that began before. Like deletions, they are forgotten later.
   if (header.isControl) return rules.forgets ? undefined : { batch: copyBytes(batch), hasDeletion: true };
   if (rules.isAborted(header)) return undefined;
-  const records = readRecords(batch, header);
-  const kept = records.filter((record) => rules.isKept(header, record));
+  const kept: BatchRecord[] = [];
+  for (const record of readRecords(batch, header)) if (rules.isKept(header, record)) kept.push(record);
   if (kept.length === 0) return undefined;
   const hasDeletion = kept.some(({ value }) => value === null);
   // A copy, because the chunk would otherwise stay in memory.
-  if (kept.length === records.length) return { batch: copyBytes(batch), hasDeletion };
+  if (kept.length === header.recordCount) return { batch: copyBytes(batch), hasDeletion };
   const { bytes, compression } = compress(encodeRecords(kept), header.compression);
-  const timestampMsMax = hasLogAppendTime(batch)
-    ? header.timestampMsMax
-    : kept.reduce((max, { timestampDelta }) => Math.max(max, header.firstTimestampMs + timestampDelta), -1);
+  const keptMsMax = kept.reduce(
+    (max, { timestampDelta }) => Math.max(max, header.firstTimestampMs + timestampDelta),
+    -1,
+  );
+  const timestampMsMax = hasLogAppendTime(batch) || keptMsMax < 0 ? header.timestampMsMax : keptMsMax;
   return { batch: rebuildBatch(batch, bytes, { compression, recordCount: kept.length, timestampMsMax }), hasDeletion };
 }

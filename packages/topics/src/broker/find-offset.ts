@@ -1,7 +1,7 @@
 import { hasLogAppendTime } from "../core/record-batch.ts";
-import { batchesIn } from "./batches-in.ts";
+import { batchesIn } from "../log/batches-in.ts";
 import type { Isolation, Partition } from "./partition.ts";
-import { readRecords } from "./read-records.ts";
+import { readRecords } from "../log/read-records.ts";
 
 /** A position in a partition: its start, its end, its newest record, or the first record from a time on. */
 export type Position = "start" | "end" | "newest" | { readonly timestampMs: number };

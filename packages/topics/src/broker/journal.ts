@@ -1,9 +1,10 @@
+import { repairRemedy } from "../log/find-damage.ts";
 import type { JournalEntry, JournalKey } from "../core/journal-entry.ts";
-import { buildBatch, readHeader, batchHeaderBytes } from "../core/record-batch.ts";
+import { batchHeaderBytes, buildBatch, isIntact, readHeader } from "../core/record-batch.ts";
 import { type BatchRecord, decodeRecords, encodeRecords } from "../core/records.ts";
 import type { PartitionLog } from "../log/partition-log.ts";
 import { TopicsError } from "../topics-error.ts";
-import { batchesIn } from "./batches-in.ts";
+import { batchesIn } from "../log/batches-in.ts";
 
 /** Unused bytes before the journal is written anew. */
 const garbageBytesMax = 4_194_304;
@@ -37,6 +38,8 @@ export class Journal {
       const chunk = await log.read(offset, log.endOffset, readBytesMax);
       if (chunk.length === 0) break;
       for (const { header, batch } of batchesIn(chunk)) {
+        if (!isIntact(batch))
+          throw new TopicsError("storage-damaged", `corrupt record batch in the journal; ${repairRemedy}`);
         for (const { key, value } of decodeRecords(batch.subarray(batchHeaderBytes), header.recordCount)) {
           journal.#set(decoder.decode(key ?? undefined), value === null ? undefined : decoder.decode(value));
         }

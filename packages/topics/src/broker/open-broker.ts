@@ -14,7 +14,8 @@ interface OpenOptions extends TopicTableOptions {
 
 const journalSegmentBytes = 16_777_216;
 
-async function openJournal({ store, isSynced, warn, clock }: OpenOptions): Promise<{
+/** Opens the journal of a single node. */
+export async function openJournal({ store, isSynced, warn, clock }: Omit<OpenOptions, "cleanEveryMs">): Promise<{
   readonly journal: Journal;
   readonly clusterId: string;
 }> {
@@ -27,7 +28,12 @@ async function openJournal({ store, isSynced, warn, clock }: OpenOptions): Promi
     warn,
     name: "the journal",
   });
-  return { journal: await Journal.open(log, () => clock.nowMs()), clusterId };
+  try {
+    return { journal: await Journal.open(log, () => clock.nowMs()), clusterId };
+  } catch (thrown) {
+    await log.close();
+    throw thrown;
+  }
 }
 
 /** Opens the topics of a single node. The broker closes them, and releases the store. */

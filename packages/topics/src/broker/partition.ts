@@ -7,15 +7,18 @@ import {
   buildMarker,
   currentFormat,
   formatOf,
+  hasLogAppendTime,
   isIntact,
   type Marker,
   readHeader,
   stampLogAppendTime,
   stampOffset,
+  stampTimestampMax,
 } from "../core/record-batch.ts";
+import type { RecordsSummary } from "../core/records.ts";
 import type { PartitionLog } from "../log/partition-log.ts";
-import { TopicsError } from "../topics-error.ts";
-import { readRecords } from "./read-records.ts";
+import { errorAt, TopicsError } from "../topics-error.ts";
+import { checkBatchRecords, readStoredHeader, timestampMsMaxOf } from "../log/read-records.ts";
 import type { Topic } from "./topic.ts";
 
 /** `committed`: no records of open and aborted transactions. */
@@ -65,7 +68,7 @@ export class Partition {
     const timestampMs = this.settings.hasLogAppendTime ? nowMs : undefined;
     stampOffset(batch, state.nextOffset);
     if (timestampMs !== undefined) stampLogAppendTime(batch, timestampMs);
-    const header = readHeader(batch);
+    const header = readStoredHeader(batch);
     const checked = state.check(header);
     if (checked.kind === "refused") {
       return Promise.reject(new TopicsError(checked.code, `${this.name}: ${checked.message}`));
@@ -82,8 +85,8 @@ export class Partition {
     return `${this.topic}-${this.index}`;
   }
 
-  /** Checks the content of a batch. Throws if the topic does not accept it. */
-  check(batch: Uint8Array): BatchHeader {
+  /** Checks the content of a batch. Throws if the topic does not accept it. Corrects its greatest timestamp, as Kafka does. */
+  check(batch: Uint8Array, nowMs: number): BatchHeader {
     const refuse = (code: "corrupt-batch" | "invalid-record", message: string): never => {
       throw new TopicsError(code, `${this.name}: ${message}`);
     };
@@ -108,10 +111,23 @@ export class Partition {
     if (header.recordCount < 1 || header.lastOffset - header.baseOffset + 1 !== header.recordCount) {
       return refuse("invalid-record", "the record count does not match the batch header");
     }
-    if (this.settings.isCompacted && readRecords(batch, header).some(({ key }) => key === null)) {
+    const records = this.#checkRecords(batch, header);
+    if (this.settings.isCompacted && records.hasNullKey) {
       return refuse("invalid-record", "a record for a compacted topic must have a key");
     }
+    const timestampMsMax = timestampMsMaxOf(header, records, nowMs);
+    if (timestampMsMax !== header.timestampMsMax && !hasLogAppendTime(batch)) stampTimestampMax(batch, timestampMsMax);
     return header;
+  }
+
+  #checkRecords(batch: Uint8Array, header: BatchHeader): RecordsSummary {
+    try {
+      return checkBatchRecords(batch, header);
+    } catch (thrown) {
+      const error = TopicsError.from(thrown, "corrupt-batch");
+      // The checksum is right, so a retry cannot help. Clients would retry after `corrupt-batch`.
+      throw errorAt(this.name, error, { code: error.code === "corrupt-batch" ? "invalid-record" : error.code });
+    }
   }
 
   /** Ends a transaction here. Writes nothing if it has no records in this partition. */

@@ -1,3 +1,4 @@
+import { TopicsError } from "../topics-error.ts";
 import { logSettingsOf, type LogSettings } from "../core/topic-settings.ts";
 import type { TopicPartition } from "../core/transaction.ts";
 import { PartitionLog } from "../log/partition-log.ts";
@@ -20,6 +21,8 @@ export class TopicTable {
   readonly #options: TopicTableOptions;
   readonly #topics = new Map<string, Topic>();
   #cleaning: Promise<void> | undefined;
+  /** Partitions whose last cleaning failed, so that a lasting failure is reported once. */
+  readonly #uncleaned = new WeakSet<Partition>();
   #isClosed = false;
 
   constructor(options: TopicTableOptions) {
@@ -104,7 +107,16 @@ export class TopicTable {
 
   async #cleanAll(nowMs: number): Promise<void> {
     for (const partition of this.partitions()) {
-      if (!partition.isDeleted && !this.#isClosed) await cleanPartition(partition, nowMs);
+      if (partition.isDeleted || this.#isClosed) continue;
+      try {
+        await cleanPartition(partition, nowMs);
+        this.#uncleaned.delete(partition);
+      } catch (thrown) {
+        // The other partitions must still be cleaned. The next run tries this one again.
+        if (this.#uncleaned.has(partition) || partition.isDeleted) continue;
+        this.#uncleaned.add(partition);
+        this.#options.warn(`cannot clean ${partition.name}: ${TopicsError.from(thrown, "storage-failed").message}`);
+      }
     }
   }
 

@@ -1,42 +1,57 @@
-import { hasLogAppendTime } from "../core/record-batch.ts";
+import { type BatchHeader, hasLogAppendTime, isIntact } from "../core/record-batch.ts";
 import type { BatchRecord } from "../core/records.ts";
-import { batchesIn } from "./batches-in.ts";
+import { batchesIn } from "../log/batches-in.ts";
+import { repairRemedy } from "../log/find-damage.ts";
+import { readRecords } from "../log/read-records.ts";
+import { errorAt, TopicsError } from "../topics-error.ts";
 import type { Fetched } from "./partition.ts";
-import { readRecords } from "./read-records.ts";
 
 /** A record with its place and time. */
 export interface VisibleRecord extends Pick<BatchRecord, "key" | "value" | "headers"> {
   readonly offset: number;
   readonly timestampMs: number;
+  /** Offset at which a reader continues. After the last record of a fetch, it skips markers and aborted records. */
+  readonly nextOffset: number;
 }
 
-/**
- * Returns the records of fetched batches from an offset on, without those of aborted transactions. `nextOffset` is where
- * to continue: it may be after the last record.
- */
-export function visibleRecords(
-  { bytes, aborted }: Fetched,
-  offset: number,
-): { readonly records: readonly VisibleRecord[]; readonly nextOffset: number } {
-  const records: VisibleRecord[] = [];
-  let nextOffset = offset;
-  for (const { header, batch } of batchesIn(bytes)) {
-    nextOffset = Math.max(nextOffset, header.lastOffset + 1);
-    if (header.isControl) continue;
-    const isAborted =
-      header.isTransactional &&
+/** The records of a fetch. They are decoded while they are read, so that only one batch at a time is decompressed. */
+export interface VisibleRecords {
+  readonly records: IterableIterator<VisibleRecord, void>;
+  /** Offset at which a reader continues after all of them. */
+  readonly nextOffset: number;
+}
+
+/** Returns the records of fetched batches from an offset on, without those of aborted transactions. */
+export function visibleRecords({ bytes, aborted }: Fetched, offset: number, partitionName: string): VisibleRecords {
+  const batches = [...batchesIn(bytes)];
+  const nextOffset = Math.max(offset, (batches.at(-1)?.header.lastOffset ?? -1) + 1);
+  const isHidden = ({ isControl, isTransactional, producerId, baseOffset }: BatchHeader): boolean =>
+    isControl ||
+    (isTransactional &&
       aborted.some(
-        ({ producerId, firstOffset, lastOffset }) =>
-          producerId === header.producerId && firstOffset <= header.baseOffset && header.baseOffset <= lastOffset,
-      );
-    if (isAborted) continue;
-    const isStamped = hasLogAppendTime(batch);
-    for (const { offsetDelta, timestampDelta, key, value, headers } of readRecords(batch, header)) {
-      const at = header.baseOffset + offsetDelta;
-      if (at < offset) continue;
-      const timestampMs = isStamped ? header.timestampMsMax : header.firstTimestampMs + timestampDelta;
-      records.push({ offset: at, timestampMs, key, value, headers });
+        (one) => one.producerId === producerId && one.firstOffset <= baseOffset && baseOffset <= one.lastOffset,
+      ));
+  const last = batches.findLast(({ header }) => !isHidden(header));
+  function* decode(): Generator<VisibleRecord, void> {
+    for (const { header, batch } of batches) {
+      try {
+        if (!isIntact(batch)) throw new TopicsError("storage-damaged", "checksum mismatch");
+        if (isHidden(header)) continue;
+        const isStamped = hasLogAppendTime(batch);
+        let restCount = header.recordCount;
+        for (const { offsetDelta, timestampDelta, key, value, headers } of readRecords(batch, header)) {
+          restCount -= 1;
+          const at = header.baseOffset + offsetDelta;
+          if (at < offset) continue;
+          const timestampMs = isStamped ? header.timestampMsMax : header.firstTimestampMs + timestampDelta;
+          const isLast = restCount === 0 && header === last?.header;
+          yield { offset: at, timestampMs, key, value, headers, nextOffset: isLast ? nextOffset : at + 1 };
+        }
+      } catch (thrown) {
+        const place = `${partitionName}, batch at offset ${header.baseOffset}`;
+        throw errorAt(place, TopicsError.from(thrown, "corrupt-batch"), { remedy: repairRemedy });
+      }
     }
   }
-  return { records, nextOffset };
+  return { records: decode(), nextOffset };
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { once } from "node:events";
+import { parseArgs } from "node:util";
 import { boundYoungGeneration, exitCodes, runProgram, shutdownSignal } from "@tutti/stdx/server";
 import { type KafkaMemberOptions, startKafkaMember } from "../server/start-kafka-member.ts";
 import { type KafkaServerOptions, startKafkaServer } from "../server/start-kafka-server.ts";
@@ -7,9 +8,10 @@ import { TopicsError } from "../topics-error.ts";
 import { parseServeOptions } from "./serve-options.ts";
 
 const help = `usage: tutti-topics serve [--directory DIR] [options]
+       tutti-topics check|repair --directory DIR
        tutti-topics --version
 
-Runs a server for Kafka's clients in the foreground, until SIGTERM or SIGINT. Clients are not authenticated.
+serve runs a server for Kafka's clients in the foreground, until SIGTERM or SIGINT. Clients are not authenticated.
 
   --directory DIR        keeps the topics in DIR. Default: in memory, until the server ends
   --port PORT            port for clients, default 9092; 0 takes a free one
@@ -25,7 +27,10 @@ A server of an ensemble, which replicates all topics, always syncs them. It need
                          addresses of a server for clients and for links from the others. Give one for each server
   --secret-file FILE     a secret that all servers share. Required for links beyond loopback
 
-Exit status: 0 success, 1 the server failed, 2 wrong command line.
+check reads all records of a stopped server and reports damage. repair removes damaged batches and keeps a copy of each file
+that it changes.
+
+Exit status: 0 success, 1 the server failed or check found damage, 2 wrong command line.
 `;
 
 function log(message: string): void {
@@ -66,11 +71,31 @@ async function serve(args: readonly string[]): Promise<number> {
   return exitCodes.ok;
 }
 
+async function check(args: readonly string[], { repairs }: { readonly repairs: boolean }): Promise<number> {
+  const options = { directory: { type: "string" }, help: { type: "boolean" } } as const;
+  const { directory, help: wantsHelp } = parseArgs({ args: [...args], options }).values;
+  const report = (line: string): void => void process.stdout.write(`${line}\n`);
+  if (wantsHelp === true) {
+    process.stdout.write(help);
+    return exitCodes.ok;
+  }
+  if (directory === undefined) throw new TopicsError("invalid-options", "--directory is required");
+  const { checkDirectory } = await import("./check-directory.ts");
+  const damagedCount = await checkDirectory(directory, { repairs, report });
+  if (damagedCount === 0) report("no damage found");
+  else if (repairs) report(`repaired files: ${damagedCount}`);
+  else report(`damaged files: ${damagedCount}; restore them, or run tutti-topics repair to remove the damaged batches`);
+  return damagedCount === 0 || repairs ? exitCodes.ok : exitCodes.failed;
+}
+
 await runProgram({
   packageName: "@tutti/topics",
   moduleUrl: import.meta.url,
   help,
-  run: (command, args) => (command === "serve" ? serve(args) : undefined),
+  run: (command, args) => {
+    if (command === "serve") return serve(args);
+    return command === "check" || command === "repair" ? check(args, { repairs: command === "repair" }) : undefined;
+  },
   // `parseArgs` throws a TypeError.
   isUsageError: (thrown) =>
     thrown instanceof TypeError || (thrown instanceof TopicsError && thrown.code === "invalid-options"),

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { parseAddress } from "@tutti/stdx";
+import { parseAddress, withoutBrackets } from "@tutti/stdx";
 import { readTextSecret } from "@tutti/stdx/server";
 import type { KafkaMemberOptions, KafkaMemberServer } from "../server/start-kafka-member.ts";
 import type { KafkaServerOptions } from "../server/start-kafka-server.ts";
@@ -61,7 +61,7 @@ function memberOptions(values: Values, onWarning: (message: string) => void): Ka
     partitionsOfNewTopics: numberOf("partitions", partitions),
     onWarning,
     onLinkProblem: ({ peer, message }) => onWarning(`link to server ${peer ?? "?"}: ${message}`),
-    ...(host === undefined ? {} : { listenHost: host }),
+    ...(host === undefined ? {} : { listenHost: withoutBrackets(host) }),
     ...(secret === undefined ? {} : { secret }),
   };
 }
@@ -70,7 +70,7 @@ function serverOptions(values: Values, onWarning: (message: string) => void): Ka
   const { directory, host, advertised, port = "9092", partitions = "1", sync = false } = values;
   return {
     ...(directory === undefined ? {} : { directory }),
-    ...(host === undefined ? {} : { host }),
+    ...(host === undefined ? {} : { host: withoutBrackets(host) }),
     ...(advertised === undefined ? {} : { advertisedAddress: advertised }),
     port: numberOf("port", port),
     partitionsOfNewTopics: numberOf("partitions", partitions),

@@ -54,13 +54,23 @@ function encode<Value, Key>(
   return {
     index,
     timestampMs,
-    key: record.key === undefined || record.key === null ? null : key.encode(record.key),
-    value: record.value === null ? null : value.encode(record.value),
+    key: record.key === undefined || record.key === null ? null : checkBytes(key.encode(record.key), "an encoded key"),
+    value: record.value === null ? null : checkBytes(value.encode(record.value), "an encoded value"),
     headers: listOf(headers).map((one) => ({
       key: one.key,
-      value: typeof one.value === "string" ? encoder.encode(one.value) : one.value,
+      value:
+        typeof one.value === "string"
+          ? encoder.encode(one.value)
+          : checkBytes(one.value, `the header ${one.key}, if it is no string,`),
     })),
   };
+}
+
+/** Untyped code may pass other values, which would be stored as zeros. An array of numbers works as bytes do. */
+function checkBytes(value: Uint8Array | null, what: string): Uint8Array | null {
+  const given: unknown = value;
+  if (given === null || (ArrayBuffer.isView(given) && "length" in given) || Array.isArray(given)) return value;
+  throw new TopicsError("invalid-options", `${what} must be a Uint8Array, got ${typeof given}`);
 }
 
 function listOf(headers: NonNullable<NewRecord["headers"]>): readonly Header<string | Uint8Array>[] {

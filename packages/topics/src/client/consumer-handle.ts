@@ -1,5 +1,5 @@
 import type { Broker } from "../broker/broker.ts";
-import { visibleRecords } from "../broker/visible-records.ts";
+import { visibleRecords, type VisibleRecord, type VisibleRecords } from "../broker/visible-records.ts";
 import { type FetchTarget, waitForRecords } from "../broker/wait-for-records.ts";
 import { TopicsError } from "../topics-error.ts";
 import { GroupMembership } from "./group-membership.ts";
@@ -12,19 +12,14 @@ const commitEveryMs = 1000;
 interface ConsumerSource<Value, Key> {
   readonly broker: Broker;
   readonly topic: string;
-  readonly decode: (
-    partition: number,
-    record: ReturnType<typeof visibleRecords>["records"][number],
-  ) => TopicRecord<Value, Key>;
+  readonly decode: (partition: number, record: VisibleRecord) => TopicRecord<Value, Key>;
 }
 
 /** The next records of a partition. */
-interface Buffered {
+interface Buffered extends VisibleRecords {
   readonly partition: number;
-  readonly records: ReturnType<typeof visibleRecords>["records"];
-  index: number;
-  /** Offset at which the partition continues after these records. */
-  readonly nextOffset: number;
+  /** Offset after the last record that was taken. */
+  position: number;
 }
 
 export class ConsumerHandle<Value, Key> implements Consumer<Value, Key> {
@@ -96,12 +91,21 @@ export class ConsumerHandle<Value, Key> implements Consumer<Value, Key> {
 
   #take(): TopicRecord<Value, Key> | undefined {
     const buffer = this.#buffer;
-    const record = buffer?.records[buffer.index];
-    if (buffer === undefined || record === undefined) return undefined;
-    buffer.index += 1;
-    const isLast = buffer.index === buffer.records.length;
-    this.#current = { partition: buffer.partition, nextOffset: isLast ? buffer.nextOffset : record.offset + 1 };
-    return this.#source.decode(buffer.partition, record);
+    if (buffer === undefined) return undefined;
+    const { partition } = buffer;
+    this.#buffer = undefined;
+    // If a batch cannot be read, the next call fails at the same place instead of skipping it.
+    this.#positions.set(partition, buffer.position);
+    const { done, value: record } = buffer.records.next();
+    if (done === true) {
+      this.#positions.set(partition, buffer.nextOffset);
+      if (buffer.position < buffer.nextOffset) this.#done.set(partition, buffer.nextOffset);
+      return undefined;
+    }
+    this.#buffer = buffer;
+    buffer.position = record.nextOffset;
+    this.#current = { partition, nextOffset: record.nextOffset };
+    return this.#source.decode(partition, record);
   }
 
   async #join(): Promise<void> {
@@ -131,12 +135,14 @@ export class ConsumerHandle<Value, Key> implements Consumer<Value, Key> {
       // Retention may delete records before they are read.
       const offset = Math.max(position, source.log.startOffset);
       const fetched = await source.fetch(offset, fetchBytesMax, "committed");
-      if (fetched.bytes.length === 0) continue;
-      const { records, nextOffset } = visibleRecords(fetched, offset);
+      if (fetched.bytes.length === 0) {
+        // Compaction or a repair may have removed the last records.
+        this.#positions.set(partition, Math.max(offset, fetched.stableOffset));
+        continue;
+      }
       this.#positions.delete(partition);
-      this.#positions.set(partition, nextOffset);
-      if (records.length === 0) this.#done.set(partition, nextOffset);
-      else this.#buffer = { partition, records, index: 0, nextOffset };
+      this.#positions.set(partition, offset);
+      this.#buffer = { ...visibleRecords(fetched, offset, source.name), partition, position: offset };
       return true;
     }
     return false;
@@ -150,10 +156,11 @@ export class ConsumerHandle<Value, Key> implements Consumer<Value, Key> {
     const cancel = this.#membership.onceRebalancing(wake);
     this.#closing.signal.addEventListener("abort", wake);
     if (this.#closing.signal.aborted || this.#membership.mustJoin()) wake();
-    const targets = [...this.#positions].map(([partition, offset]): FetchTarget => ({
-      partition: broker.partition({ topic, partition }),
-      offset,
-    }));
+    const targets = [...this.#positions].map(([index, position]): FetchTarget => {
+      const partition = broker.partition({ topic, partition: index });
+      // A position may be beyond the start of an open transaction.
+      return { partition, offset: Math.min(position, partition.endFor("committed")) };
+    });
     await waitForRecords(targets, { isolation: "committed", signal: changed.signal });
     cancel();
     this.#closing.signal.removeEventListener("abort", wake);

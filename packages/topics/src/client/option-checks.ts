@@ -158,6 +158,12 @@ export function checkRecords(caller: string, records: readonly AnyRecord[]): voi
   if (Array.isArray(records)) for (const record of records as readonly AnyRecord[]) checkRecord(caller, record);
 }
 
+/** Warns of options after the records. A number is the index that `Array.map` passes. */
+export function checkNoOptions(caller: string, surplus: unknown): void {
+  if (typeof surplus !== "object" || surplus === null) return;
+  warnOnce(`${caller} ignores its second argument; set key, partition and headers in the record`);
+}
+
 function shown(value: unknown): string {
   return typeof value === "string" ? JSON.stringify(value) : String(value);
 }

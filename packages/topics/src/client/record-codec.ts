@@ -12,7 +12,7 @@ const decoder = new TextDecoder("utf-8", { fatal: true });
 
 /** Text in UTF-8. */
 export const text: RecordCodec<string> = {
-  encode: (value) => encoder.encode(value),
+  encode: (value) => encoder.encode(typeof value === "string" ? value : stringOf(value)),
   decode: (bytes) => {
     try {
       return decoder.decode(bytes);
@@ -21,6 +21,18 @@ export const text: RecordCodec<string> = {
     }
   },
 };
+
+/** Converts a value of untyped code, such as a number. Throws if the string would not hold its content. */
+function stringOf(value: unknown): string {
+  const isBytes = ArrayBuffer.isView(value) && !Buffer.isBuffer(value);
+  const converted = isBytes || Object.getPrototypeOf(value) === null ? undefined : String(value);
+  if (converted !== undefined && (Buffer.isBuffer(value) || !/\[object \w+\]/.test(converted))) return converted;
+  const [kind, codec] = isBytes ? ["bytes", "bytes"] : ["an object", "json()"];
+  throw new TopicsError(
+    "invalid-options",
+    `a key or value must be a string, got ${kind}; open the topic with the codec ${codec}`,
+  );
+}
 
 /** Bytes as they are. */
 export const bytes: RecordCodec<Uint8Array> = { encode: (value) => value, decode: (value) => value };

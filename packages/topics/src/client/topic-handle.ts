@@ -4,7 +4,7 @@ import { type VisibleRecord, visibleRecords } from "../broker/visible-records.ts
 import type { LogSettings } from "../core/topic-settings.ts";
 import { logSettingsOf } from "../core/topic-settings.ts";
 import type { Topic as StoredTopic } from "../broker/topic.ts";
-import { TopicsError } from "../topics-error.ts";
+import { errorAt, TopicsError } from "../topics-error.ts";
 import { buildBatches } from "./build-batches.ts";
 import { ConsumerHandle } from "./consumer-handle.ts";
 import type { RecordCodec } from "./record-codec.ts";
@@ -18,7 +18,7 @@ import type {
   Topic,
   TopicRecord,
 } from "./topics.ts";
-import { checkConsumeOptions, checkReadOptions, checkRecord, checkRecords } from "./option-checks.ts";
+import { checkConsumeOptions, checkNoOptions, checkReadOptions, checkRecord, checkRecords } from "./option-checks.ts";
 
 const fetchBytesMax = 1_048_576;
 
@@ -58,14 +58,16 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     return this.#topic.partitions.length;
   }
 
-  async send(record: NewRecord<Value, Key>): Promise<RecordPosition> {
+  async send(record: NewRecord<Value, Key>, surplus?: unknown): Promise<RecordPosition> {
     checkRecord("topic.send", record);
+    checkNoOptions("topic.send", surplus);
     const [position] = await this.append([record], undefined);
     return position as RecordPosition;
   }
 
-  sendAll(records: readonly NewRecord<Value, Key>[]): Promise<readonly RecordPosition[]> {
+  sendAll(records: readonly NewRecord<Value, Key>[], surplus?: unknown): Promise<readonly RecordPosition[]> {
     checkRecords("topic.sendAll", records);
+    checkNoOptions("topic.sendAll", surplus);
     return this.append(records, undefined);
   }
 
@@ -105,7 +107,7 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
   async *read(options: ReadOptions = {}): AsyncIterableIterator<TopicRecord<Value, Key>> {
     checkReadOptions(options);
     const ends = new Map(this.offsets().map(({ partition, end }) => [partition, Number(end)]));
-    const partitions = options.partition === undefined ? [...ends.keys()] : [options.partition];
+    const partitions = options.partition === undefined ? [...ends.keys()] : [Number(options.partition)];
     for (const partition of partitions) {
       const source = this.#broker.partition({ topic: this.name, partition });
       const end =
@@ -118,8 +120,11 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
           throw new TopicsError("aborted", "the signal was aborted", { cause: options.signal.reason });
         const fetched = await source.fetch(offset, fetchBytesMax, "committed");
         if (fetched.bytes.length === 0) break;
-        const { records, nextOffset } = visibleRecords(fetched, offset);
-        for (const record of records) if (record.offset < end) yield this.#decode(partition, record);
+        const { records, nextOffset } = visibleRecords(fetched, offset, source.name);
+        for (const record of records) {
+          if (record.offset < end) yield this.#decode(partition, record);
+          if (record.offset + 1 >= end) break;
+        }
         offset = nextOffset;
       }
     }
@@ -134,12 +139,19 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
   }
 
   #decode(partition: number, { offset, timestampMs, key, value, headers }: VisibleRecord): TopicRecord<Value, Key> {
+    const decode = <T>(codec: RecordCodec<T>, bytes: Uint8Array | null, part: string): T | null => {
+      try {
+        return bytes === null ? null : codec.decode(bytes);
+      } catch (thrown) {
+        throw withPlace(thrown, `the ${part} in topic ${this.name}, partition ${partition}, offset ${offset}`);
+      }
+    };
     return {
       topic: this.name,
       partition,
       offset: BigInt(offset),
-      key: key === null ? null : this.#key.decode(key),
-      value: value === null ? null : this.#value.decode(value),
+      key: decode(this.#key, key, "key"),
+      value: decode(this.#value, value, "value"),
       headers: Object.fromEntries(headers.flatMap((one) => (one.value === null ? [] : [[one.key, one.value]]))),
       headerList: headers,
       timestampMs,
@@ -163,4 +175,11 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
       end: BigInt(partition.endFor("committed")),
     }));
   }
+}
+
+/** Adds the place of a record to an error. An error of a user's codec keeps its class, because programs catch it. */
+function withPlace(thrown: unknown, place: string): unknown {
+  if (thrown instanceof TopicsError) return errorAt(place, thrown);
+  if (thrown instanceof Error) Reflect.set(thrown, "message", `${thrown.message} (${place})`);
+  return thrown;
 }

@@ -1,4 +1,4 @@
-import { batchesIn } from "../broker/batches-in.ts";
+import { batchesIn } from "../log/batches-in.ts";
 import type { Partition } from "../broker/partition.ts";
 import { isCommitMarker } from "../core/record-batch.ts";
 import type { TopicPartition } from "../core/transaction.ts";

@@ -1,3 +1,4 @@
+import { tooLarge } from "./too-large.ts";
 import { TopicsError } from "../topics-error.ts";
 
 const frameMagic = 0x184d_2204;
@@ -24,7 +25,7 @@ class Output {
 
   reserve(count: number): void {
     const needed = this.end + count;
-    if (needed > this.#bytesMax) throw damaged();
+    if (needed > this.#bytesMax) throw tooLarge(this.#bytesMax);
     if (needed <= this.bytes.length) return;
     const grown = new Uint8Array(Math.max(needed, 2 * this.bytes.length));
     grown.set(this.bytes.subarray(0, this.end));

@@ -17,6 +17,8 @@ interface Producer {
 
 /** As many requests as an idempotent producer may have in flight. */
 const recentMax = 5;
+/** An idempotent producer that sent nothing for this time is forgotten. Kafka's `producer.id.expiration.ms`. */
+export const producerExpiryMs = 86_400_000;
 const sequenceCount = 2 ** 31;
 
 export type SequenceCheck =
@@ -80,8 +82,10 @@ export class ProducerTable {
 
   /** Removes producers whose last batch is older than `timestampMs`, except those that `isNeeded` names. */
   expire(timestampMs: number, isNeeded: (producerId: number) => boolean): void {
-    for (const [id, { lastTimestampMs }] of this.#producers) {
-      if (lastTimestampMs < timestampMs && !isNeeded(id)) this.#producers.delete(id);
+    for (const [id, producer] of this.#producers) {
+      // An index of an older release has -1 for some clients. Such a producer gets the whole time from now on.
+      if (producer.lastTimestampMs < 0) producer.lastTimestampMs = timestampMs + producerExpiryMs;
+      if (producer.lastTimestampMs < timestampMs && !isNeeded(id)) this.#producers.delete(id);
     }
   }
 

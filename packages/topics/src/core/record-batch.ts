@@ -3,7 +3,7 @@ import { crc32c } from "./crc32c.ts";
 
 /**
  * A batch of records as Kafka stores and sends it (message format 2). The log keeps batches as they arrive. It replaces
- * only the base offset and the leader epoch, which the checksum does not cover.
+ * the base offset and the leader epoch, which the checksum does not cover, and a wrong greatest timestamp.
  *
  * ```
  *  0 base offset      16 format (2)    23 last offset delta   43 producer id      57 record count
@@ -92,6 +92,11 @@ export function offsetAfter(batches: Uint8Array): number {
 export function isIntact(bytes: Uint8Array, at: number = 0): boolean {
   const size = batchBytesAt(bytes, at);
   if (size === undefined || size < batchHeaderBytes || at + size > bytes.length) return false;
+  return hasChecksumOf(bytes, at, size);
+}
+
+/** True if the checksum of the batch at `at` fits `size` bytes, whichever length the batch states. */
+export function hasChecksumOf(bytes: Uint8Array, at: number, size: number): boolean {
   return crc32c(bytes, at + attributesAt, at + size) === readUint32(bytes, at + crcAt);
 }
 
@@ -101,10 +106,21 @@ export function stampOffset(batch: Uint8Array, baseOffset: number): void {
   writeInt32(batch, lengthStart, 0);
 }
 
+/** True if the bytes at `at` have the format and the leader epoch of a stored batch. */
+export function isStoredHeader(bytes: Uint8Array, at: number): boolean {
+  return formatOf(bytes, at) === currentFormat && readInt32(bytes, at + lengthStart) === 0;
+}
+
 /** Replaces the timestamps of the records by the time of the log. */
 export function stampLogAppendTime(batch: Uint8Array, nowMs: number): void {
   writeInt16(batch, attributesAt, readInt16(batch, attributesAt) | logAppendTimeBit);
   writeInt64(batch, timestampMaxAt, nowMs);
+  seal(batch);
+}
+
+/** Corrects the greatest timestamp in the header. */
+export function stampTimestampMax(batch: Uint8Array, timestampMs: number): void {
+  writeInt64(batch, timestampMaxAt, timestampMs);
   seal(batch);
 }
 

@@ -86,6 +86,19 @@ class RecordReader {
   }
 
   varint(): number {
+    // Most numbers take one or two bytes, for which integer arithmetic is enough.
+    const first = this.#bytes[this.at] ?? 0x80;
+    if (first < 0x80) {
+      this.at += 1;
+      return (first >>> 1) ^ -(first & 1);
+    }
+    const second = this.#bytes[this.at + 1] ?? 0x80;
+    if (second >= 0x80) return this.#longVarint();
+    this.at += 2;
+    return (((first & 0x7f) | (second << 7)) >>> 1) ^ -(first & 1);
+  }
+
+  #longVarint(): number {
     let value = 0;
     let factor = 1;
     for (;;) {
@@ -105,6 +118,14 @@ class RecordReader {
     this.at += length;
     if (this.at > this.#bytes.length) throw damaged();
     return this.#bytes.subarray(start, this.at);
+  }
+
+  /** Skips a key or a value. Returns false if it is null. */
+  skipBytes(): boolean {
+    const length = this.varint();
+    if (length < 0) return false;
+    this.at += length;
+    return true;
   }
 
   record(): BatchRecord {
@@ -130,10 +151,52 @@ function damaged(): TopicsError {
   return new TopicsError("corrupt-batch", "the record lengths do not match the size of the batch");
 }
 
-/** Decodes `count` uncompressed records. */
-export function decodeRecords(bytes: Uint8Array, count: number): readonly BatchRecord[] {
+/** Decodes `count` uncompressed records, one at a time. */
+export function* decodeRecords(bytes: Uint8Array, count: number): Generator<BatchRecord, void> {
   const reader = new RecordReader(bytes);
-  const records: BatchRecord[] = [];
-  for (let index = 0; index < count; index += 1) records.push(reader.record());
-  return records;
+  for (let index = 0; index < count; index += 1) yield reader.record();
+}
+
+/** Facts about all records of a batch. */
+export interface RecordsSummary {
+  readonly timestampDeltaMax: number;
+  readonly hasNullKey: boolean;
+}
+
+/**
+ * Checks that `bytes` are exactly `count` well-formed records whose offset deltas ascend within 0 to `offsetDeltaMax`.
+ * Every produced batch passes here, so this creates no objects for the records.
+ */
+export function checkRecords(bytes: Uint8Array, count: number, offsetDeltaMax: number): RecordsSummary {
+  const reader = new RecordReader(bytes);
+  let timestampDeltaMax = Number.NEGATIVE_INFINITY;
+  let hasNullKey = false;
+  let lastDelta = -1;
+  for (let index = 0; index < count; index += 1) {
+    if (reader.at >= bytes.length) throw invalid(`the header announces ${count} records, got ${index}`);
+    const size = reader.varint();
+    const end = reader.at + size;
+    reader.at += 1;
+    timestampDeltaMax = Math.max(timestampDeltaMax, reader.varint());
+    const offsetDelta = reader.varint();
+    if (!reader.skipBytes()) hasNullKey = true;
+    reader.skipBytes();
+    const headerCount = reader.varint();
+    if (headerCount < 0) throw invalid(`record ${index} has a negative number of headers`);
+    for (let header = 0; header < headerCount; header += 1) {
+      if (!reader.skipBytes()) throw invalid(`record ${index} has a header without a key`);
+      reader.skipBytes();
+    }
+    if (reader.at !== end || end > bytes.length) throw damaged();
+    if (offsetDelta <= lastDelta || offsetDelta > offsetDeltaMax) {
+      throw invalid(`record ${index} has the offset delta ${offsetDelta}, which is out of order`);
+    }
+    lastDelta = offsetDelta;
+  }
+  if (reader.at !== bytes.length) throw invalid(`the header announces ${count} records, but more data follows them`);
+  return { timestampDeltaMax, hasNullKey };
+}
+
+function invalid(message: string): TopicsError {
+  return new TopicsError("invalid-record", message);
 }

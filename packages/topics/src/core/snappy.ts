@@ -1,3 +1,4 @@
+import { tooLarge } from "./too-large.ts";
 import { TopicsError } from "../topics-error.ts";
 import { concatBytes, readInt32 } from "./bytes.ts";
 
@@ -38,7 +39,7 @@ function decompressBlock(bytes: Uint8Array, bytesMax: number): Uint8Array {
     size += (byte & 0x7f) * factor;
     if (byte < 0x80) break;
   }
-  if (size > bytesMax) throw damaged();
+  if (size > bytesMax) throw tooLarge(bytesMax);
   const output = new Uint8Array(size);
   let end = 0;
   while (at < bytes.length) {

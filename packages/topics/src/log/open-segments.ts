@@ -1,18 +1,23 @@
+import { isTornTail, keepDamaged, repairRemedy } from "./find-damage.ts";
 import { PartitionState } from "../core/partition-state.ts";
 import type { LogDirectory, LogFile } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
-import { isFollowedByBatch, scanSegment } from "./scan-segment.ts";
+import { readBatches, readerOf, scanSegment } from "./scan-segment.ts";
 import { Segment, segmentName } from "./segment.ts";
 
+/** Reading a segment of this size delays the start enough to report it. */
+const slowScanBytes = 134_217_728;
+
 interface OpenOptions {
-  readonly isSynced: boolean;
+  readonly isReplica?: boolean;
   readonly warn: (message: string) => void;
   readonly name: string;
 }
 
 /**
  * Opens the segments of a partition and rebuilds its state. Reads only the batches that no index covers: after a kill
- * those of the last segment. Removes a torn tail, which belongs to a write that was not acknowledged.
+ * those of the last segment. Removes a torn tail, which belongs to a write that was not acknowledged. Throws
+ * `storage-damaged` for any other wrong bytes.
  */
 export async function openSegments(
   directory: LogDirectory,
@@ -30,10 +35,15 @@ export async function openSegments(
       segments.push(segment);
       const stored = await segment.loadIndex(directory);
       if (stored !== undefined) state.restore(stored);
+      if (stored !== undefined && !segment.hasCheckedTimes) {
+        if (segment.byteCount >= slowScanBytes) options.warn(`${options.name}: ${name}: updating the index, once`);
+        await segment.correctTimes(readBatches((position, length) => segment.read(position, length), 0));
+        await segment.storeIndex(directory, stored);
+      }
       state.nextOffset = Math.max(state.nextOffset, segment.baseOffset);
       if (segment.byteCount === file.byteCount) continue;
       const isLast = name === names.at(-1);
-      await readRest(segment, file, { ...options, state, isLast, name: `${options.name}: ${name}` });
+      await readRest(segment, file, { ...options, directory, state, isLast, name: `${options.name}: ${name}` });
       // The index of a sealed segment was lost.
       if (!isLast) await segment.storeIndex(directory, state.store());
     }
@@ -46,24 +56,26 @@ export async function openSegments(
   }
 }
 
+interface RestOptions extends OpenOptions {
+  readonly directory: LogDirectory;
+  readonly state: PartitionState;
+  readonly isLast: boolean;
+}
+
 /** Reads the batches that the index does not cover. */
-async function readRest(
-  segment: Segment,
-  file: LogFile,
-  { state, isLast, isSynced, warn, name }: OpenOptions & { readonly state: PartitionState; readonly isLast: boolean },
-): Promise<void> {
-  const read = (position: number, length: number): Promise<Uint8Array> => file.read(position, length);
-  const end = await scanSegment(segment, state, { read, isCompacted: !isLast });
+async function readRest(segment: Segment, file: LogFile, options: RestOptions): Promise<void> {
+  const { directory, state, isLast, isReplica = false, warn, name } = options;
+  const end = await scanSegment(segment, state, { read: readerOf(file), isCompacted: !isLast });
   if (end === file.byteCount) return;
   const place = `${name} at byte ${end}`;
-  // An interrupted write ends the last file. Anything else is damage, and may have been acknowledged.
-  if (!isLast || (isSynced && (await isFollowedByBatch(read, end)))) {
-    throw new TopicsError(
-      "storage-damaged",
-      `corrupt record batch in ${place}: restore the file, or truncate it there`,
-    );
+  if (isLast && (await isTornTail(file, end, state.nextOffset))) {
+    warn(`${place}: removed ${file.byteCount - end} bytes of an interrupted write`);
+  } else if (isLast && isReplica) {
+    const copy = await keepDamaged(directory, { file, name: segmentName(segment.baseOffset, "log"), start: end });
+    warn(`${place}: corrupt record batch; moved the rest to ${copy}, and takes its records from the ensemble again`);
+  } else {
+    throw new TopicsError("storage-damaged", `corrupt record batch in ${place}; ${repairRemedy}`);
   }
-  warn(`${place}: removed ${file.byteCount - end} bytes of an interrupted write`);
   await segment.cut();
   await segment.sync();
 }

@@ -3,7 +3,7 @@ import { type BatchHeader, offsetAfter } from "../core/record-batch.ts";
 import type { LogDirectory } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { openSegments } from "./open-segments.ts";
-import type { Segment } from "./segment.ts";
+import { startTimeOf, type Segment } from "./segment.ts";
 import { SegmentList } from "./segment-list.ts";
 import { recoverSwap } from "./swap-segments.ts";
 
@@ -144,7 +144,7 @@ export class PartitionLog {
         const { bytes, header, isCommit } = batch;
         if (this.#beginsSegment(header)) this.#planRoll();
         this.#plannedBytes += header.byteCount;
-        this.#plannedFirstMs ??= header.firstTimestampMs;
+        this.#plannedFirstMs ??= startTimeOf(header);
         this.#queue.push({
           kind: "batch",
           bytes,
@@ -158,11 +158,12 @@ export class PartitionLog {
     });
   }
 
-  #beginsSegment({ byteCount, firstTimestampMs }: BatchHeader): boolean {
+  #beginsSegment(header: BatchHeader): boolean {
     if (this.#plannedBytes === 0) return false;
+    const firstTimestampMs = startTimeOf(header);
     const { segmentBytes, segmentMs } = this.#options.limits();
     const isOld = firstTimestampMs - (this.#plannedFirstMs ?? firstTimestampMs) >= segmentMs;
-    return isOld || this.#plannedBytes + byteCount > segmentBytes;
+    return isOld || this.#plannedBytes + header.byteCount > segmentBytes;
   }
 
   #planRoll(): void {

@@ -1,5 +1,7 @@
+import { repairRemedy } from "./find-damage.ts";
+import { TopicsError } from "../topics-error.ts";
 import { baseOffsetAt, batchBytesAt, batchHeaderBytes, lastOffsetAt } from "../core/record-batch.ts";
-import type { Segment } from "./segment.ts";
+import { segmentName, type Segment } from "./segment.ts";
 
 interface ReadLimits {
   readonly offset: number;
@@ -17,6 +19,14 @@ export async function readFrom(segment: Segment, { offset, limit, bytesMax }: Re
       const chunk = await segment.read(position, length);
       const start = skipBatches(chunk, offset);
       const size = batchBytesAt(chunk, start);
+      const restBytes = segment.byteCount - position - start;
+      if (
+        restBytes !== 0 &&
+        (restBytes < (size ?? batchHeaderBytes) || (size ?? batchHeaderBytes) < batchHeaderBytes)
+      ) {
+        const place = `${segmentName(segment.baseOffset, "log")} near offset ${offset}`;
+        throw new TopicsError("storage-damaged", `corrupt batch length in ${place}; ${repairRemedy}`);
+      }
       if (size !== undefined && start + size <= chunk.length) {
         return takeBatches(segment, chunk, { start, position, limit });
       }
@@ -35,7 +45,9 @@ export async function readFrom(segment: Segment, { offset, limit, bytesMax }: Re
 function skipBatches(chunk: Uint8Array, offset: number): number {
   let start = 0;
   while (start + batchHeaderBytes <= chunk.length && lastOffsetAt(chunk, start) < offset) {
-    start += batchBytesAt(chunk, start) as number;
+    const size = batchBytesAt(chunk, start) as number;
+    if (size < batchHeaderBytes) break;
+    start += size;
   }
   return start;
 }
@@ -49,7 +61,7 @@ function takeBatches(
   let end = start;
   let nextOffset = -1;
   for (let size = batchBytesAt(chunk, end); size !== undefined && end + size <= chunk.length;) {
-    if (baseOffsetAt(chunk, end) >= limit) break;
+    if (size < batchHeaderBytes || baseOffsetAt(chunk, end) >= limit) break;
     nextOffset = lastOffsetAt(chunk, end) + 1;
     end += size;
     size = batchBytesAt(chunk, end);

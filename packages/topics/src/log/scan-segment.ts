@@ -7,14 +7,20 @@ import {
   formatOf,
   isCommitMarker,
   isIntact,
-  readHeader,
 } from "../core/record-batch.ts";
+import type { LogFile } from "../ports/log-files.ts";
+import { readStoredHeader } from "./read-records.ts";
 import type { Segment } from "./segment.ts";
 
 const chunkBytes = 4_194_304;
 
 /** Reads bytes of a file. */
-type ReadBytes = (position: number, length: number) => Promise<Uint8Array>;
+export type ReadBytes = (position: number, length: number) => Promise<Uint8Array>;
+
+/** Returns a function that reads a file as it was opened. A damaged length cannot make it allocate more than the file has. */
+export function readerOf(file: LogFile): ReadBytes {
+  return (position, length) => file.read(position, Math.max(0, Math.min(length, file.byteCount - position)));
+}
 
 /** Reads the batches of a file one after the other, from `position` to the first that is not intact. */
 export async function* readBatches(
@@ -29,7 +35,8 @@ export async function* readBatches(
     let size = batchBytesAt(chunk, at);
     while (size !== undefined && size >= batchHeaderBytes && at + size <= chunk.length) {
       if (formatOf(chunk, at) !== currentFormat || !isIntact(chunk, at)) return;
-      yield { header: readHeader(chunk, at), batch: chunk.subarray(at, at + size), position: start + at };
+      const batch = chunk.subarray(at, at + size);
+      yield { header: readStoredHeader(batch), batch, position: start + at };
       at += size;
       size = batchBytesAt(chunk, at);
     }
@@ -55,12 +62,4 @@ export async function scanSegment(
     state.apply(header, header.isControl && isCommitMarker(batch));
   }
   return segment.byteCount;
-}
-
-/** True if an intact batch begins at the end of the damaged one. A write that was interrupted leaves none. */
-export async function isFollowedByBatch(read: ReadBytes, position: number): Promise<boolean> {
-  const size = batchBytesAt(await read(position, batchHeaderBytes), 0);
-  if (size === undefined || size < batchHeaderBytes) return false;
-  for await (const _ of readBatches(read, position + size)) return true;
-  return false;
 }

@@ -20,6 +20,8 @@ interface StoredIndex {
   readonly timestamps: readonly number[];
   readonly timestampMsMax: number;
   readonly firstTimestampMs: number | null;
+  /** Absent in the index of an older release, whose timestamps may be too small: see `readStoredHeader`. */
+  readonly hasCheckedTimes?: true;
   /** Time of the compaction that saw its newest deletions for the first time; null: it is not compacted. */
   readonly cleanedAtMs: number | null;
   /** State of the partition after these batches. */
@@ -28,6 +30,11 @@ interface StoredIndex {
 
 export function segmentName(baseOffset: number, suffix: "log" | "index"): string {
   return `${String(baseOffset).padStart(20, "0")}.${suffix}`;
+}
+
+/** Returns the time from which a batch counts for `segment.ms`. */
+export function startTimeOf({ firstTimestampMs, timestampMsMax }: BatchHeader): number {
+  return firstTimestampMs < 0 ? timestampMsMax : firstTimestampMs;
 }
 
 /** A file of batches with a sparse index of their offsets and times. */
@@ -40,6 +47,8 @@ export class Segment {
   /** Timestamp of the first batch; undefined: the segment is empty. */
   firstTimestampMs: number | undefined;
   cleanedAtMs: number | undefined;
+  /** False after `loadIndex` of an older index, until `correctTimes`. */
+  hasCheckedTimes = true;
   #offsets: number[] = [];
   #positions: number[] = [];
   #timestamps: number[] = [];
@@ -64,7 +73,7 @@ export class Segment {
       this.#positions.push(this.byteCount);
       this.#timestamps.push(this.timestampMsMax);
     }
-    this.firstTimestampMs ??= header.firstTimestampMs;
+    this.firstTimestampMs ??= startTimeOf(header);
     this.timestampMsMax = Math.max(this.timestampMsMax, header.timestampMsMax);
     this.byteCount += header.byteCount;
   }
@@ -166,6 +175,7 @@ export class Segment {
       timestamps: this.#timestamps,
       timestampMsMax: this.timestampMsMax,
       firstTimestampMs: this.firstTimestampMs ?? null,
+      hasCheckedTimes: true,
       cleanedAtMs: this.cleanedAtMs ?? null,
       state,
     };
@@ -193,7 +203,28 @@ export class Segment {
     this.timestampMsMax = stored.timestampMsMax;
     this.firstTimestampMs = stored.firstTimestampMs ?? undefined;
     this.cleanedAtMs = stored.cleanedAtMs ?? undefined;
+    this.hasCheckedTimes = stored.hasCheckedTimes === true;
     return stored.state;
+  }
+
+  /** Raises the timestamps of the index to those of the segment's batches, which are given in their order. */
+  async correctTimes(
+    batches: AsyncIterable<{ readonly header: BatchHeader; readonly position: number }>,
+  ): Promise<void> {
+    let entry = 0;
+    let maxMs = -1;
+    const correctUpTo = (position: number): void => {
+      for (; (this.#positions[entry] ?? Number.NaN) <= position; entry += 1) {
+        this.#timestamps[entry] = Math.max(this.#timestamps[entry] as number, maxMs);
+      }
+    };
+    for await (const { header, position } of batches) {
+      correctUpTo(position);
+      maxMs = Math.max(maxMs, header.timestampMsMax);
+    }
+    correctUpTo(this.byteCount);
+    this.timestampMsMax = Math.max(this.timestampMsMax, maxMs);
+    this.hasCheckedTimes = true;
   }
 }
 

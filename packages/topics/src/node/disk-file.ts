@@ -1,9 +1,10 @@
-import { constants, fdatasync, read, readSync, writev, writevSync } from "node:fs";
-import { type FileHandle, open } from "node:fs/promises";
+import { fdatasync, read, readSync, writev, writevSync } from "node:fs";
+import type { FileHandle } from "node:fs/promises";
 import type { LogFile } from "../ports/log-files.ts";
 import { BlockingBudget } from "./blocking-budget.ts";
 import { buffers } from "./buffer-pool.ts";
 import { idleClock } from "./idle-clock.ts";
+import type { CachedFile, OpenFiles } from "./open-files.ts";
 import { ReadsAhead } from "./reads-ahead.ts";
 
 /** Larger reads and writes always use the thread pool. */
@@ -30,21 +31,37 @@ function partsAfter(parts: readonly Uint8Array[], byteCount: number): readonly U
   return [];
 }
 
+async function withHandle<Result>(
+  files: OpenFiles,
+  file: CachedFile,
+  run: (handle: FileHandle) => Promise<Result>,
+): Promise<Result> {
+  try {
+    const handle = files.acquire(file);
+    return await run(handle instanceof Promise ? await handle : handle);
+  } finally {
+    files.release(file);
+  }
+}
+
 /** A file of a log on a real disk. */
 export class DiskFile implements LogFile {
   readonly byteCount: number;
-  readonly #handle: FileHandle;
+  readonly #files: OpenFiles;
+  readonly #file: CachedFile;
   /** Position from which the bytes were written last, so that the page cache probably has them. */
   #cachedFrom = Number.POSITIVE_INFINITY;
 
-  private constructor(handle: FileHandle, byteCount: number) {
-    this.#handle = handle;
+  private constructor(files: OpenFiles, file: CachedFile, byteCount: number) {
+    this.#files = files;
+    this.#file = file;
     this.byteCount = byteCount;
   }
 
-  static async open(path: string): Promise<DiskFile> {
-    const handle = await open(path, constants.O_RDWR | constants.O_CREAT);
-    return new DiskFile(handle, (await handle.stat()).size);
+  static async open(files: OpenFiles, path: string): Promise<DiskFile> {
+    const file = await files.open(path);
+    const { size } = await withHandle(files, file, (handle) => handle.stat());
+    return new DiskFile(files, file, size);
   }
 
   read(position: number, length: number): Promise<Uint8Array> {
@@ -57,23 +74,25 @@ export class DiskFile implements LogFile {
 
   #read(position: number, length: number): Promise<Uint8Array> {
     const buffer = buffers.take(length);
-    const isQuick = position >= this.#cachedFrom && length <= blockingBytesMax;
-    const count = isQuick ? budget.tryRun(() => readSync(this.#handle.fd, buffer, 0, length, position)) : undefined;
+    const { handle } = this.#file;
+    const isQuick = handle !== undefined && position >= this.#cachedFrom && length <= blockingBytesMax;
+    const count = isQuick ? budget.tryRun(() => readSync(handle.fd, buffer, 0, length, position)) : undefined;
     return count === length ? Promise.resolve(buffer) : this.#readInThreadPool(buffer, position);
   }
 
-  async #readInThreadPool(buffer: Uint8Array, position: number): Promise<Uint8Array> {
-    const { fd } = this.#handle;
-    const { length } = buffer;
-    let filled = 0;
-    while (filled < length) {
-      const count = await inThreadPool<number>((done) =>
-        read(fd, buffer, filled, length - filled, position + filled, done),
-      );
-      if (count === 0) return buffer.subarray(0, filled);
-      filled += count;
-    }
-    return buffer;
+  #readInThreadPool(buffer: Uint8Array, position: number): Promise<Uint8Array> {
+    return withHandle(this.#files, this.#file, async ({ fd }) => {
+      const { length } = buffer;
+      let filled = 0;
+      while (filled < length) {
+        const count = await inThreadPool<number>((done) =>
+          read(fd, buffer, filled, length - filled, position + filled, done),
+        );
+        if (count === 0) return buffer.subarray(0, filled);
+        filled += count;
+      }
+      return buffer;
+    });
   }
 
   recycle(bytes: Uint8Array): void {
@@ -81,29 +100,33 @@ export class DiskFile implements LogFile {
   }
 
   async write(parts: readonly Uint8Array[], position: number): Promise<void> {
-    const { fd } = this.#handle;
+    const { handle } = this.#file;
+    this.#file.isRecent = true;
     const byteCount = parts.reduce((sum, part) => sum + part.length, 0);
-    const isQuick = byteCount <= blockingBytesMax && parts.length <= partsMax;
-    let written = isQuick ? (budget.tryRun(() => writevSync(fd, parts, position)) ?? 0) : 0;
+    const isQuick = handle !== undefined && byteCount <= blockingBytesMax && parts.length <= partsMax;
+    let written = isQuick ? (budget.tryRun(() => writevSync(handle.fd, parts, position)) ?? 0) : 0;
     // A single write may be short.
     while (written < byteCount) {
       const next = partsAfter(parts, written).slice(0, partsMax);
-      written += await inThreadPool<number>((done) => writev(fd, next, position + written, done));
+      const at = position + written;
+      written += await withHandle(this.#files, this.#file, ({ fd }) =>
+        inThreadPool<number>((done) => writev(fd, next, at, done)),
+      );
     }
     this.#cachedFrom = Math.max(this.byteCount, position + byteCount - blockingBytesMax);
   }
 
   async truncate(byteCount: number): Promise<void> {
     await readsAhead.drop(this);
-    await this.#handle.truncate(byteCount);
+    await withHandle(this.#files, this.#file, (handle) => handle.truncate(byteCount));
   }
 
   sync(): Promise<void> {
-    return inThreadPool<void>((done) => fdatasync(this.#handle.fd, done));
+    return withHandle(this.#files, this.#file, ({ fd }) => inThreadPool<void>((done) => fdatasync(fd, done)));
   }
 
   async close(): Promise<void> {
     await readsAhead.drop(this);
-    await this.#handle.close();
+    await this.#files.close(this.#file);
   }
 }

@@ -4,29 +4,42 @@ import { ConsensusError, createFileDisk } from "@tutti/consensus";
 import type { LogDirectory, LogStore } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { DiskFile } from "./disk-file.ts";
+import { OpenFiles } from "./open-files.ts";
 
 function isMissing(thrown: unknown): boolean {
   return thrown instanceof Error && "code" in thrown && thrown.code === "ENOENT";
 }
 
-function openFiles(directory: string): LogDirectory {
+/** The limit of open files is one for the whole process. */
+let filesOfProcess: OpenFiles | undefined;
+
+function logDirectoryOf(directory: string, files: OpenFiles): LogDirectory {
   return {
     list: () => readdir(directory),
-    open: (name) => DiskFile.open(join(directory, name)),
+    open: (name) => DiskFile.open(files, join(directory, name)),
     read: (name) =>
       readFile(join(directory, name)).catch((thrown: unknown) => {
         if (isMissing(thrown)) return undefined;
         throw thrown;
       }),
-    rename: (source, target) => rename(join(directory, source), join(directory, target)),
-    remove: (name) => rm(join(directory, name), { force: true }),
+    rename(source, target) {
+      const [from, to] = [join(directory, source), join(directory, target)];
+      return files.rename(from, to, () => rename(from, to));
+    },
+    async remove(name) {
+      await files.keepOpen(join(directory, name));
+      await rm(join(directory, name), { force: true });
+    },
     // The disk of consensus knows which systems cannot do this.
     sync: () => createFileDisk(directory).syncDirectory(),
   };
 }
 
 /** Keeps topics in a directory. Rejects with `storage-in-use` if another process uses it. */
-export async function openFileStore(directory: string): Promise<LogStore> {
+export async function openFileStore(
+  directory: string,
+  files: OpenFiles = (filesOfProcess ??= new OpenFiles()),
+): Promise<LogStore> {
   let lock;
   try {
     await mkdir(directory, { recursive: true });
@@ -45,12 +58,12 @@ export async function openFileStore(directory: string): Promise<LogStore> {
     openDirectory: async (path) => {
       const opened = join(directory, path);
       const created = await mkdir(opened, { recursive: true });
-      if (created === undefined) return openFiles(opened);
+      if (created === undefined) return logDirectoryOf(opened, files);
       // Each new directory is an entry of the one above it.
       for (let parent = dirname(opened); parent.length >= dirname(created).length; parent = dirname(parent)) {
         await createFileDisk(parent).syncDirectory();
       }
-      return openFiles(opened);
+      return logDirectoryOf(opened, files);
     },
     removeDirectory: (path) => rm(join(directory, path), { recursive: true, force: true }),
     release: async () => {

@@ -58,8 +58,10 @@ export const errorNumbers = {
   unsupportedVersion: 35,
   notController: 41,
   invalidRequest: 42,
+  policyViolation: 44,
   /** Older versions of some requests know this number instead of that for fenced producers. */
   invalidProducerEpoch: 47,
+  groupSubscribedToTopic: 86,
 } as const;
 
 export function errorNumberOf(code: TopicsErrorCode | undefined): number {

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
-import { batchesIn } from "../../src/broker/batches-in.ts";
+import { batchesIn } from "../../src/log/batches-in.ts";
 import { ByteReader } from "../../src/protocol/byte-reader.ts";
 import { requests } from "../../src/protocol/requests.ts";
 import { FrameDecoder } from "../../src/server/frame-decoder.ts";

@@ -1,8 +1,9 @@
 // Requests that no client sends by itself.
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { callMember } from "../../src/cluster/call-member.ts";
 import { ByteWriter } from "../../src/protocol/byte-writer.ts";
-import { requests } from "../../src/protocol/requests.ts";
+import { requests, type RequestName, type Requests } from "../../src/protocol/requests.ts";
 import type { KafkaServer } from "../../src/server/index.ts";
 
 export async function dial({ port }: KafkaServer): Promise<Socket> {
@@ -44,4 +45,13 @@ export function fetchFrame(
   return frameOf(requests.fetch.key, fetchVersion, id, (writer) =>
     requests.fetch.request.write(writer, { ...unused, waitMsMax, bytesMin, bytesMax, topics }),
   );
+}
+
+/** Sends one request on a connection of its own, and returns the response. */
+export function call<Name extends RequestName>(
+  { port }: KafkaServer,
+  name: Name,
+  request: Requests[Name][0],
+): Promise<Requests[Name][1]> {
+  return callMember({ address: { host: "127.0.0.1", port }, name, request, signal: new AbortController().signal });
 }

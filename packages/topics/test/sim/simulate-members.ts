@@ -174,7 +174,11 @@ async function valuesOf(member: TopicsMember, topic: string): Promise<readonly s
   const partition = member.table.findPartition({ topic, partition: 0 });
   const values: string[] = [];
   for (let offset = 0; partition !== undefined && offset < partition.endFor("committed");) {
-    const { records, nextOffset } = visibleRecords(await partition.fetch(offset, 100_000, "committed"), offset);
+    const { records, nextOffset } = visibleRecords(
+      await partition.fetch(offset, 100_000, "committed"),
+      offset,
+      partition.name,
+    );
     for (const { value } of records) values.push(new TextDecoder().decode(value ?? undefined));
     offset = nextOffset;
   }

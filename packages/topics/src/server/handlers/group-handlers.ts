@@ -1,3 +1,4 @@
+import { decodeSubscription } from "../../protocol/consumer-protocol.ts";
 import { checkMetadata, type OffsetCommit } from "../../broker/group-coordinator.ts";
 import type { Group, GroupState } from "../../core/group.ts";
 import type { ByTopic } from "../../protocol/codec.ts";
@@ -155,12 +156,34 @@ export const deleteGroups: Handler<"deleteGroups"> = async ({ groups }, { broker
   ),
 });
 
+/** Returns a test for the topics that the members of a group read. A subscription that cannot be decoded may name any. */
+function subscriptionOf(group: Group | undefined): (topic: string) => boolean {
+  try {
+    const protocols = [...(group?.members.values() ?? [])].flatMap((member) => member.protocols);
+    const topics = new Set(protocols.flatMap(({ metadata }) => decodeSubscription(metadata)));
+    return (topic) => topics.has(topic);
+  } catch {
+    return () => true;
+  }
+}
+
+/** Deletes committed offsets, except those of topics that the group is reading: it would lose its position. */
 export const offsetDelete: Handler<"offsetDelete"> = async ({ group, topics }, { broker }) => {
-  const places = topics.flatMap(({ topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })));
+  const found = broker.groups.find(group);
+  if (found?.isEmpty === false && found.protocolType !== "consumer") {
+    return { error: errorNumberOf("group-not-empty"), throttleMs: 0, topics: [] };
+  }
+  const isRead = subscriptionOf(found);
+  const places = topics
+    .filter(({ topic }) => !isRead(topic))
+    .flatMap(({ topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })));
   const { error } = await attempt(() => broker.groups.delete(group, places));
-  const deleted = topics.map(({ topic, partitions }) => ({
+  const rows = topics.map(({ topic, partitions }) => ({
     topic,
-    partitions: partitions.map(({ partition }) => ({ partition, error })),
+    partitions: partitions.map(({ partition }) => ({
+      partition,
+      error: isRead(topic) ? errorNumbers.groupSubscribedToTopic : error,
+    })),
   }));
-  return { error, throttleMs: 0, topics: error === 0 ? deleted : [] };
+  return { error, throttleMs: 0, topics: error === 0 ? rows : [] };
 };

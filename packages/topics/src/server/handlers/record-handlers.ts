@@ -1,3 +1,4 @@
+import { errorNumbers } from "../../protocol/error-numbers.ts";
 import { findOffset, type Position } from "../../broker/find-offset.ts";
 import { attempt, type Handler, recordRefusalOf } from "../request-context.ts";
 import { mapPartitions } from "./map-partitions.ts";
@@ -40,6 +41,10 @@ export const deleteRecords: Handler<"deleteRecords"> = async ({ topics }, { brok
   throttleMs: 0,
   topics: await mapPartitions(topics, async (topic, { partition, offset }) => {
     let lowWatermark = -1;
+    // A topic that is only compacted promises the last value of every key.
+    if (broker.findPartition({ topic, partition })?.settings.isDeleted === false) {
+      return { partition, lowWatermark, error: errorNumbers.policyViolation };
+    }
     const { error } = await attempt(async () => {
       lowWatermark = await broker.deleteBefore({ topic, partition }, offset);
     });

@@ -1,4 +1,5 @@
-import { batchBytesAt, type BatchHeader, readHeader } from "../core/record-batch.ts";
+import { batchBytesAt, type BatchHeader } from "../core/record-batch.ts";
+import { readStoredHeader } from "./read-records.ts";
 
 /** Returns the whole batches in bytes that the log has checked. */
 export function* batchesIn(
@@ -10,7 +11,8 @@ export function* batchesIn(
     size !== undefined && at + size <= bytes.length;
     size = batchBytesAt(bytes, at)
   ) {
-    yield { header: readHeader(bytes, at), batch: bytes.subarray(at, at + size) };
+    const batch = bytes.subarray(at, at + size);
+    yield { header: readStoredHeader(batch), batch };
     at += size;
   }
 }

@@ -1,4 +1,5 @@
 import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from "node:zlib";
+import { tooLarge } from "../core/too-large.ts";
 import { decompressLz4 } from "../core/lz4.ts";
 import { decompressSnappy } from "../core/snappy.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -27,6 +28,7 @@ export function decompress(bytes: Uint8Array, compression: number): Uint8Array {
         throw new TopicsError("unsupported-compression", `unsupported compression type ${compression}`);
     }
   } catch (thrown) {
+    if ((thrown as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE") throw tooLarge(bytesMax);
     throw TopicsError.from(thrown, "corrupt-batch");
   }
 }

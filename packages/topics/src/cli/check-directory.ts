@@ -1,0 +1,105 @@
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { openJournal } from "../broker/open-broker.ts";
+import { ensembleDirectory, journalDirectory, openIdentity } from "../broker/store-identity.ts";
+import type { StoredTopic } from "../broker/topic.ts";
+import { checkLog, type DamagedSegment } from "../log/repair-log.ts";
+import { recoverSwap } from "../log/swap-segments.ts";
+import { openFileStore } from "../node/file-store.ts";
+import { idleClock } from "../node/idle-clock.ts";
+import type { LogStore } from "../ports/log-files.ts";
+import { TopicsError } from "../topics-error.ts";
+
+export interface CheckOptions {
+  readonly repairs: boolean;
+  /** Receives the report, line by line. */
+  readonly report: (line: string) => void;
+}
+
+/** The directory of a topic, and the names of those of its partitions. */
+interface TopicDirectory {
+  readonly path: string;
+  readonly name: string;
+  readonly id: number;
+  readonly partitions: readonly string[];
+}
+
+/** Reads all batches in the directory of a stopped server, and reports or repairs damage. Returns the number of damaged files. */
+export async function checkDirectory(directory: string, { repairs, report }: CheckOptions): Promise<number> {
+  const names = await readdir(directory).catch((): string[] => []);
+  const isMember = names.includes(ensembleDirectory);
+  if (!isMember && !names.includes(journalDirectory)) {
+    throw new TopicsError("invalid-options", `--directory must be a directory of topics, got ${directory}`);
+  }
+  if (isMember && repairs) {
+    const remedy = "start it with an empty directory, and it copies all records from the other servers";
+    throw new TopicsError("storage-foreign", `a repair would make this server differ from its ensemble; ${remedy}`);
+  }
+  const store = await openFileStore(directory);
+  try {
+    await openIdentity(
+      await store.openDirectory(isMember ? ensembleDirectory : journalDirectory),
+      idleClock.drawName().toString(36),
+    );
+    const topics = await findTopics(store, directory);
+    const logs = topics.flatMap(({ path, partitions }) => partitions.map((partition) => `${path}/${partition}`));
+    let damagedCount = 0;
+    for (const path of isMember ? logs : [journalDirectory, ...logs]) {
+      const log = await store.openDirectory(path);
+      if (repairs) await recoverSwap(log);
+      const damaged = await checkLog(log, { repairs });
+      damagedCount += damaged.length;
+      if (damaged.length === 0) report(`${path}: ok`);
+      for (const line of damaged.flatMap(describe)) report(`${path}/${line}`);
+      if (repairs && path === journalDirectory && damaged.length > 0) await restoreTopics(store, topics, report);
+    }
+    return damagedCount;
+  } finally {
+    await store.release();
+  }
+}
+
+async function findTopics(store: LogStore, directory: string): Promise<readonly TopicDirectory[]> {
+  const topics: TopicDirectory[] = [];
+  for (const path of (await store.listDirectories()).toSorted()) {
+    const [, name, id] = /^(.+)~(\d+)$/.exec(path) ?? [];
+    if (name === undefined) continue;
+    const partitions = (await readdir(join(directory, path))).filter((one) => /^\d+$/.test(one));
+    topics.push({ path, name, id: Number(id), partitions: partitions.toSorted((a, b) => Number(a) - Number(b)) });
+  }
+  return topics;
+}
+
+function describe({ name, ranges, copyName }: DamagedSegment): readonly string[] {
+  const lines = ranges.map(({ start, end, firstOffset, nextOffset }) => {
+    const offsets = nextOffset === undefined ? `from ${firstOffset} on` : `${firstOffset} to ${nextOffset - 1}`;
+    return `${name}: ${end - start} damaged bytes at byte ${start}, offsets ${offsets}`;
+  });
+  return copyName === undefined ? lines : [...lines, `${name}: repaired; the original is ${copyName}`];
+}
+
+/** Records the topics and partitions whose entry the journal has lost. The next start would delete or miss their records. */
+async function restoreTopics(
+  store: LogStore,
+  topics: readonly TopicDirectory[],
+  report: CheckOptions["report"],
+): Promise<void> {
+  const { journal } = await openJournal({ store, isSynced: true, warn: report, clock: idleClock });
+  try {
+    const entries = [...journal.entries()];
+    const valueOf = (kind: string, name: string): unknown =>
+      entries.find(({ key }) => key[0] === kind && key[1] === name)?.value;
+    for (const { name, id, partitions } of topics.toSorted((a, b) => a.id - b.id)) {
+      const known = valueOf("topic", name) as StoredTopic | undefined;
+      if (known !== undefined && (known.id > id || (known.id === id && known.partitionCount >= partitions.length)))
+        continue;
+      const settings = known?.id === id ? known.settings : { "retention.ms": "-1" };
+      await journal.put([{ key: ["topic", name], value: { id, partitionCount: partitions.length, settings } }]);
+      report(`topic ${name}: recorded again, with the settings ${JSON.stringify(settings)}`);
+    }
+    const nextId = topics.reduce((max, { id }) => Math.max(max, id + 1), Number(valueOf("counter", "topic-id") ?? 0));
+    await journal.put([{ key: ["counter", "topic-id"], value: nextId }]);
+  } finally {
+    await journal.close();
+  }
+}

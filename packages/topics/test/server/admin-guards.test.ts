@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { startKafkaServer } from "../../src/server/index.ts";
+import { call } from "./raw-requests.ts";
+
+test("DeleteRecords deletes nothing before a negative offset other than -1, nor in a compacted topic", async () => {
+  await using server = await startKafkaServer();
+  const plain = await server.topics.openTopic("plain");
+  const compacted = await server.topics.openTopic("compacted", { settings: { "cleanup.policy": "compact" } });
+  for (const topic of [plain, compacted]) await topic.send({ key: "k", value: "v" });
+  const deleteBefore = async (topic: string, offset: number) =>
+    (
+      await call(server, "deleteRecords", {
+        timeoutMs: 1000,
+        topics: [{ topic, partitions: [{ partition: 0, offset }] }],
+      })
+    ).topics[0]?.partitions[0]?.error;
+  expect([
+    await deleteBefore("plain", -2),
+    await deleteBefore("plain", -1001),
+    await deleteBefore("compacted", 1),
+  ]).toEqual([1, 1, 44]);
+  expect([plain, compacted].map((topic) => topic.offsets()[0]?.start)).toEqual([0n, 0n]);
+  expect([await deleteBefore("plain", -1), plain.offsets()[0]?.start]).toEqual([0, 1n]);
+});
+
+test("OffsetDelete keeps the offsets of a topic while the group reads it", async () => {
+  await using server = await startKafkaServer();
+  const topic = await server.topics.openTopic("t");
+  await topic.send({ value: "v" });
+  const consumer = topic.consume({ group: "g" });
+  await consumer.next();
+  await consumer.commit();
+  const deleteOffset = async () =>
+    (await call(server, "offsetDelete", { group: "g", topics: [{ topic: "t", partitions: [{ partition: 0 }] }] }))
+      .topics[0]?.partitions[0]?.error;
+  expect(await deleteOffset()).toBe(86);
+  await consumer.close();
+  expect(await deleteOffset()).toBe(0);
+});
