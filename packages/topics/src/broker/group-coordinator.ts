@@ -8,6 +8,8 @@ import type { JournalEntry } from "../core/journal-entry.ts";
 
 /** Text beside an offset, as Kafka limits it. */
 const metadataLengthMax = 4096;
+/** Time for which a group without members and offsets stays. Kafka's `offsets.retention.check.interval.ms`. */
+const emptyGroupMs = 600_000;
 const sessionTimeoutMsMin = 100;
 const sessionTimeoutMsMax = 1_800_000;
 
@@ -24,6 +26,8 @@ export class GroupCoordinator {
   readonly #groups = new Map<string, Group>();
   readonly #offsets = new Map<string, Map<string, OffsetCommit>>();
   readonly #waiting = new Map<number, PromiseWithResolvers<JoinAnswer | SyncAnswer>>();
+  /** Times at which groups lost their last member, oldest first. */
+  readonly #emptiedAtMs = new Map<string, number>();
   #ticket = 0;
   /** Members in this process that wait for records. */
   readonly #listeners = new Map<string, Set<() => void>>();
@@ -110,8 +114,12 @@ export class GroupCoordinator {
     if (group.state === "joining") this.#wakeMembers(name);
     this.#timers.get(name)?.();
     this.#timers.delete(name);
+    this.#emptiedAtMs.delete(name);
+    this.#forgetEmptyGroups();
     if (group.isEmpty) {
-      if (!this.#offsets.has(name)) this.#groups.delete(name);
+      // A group that never had a member was only asked for.
+      if (group.generation === 0) this.#groups.delete(name);
+      else this.#emptiedAtMs.set(name, this.#nowMs());
       return;
     }
     const delayMs = Math.max(1, group.nextDeadlineMs() - this.#nowMs());
@@ -121,6 +129,14 @@ export class GroupCoordinator {
       this.#advance(name, group);
     };
     this.#timers.set(name, this.#clock.after(delayMs, onDeadline));
+  }
+
+  #forgetEmptyGroups(): void {
+    for (const [name, atMs] of this.#emptiedAtMs) {
+      if (this.#nowMs() - atMs < emptyGroupMs) return;
+      this.#emptiedAtMs.delete(name);
+      if (!this.#offsets.has(name)) this.#groups.delete(name);
+    }
   }
 
   /** Removes all members, as if they had missed their heartbeats. */
@@ -151,7 +167,7 @@ export class GroupCoordinator {
   /** Checks if a member may commit offsets. */
   checkCommit(name: string, member: MemberRequest): TopicsErrorCode | undefined {
     const group = this.#groups.get(name);
-    if (group !== undefined) return group.checkCommit(member);
+    if (group !== undefined) return group.checkCommit(member, this.#nowMs());
     return member.generation < 0 ? undefined : "unknown-member";
   }
 
@@ -176,6 +192,7 @@ export class GroupCoordinator {
   }
 
   names(): readonly string[] {
+    this.#forgetEmptyGroups();
     return [...new Set([...this.#groups.keys(), ...this.#offsets.keys()])].sort();
   }
 
@@ -231,6 +248,7 @@ export function checkMetadata({ metadata }: CommittedOffset): TopicsErrorCode | 
   return metadata.length > metadataLengthMax ? "metadata-too-large" : undefined;
 }
 
-export function entryOf({ group, topic, partition, offset, metadata }: PendingOffset): JournalEntry {
-  return { key: ["offset", group, topic, partition], value: { offset, metadata } };
+export function entryOf({ group, topic, partition, offset, metadata, leaderEpoch = -1 }: PendingOffset): JournalEntry {
+  const value = leaderEpoch < 0 ? { offset, metadata } : { offset, metadata, leaderEpoch };
+  return { key: ["offset", group, topic, partition], value };
 }

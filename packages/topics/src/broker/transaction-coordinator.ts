@@ -6,9 +6,12 @@ import {
   decide,
   type Decision,
   extend,
+  fence,
   includesPartition,
   isExhausted,
+  isPrevious,
   type PendingOffset,
+  type ProducerIdentity,
   type TopicPartition,
   type TransactionState,
 } from "../core/transaction.ts";
@@ -17,11 +20,6 @@ import { entryOf, type GroupCoordinator } from "./group-coordinator.ts";
 import type { Changes } from "./changes.ts";
 import type { JournalEntry } from "../core/journal-entry.ts";
 import type { Partition } from "./partition.ts";
-
-export interface ProducerIdentity {
-  readonly producerId: number;
-  readonly producerEpoch: number;
-}
 
 /** Producer ids that one entry of the journal reserves. */
 const idBlock = 1000;
@@ -106,16 +104,24 @@ export class TransactionCoordinator {
     }
     return this.#inTurn(name, async () => {
       let old = this.#states.get(name);
-      const error = known === undefined || old === undefined ? undefined : checkProducer(old, known);
+      if (known !== undefined && old !== undefined && isPrevious(old, known) && !isExhausted(old)) {
+        // The abort after a timeout belongs to the earlier epoch.
+        const { wasCommitted, ...fresh } = old;
+        if (wasCommitted !== undefined) await this.#store(name, fresh);
+        return old;
+      }
+      const error =
+        known === undefined || old === undefined || isPrevious(old, known) ? undefined : checkProducer(old, known);
       if (error !== undefined)
         throw new TopicsError("producer-fenced", `fenced by a newer producer with the transactional id ${name}`);
+      const previous = known && { previous: { producerId: known.producerId, producerEpoch: known.producerEpoch } };
       if (old?.phase === "open") {
-        const fencing = { ...old, producerEpoch: old.producerEpoch + 1, phase: "aborting" } as const;
+        const fencing = { ...fence(old), ...previous };
         await this.#store(name, fencing);
         old = await this.#finish(name, fencing);
       }
       const newProducerId = old === undefined || isExhausted(old) ? await this.#drawId() : old.producerId;
-      const state = beginLife(old, { newProducerId, timeoutMs, nowMs: this.#given.clock.nowMs() });
+      const state = { ...beginLife(old, { newProducerId, timeoutMs, nowMs: this.#given.clock.nowMs() }), ...previous };
       await this.#store(name, state);
       return state;
     });
@@ -135,6 +141,9 @@ export class TransactionCoordinator {
 
   end(name: string, producer: ProducerIdentity, isCommit: boolean): Promise<void> {
     return this.#inTurn(name, async () => {
+      const state = this.#states.get(name);
+      // The transaction has timed out. Its producer aborts it, too, and then asks for the new epoch.
+      if (!isCommit && state !== undefined && isPrevious(state, producer)) return;
       const next = this.#decided(name, decide(this.#require(name, producer), isCommit));
       if (next === undefined) return;
       await this.#store(name, next);
@@ -146,6 +155,12 @@ export class TransactionCoordinator {
   #require(name: string, producer: ProducerIdentity): TransactionState {
     const state = this.#states.get(name);
     const code = checkProducer(state, producer);
+    if (state !== undefined && code !== undefined && isPrevious(state, producer)) {
+      throw new TopicsError(
+        "producer-fenced",
+        `the transaction of ${name} was aborted, because it timed out or was replaced`,
+      );
+    }
     if (code !== undefined || state === undefined) {
       const reason =
         code === "producer-fenced" ? "fenced by a newer producer with" : "this producer is not registered for";
@@ -210,8 +225,8 @@ export class TransactionCoordinator {
       void this.#inTurn(name, async () => {
         const state = this.#states.get(name);
         if (state?.phase !== "open" || state.startedAtMs !== startedAtMs) return;
-        // The new epoch fences the producer, which may be alive.
-        const aborting = { ...state, producerEpoch: state.producerEpoch + 1, phase: "aborting" } as const;
+        const { producerId, producerEpoch } = state;
+        const aborting = { ...fence(state), previous: { producerId, producerEpoch } };
         await this.#store(name, aborting);
         await this.#finish(name, aborting);
       }).catch(() => undefined);

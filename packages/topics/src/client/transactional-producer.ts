@@ -1,5 +1,5 @@
 import type { Broker } from "../broker/broker.ts";
-import type { ProducerIdentity } from "../broker/transaction-coordinator.ts";
+import type { ProducerIdentity } from "../core/transaction.ts";
 import { TopicsError } from "../topics-error.ts";
 import { TopicHandle } from "./topic-handle.ts";
 import type { NewRecord, RecordPosition, Topic, TopicRecord, Transaction, TransactionalProducer } from "./topics.ts";

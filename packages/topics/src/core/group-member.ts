@@ -1,3 +1,5 @@
+import { decodeSubscription } from "../protocol/consumer-protocol.ts";
+
 /** A way to assign partitions that a member knows, and what it tells the leader for it. */
 export interface MemberProtocol {
   readonly name: string;
@@ -46,4 +48,23 @@ export function isSameProtocols(some: readonly MemberProtocol[], others: readonl
       metadata.every((byte, at) => byte === other.metadata[at])
     );
   });
+}
+
+/**
+ * True if a restarted member wants the same as before. A consumer's metadata also has its generation and the partitions that it
+ * owned, which a restart resets, so only its topics count.
+ */
+export function wantsSame(
+  before: readonly MemberProtocol[],
+  after: readonly MemberProtocol[],
+  protocolType: string,
+): boolean {
+  if (protocolType !== "consumer") return isSameProtocols(before, after);
+  const describe = (protocols: readonly MemberProtocol[]): string =>
+    JSON.stringify(protocols.map(({ name, metadata }) => [name, decodeSubscription(metadata).toSorted()]));
+  try {
+    return describe(before) === describe(after);
+  } catch {
+    return isSameProtocols(before, after);
+  }
 }

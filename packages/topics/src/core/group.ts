@@ -1,5 +1,5 @@
 import type { TopicsErrorCode } from "../topics-error.ts";
-import { type GroupMember, isSameProtocols, type MemberProtocol, selectProtocol } from "./group-member.ts";
+import { isSameProtocols, selectProtocol, wantsSame, type GroupMember, type MemberProtocol } from "./group-member.ts";
 
 /** Identifies a call that waits for an answer. */
 export type Ticket = number;
@@ -91,6 +91,8 @@ export class Group {
   /** New members that must join again with their id, and the end of their time. */
   readonly #expected = new Map<string, number>();
   #joinDeadlineMs = Number.POSITIVE_INFINITY;
+  /** End of the time for the leader's assignment. Heartbeats do not extend it. */
+  #syncDeadlineMs = Number.POSITIVE_INFINITY;
   #effects: GroupEffect[] = [];
 
   /** Returns the answers since the last call. */
@@ -168,12 +170,12 @@ export class Group {
     this.#rebalance(nowMs);
   }
 
-  /** A static member restarted. It keeps its assignment if it wants the same as before. */
+  /** A static member restarted. It keeps its assignment if it wants the same topics by the same protocols as before. */
   #replace(old: GroupMember, request: JoinRequest, ticket: Ticket, nowMs: number): void {
     this.#endJoin(old, "fenced-member");
     this.#endSync(old, "fenced-member");
     this.members.delete(old.id);
-    const isUnchanged = this.state === "stable" && isSameProtocols(old.protocols, request.protocols);
+    const isUnchanged = this.state === "stable" && wantsSame(old.protocols, request.protocols, this.protocolType);
     if (!isUnchanged) {
       this.#add(request.newMemberId, request, ticket, nowMs);
       return;
@@ -186,6 +188,7 @@ export class Group {
       clientHost,
       sessionTimeoutMs,
       rebalanceTimeoutMs,
+      protocols: request.protocols,
       joinTicket: undefined,
       deadlineMs: nowMs + sessionTimeoutMs,
     };
@@ -211,11 +214,18 @@ export class Group {
   #rebalance(nowMs: number): void {
     if (this.state !== "joining") {
       this.state = "joining";
-      for (const member of this.members.values()) this.#endSync(member, "rebalance-in-progress");
-      const longestMs = Math.max(0, ...[...this.members.values()].map(({ rebalanceTimeoutMs }) => rebalanceTimeoutMs));
-      this.#joinDeadlineMs = nowMs + longestMs;
+      for (const member of this.members.values()) {
+        if (member.syncTicket !== undefined) member.deadlineMs = nowMs + member.sessionTimeoutMs;
+        this.#endSync(member, "rebalance-in-progress");
+      }
+      this.#syncDeadlineMs = Number.POSITIVE_INFINITY;
+      this.#joinDeadlineMs = nowMs + this.#rebalanceTimeoutMs;
     }
     this.#completeJoin(nowMs);
+  }
+
+  get #rebalanceTimeoutMs(): number {
+    return Math.max(0, ...[...this.members.values()].map(({ rebalanceTimeoutMs }) => rebalanceTimeoutMs));
   }
 
   #completeJoin(nowMs: number): void {
@@ -230,6 +240,7 @@ export class Group {
       return;
     }
     this.state = "syncing";
+    this.#syncDeadlineMs = nowMs + this.#rebalanceTimeoutMs;
     this.protocol = selectProtocol(members);
     if (!this.members.has(this.leaderId)) this.leaderId = (members[0] as GroupMember).id;
     for (const member of members) {
@@ -283,9 +294,12 @@ export class Group {
       if (assigned !== undefined) assigned.assignment = assignment;
     }
     this.state = "stable";
+    this.#syncDeadlineMs = Number.POSITIVE_INFINITY;
     for (const one of this.members.values()) {
-      if (one.syncTicket !== undefined) this.#answerSync(one.syncTicket, undefined, one.assignment);
+      if (one.syncTicket === undefined) continue;
+      this.#answerSync(one.syncTicket, undefined, one.assignment);
       one.syncTicket = undefined;
+      one.deadlineMs = nowMs + one.sessionTimeoutMs;
     }
   }
 
@@ -305,11 +319,13 @@ export class Group {
     return error ?? (generation === this.generation ? undefined : "illegal-generation");
   }
 
-  /** Checks a commit of offsets. Programs without membership may commit while the group has no members. */
-  checkCommit(request: MemberRequest): TopicsErrorCode | undefined {
+  /** Checks a commit of offsets, which also renews the session. Programs without membership may commit while the group has no members. */
+  checkCommit(request: MemberRequest, nowMs: number): TopicsErrorCode | undefined {
     if (request.generation < 0 && this.members.size === 0) return undefined;
     // The member can still commit while the others join, but not after it has joined itself.
-    return this.check(request) ?? (this.state === "syncing" ? "rebalance-in-progress" : undefined);
+    const error = this.check(request) ?? (this.state === "syncing" ? "rebalance-in-progress" : undefined);
+    if (error === undefined) this.heartbeat(request, nowMs);
+    return error;
   }
 
   heartbeat(request: MemberRequest, nowMs: number): TopicsErrorCode | undefined {
@@ -342,11 +358,8 @@ export class Group {
   /** Removes members whose time is over. */
   tick(nowMs: number): void {
     for (const [id, deadlineMs] of this.#expected) if (deadlineMs <= nowMs) this.#expected.delete(id);
-    const isJoinOver = this.#joinDeadlineMs <= nowMs;
-    const lost = [...this.members.values()].filter(
-      // A member that waits for the others cannot send heartbeats.
-      ({ joinTicket, deadlineMs }) => joinTicket === undefined && (isJoinOver || deadlineMs <= nowMs),
-    );
+    const isOver = Math.min(this.#joinDeadlineMs, this.#syncDeadlineMs) <= nowMs;
+    const lost = this.#membersThatCanSend().filter(({ deadlineMs }) => isOver || deadlineMs <= nowMs);
     if (lost.length === 0) return;
     for (const { id } of lost) this.#remove(id);
     this.#rebalance(nowMs);
@@ -354,8 +367,15 @@ export class Group {
 
   /** Returns the time of the next `tick` that may change something. */
   nextDeadlineMs(): number {
-    const waiting = [...this.members.values()].filter(({ joinTicket }) => joinTicket === undefined);
-    return Math.min(this.#joinDeadlineMs, ...this.#expected.values(), ...waiting.map(({ deadlineMs }) => deadlineMs));
+    const sessionEnds = this.#membersThatCanSend().map(({ deadlineMs }) => deadlineMs);
+    return Math.min(this.#joinDeadlineMs, this.#syncDeadlineMs, ...this.#expected.values(), ...sessionEnds);
+  }
+
+  /** A member that waits for the others, or for its assignment, cannot send heartbeats. */
+  #membersThatCanSend(): readonly GroupMember[] {
+    return [...this.members.values()].filter(
+      ({ joinTicket, syncTicket }) => joinTicket === undefined && syncTicket === undefined,
+    );
   }
 
   /** True if nothing is lost when the group is forgotten, except its offsets. */

@@ -9,11 +9,18 @@ export interface CommittedOffset {
   readonly offset: number;
   /** Text of the client. */
   readonly metadata: string;
+  /** Leader epoch of the last record that the client has read. Absent or -1: unknown. */
+  readonly leaderEpoch?: number;
 }
 
 /** Offset of a group that becomes valid with the transaction. */
 export interface PendingOffset extends TopicPartition, CommittedOffset {
   readonly group: string;
+}
+
+export interface ProducerIdentity {
+  readonly producerId: number;
+  readonly producerEpoch: number;
 }
 
 /** A transactional producer, as JSON. Its producer id is the same in all of its lives, its epoch grows. */
@@ -27,6 +34,13 @@ export interface TransactionState {
   readonly offsets: readonly PendingOffset[];
   /** Start of the open transaction, or else the end of the last one. */
   readonly startedAtMs: number;
+  /** True if the last transaction of this epoch was committed, false if it was aborted. Absent: there was none. */
+  readonly wasCommitted?: boolean;
+  /**
+   * The identity before the last new epoch, if no other producer caused that: the producer asked for it, or its transaction
+   * timed out. The producer may still have that identity, and may ask for the present one.
+   */
+  readonly previous?: ProducerIdentity;
 }
 
 export type Decision =
@@ -63,10 +77,21 @@ export function beginLife(
 /** Checks that a request comes from the latest life of the producer. */
 export function checkProducer(
   state: TransactionState | undefined,
-  { producerId, producerEpoch }: { readonly producerId: number; readonly producerEpoch: number },
+  { producerId, producerEpoch }: ProducerIdentity,
 ): TopicsErrorCode | undefined {
   if (state === undefined || state.producerId !== producerId) return "unknown-producer";
   return state.producerEpoch === producerEpoch ? undefined : "producer-fenced";
+}
+
+/** True if a request comes from the producer before its last new epoch. */
+export function isPrevious({ previous }: TransactionState, { producerId, producerEpoch }: ProducerIdentity): boolean {
+  return previous?.producerId === producerId && previous.producerEpoch === producerEpoch;
+}
+
+/** State in which an open transaction is aborted without its producer. The new epoch fences the producer's writes. */
+export function fence(state: TransactionState): TransactionState {
+  const { previous: _, ...rest } = state;
+  return { ...rest, producerEpoch: state.producerEpoch + 1, phase: "aborting" };
 }
 
 function isSame(one: TopicPartition, other: TopicPartition): boolean {
@@ -108,12 +133,20 @@ export function extend(
 export function decide(state: TransactionState, isCommit: boolean): Decision {
   const phase = isCommit ? "committing" : "aborting";
   if (state.phase === "open") return { kind: "next", state: { ...state, phase } };
-  // A transaction without any records or offsets was never opened here.
-  if (state.phase === "empty" || state.phase === phase) return { kind: "done" };
+  // A repeated request, or a transaction without any records or offsets, which was never opened here.
+  const isRepeated = state.phase === "empty" ? state.wasCommitted !== !isCommit : state.phase === phase;
+  if (isRepeated) return { kind: "done" };
   return { kind: "refused", code: "invalid-transaction-state" };
 }
 
 /** State after all partitions have their marker. */
 export function complete(state: TransactionState, nowMs: number): TransactionState {
-  return { ...state, phase: "empty", partitions: [], offsets: [], startedAtMs: nowMs };
+  return {
+    ...state,
+    phase: "empty",
+    partitions: [],
+    offsets: [],
+    startedAtMs: nowMs,
+    wasCommitted: state.phase === "committing",
+  };
 }

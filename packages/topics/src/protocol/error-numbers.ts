@@ -55,6 +55,7 @@ export const errorNumbers = {
   leaderNotAvailable: 5,
   coordinatorNotAvailable: 15,
   notCoordinator: 16,
+  invalidRequiredAcks: 21,
   unsupportedVersion: 35,
   notController: 41,
   invalidRequest: 42,

@@ -65,9 +65,9 @@ export const offsetCommit: Handler<"offsetCommit"> = async (request, { broker })
   const commits: OffsetCommit[] = [];
   const topics = request.topics.map(({ topic, partitions }) => ({
     topic,
-    partitions: partitions.map(({ partition, offset, metadata }) => {
+    partitions: partitions.map(({ partition, offset, metadata, leaderEpoch }) => {
       const isKnown = broker.findPartition({ topic, partition }) !== undefined;
-      const commit = { topic, partition, offset, metadata };
+      const commit = { topic, partition, offset, metadata, leaderEpoch };
       const code = refused ?? (isKnown ? checkMetadata(commit) : "unknown-topic");
       if (code === undefined) commits.push(commit);
       return { partition, error: errorNumberOf(code) };
@@ -103,7 +103,9 @@ export const offsetFetch: Handler<"offsetFetch"> = ({ group, topics, isStable },
         return { ...nothing, error: errorNumberOf("unstable-offsets") };
       }
       const found = broker.groups.offsetOf(group, { topic, partition });
-      return found === undefined ? nothing : { ...nothing, offset: found.offset, metadata: found.metadata };
+      return found === undefined
+        ? nothing
+        : { ...nothing, offset: found.offset, metadata: found.metadata, leaderEpoch: found.leaderEpoch ?? -1 };
     }),
   })),
 });

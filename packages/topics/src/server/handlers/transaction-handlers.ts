@@ -54,7 +54,7 @@ export const endTransaction: Handler<"endTransaction"> = async (request, { broke
 export const commitInTransaction: Handler<"commitInTransaction"> = async (request, { broker }) => {
   const { group, transactionalId } = request;
   const offsets = request.topics.flatMap(({ topic, partitions }) =>
-    partitions.map(({ partition, offset, metadata }) => ({ group, topic, partition, offset, metadata })),
+    partitions.map((row) => ({ ...row, group, topic })),
   );
   // Older clients do not name their member. The transactional id fences them.
   const isMember = request.generation >= 0 || request.memberId !== "";
