@@ -18,5 +18,6 @@ export {
   type Transaction,
   type TransactionalProducer,
 } from "./client/topics.ts";
-export { type TopicSettingName, type TopicSettings } from "./core/topic-settings.ts";
+export { type TopicSettingName } from "./core/setting-rows.ts";
+export { type TopicSettings } from "./core/topic-settings.ts";
 export { TopicsError, type TopicsErrorCode } from "./topics-error.ts";

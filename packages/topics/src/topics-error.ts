@@ -17,6 +17,7 @@
  * - `malformed-record`: a key or a value is not what the codec of the topic expects.
  * - `corrupt-batch`: the checksum or the structure of a batch is wrong. Nothing was appended.
  * - `invalid-record`: the topic does not accept the record, such as one without a key if the topic is compacted.
+ * - `invalid-timestamp`: a timestamp is further from the server's time than the topic allows.
  * - `record-too-large`: the batch has more bytes than `max.message.bytes` of the topic, or than 256 MiB when it is
  *   decompressed.
  * - `unsupported-format`: the batch has the format of Kafka before 0.11.
@@ -68,6 +69,7 @@ export type TopicsErrorCode =
   | "malformed-record"
   | "corrupt-batch"
   | "invalid-record"
+  | "invalid-timestamp"
   | "record-too-large"
   | "unsupported-format"
   | "unsupported-compression"
@@ -118,13 +120,13 @@ export class TopicsError extends Error {
   }
 }
 
-/** Returns an error whose message begins with a place. By default it keeps the code. */
-export function errorAt(
-  place: string,
-  error: TopicsError,
-  { code = error.code, remedy }: { readonly code?: TopicsErrorCode; readonly remedy?: string } = {},
-): TopicsError {
-  const reason = error.message.slice(`[${error.code}] `.length);
-  const message = `${place}: ${reason}${remedy === undefined ? "" : `; ${remedy}`}`;
-  return new TopicsError(code, message, { cause: error.cause ?? error });
+/** Returns the message of an error without its code. */
+export function reasonOf({ code, message }: TopicsError): string {
+  return message.slice(`[${code}] `.length);
+}
+
+/** Returns an error with the same code, whose message begins with a place. */
+export function errorAt(place: string, error: TopicsError, remedy?: string): TopicsError {
+  const message = `${place}: ${reasonOf(error)}${remedy === undefined ? "" : `; ${remedy}`}`;
+  return new TopicsError(error.code, message, { cause: error.cause ?? error });
 }

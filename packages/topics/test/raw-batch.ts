@@ -27,7 +27,9 @@ export function rawBatch(records: Uint8Array, recordCount: number, fields: Parti
   );
 }
 
+export const kafkaClient = { transactionalId: null, isLocal: false };
+
 /** Appends a batch to partition 0, as a produce request does. Returns its offset. */
 export async function produce(topics: Topics, topic: string, batch: Uint8Array): Promise<number> {
-  return (await brokerOf(topics).append({ topic, partition: 0 }, batch.slice(), null)).baseOffset;
+  return (await brokerOf(topics).append({ topic, partition: 0 }, batch.slice(), kafkaClient)).baseOffset;
 }

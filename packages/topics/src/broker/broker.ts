@@ -1,7 +1,9 @@
 import type { Clock } from "@tutti/consensus";
-import { type GivenSettings, parseSettings } from "../core/topic-settings.ts";
+import { readHeader } from "../core/record-batch.ts";
+import { acceptBatch, type BatchOrigin } from "./accept-batch.ts";
+import { changeSettings, parseSettings, type GivenSettings } from "../core/topic-settings.ts";
 import type { TopicPartition } from "../core/transaction.ts";
-import { TopicsError } from "../topics-error.ts";
+import { errorAt, TopicsError } from "../topics-error.ts";
 import type { Changes } from "./changes.ts";
 import { GroupCoordinator } from "./group-coordinator.ts";
 import type { JournalEntry } from "../core/journal-entry.ts";
@@ -149,7 +151,7 @@ export class Broker {
     return this.#change(name, async () => {
       const topic = this.#topic(name);
       const { partitions: partitionCount = topic.partitions.length, changes = {} } = change;
-      const settings = parseSettings({ ...topic.settings, ...changes });
+      const settings = changeSettings(topic.settings, changes);
       checkPartitionCount(partitionCount);
       if (partitionCount < topic.partitions.length) {
         const message = `cannot reduce the number of partitions of topic ${name}, which has ${topic.partitions.length}`;
@@ -167,14 +169,18 @@ export class Broker {
     });
   }
 
-  /**
-   * Appends a batch as a client sent it. Resolves when it is stored. `transactionalId` matters for transactional batches.
-   */
-  append(place: TopicPartition, batch: Uint8Array, transactionalId: string | null): Promise<Appended> {
+  /** Appends a batch as a client sent it. Resolves when it is stored. */
+  append(place: TopicPartition, sent: Uint8Array, { transactionalId, isLocal }: BatchOrigin): Promise<Appended> {
     try {
       const partition = this.partition(place);
       const nowMs = this.#clock.nowMs();
-      const header = partition.check(batch, nowMs);
+      let batch: Uint8Array;
+      try {
+        batch = acceptBatch(sent, partition.settings, { nowMs, isLocal });
+      } catch (thrown) {
+        throw errorAt(partition.name, TopicsError.from(thrown, "invalid-record"));
+      }
+      const header = readHeader(batch);
       if (header.isTransactional && !partition.log.state.isOpen(header.producerId)) {
         this.transactions.verify(transactionalId, header, place);
       }

@@ -18,5 +18,7 @@ export async function cleanPartition(partition: Partition, nowMs: number): Promi
     const count = expiredSegments(segments, { ...settings, totalBytes: log.byteCount, nowMs });
     if (count > 0) await log.deleteSegments(count);
   }
-  if (settings.isCompacted) await compactPartition(partition, nowMs);
+  if (!settings.isCompacted) return;
+  await log.rollOverdue(nowMs - settings.compactionLagMsMax);
+  await compactPartition(partition, nowMs);
 }

@@ -24,7 +24,12 @@ export async function openJournal({ store, isSynced, warn, clock }: Omit<OpenOpt
   const { clusterId } = await openIdentity(directory, clock.drawName().toString(36));
   const log = await PartitionLog.open(directory, {
     isSynced,
-    limits: () => ({ segmentBytes: journalSegmentBytes, segmentMs: Number.POSITIVE_INFINITY }),
+    limits: () => ({
+      segmentBytes: journalSegmentBytes,
+      segmentMs: Infinity,
+      flushRecordCount: Infinity,
+      flushMs: Infinity,
+    }),
     warn,
     name: "the journal",
   });

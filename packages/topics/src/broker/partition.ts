@@ -1,24 +1,9 @@
 import { logSettingsOf, type LogSettings } from "../core/topic-settings.ts";
 import type { AbortedTransaction } from "../core/partition-state.ts";
-import {
-  batchBytesAt,
-  batchHeaderBytes,
-  type BatchHeader,
-  buildMarker,
-  currentFormat,
-  formatOf,
-  hasLogAppendTime,
-  isIntact,
-  type Marker,
-  readHeader,
-  stampLogAppendTime,
-  stampOffset,
-  stampTimestampMax,
-} from "../core/record-batch.ts";
-import type { RecordsSummary } from "../core/records.ts";
+import { buildMarker, type Marker, readHeader, stampLogAppendTime, stampOffset } from "../core/record-batch.ts";
 import type { PartitionLog } from "../log/partition-log.ts";
-import { errorAt, TopicsError } from "../topics-error.ts";
-import { checkBatchRecords, readStoredHeader, timestampMsMaxOf } from "../log/read-records.ts";
+import { TopicsError } from "../topics-error.ts";
+import { readStoredHeader } from "../log/read-records.ts";
 import type { Topic } from "./topic.ts";
 
 /** `committed`: no records of open and aborted transactions. */
@@ -39,7 +24,7 @@ export interface Fetched {
   readonly aborted: readonly AbortedTransaction[];
 }
 
-/** A partition as clients see it: checks what is appended, and wakes readers that wait. */
+/** A partition as clients see it: gives batches their offsets, and wakes readers that wait. */
 export class Partition {
   readonly topic: string;
   readonly topicId: number;
@@ -83,51 +68,6 @@ export class Partition {
 
   get name(): string {
     return `${this.topic}-${this.index}`;
-  }
-
-  /** Checks the content of a batch. Throws if the topic does not accept it. Corrects its greatest timestamp, as Kafka does. */
-  check(batch: Uint8Array, nowMs: number): BatchHeader {
-    const refuse = (code: "corrupt-batch" | "invalid-record", message: string): never => {
-      throw new TopicsError(code, `${this.name}: ${message}`);
-    };
-    const size = batchBytesAt(batch, 0);
-    if (size === undefined || batch.length < batchHeaderBytes)
-      return refuse("corrupt-batch", "the record batch has no header");
-    if (formatOf(batch) !== currentFormat) {
-      throw new TopicsError(
-        "unsupported-format",
-        `${this.name}: unsupported message format; record batches must have format 2 (Kafka 0.11 or newer)`,
-      );
-    }
-    if (size !== batch.length)
-      return refuse("invalid-record", "a produce request must have exactly one record batch for each partition");
-    if (size > this.settings.messageBytesMax) {
-      const limit = `max.message.bytes=${this.settings.messageBytesMax}`;
-      throw new TopicsError("record-too-large", `${this.name}: record batch of ${size} bytes exceeds ${limit}`);
-    }
-    if (!isIntact(batch)) return refuse("corrupt-batch", "record batch checksum mismatch");
-    const header = readHeader(batch);
-    if (header.isControl) return refuse("invalid-record", "clients must not write control batches");
-    if (header.recordCount < 1 || header.lastOffset - header.baseOffset + 1 !== header.recordCount) {
-      return refuse("invalid-record", "the record count does not match the batch header");
-    }
-    const records = this.#checkRecords(batch, header);
-    if (this.settings.isCompacted && records.hasNullKey) {
-      return refuse("invalid-record", "a record for a compacted topic must have a key");
-    }
-    const timestampMsMax = timestampMsMaxOf(header, records, nowMs);
-    if (timestampMsMax !== header.timestampMsMax && !hasLogAppendTime(batch)) stampTimestampMax(batch, timestampMsMax);
-    return header;
-  }
-
-  #checkRecords(batch: Uint8Array, header: BatchHeader): RecordsSummary {
-    try {
-      return checkBatchRecords(batch, header);
-    } catch (thrown) {
-      const error = TopicsError.from(thrown, "corrupt-batch");
-      // The checksum is right, so a retry cannot help. Clients would retry after `corrupt-batch`.
-      throw errorAt(this.name, error, { code: error.code === "corrupt-batch" ? "invalid-record" : error.code });
-    }
   }
 
   /** Ends a transaction here. Writes nothing if it has no records in this partition. */

@@ -1,5 +1,5 @@
 import { TopicsError } from "../topics-error.ts";
-import { logSettingsOf, type LogSettings } from "../core/topic-settings.ts";
+import { describeIgnored, logSettingsOf, type LogSettings } from "../core/topic-settings.ts";
 import type { TopicPartition } from "../core/transaction.ts";
 import { PartitionLog } from "../log/partition-log.ts";
 import type { LogStore } from "../ports/log-files.ts";
@@ -55,6 +55,9 @@ export class TopicTable {
     if (stored === null) return;
     const { id, partitionCount, settings } = stored;
     const changed: Topic = topic ?? { name, id, settings, partitions: [] };
+    const reported = describeIgnored(topic?.settings ?? {});
+    for (const line of describeIgnored(settings))
+      if (!reported.includes(line)) this.#options.warn(`topic ${name}: ${line}`);
     changed.settings = settings;
     for (const partition of changed.partitions) partition.settings = logSettingsOf(settings);
     await this.#openPartitions(changed, partitionCount);

@@ -49,7 +49,7 @@ export function visibleRecords({ bytes, aborted }: Fetched, offset: number, part
         }
       } catch (thrown) {
         const place = `${partitionName}, batch at offset ${header.baseOffset}`;
-        throw errorAt(place, TopicsError.from(thrown, "corrupt-batch"), { remedy: repairRemedy });
+        throw errorAt(place, TopicsError.from(thrown, "corrupt-batch"), repairRemedy);
       }
     }
   }

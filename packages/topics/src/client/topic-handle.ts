@@ -1,8 +1,7 @@
 import type { Broker } from "../broker/broker.ts";
 import { findOffset } from "../broker/find-offset.ts";
 import { type VisibleRecord, visibleRecords } from "../broker/visible-records.ts";
-import type { LogSettings } from "../core/topic-settings.ts";
-import { logSettingsOf } from "../core/topic-settings.ts";
+import type { Partition } from "../broker/partition.ts";
 import type { Topic as StoredTopic } from "../broker/topic.ts";
 import { errorAt, TopicsError } from "../topics-error.ts";
 import { buildBatches } from "./build-batches.ts";
@@ -77,13 +76,13 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     producer: TransactionIdentity | undefined,
     announce: (partitions: readonly number[]) => Promise<void> = async () => undefined,
   ): Promise<readonly RecordPosition[]> {
-    const { partitions, settings } = this.#topic;
+    const { partitions } = this.#topic;
     this.#spare += 1;
     const batches = buildBatches(records, {
       topic: this.name,
       partitionCount: partitions.length,
       spare: this.#spare,
-      bytesMax: (logSettingsOf(settings) satisfies LogSettings).messageBytesMax,
+      bytesMax: (partitions[0] as Partition).settings.messageBytesMax,
       key: this.#key,
       value: this.#value,
       nowMs: this.#broker.nowMs,
@@ -94,7 +93,10 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     const outcomes = await Promise.allSettled(
       batches.map(async ({ partition, bytes, indexes }) => {
         const place = { topic: this.name, partition };
-        const { baseOffset } = await this.#broker.append(place, bytes, producer?.transactionalId ?? null);
+        const { baseOffset } = await this.#broker.append(place, bytes, {
+          transactionalId: producer?.transactionalId ?? null,
+          isLocal: true,
+        });
         for (const [delta, index] of indexes.entries()) {
           positions[index] = { partition, offset: BigInt(baseOffset + delta) };
         }

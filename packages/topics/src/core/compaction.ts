@@ -4,32 +4,36 @@ import type { LogSettings } from "./topic-settings.ts";
 export interface CompactableSegment {
   readonly byteCount: number;
   readonly timestampMsMax: number;
+  /** undefined: it is empty. */
+  readonly firstTimestampMs: number | undefined;
   /** undefined: not compacted yet. */
   readonly cleanedAtMs: number | undefined;
 }
 
 /**
  * Returns how many of the oldest segments to compact; 0: it is not worth it. Like Kafka: when the part that is not
- * compacted is large enough, or when deletions have been visible for long enough to be forgotten.
+ * compacted is large or old enough, or when deletions have been visible for long enough to be forgotten.
  */
 export function segmentsToCompact(
   segments: readonly CompactableSegment[],
-  settings: Pick<LogSettings, "compactionLagMs" | "deleteRetentionMs" | "dirtyRatioMin">,
+  settings: Pick<LogSettings, "compactionLagMs" | "compactionLagMsMax" | "deleteRetentionMs" | "dirtyRatioMin">,
   nowMs: number,
 ): number {
-  const { compactionLagMs, deleteRetentionMs, dirtyRatioMin } = settings;
+  const { compactionLagMs, compactionLagMsMax, deleteRetentionMs, dirtyRatioMin } = settings;
   const young = segments.findIndex(
     ({ timestampMsMax }) => compactionLagMs > 0 && timestampMsMax > nowMs - compactionLagMs,
   );
   const old = young < 0 ? segments : segments.slice(0, young);
   const sizeOf = (some: readonly CompactableSegment[]): number =>
     some.reduce((sum, { byteCount }) => sum + byteCount, 0);
-  const dirtyBytes = sizeOf(old.filter(({ cleanedAtMs }) => cleanedAtMs === undefined));
+  const dirty = old.filter(({ cleanedAtMs }) => cleanedAtMs === undefined);
+  const dirtyBytes = sizeOf(dirty);
+  const isOverdue = dirty.some(({ firstTimestampMs = nowMs }) => firstTimestampMs < nowMs - compactionLagMsMax);
   const isDirty = dirtyBytes > 0 && dirtyBytes / sizeOf(old) >= dirtyRatioMin;
   const hasExpired = old.some(
     ({ cleanedAtMs }) => cleanedAtMs !== undefined && cleanedAtMs + deleteRetentionMs <= nowMs,
   );
-  return isDirty || hasExpired ? old.length : 0;
+  return isDirty || isOverdue || hasExpired ? old.length : 0;
 }
 
 /** Divides neighbours into groups that fit into one segment each. */

@@ -159,6 +159,7 @@ export function* decodeRecords(bytes: Uint8Array, count: number): Generator<Batc
 
 /** Facts about all records of a batch. */
 export interface RecordsSummary {
+  readonly timestampDeltaMin: number;
   readonly timestampDeltaMax: number;
   readonly hasNullKey: boolean;
 }
@@ -169,6 +170,7 @@ export interface RecordsSummary {
  */
 export function checkRecords(bytes: Uint8Array, count: number, offsetDeltaMax: number): RecordsSummary {
   const reader = new RecordReader(bytes);
+  let timestampDeltaMin = Number.POSITIVE_INFINITY;
   let timestampDeltaMax = Number.NEGATIVE_INFINITY;
   let hasNullKey = false;
   let lastDelta = -1;
@@ -177,7 +179,9 @@ export function checkRecords(bytes: Uint8Array, count: number, offsetDeltaMax: n
     const size = reader.varint();
     const end = reader.at + size;
     reader.at += 1;
-    timestampDeltaMax = Math.max(timestampDeltaMax, reader.varint());
+    const timestampDelta = reader.varint();
+    timestampDeltaMin = Math.min(timestampDeltaMin, timestampDelta);
+    timestampDeltaMax = Math.max(timestampDeltaMax, timestampDelta);
     const offsetDelta = reader.varint();
     if (!reader.skipBytes()) hasNullKey = true;
     reader.skipBytes();
@@ -194,7 +198,7 @@ export function checkRecords(bytes: Uint8Array, count: number, offsetDeltaMax: n
     lastDelta = offsetDelta;
   }
   if (reader.at !== bytes.length) throw invalid(`the header announces ${count} records, but more data follows them`);
-  return { timestampDeltaMax, hasNullKey };
+  return { timestampDeltaMin, timestampDeltaMax, hasNullKey };
 }
 
 function invalid(message: string): TopicsError {

@@ -1,63 +1,12 @@
 import { TopicsError } from "../topics-error.ts";
-
-/** A setting of topics: Kafka's name, kind of value, and default. */
-interface SettingRow {
-  readonly kind: "int" | "long" | "double" | "boolean" | "policy" | "timestamp";
-  readonly standard: string;
-  /** Smallest value of a number. */
-  readonly min?: number;
-}
-
-const day = 24 * 3600 * 1000;
-
-/** Settings with an effect. */
-export type TopicSettingName =
-  | "cleanup.policy"
-  | "delete.retention.ms"
-  | "max.message.bytes"
-  | "message.timestamp.type"
-  | "min.cleanable.dirty.ratio"
-  | "min.compaction.lag.ms"
-  | "retention.bytes"
-  | "retention.ms"
-  | "segment.bytes"
-  | "segment.ms";
-
-/** Settings that have an effect, with the defaults of Kafka. */
-const rows: Readonly<Record<TopicSettingName, SettingRow>> = {
-  "cleanup.policy": { kind: "policy", standard: "delete" },
-  "delete.retention.ms": { kind: "long", standard: String(day), min: 0 },
-  "max.message.bytes": { kind: "int", standard: "1048588", min: 0 },
-  "message.timestamp.type": { kind: "timestamp", standard: "CreateTime" },
-  "min.cleanable.dirty.ratio": { kind: "double", standard: "0.5", min: 0 },
-  "min.compaction.lag.ms": { kind: "long", standard: "0", min: 0 },
-  "retention.bytes": { kind: "long", standard: "-1", min: -1 },
-  "retention.ms": { kind: "long", standard: String(7 * day), min: -1 },
-  "segment.bytes": { kind: "int", standard: String(2 ** 30), min: 1024 },
-  "segment.ms": { kind: "long", standard: String(7 * day), min: 1 },
-};
-
-/** Settings of Kafka that make no difference here, where batches stay as they arrive. They are accepted and returned. */
-const withoutEffect: ReadonlySet<string> = new Set([
-  "compression.type",
-  "file.delete.delay.ms",
-  "flush.messages",
-  "flush.ms",
-  "follower.replication.throttled.replicas",
-  "index.interval.bytes",
-  "leader.replication.throttled.replicas",
-  "max.compaction.lag.ms",
-  "message.downconversion.enable",
-  "message.format.version",
-  "message.timestamp.after.max.ms",
-  "message.timestamp.before.max.ms",
-  "message.timestamp.difference.max.ms",
-  "min.insync.replicas",
-  "preallocate",
-  "segment.index.bytes",
-  "segment.jitter.ms",
-  "unclean.leader.election.enable",
-]);
+import {
+  effectiveRows,
+  formerRows,
+  ineffectiveRows,
+  longMax,
+  type SettingRow,
+  type TopicSettingName,
+} from "./setting-rows.ts";
 
 /** Settings of a topic by Kafka's names, such as `{ "cleanup.policy": "compact" }`. Values may be numbers. */
 export type TopicSettings = { readonly [Name in TopicSettingName]?: string | number | boolean } & {
@@ -79,6 +28,15 @@ export interface LogSettings {
   readonly hasLogAppendTime: boolean;
   readonly dirtyRatioMin: number;
   readonly compactionLagMs: number;
+  readonly compactionLagMsMax: number;
+  /** undefined: batches keep the compression of their producer. */
+  readonly compression: "none" | "gzip" | "zstd" | undefined;
+  /** A sync is due after so many records, or this long after a record. */
+  readonly flushRecordCount: number;
+  readonly flushMs: number;
+  /** Limits for the distance of a record's timestamp from the server's time. undefined: the topic does not set it. */
+  readonly futureMsMax: number | undefined;
+  readonly pastMsMax: number;
   /** -1: no limit. */
   readonly retentionBytes: number;
   /** -1: no limit. */
@@ -87,21 +45,31 @@ export interface LogSettings {
   readonly segmentMs: number;
 }
 
-const policies: ReadonlySet<string> = new Set(["delete", "compact", "compact,delete", "delete,compact"]);
+const rows: ReadonlyMap<string, SettingRow> = new Map(
+  Object.entries({ ...effectiveRows, ...ineffectiveRows, ...formerRows }),
+);
 
-function refuse(name: string, value: string, expected: string): never {
-  throw new TopicsError("invalid-settings", `${name} must be ${expected}, got ${JSON.stringify(value)}`);
+/** Describes the valid values of a setting. undefined: `value` is one of them. */
+function expectationOf(
+  { kind, min = -Infinity, max = Infinity, choices }: SettingRow,
+  value: string,
+): string | undefined {
+  if (kind === "boolean") return /^(true|false)$/i.test(value) ? undefined : "true or false";
+  if (kind === "string")
+    return choices === undefined || choices.includes(value) ? undefined : `one of ${choices.join(", ")}`;
+  if (kind === "list") {
+    const isValid = choices === undefined || value.split(",").every((element) => choices.includes(element));
+    return isValid ? undefined : `a list of ${choices.join(" and ")}`;
+  }
+  const number = value === "" ? Number.NaN : Number(value);
+  if (Number.isNaN(number)) return "a number";
+  if (number < min) return `at least ${min}`;
+  return number > max ? `at most ${max}` : undefined;
 }
 
-function checkValue(name: string, { kind, min }: SettingRow, value: string): void {
-  if (kind === "policy" && !policies.has(value)) refuse(name, value, "delete, compact or compact,delete");
-  if (kind === "timestamp" && value !== "CreateTime" && value !== "LogAppendTime") {
-    refuse(name, value, "CreateTime or LogAppendTime");
-  }
-  if (kind !== "int" && kind !== "long" && kind !== "double") return;
-  const number = value.trim() === "" ? Number.NaN : Number(value);
-  if (Number.isNaN(number) || (kind !== "double" && !Number.isInteger(number))) refuse(name, value, "a number");
-  if (min !== undefined && number < min) refuse(name, value, `at least ${min}`);
+/** Converts a value to Kafka's form. `String` would write a large number with an exponent. */
+function textOf(value: string | number | boolean): string {
+  return typeof value === "number" && value >= Number(longMax) ? longMax : String(value).replaceAll(" ", "");
 }
 
 /** Checks settings by name and value. Throws `invalid-settings` for the first wrong one. */
@@ -109,42 +77,87 @@ export function parseSettings(given: GivenSettings): StoredSettings {
   const stored: Record<string, string> = {};
   for (const [name, value] of Object.entries(given)) {
     if (value === undefined || value === null) continue;
-    const text = String(value).replaceAll(" ", "");
-    const row: SettingRow | undefined = Object.hasOwn(rows, name) ? rows[name as TopicSettingName] : undefined;
-    if (row === undefined && !withoutEffect.has(name)) {
-      throw new TopicsError("invalid-settings", `unknown topic setting ${name}`);
+    const text = textOf(value);
+    const row = rows.get(name);
+    if (row === undefined) throw new TopicsError("invalid-settings", `unknown topic setting ${name}`);
+    const needsDigits = (row.kind === "int" || row.kind === "long") && !/^[+-]?\d+$/.test(text);
+    const expected = expectationOf(row, text) ?? (needsDigits ? "an integer in digits" : undefined);
+    if (expected !== undefined) {
+      throw new TopicsError("invalid-settings", `${name} must be ${expected}, got ${JSON.stringify(text)}`);
     }
-    if (row !== undefined) checkValue(name, row, text);
     stored[name] = text;
   }
   return stored;
 }
 
-/** Returns all settings with their values, and if they are defaults. */
-export function listSettings(stored: StoredSettings): readonly {
+/** Applies changes to stored settings. Checks only the changes, because older releases stored some values unchecked. */
+export function changeSettings(stored: StoredSettings, changes: GivenSettings): StoredSettings {
+  const kept = Object.entries(stored).filter(([name]) => !Object.hasOwn(changes, name));
+  return { ...Object.fromEntries(kept), ...parseSettings(changes) };
+}
+
+/** A setting of a topic with its value. */
+export interface ListedSetting {
   readonly name: string;
   readonly value: string;
   readonly isDefault: boolean;
-}[] {
-  const names = new Set([...Object.keys(rows), ...Object.keys(stored)]);
-  return [...names].sort().map((name) => {
-    const value = stored[name] ?? (rows as Readonly<Record<string, SettingRow>>)[name]?.standard ?? "";
-    return { name, value, isDefault: stored[name] === undefined };
+  readonly kind: SettingRow["kind"];
+}
+
+/** Returns all settings of a topic. */
+export function listSettings(stored: StoredSettings): readonly ListedSetting[] {
+  return [...rows]
+    .filter(([name]) => !Object.hasOwn(formerRows, name) || stored[name] !== undefined)
+    .map(([name, { kind, standard }]) => ({
+      name,
+      kind,
+      value: stored[name] ?? standard,
+      isDefault: stored[name] === undefined,
+    }))
+    .toSorted((left, right) => (left.name < right.name ? -1 : 1));
+}
+
+/** Describes each stored setting that has no effect, unless it has its default. */
+export function describeIgnored(stored: StoredSettings): readonly string[] {
+  return Object.entries(stored).flatMap(([name, value]) => {
+    const row = rows.get(name);
+    if (value === row?.standard) return [];
+    const expected = row && expectationOf(row, value);
+    if (expected !== undefined) return [`${name}=${value} has no effect, because it must be ${expected}`];
+    const isEffective =
+      Object.hasOwn(effectiveRows, name) && (name !== "compression.type" || Object.hasOwn(compressions, value));
+    return isEffective ? [] : [`${name}=${value} has no effect`];
   });
 }
 
+/** The values of `compression.type` that the log can write. */
+const compressions: Readonly<Record<string, LogSettings["compression"]>> = {
+  uncompressed: "none",
+  gzip: "gzip",
+  zstd: "zstd",
+};
+
 export function logSettingsOf(stored: StoredSettings): LogSettings {
-  const textOf = (name: TopicSettingName): string => stored[name] ?? rows[name].standard;
-  const numberOf = (name: TopicSettingName): number => Number(textOf(name));
-  const policy = textOf("cleanup.policy");
+  const isSet = (name: TopicSettingName): boolean =>
+    stored[name] !== undefined && expectationOf(effectiveRows[name], stored[name]) === undefined;
+  const valueOf = (name: TopicSettingName): string =>
+    (isSet(name) ? stored[name] : undefined) ?? effectiveRows[name].standard;
+  const numberOf = (name: TopicSettingName): number => Number(valueOf(name));
+  const policy = valueOf("cleanup.policy");
   return {
     isCompacted: policy.includes("compact"),
     isDeleted: policy.includes("delete"),
     deleteRetentionMs: numberOf("delete.retention.ms"),
     messageBytesMax: numberOf("max.message.bytes"),
-    hasLogAppendTime: textOf("message.timestamp.type") === "LogAppendTime",
+    hasLogAppendTime: valueOf("message.timestamp.type") === "LogAppendTime",
     dirtyRatioMin: numberOf("min.cleanable.dirty.ratio"),
     compactionLagMs: numberOf("min.compaction.lag.ms"),
+    compactionLagMsMax: numberOf("max.compaction.lag.ms"),
+    compression: compressions[valueOf("compression.type")],
+    flushRecordCount: numberOf("flush.messages"),
+    flushMs: numberOf("flush.ms"),
+    futureMsMax: isSet("message.timestamp.after.max.ms") ? numberOf("message.timestamp.after.max.ms") : undefined,
+    pastMsMax: numberOf("message.timestamp.before.max.ms"),
     retentionBytes: numberOf("retention.bytes"),
     retentionMs: numberOf("retention.ms"),
     segmentBytes: numberOf("segment.bytes"),

@@ -5,7 +5,7 @@ import { decompressSnappy } from "../core/snappy.ts";
 import { TopicsError } from "../topics-error.ts";
 
 /** Kafka's numbers for compressions. */
-const compressions = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const;
+export const compressions = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const;
 
 /** Limit of decompressed records, so that a small request cannot fill the memory. */
 const bytesMax = 268_435_456;
@@ -34,7 +34,7 @@ export function decompress(bytes: Uint8Array, compression: number): Uint8Array {
 }
 
 /**
- * Compresses records after a compaction. Returns the number of the compression, too, because only some are written:
+ * Compresses records. Returns the number of the compression, too, because only some are written:
  * snappy and lz4 become uncompressed.
  */
 export function compress(

@@ -1,3 +1,5 @@
+import { processClock } from "@tutti/stdx";
+import type { LogSettings } from "../core/topic-settings.ts";
 import { PartitionState, type StoredPartitionState } from "../core/partition-state.ts";
 import { type BatchHeader, offsetAfter } from "../core/record-batch.ts";
 import type { LogDirectory } from "../ports/log-files.ts";
@@ -11,12 +13,13 @@ import { recoverSwap } from "./swap-segments.ts";
 const writeBytesMax = 8_388_608;
 /** Appends wait for the sync of a full segment. From this share of its size on, most of that work is done before. */
 const earlySyncShare = 0.5;
+const timerMsMax = 2 ** 31 - 1;
 
 export interface PartitionLogOptions {
   /** True: batches are acknowledged after a sync. */
   readonly isSynced: boolean;
   /** Called for each decision, because settings may change. */
-  readonly limits: () => { readonly segmentBytes: number; readonly segmentMs: number };
+  readonly limits: () => Pick<LogSettings, "segmentBytes" | "segmentMs" | "flushRecordCount" | "flushMs">;
   /** Reports a torn tail that was removed. */
   readonly warn: (message: string) => void;
   /** Name for messages. */
@@ -66,6 +69,10 @@ export class PartitionLog {
   #flushing: Promise<void> | undefined;
   #failure: TopicsError | undefined;
   #isSyncing = false;
+  /** Records since the last sync, for `flush.messages`. */
+  #unsyncedCount = 0;
+  /** Cancels the sync for `flush.ms`. undefined: none is planned. */
+  #cancelSync: (() => void) | undefined;
   /** Called after each write and after each failure, for those who wait. */
   onChanged: () => void = () => undefined;
 
@@ -184,7 +191,7 @@ export class PartitionLog {
           continue;
         }
         await this.#active.write(taken.map(({ bytes }) => bytes));
-        if (this.#options.isSynced) await this.#sync();
+        if (this.#options.isSynced || this.#isSyncDue(taken)) await this.#sync();
       } catch (thrown) {
         await this.#fail(thrown, taken);
         continue;
@@ -225,7 +232,29 @@ export class PartitionLog {
     this.onChanged();
   }
 
+  /** Counts written batches. True if the topic wants a sync now; otherwise it plans the one for `flush.ms`. */
+  #isSyncDue(written: readonly QueuedBatch[]): boolean {
+    // An ensemble has synced its own log.
+    if (this.#options.isReplica === true) return false;
+    const { flushRecordCount, flushMs } = this.#options.limits();
+    for (const { header } of written) this.#unsyncedCount += header.recordCount;
+    if (this.#unsyncedCount >= flushRecordCount || flushMs === 0) return true;
+    if (flushMs <= timerMsMax)
+      this.#cancelSync ??= processClock.after(flushMs, () => void this.#syncLate(), { unref: true });
+    return false;
+  }
+
+  async #syncLate(): Promise<void> {
+    this.#cancelSync = undefined;
+    await this.sync().catch((cause: unknown) => {
+      this.#failure ??= new TopicsError("storage-failed", `cannot sync ${this.#options.name}: ${String(cause)}`, {
+        cause,
+      });
+    });
+  }
+
   async #sync(): Promise<void> {
+    this.#unsyncedCount = 0;
     this.#isSyncing = true;
     await this.#active.sync();
     this.#isSyncing = false;
@@ -315,7 +344,16 @@ export class PartitionLog {
   /** Seals the active segment if all of its records are older than a time, so that it can be deleted. */
   async rollExpired(timestampMs: number): Promise<void> {
     const { timestampMsMax, byteCount } = this.#active;
-    if (byteCount === 0 || timestampMsMax >= timestampMs || this.#flushing !== undefined) return;
+    if (byteCount > 0 && timestampMsMax < timestampMs && this.#flushing === undefined) await this.#rollNow();
+  }
+
+  /** Seals the active segment if its first record is older than a time, so that it can be compacted. */
+  async rollOverdue(timestampMs: number): Promise<void> {
+    if ((this.#active.firstTimestampMs ?? timestampMs) < timestampMs) await this.#rollNow();
+  }
+
+  async #rollNow(): Promise<void> {
+    if (this.#failure !== undefined) return;
     this.beginSegment();
     this.#flushing ??= this.#flush();
     await this.#flushing;
@@ -341,6 +379,7 @@ export class PartitionLog {
   /** Writes what is queued and closes the files. */
   async close(): Promise<void> {
     while (this.#flushing !== undefined) await this.#flushing;
+    this.#cancelSync?.();
     await this.#segments.settled();
     try {
       if (this.#failure === undefined && this.state.nextOffset === this.endOffset) {

@@ -1,3 +1,4 @@
+import { copyBytes } from "@tutti/stdx";
 import { readInt16, readInt32, readInt64 } from "../core/bytes.ts";
 import { TopicsError } from "../topics-error.ts";
 import { decodeName } from "./decode-name.ts";
@@ -80,6 +81,12 @@ export class ByteReader {
     if (length < 0) return null;
     const start = this.#take(length);
     return this.bytes.subarray(start, start + length);
+  }
+
+  /** Returns a copy of a UUID. */
+  uuid(): Uint8Array {
+    const start = this.#take(16);
+    return copyBytes(this.bytes.subarray(start, start + 16));
   }
 
   /** Skips tagged fields, which only newer clients send. */

@@ -50,6 +50,35 @@ export const data: Codec<Uint8Array> = {
   write: (writer, value) => writer.data(value),
 };
 
+/** The 16 bytes of a UUID. All zeros: none. */
+export const uuid: Codec<Uint8Array> = {
+  read: (reader) => reader.uuid(),
+  write: (writer, value) => {
+    for (const byte of value) writer.int8(byte);
+  },
+};
+
+export const noUuid: Uint8Array = new Uint8Array(16);
+
+/** A value whose form changes in a version. */
+export function changedIn<T>(
+  version: number,
+  { before, after }: { readonly before: Codec<T>; readonly after: Codec<T> },
+): Codec<T> {
+  return {
+    read: (reader) => (reader.version < version ? before : after).read(reader),
+    write: (writer, value) => (writer.version < version ? before : after).write(writer, value),
+  };
+}
+
+/** Converts the values of a codec, so that older versions of a message have the type of newer ones. */
+export function converted<Wire, T>(
+  codec: Codec<Wire>,
+  { from, to }: { readonly from: (wire: Wire) => T; readonly to: (value: T) => Wire },
+): Codec<T> {
+  return { read: (reader) => from(codec.read(reader)), write: (writer, value) => codec.write(writer, to(value)) };
+}
+
 export function optionalList<T>(element: Codec<T>): Codec<readonly T[] | null> {
   return {
     read: (reader) => {

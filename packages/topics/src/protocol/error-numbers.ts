@@ -17,6 +17,7 @@ const numbers: Readonly<Record<TopicsErrorCode, number>> = {
   "malformed-record": 87,
   "corrupt-batch": 2,
   "invalid-record": 87,
+  "invalid-timestamp": 32,
   "record-too-large": 10,
   "unsupported-format": 43,
   "unsupported-compression": 76,
@@ -57,12 +58,14 @@ export const errorNumbers = {
   notCoordinator: 16,
   invalidRequiredAcks: 21,
   unsupportedVersion: 35,
+  invalidReplicaAssignment: 39,
   notController: 41,
   invalidRequest: 42,
   policyViolation: 44,
   /** Older versions of some requests know this number instead of that for fenced producers. */
   invalidProducerEpoch: 47,
   groupSubscribedToTopic: 86,
+  unknownTopicId: 100,
 } as const;
 
 export function errorNumberOf(code: TopicsErrorCode | undefined): number {

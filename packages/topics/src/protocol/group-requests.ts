@@ -16,15 +16,17 @@ export interface FindCoordinatorRequest {
   readonly key: string;
   /** 0: a group, 1: a transactional id. */
   readonly kind: number;
+  /** Replaces `key` from version 4 on. */
+  readonly keys: readonly string[];
 }
 
 export const findCoordinatorRequest: Codec<FindCoordinatorRequest> = record<FindCoordinatorRequest>({
-  key: text,
+  key: between([0, 3], text, ""),
   kind: since(1, int8, 0),
+  keys: since(4, list(text), []),
 });
 
-export interface FindCoordinatorAnswer {
-  readonly throttleMs: number;
+interface Coordinator {
   readonly error: number;
   readonly message: string | null;
   readonly nodeId: number;
@@ -32,13 +34,24 @@ export interface FindCoordinatorAnswer {
   readonly port: number;
 }
 
+/** Has the fields of one coordinator up to version 3, and `coordinators` from then on. */
+export interface FindCoordinatorAnswer extends Coordinator {
+  readonly throttleMs: number;
+  readonly coordinators: readonly (Coordinator & { readonly key: string })[];
+}
+
 export const findCoordinatorAnswer: Codec<FindCoordinatorAnswer> = record<FindCoordinatorAnswer>({
   throttleMs: since(1, int32, 0),
-  error: int16,
-  message: since(1, optionalText, null),
-  nodeId: int32,
-  host: text,
-  port: int32,
+  error: between([0, 3], int16, 0),
+  message: between([1, 3], optionalText, null),
+  nodeId: between([0, 3], int32, -1),
+  host: between([0, 3], text, ""),
+  port: between([0, 3], int32, -1),
+  coordinators: since(
+    4,
+    list(record({ key: text, nodeId: int32, host: text, port: int32, error: int16, message: optionalText })),
+    [],
+  ),
 });
 
 export interface JoinGroupRequest {
@@ -49,6 +62,7 @@ export interface JoinGroupRequest {
   readonly instanceId: string | null;
   readonly protocolType: string;
   readonly protocols: readonly { readonly name: string; readonly metadata: Uint8Array }[];
+  readonly reason: string | null;
 }
 
 export const joinGroupRequest: Codec<JoinGroupRequest> = record<JoinGroupRequest>({
@@ -59,6 +73,7 @@ export const joinGroupRequest: Codec<JoinGroupRequest> = record<JoinGroupRequest
   instanceId: since(5, optionalText, null),
   protocolType: text,
   protocols: list(record({ name: text, metadata: data })),
+  reason: since(8, optionalText, null),
 });
 
 interface JoinedMember {
@@ -246,22 +261,30 @@ export const describeGroupsAnswer: Codec<DescribeGroupsAnswer> = record<Describe
 export interface ListGroupsRequest {
   /** Empty: all states. */
   readonly states: readonly string[];
+  /** Empty: all types. */
+  readonly types: readonly string[];
 }
 
 export const listGroupsRequest: Codec<ListGroupsRequest> = record<ListGroupsRequest>({
   states: since(4, list(text), []),
+  types: since(5, list(text), []),
 });
 
 export interface ListGroupsAnswer {
   readonly throttleMs: number;
   readonly error: number;
-  readonly groups: readonly { readonly group: string; readonly protocolType: string; readonly state: string }[];
+  readonly groups: readonly {
+    readonly group: string;
+    readonly protocolType: string;
+    readonly state: string;
+    readonly type: string;
+  }[];
 }
 
 export const listGroupsAnswer: Codec<ListGroupsAnswer> = record<ListGroupsAnswer>({
   throttleMs: since(1, int32, 0),
   error: int16,
-  groups: list(record({ group: text, protocolType: text, state: since(4, text, "") })),
+  groups: list(record({ group: text, protocolType: text, state: since(4, text, ""), type: since(5, text, "") })),
 });
 
 export interface DeleteGroupsRequest {

@@ -1,4 +1,17 @@
-import { between, bool, byTopic, type ByTopic, type Codec, int16, int32, int64, list, optionalList } from "./codec.ts";
+import {
+  between,
+  bool,
+  byTopic,
+  changedIn,
+  converted,
+  int16,
+  int32,
+  int64,
+  list,
+  optionalList,
+  type ByTopic,
+  type Codec,
+} from "./codec.ts";
 import { optionalText, record, since, text } from "./codec.ts";
 import type { PartitionErrors } from "./group-requests.ts";
 
@@ -34,18 +47,31 @@ export const offsetCommitAnswer: Codec<PartitionErrors> = record<PartitionErrors
   topics: byTopic(record({ partition: int32, error: int16 })),
 });
 
-export interface OffsetFetchRequest {
+/** The offsets that a client wants of one group. */
+export interface WantedOffsets {
   readonly group: string;
   /** null: all topics of the group. */
   readonly topics: readonly ByTopic<number>[] | null;
+}
+
+export interface OffsetFetchRequest {
+  /** Exactly one before version 8. */
+  readonly groups: readonly WantedOffsets[];
   /** True: an error for offsets that an open transaction changes. */
   readonly isStable: boolean;
 }
 
-export const offsetFetchRequest: Codec<OffsetFetchRequest> = record<OffsetFetchRequest>({
-  group: text,
-  topics: optionalList(record<ByTopic<number>>({ topic: text, partitions: list(int32) })),
-  isStable: since(7, bool, false),
+const wantedTopics = optionalList(record<ByTopic<number>>({ topic: text, partitions: list(int32) }));
+
+export const offsetFetchRequest: Codec<OffsetFetchRequest> = changedIn<OffsetFetchRequest>(8, {
+  before: converted(record({ group: text, topics: wantedTopics, isStable: since(7, bool, false) }), {
+    from: ({ isStable, ...wanted }) => ({ groups: [wanted], isStable }),
+    to: ({ groups, isStable }) => ({ ...(groups[0] as WantedOffsets), isStable }),
+  }),
+  after: record<OffsetFetchRequest>({
+    groups: list(record<WantedOffsets>({ group: text, topics: wantedTopics })),
+    isStable: bool,
+  }),
 });
 
 export interface FetchedOffset {
@@ -57,24 +83,36 @@ export interface FetchedOffset {
   readonly error: number;
 }
 
-export interface OffsetFetchAnswer {
-  readonly throttleMs: number;
+export interface OffsetsOfGroup {
+  readonly group: string;
   readonly topics: readonly ByTopic<FetchedOffset>[];
   readonly error: number;
 }
 
-export const offsetFetchAnswer: Codec<OffsetFetchAnswer> = record<OffsetFetchAnswer>({
-  throttleMs: since(3, int32, 0),
-  topics: byTopic(
-    record<FetchedOffset>({
-      partition: int32,
-      offset: int64,
-      leaderEpoch: since(5, int32, -1),
-      metadata: optionalText,
-      error: int16,
-    }),
-  ),
-  error: since(2, int16, 0),
+export interface OffsetFetchAnswer {
+  readonly throttleMs: number;
+  readonly groups: readonly OffsetsOfGroup[];
+}
+
+const fetchedTopics = byTopic(
+  record<FetchedOffset>({
+    partition: int32,
+    offset: int64,
+    leaderEpoch: since(5, int32, -1),
+    metadata: optionalText,
+    error: int16,
+  }),
+);
+
+export const offsetFetchAnswer: Codec<OffsetFetchAnswer> = changedIn<OffsetFetchAnswer>(8, {
+  before: converted(record({ throttleMs: since(3, int32, 0), topics: fetchedTopics, error: since(2, int16, 0) }), {
+    from: ({ throttleMs, ...found }) => ({ throttleMs, groups: [{ group: "", ...found }] }),
+    to: ({ throttleMs, groups }) => ({ throttleMs, ...(groups[0] as OffsetsOfGroup) }),
+  }),
+  after: record<OffsetFetchAnswer>({
+    throttleMs: int32,
+    groups: list(record<OffsetsOfGroup>({ group: text, topics: fetchedTopics, error: int16 })),
+  }),
 });
 
 export interface OffsetDeleteRequest {

@@ -42,6 +42,7 @@ export interface Requests {
   endTransaction: [transaction.EndTransactionRequest, group.ErrorAnswer];
   commitInTransaction: [transaction.CommitInTransactionRequest, group.PartitionErrors];
   describeConfigs: [setting.DescribeConfigsRequest, setting.DescribeConfigsAnswer];
+  replaceConfigs: [setting.AlterConfigsRequest, setting.AlterConfigsAnswer];
   createPartitions: [topic.CreatePartitionsRequest, topic.CreatePartitionsAnswer];
   deleteGroups: [group.DeleteGroupsRequest, group.DeleteGroupsAnswer];
   alterConfigs: [setting.AlterConfigsRequest, setting.AlterConfigsAnswer];
@@ -64,20 +65,20 @@ function row<Q, A>(
 export const requests: { readonly [N in RequestName]: RequestRow<Requests[N][0], Requests[N][1]> } = {
   produce: row(0, [3, 9, 9], records.produceRequest, records.produceAnswer),
   fetch: row(1, [4, 12, 12], records.fetchRequest, records.fetchAnswer),
-  listOffsets: row(2, [1, 7, 6], records.listOffsetsRequest, records.listOffsetsAnswer),
-  metadata: row(3, [1, 9, 9], topic.metadataRequest, topic.metadataAnswer),
+  listOffsets: row(2, [1, 8, 6], records.listOffsetsRequest, records.listOffsetsAnswer),
+  metadata: row(3, [1, 12, 9], topic.metadataRequest, topic.metadataAnswer),
   offsetCommit: row(8, [2, 8, 8], offset.offsetCommitRequest, offset.offsetCommitAnswer),
-  offsetFetch: row(9, [1, 7, 6], offset.offsetFetchRequest, offset.offsetFetchAnswer),
-  findCoordinator: row(10, [0, 3, 3], group.findCoordinatorRequest, group.findCoordinatorAnswer),
-  joinGroup: row(11, [0, 7, 6], group.joinGroupRequest, group.joinGroupAnswer),
+  offsetFetch: row(9, [1, 8, 6], offset.offsetFetchRequest, offset.offsetFetchAnswer),
+  findCoordinator: row(10, [0, 4, 3], group.findCoordinatorRequest, group.findCoordinatorAnswer),
+  joinGroup: row(11, [0, 8, 6], group.joinGroupRequest, group.joinGroupAnswer),
   heartbeat: row(12, [0, 4, 4], group.heartbeatRequest, group.errorAnswerSince1),
   leaveGroup: row(13, [0, 5, 4], group.leaveGroupRequest, group.leaveGroupAnswer),
   syncGroup: row(14, [0, 5, 4], group.syncGroupRequest, group.syncGroupAnswer),
   describeGroups: row(15, [0, 5, 5], group.describeGroupsRequest, group.describeGroupsAnswer),
-  listGroups: row(16, [0, 4, 3], group.listGroupsRequest, group.listGroupsAnswer),
+  listGroups: row(16, [0, 5, 3], group.listGroupsRequest, group.listGroupsAnswer),
   apiVersions: row(18, [0, 4, 3], topic.apiVersionsRequest, topic.apiVersionsAnswer),
-  createTopics: row(19, [0, 5, 5], topic.createTopicsRequest, topic.createTopicsAnswer),
-  deleteTopics: row(20, [0, 5, 4], topic.deleteTopicsRequest, topic.deleteTopicsAnswer),
+  createTopics: row(19, [0, 7, 5], topic.createTopicsRequest, topic.createTopicsAnswer),
+  deleteTopics: row(20, [0, 6, 4], topic.deleteTopicsRequest, topic.deleteTopicsAnswer),
   deleteRecords: row(21, [0, 2, 2], records.deleteRecordsRequest, records.deleteRecordsAnswer),
   initProducer: row(22, [0, 4, 2], transaction.initProducerRequest, transaction.initProducerAnswer),
   epochEnd: row(23, [2, 4, 4], records.epochEndRequest, records.epochEndAnswer),
@@ -86,6 +87,7 @@ export const requests: { readonly [N in RequestName]: RequestRow<Requests[N][0],
   endTransaction: row(26, [0, 3, 3], transaction.endTransactionRequest, group.errorAnswer),
   commitInTransaction: row(28, [0, 3, 3], transaction.commitInTransactionRequest, group.partitionErrors),
   describeConfigs: row(32, [0, 4, 4], setting.describeConfigsRequest, setting.describeConfigsAnswer),
+  replaceConfigs: row(33, [0, 2, 2], setting.replaceConfigsRequest, setting.alterConfigsAnswer),
   createPartitions: row(37, [0, 3, 2], topic.createPartitionsRequest, topic.createPartitionsAnswer),
   deleteGroups: row(42, [0, 2, 2], group.deleteGroupsRequest, group.deleteGroupsAnswer),
   alterConfigs: row(44, [0, 1, 1], setting.alterConfigsRequest, setting.alterConfigsAnswer),

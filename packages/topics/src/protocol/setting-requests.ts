@@ -1,4 +1,4 @@
-import { between, bool, type Codec, int16, int32, int8, list, optionalList, optionalText } from "./codec.ts";
+import { between, bool, converted, int16, int32, int8, list, optionalList, optionalText, type Codec } from "./codec.ts";
 import { record, since, text } from "./codec.ts";
 
 export interface DescribeConfigsRequest {
@@ -107,4 +107,21 @@ export interface AlterConfigsAnswer {
 export const alterConfigsAnswer: Codec<AlterConfigsAnswer> = record<AlterConfigsAnswer>({
   throttleMs: int32,
   resources: list(record({ error: int16, message: optionalText, kind: int8, name: text })),
+});
+
+/** AlterConfigs, which replaces all settings of a resource. Its settings have no operation: each one is set. */
+export const replaceConfigsRequest: Codec<AlterConfigsRequest> = record<AlterConfigsRequest>({
+  resources: list(
+    record({
+      kind: int8,
+      name: text,
+      settings: list(
+        converted(record({ name: text, value: optionalText }), {
+          from: (setting): ChangedSetting => ({ ...setting, operation: 0 }),
+          to: (setting) => setting,
+        }),
+      ),
+    }),
+  ),
+  isDryRun: bool,
 });

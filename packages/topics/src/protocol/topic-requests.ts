@@ -1,4 +1,19 @@
-import { bool, type Codec, int16, int32, int8, list, optionalList, optionalText, record } from "./codec.ts";
+import {
+  between,
+  bool,
+  changedIn,
+  converted,
+  int16,
+  int32,
+  int8,
+  list,
+  noUuid,
+  optionalList,
+  optionalText,
+  record,
+  uuid,
+  type Codec,
+} from "./codec.ts";
 import { since, text } from "./codec.ts";
 
 export interface ApiVersionsRequest {
@@ -29,18 +44,24 @@ export const apiVersionsAnswer: Codec<ApiVersionsAnswer> = record<ApiVersionsAns
   throttleMs: since(1, int32, 0),
 });
 
+/** A topic by its name, or by its id if the name is null. */
+export interface TopicReference {
+  readonly id: Uint8Array;
+  readonly name: string | null;
+}
+
 export interface MetadataRequest {
   /** null: all topics. */
-  readonly topics: readonly { readonly name: string }[] | null;
+  readonly topics: readonly TopicReference[] | null;
   readonly createsTopics: boolean;
   readonly includesClusterOperations: boolean;
   readonly includesTopicOperations: boolean;
 }
 
 export const metadataRequest: Codec<MetadataRequest> = record<MetadataRequest>({
-  topics: optionalList(record({ name: text })),
+  topics: optionalList(record<TopicReference>({ id: since(10, uuid, noUuid), name: optionalText })),
   createsTopics: since(4, bool, true),
-  includesClusterOperations: since(8, bool, false),
+  includesClusterOperations: between([8, 10], bool, false),
   includesTopicOperations: since(8, bool, false),
 });
 
@@ -65,7 +86,9 @@ interface PartitionMetadata {
 
 export interface TopicMetadata {
   readonly error: number;
-  readonly name: string;
+  /** null: the request named an unknown id. */
+  readonly name: string | null;
+  readonly id: Uint8Array;
   readonly isInternal: boolean;
   readonly partitions: readonly PartitionMetadata[];
   readonly operations: number;
@@ -88,7 +111,8 @@ export const metadataAnswer: Codec<MetadataAnswer> = record<MetadataAnswer>({
   topics: list(
     record<TopicMetadata>({
       error: int16,
-      name: text,
+      name: optionalText,
+      id: since(10, uuid, noUuid),
       isInternal: bool,
       partitions: list(
         record<PartitionMetadata>({
@@ -104,7 +128,7 @@ export const metadataAnswer: Codec<MetadataAnswer> = record<MetadataAnswer>({
       operations: since(8, int32, 0),
     }),
   ),
-  operations: since(8, int32, 0),
+  operations: between([8, 10], int32, 0),
 });
 
 interface NewTopic {
@@ -138,6 +162,7 @@ export const createTopicsRequest: Codec<CreateTopicsRequest> = record<CreateTopi
 
 export interface CreatedTopic {
   readonly name: string;
+  readonly id: Uint8Array;
   readonly error: number;
   readonly message: string | null;
   readonly partitionCount: number;
@@ -163,6 +188,7 @@ export const createTopicsAnswer: Codec<CreateTopicsAnswer> = record<CreateTopics
   topics: list(
     record<CreatedTopic>({
       name: text,
+      id: since(7, uuid, noUuid),
       error: int16,
       message: since(1, optionalText, null),
       partitionCount: since(5, int32, -1),
@@ -177,23 +203,30 @@ export const createTopicsAnswer: Codec<CreateTopicsAnswer> = record<CreateTopics
 });
 
 export interface DeleteTopicsRequest {
-  readonly topics: readonly string[];
+  readonly topics: readonly TopicReference[];
   readonly timeoutMs: number;
 }
 
 export const deleteTopicsRequest: Codec<DeleteTopicsRequest> = record<DeleteTopicsRequest>({
-  topics: list(text),
+  topics: list(
+    changedIn<TopicReference>(6, {
+      before: converted(optionalText, { from: (name) => ({ name, id: noUuid }), to: ({ name }) => name }),
+      after: record<TopicReference>({ name: optionalText, id: uuid }),
+    }),
+  ),
   timeoutMs: int32,
 });
 
 export interface DeleteTopicsAnswer {
   readonly throttleMs: number;
-  readonly topics: readonly { readonly name: string; readonly error: number; readonly message: string | null }[];
+  readonly topics: readonly (TopicReference & { readonly error: number; readonly message: string | null })[];
 }
 
 export const deleteTopicsAnswer: Codec<DeleteTopicsAnswer> = record<DeleteTopicsAnswer>({
   throttleMs: since(1, int32, 0),
-  topics: list(record({ name: text, error: int16, message: since(5, optionalText, null) })),
+  topics: list(
+    record({ name: optionalText, id: since(6, uuid, noUuid), error: int16, message: since(5, optionalText, null) }),
+  ),
 });
 
 interface PartitionsOfTopic {

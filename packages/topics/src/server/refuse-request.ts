@@ -1,4 +1,4 @@
-import type { ByTopic } from "../protocol/codec.ts";
+import { noUuid, type ByTopic } from "../protocol/codec.ts";
 import { errorNumberOf, errorNumbers } from "../protocol/error-numbers.ts";
 import type { RequestName, Requests } from "../protocol/requests.ts";
 
@@ -8,6 +8,13 @@ const throttleMs = 0;
 
 function perPartition<P, R>(topics: readonly ByTopic<P>[], rowOf: (partition: P) => R): readonly ByTopic<R>[] {
   return topics.map(({ topic, partitions }) => ({ topic, partitions: partitions.map(rowOf) }));
+}
+
+function refuseConfigs({ resources }: Requests["alterConfigs"][0]): Requests["alterConfigs"][1] {
+  return {
+    throttleMs,
+    resources: resources.map(({ kind, name }) => ({ kind, name, error: notController, message: null })),
+  };
 }
 
 type Refusals = {
@@ -55,10 +62,13 @@ const refusals: Refusals = {
     throttleMs,
     topics: perPartition(topics, ({ partition }) => ({ partition, error: notCoordinator })),
   }),
-  offsetFetch: ({ topics }) => ({
-    ...{ throttleMs, error: notCoordinator },
-    topics: perPartition(topics ?? [], (partition) => ({
-      ...{ partition, error: notCoordinator, offset: -1, leaderEpoch: -1, metadata: "" },
+  offsetFetch: ({ groups }) => ({
+    throttleMs,
+    groups: groups.map(({ group, topics }) => ({
+      ...{ group, error: notCoordinator },
+      topics: perPartition(topics ?? [], (partition) => ({
+        ...{ partition, error: notCoordinator, offset: -1, leaderEpoch: -1, metadata: "" },
+      })),
     })),
   }),
   offsetDelete: () => ({ throttleMs, error: notCoordinator, topics: [] }),
@@ -95,21 +105,27 @@ const refusals: Refusals = {
   createTopics: ({ topics }) => ({
     throttleMs,
     topics: topics.map(({ name }) => ({
-      ...{ name, error: notController, message: null, partitionCount: -1, replicaCount: -1, settings: null },
+      ...{
+        name,
+        id: noUuid,
+        error: notController,
+        message: null,
+        partitionCount: -1,
+        replicaCount: -1,
+        settings: null,
+      },
     })),
   }),
   deleteTopics: ({ topics }) => ({
     throttleMs,
-    topics: topics.map((name) => ({ name, error: notController, message: null })),
+    topics: topics.map((topic) => ({ ...topic, error: notController, message: null })),
   }),
   createPartitions: ({ topics }) => ({
     throttleMs,
     topics: topics.map(({ name }) => ({ name, error: notController, message: null })),
   }),
-  alterConfigs: ({ resources }) => ({
-    throttleMs,
-    resources: resources.map(({ kind, name }) => ({ kind, name, error: notController, message: null })),
-  }),
+  alterConfigs: refuseConfigs,
+  replaceConfigs: refuseConfigs,
 };
 
 /** Returns the answer of a node that does not lead; undefined: the connection must end instead. */

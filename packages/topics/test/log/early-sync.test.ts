@@ -8,7 +8,12 @@ test("appends do not wait for the early sync of a large segment, and its failure
   const first = Promise.withResolvers<void>();
   const syncs = [first.promise];
   const open = async (name: string) => ({ ...(await directory.open(name)), sync: async () => syncs.shift() });
-  const limits = () => ({ segmentBytes: 40_000_000, segmentMs: Number.POSITIVE_INFINITY });
+  const limits = () => ({
+    segmentBytes: 40_000_000,
+    segmentMs: Number.POSITIVE_INFINITY,
+    flushRecordCount: Infinity,
+    flushMs: Infinity,
+  });
   const log = await PartitionLog.open(
     { ...directory, open },
     { name: "large", isSynced: false, limits, warn: () => undefined },

@@ -1,6 +1,7 @@
 import { strict as assert } from "node:assert";
 import { createSimWorld, createTorment, type SimProcess, type SimWorld, type Torment } from "@tutti/consensus/sim";
 import type { Prng } from "@tutti/stdx";
+import { kafkaClient } from "../raw-batch.ts";
 import type { Broker } from "../../src/broker/broker.ts";
 import { visibleRecords } from "../../src/broker/visible-records.ts";
 import { text } from "../../src/client/record-codec.ts";
@@ -91,7 +92,7 @@ async function sendNumbers(ensemble: Ensemble, witness: Witness, isOver: () => b
     const sequence = witness.offsets.length;
     try {
       const { baseOffset } = await ask(ensemble, chance, (broker) =>
-        broker.append({ topic: "numbers", partition: 0 }, numberedBatch(sequence, 1_700_000_000_000), null),
+        broker.append({ topic: "numbers", partition: 0 }, numberedBatch(sequence, 1_700_000_000_000), kafkaClient),
       );
       witness.offsets.push(baseOffset);
     } catch (thrown) {
@@ -134,7 +135,7 @@ async function changeOthers(ensemble: Ensemble, witness: Witness, isOver: () => 
         await ask(ensemble, chance, (broker) => broker.createTopic("brief", { partitions: 2, settings }));
       }
       const place = { topic: "brief", partition: round % 2 };
-      await ask(ensemble, chance, (broker) => broker.append(place, numberedBatch(-1, 1_700_000_000_000), null));
+      await ask(ensemble, chance, (broker) => broker.append(place, numberedBatch(-1, 1_700_000_000_000), kafkaClient));
       if (round % 3 === 2) await ask(ensemble, chance, (broker) => broker.deleteTopic("brief"));
     } catch (thrown) {
       judgeRefusal(thrown);

@@ -1,5 +1,6 @@
 import { strict as assert } from "node:assert";
 import { createPrng, type Prng } from "@tutti/stdx";
+import { kafkaClient } from "../raw-batch.ts";
 import { brokerOf, openTopicsIn } from "../../src/client/open-topics.ts";
 import type { Topics } from "../../src/index.ts";
 import { createManualClock, type ManualClock } from "../manual-clock.ts";
@@ -35,7 +36,7 @@ async function sendNumbers({ topics, clock, witness, random, isPowered }: World,
   for (let sent = 0; sent < count && isPowered();) {
     const append = async (): Promise<number> => {
       const place = { topic: "numbers", partition: 0 };
-      return (await brokerOf(topics).append(place, numberedBatch(witness.next, clock.nowMs()), null)).baseOffset;
+      return (await brokerOf(topics).append(place, numberedBatch(witness.next, clock.nowMs()), kafkaClient)).baseOffset;
     };
     try {
       const offset = await append();

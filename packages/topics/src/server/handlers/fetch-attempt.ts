@@ -52,13 +52,15 @@ export class FetchAttempt {
   }
 
   async #read(topic: string, wanted: WantedPartition): Promise<FetchedPartition> {
-    // A partition sends at least one batch, so that a large one does not block. If the answer is full, it sends none.
+    // The first partition with records sends at least one batch, so that a large one does not block.
     const restBytes = this.#bytesMax - this.#byteCount;
     const isFull = restBytes <= 0 && this.#byteCount > 0;
     const bytesMax = isFull ? 0 : Math.max(1, Math.min(wanted.bytesMax, restBytes));
     try {
       const partition = this.#broker.partition({ topic, partition: wanted.partition });
-      return this.#accept(partition, await partition.fetch(wanted.offset, bytesMax, this.#isolation), bytesMax);
+      const fetched = await partition.fetch(wanted.offset, bytesMax, this.#isolation);
+      if (this.#byteCount === 0 || fetched.bytes.length <= bytesMax) return this.#accept(partition, fetched, bytesMax);
+      return this.#accept(partition, { ...fetched, bytes: new Uint8Array(0), aborted: [] }, bytesMax);
     } catch (thrown) {
       return this.#refuse(wanted.partition, thrown);
     }

@@ -1,9 +1,10 @@
 import { decodeSubscription } from "../../protocol/consumer-protocol.ts";
+import type { Broker } from "../../broker/broker.ts";
 import { checkMetadata, type OffsetCommit } from "../../broker/group-coordinator.ts";
 import type { Group, GroupState } from "../../core/group.ts";
 import type { ByTopic } from "../../protocol/codec.ts";
 import { errorNumberOf, errorNumbers } from "../../protocol/error-numbers.ts";
-import type { FetchedOffset } from "../../protocol/offset-requests.ts";
+import type { FetchedOffset, OffsetsOfGroup, WantedOffsets } from "../../protocol/offset-requests.ts";
 import { attempt, type Handler, refusalOf } from "../request-context.ts";
 
 /** First version of JoinGroup whose clients join again with the id that they get. */
@@ -18,10 +19,11 @@ const stateNames: Readonly<Record<GroupState, string>> = {
 
 const nobody = { nodeId: -1, host: "", port: -1 };
 
-export const findCoordinator: Handler<"findCoordinator"> = (_, { server: { leader } }) => {
+export const findCoordinator: Handler<"findCoordinator"> = ({ keys }, { server: { leader } }) => {
   const error = leader === undefined ? errorNumbers.coordinatorNotAvailable : 0;
   const { nodeId, host, port } = leader ?? nobody;
-  return { throttleMs: 0, error, message: null, nodeId, host, port };
+  const found = { error, message: null, nodeId, host, port };
+  return { throttleMs: 0, ...found, coordinators: keys.map((key) => ({ key, ...found })) };
 };
 
 export const joinGroup: Handler<"joinGroup"> = async (request, { broker, version, clientId, clientHost }) => {
@@ -92,22 +94,28 @@ function groupByTopic(offsets: readonly OffsetCommit[]): readonly ByTopic<number
   return [...topics].map(([topic, partitions]) => ({ topic, partitions }));
 }
 
-export const offsetFetch: Handler<"offsetFetch"> = ({ group, topics, isStable }, { broker }) => ({
-  throttleMs: 0,
-  error: 0,
-  topics: (topics ?? groupByTopic(broker.groups.offsetsOf(group))).map(({ topic, partitions }) => ({
+function fetchOffsets({ group, topics }: WantedOffsets, isStable: boolean, broker: Broker): OffsetsOfGroup {
+  const rows = (topics ?? groupByTopic(broker.groups.offsetsOf(group))).map(({ topic, partitions }) => ({
     topic,
     partitions: partitions.map((partition): FetchedOffset => {
       const nothing = { partition, offset: -1, leaderEpoch: -1, metadata: "", error: 0 };
       if (isStable && broker.transactions.isPending(group, { topic, partition })) {
         return { ...nothing, error: errorNumberOf("unstable-offsets") };
       }
-      const found = broker.groups.offsetOf(group, { topic, partition });
-      return found === undefined
-        ? nothing
-        : { ...nothing, offset: found.offset, metadata: found.metadata, leaderEpoch: found.leaderEpoch ?? -1 };
+      const {
+        offset = -1,
+        metadata = "",
+        leaderEpoch = -1,
+      } = broker.groups.offsetOf(group, { topic, partition }) ?? {};
+      return { ...nothing, offset, metadata, leaderEpoch };
     }),
-  })),
+  }));
+  return { group, topics: rows, error: 0 };
+}
+
+export const offsetFetch: Handler<"offsetFetch"> = ({ groups, isStable }, { broker }) => ({
+  throttleMs: 0,
+  groups: groups.map((wanted) => fetchOffsets(wanted, isStable, broker)),
 });
 
 function membersOf(group: Group): readonly {
@@ -139,16 +147,26 @@ export const describeGroups: Handler<"describeGroups"> = ({ groups }, { broker }
   }),
 });
 
-export const listGroups: Handler<"listGroups"> = ({ states }, { broker }) => ({
+/** True if a filter is empty, or has the name in any case. */
+function isWanted(name: string, filter: readonly string[]): boolean {
+  return filter.length === 0 || filter.some((one) => one.toLowerCase() === name.toLowerCase());
+}
+
+export const listGroups: Handler<"listGroups"> = ({ states, types }, { broker }) => ({
   throttleMs: 0,
   error: 0,
   groups: broker.groups
     .names()
     .map((name) => {
       const group = broker.groups.find(name);
-      return { group: name, protocolType: group?.protocolType ?? "", state: stateNames[group?.state ?? "empty"] };
+      return {
+        group: name,
+        protocolType: group?.protocolType ?? "",
+        state: stateNames[group?.state ?? "empty"],
+        type: "classic",
+      };
     })
-    .filter(({ state }) => states.length === 0 || states.includes(state)),
+    .filter(({ state, type }) => isWanted(state, states) && isWanted(type, types)),
 });
 
 export const deleteGroups: Handler<"deleteGroups"> = async ({ groups }, { broker }) => ({

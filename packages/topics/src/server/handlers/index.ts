@@ -1,3 +1,4 @@
+import { alterConfigs, describeConfigs, replaceConfigs } from "./setting-handlers.ts";
 import type { RequestName } from "../../protocol/requests.ts";
 import type { Handler } from "../request-context.ts";
 import { fetch } from "./fetch-handler.ts";
@@ -13,7 +14,7 @@ export const handlers: { readonly [N in RequestName]: Handler<N> } = {
   ...{ epochEnd: records.epochEnd, deleteRecords: records.deleteRecords },
   ...{ apiVersions: topic.apiVersions, metadata: topic.metadata, describeCluster: topic.describeCluster },
   ...{ createTopics: topic.createTopics, deleteTopics: topic.deleteTopics, createPartitions: topic.createPartitions },
-  ...{ describeConfigs: topic.describeConfigs, alterConfigs: topic.alterConfigs },
+  ...{ describeConfigs, alterConfigs, replaceConfigs },
   ...{ findCoordinator: group.findCoordinator, joinGroup: group.joinGroup, syncGroup: group.syncGroup },
   ...{ heartbeat: group.heartbeat, leaveGroup: group.leaveGroup, describeGroups: group.describeGroups },
   ...{ offsetCommit: group.offsetCommit, offsetFetch: group.offsetFetch, offsetDelete: group.offsetDelete },

@@ -35,7 +35,7 @@ export const produce: Handler<"produce"> = ({ transactionalId, acks, topics }, {
   mapPartitions(topics, (topic, { partition, records }) =>
     acks < -1 || acks > 1
       ? Promise.resolve(invalidAcksRow(partition))
-      : broker.append({ topic, partition }, records, transactionalId).then(
+      : broker.append({ topic, partition }, records, { transactionalId, isLocal: false }).then(
           (appended) => storedRow(partition, appended),
           (thrown: unknown) => refusedRow(partition, thrown),
         ),

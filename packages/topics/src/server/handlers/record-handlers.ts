@@ -5,7 +5,8 @@ import { mapPartitions } from "./map-partitions.ts";
 
 function positionOf(timestampMs: number): Position {
   if (timestampMs === -1) return "end";
-  if (timestampMs === -2) return "start";
+  // -4 asks for the start of the records on this server, which has no tiered storage.
+  if (timestampMs === -2 || timestampMs === -4) return "start";
   return timestampMs === -3 ? "newest" : { timestampMs };
 }
 

@@ -1,9 +1,17 @@
-import type { Topic } from "../../broker/topic.ts";
+import { murmur2 } from "../../core/murmur2.ts";
+import { crc32c } from "../../core/crc32c.ts";
+import { noUuid } from "../../protocol/codec.ts";
+import { describeSetting } from "./setting-handlers.ts";
+import { checkPartitionCount, checkTopicName, type Topic } from "../../broker/topic.ts";
 import { listSettings, parseSettings } from "../../core/topic-settings.ts";
 import { errorNumberOf, errorNumbers } from "../../protocol/error-numbers.ts";
 import { requests } from "../../protocol/requests.ts";
-import type { DescribedSetting } from "../../protocol/setting-requests.ts";
-import type { CreatedTopic, TopicMetadata } from "../../protocol/topic-requests.ts";
+import {
+  type CreatedTopic,
+  type CreateTopicsRequest,
+  type TopicMetadata,
+  type TopicReference,
+} from "../../protocol/topic-requests.ts";
 import { TopicsError } from "../../topics-error.ts";
 import {
   attempt,
@@ -17,21 +25,42 @@ import type { ServerIdentity } from "../served-node.ts";
 
 /** Means that the server does not know which operations are allowed. */
 const noOperations = -2_147_483_648;
-const topicResource = 2;
-const nodeResource = 4;
-const sources = { topic: 1, standard: 5 } as const;
 
 export const apiVersions: Handler<"apiVersions"> = () => ({
   error: 0,
   throttleMs: 0,
-  requests: Object.values(requests).map(({ key, versions: [first, last] }) => ({ key, first, last })),
+  requests: Object.values(requests).map(({ key, versions: [first, last] }) => ({
+    // As Kafka does, this announces versions of Produce that it does not serve. librdkafka 2.6 would not compress otherwise.
+    ...{ key, first: key === requests.produce.key ? 0 : first, last },
+  })),
 });
 
-function metadataOf({ name, partitions }: Topic, { nodes, leader, term }: ServerIdentity): TopicMetadata {
+/** Returns the id that clients see. It is the same on all members, and differs for a topic that is created again. */
+function uuidOf({ id }: Topic, { clusterId }: ServerIdentity): Uint8Array {
+  const cluster = Buffer.from(clusterId ?? "");
+  const uuid = Buffer.alloc(16);
+  // Without the first bit, the id does not begin with "-" in base64, which tools would take for a flag.
+  uuid.writeUInt32BE(crc32c(cluster) >>> 1, 0);
+  uuid.writeUInt32BE(murmur2(cluster) >>> 0, 4);
+  uuid.writeBigUInt64BE(BigInt(id), 8);
+  return uuid;
+}
+
+/** Returns the name of a topic. undefined: the reference has only an id, and no topic has that. */
+function nameOf({ name, id }: TopicReference, { node, server }: RequestContext): string | undefined {
+  // Java sends an empty name with an id.
+  if (name || Buffer.compare(id, noUuid) === 0) return name ?? "";
+  return node.table.topics().find((topic) => Buffer.compare(uuidOf(topic, server), id) === 0)?.name;
+}
+
+function metadataOf(topic: Topic, server: ServerIdentity): TopicMetadata {
+  const { name, partitions } = topic;
+  const { nodes, leader, term } = server;
   const all = nodes.map(({ nodeId }) => nodeId);
   return {
     error: 0,
     name,
+    id: uuidOf(topic, server),
     isInternal: false,
     operations: noOperations,
     partitions: partitions.map(({ index }) => ({
@@ -69,14 +98,21 @@ async function useTopic(name: string, mayCreate: boolean, { node, server }: Requ
     const topic = node.table.find(name);
     if (topic !== undefined) return metadataOf(topic, server);
   }
-  return { error, name, isInternal: false, partitions: [], operations: noOperations };
+  return missingTopic({ name, id: noUuid }, error);
+}
+
+function missingTopic(reference: TopicReference, error: number): TopicMetadata {
+  return { ...reference, error, isInternal: false, partitions: [], operations: noOperations };
 }
 
 export const metadata: Handler<"metadata"> = async ({ topics, createsTopics }, context) => {
   const { node, server, version } = context;
-  const names = topics?.map(({ name }) => name) ?? node.table.topics().map(({ name }) => name);
-  const found: TopicMetadata[] = [];
-  for (const name of names) found.push(await useTopic(name, createsTopics || version < 4, context));
+  const found: TopicMetadata[] = topics === null ? node.table.topics().map((topic) => metadataOf(topic, server)) : [];
+  for (const reference of topics ?? []) {
+    const name = nameOf(reference, context);
+    if (name !== undefined) found.push(await useTopic(name, createsTopics || version < 4, context));
+    else found.push(missingTopic({ id: reference.id, name: version < 12 ? "" : null }, errorNumbers.unknownTopicId));
+  }
   return {
     throttleMs: 0,
     nodes: server.nodes,
@@ -97,50 +133,71 @@ export const describeCluster: Handler<"describeCluster"> = (_, { server }) => ({
   operations: noOperations,
 });
 
-export const createTopics: Handler<"createTopics"> = async ({ topics, isDryRun }, { broker, server }) => {
-  const created: CreatedTopic[] = [];
-  for (const { name, partitionCount, replicaCount, assignments, settings } of topics) {
-    const defaultCount = Math.max(1, server.partitionsOfNewTopics);
-    const partitions =
-      assignments.length > 0 ? assignments.length : partitionCount === -1 ? defaultCount : partitionCount;
-    const given = Object.fromEntries(settings.map((setting) => [setting.name, setting.value]));
-    const refusal = await attempt(async () => {
-      if (replicaCount > server.nodes.length) {
-        const reason = `replication factor ${replicaCount} of topic ${name} is invalid: the number of brokers is ${server.nodes.length}`;
-        throw new TopicsError("invalid-replicas", reason);
-      }
-      if (isDryRun) {
-        parseSettings(given);
-        if (broker.findTopic(name) !== undefined) throw new TopicsError("topic-exists", `topic ${name} already exists`);
-      } else await broker.createTopic(name, { partitions, settings: given });
-    });
-    const stored = broker.findTopic(name)?.settings ?? {};
-    created.push({
-      name,
-      ...refusal,
-      partitionCount: refusal.error === 0 ? partitions : -1,
-      replicaCount: refusal.error === 0 ? server.nodes.length : -1,
-      settings:
-        refusal.error === 0
-          ? listSettings(stored).map((setting) => ({ ...setting, ...describedAs(setting.isDefault) }))
-          : null,
-    });
+type NewTopic = CreateTopicsRequest["topics"][number];
+
+/** Checks what Kafka checks beyond the name, the partitions and the settings. undefined: the request is valid. */
+function refusalOfNew(
+  { name, replicaCount, assignments }: NewTopic,
+  { broker, server: { nodes } }: RequestContext,
+): Refusal | undefined {
+  if (replicaCount > nodes.length || (replicaCount < 1 && replicaCount !== -1)) {
+    const message = `the replication factor of topic ${name} must be from 1 to ${nodes.length}, the number of brokers, got ${replicaCount}`;
+    return refusalOf(new TopicsError("invalid-replicas", message));
   }
+  const unknown = assignments.flatMap((one) => one.nodes).find((id) => !nodes.some(({ nodeId }) => nodeId === id));
+  if (unknown !== undefined) {
+    return { error: errorNumbers.invalidReplicaAssignment, message: `broker ${unknown} does not exist` };
+  }
+  const metricName = name.replaceAll(".", "_");
+  const other = broker.topics().find((topic) => topic.name !== name && topic.name.replaceAll(".", "_") === metricName);
+  return (
+    other && refusalOf(new TopicsError("invalid-topic", `topic ${name} collides with the existing topic ${other.name}`))
+  );
+}
+
+async function createTopic(wanted: NewTopic, isDryRun: boolean, context: RequestContext): Promise<CreatedTopic> {
+  const { broker, server } = context;
+  const { name, partitionCount, assignments } = wanted;
+  const defaultCount = Math.max(1, server.partitionsOfNewTopics);
+  const partitions =
+    assignments.length > 0 ? assignments.length : partitionCount === -1 ? defaultCount : partitionCount;
+  const settings = Object.fromEntries(wanted.settings.map((setting) => [setting.name, setting.value]));
+  let id = noUuid;
+  const refusal =
+    (broker.findTopic(name) === undefined ? refusalOfNew(wanted, context) : undefined) ??
+    (await attempt(async () => {
+      if (!isDryRun) return (id = uuidOf(await broker.createTopic(name, { partitions, settings }), server));
+      checkTopicName(name);
+      checkPartitionCount(partitions);
+      parseSettings(settings);
+      if (broker.findTopic(name) !== undefined) throw new TopicsError("topic-exists", `topic ${name} already exists`);
+    }));
+  if (refusal.error !== 0) return { name, id, ...refusal, partitionCount: -1, replicaCount: -1, settings: null };
+  const described = listSettings(parseSettings(settings)).map(describeSetting);
+  return { name, id, ...refusal, partitionCount: partitions, replicaCount: server.nodes.length, settings: described };
+}
+
+export const createTopics: Handler<"createTopics"> = async ({ topics, isDryRun }, context) => {
+  const created: CreatedTopic[] = [];
+  for (const wanted of topics) created.push(await createTopic(wanted, isDryRun, context));
   return { throttleMs: 0, topics: created };
 };
 
-function describedAs(isDefault: boolean): {
-  readonly isReadOnly: boolean;
-  readonly isSensitive: boolean;
-  readonly source: number;
-} {
-  return { isReadOnly: false, isSensitive: false, source: isDefault ? sources.standard : sources.topic };
-}
-
-export const deleteTopics: Handler<"deleteTopics"> = async ({ topics }, { broker }) => ({
-  throttleMs: 0,
-  topics: await Promise.all(topics.map(async (name) => ({ name, ...(await attempt(() => broker.deleteTopic(name))) }))),
-});
+export const deleteTopics: Handler<"deleteTopics"> = async ({ topics }, context) => {
+  const { broker, server } = context;
+  const outcomes = topics.map(async (reference) => {
+    const name = nameOf(reference, context);
+    if (name === undefined)
+      return { ...reference, error: errorNumbers.unknownTopicId, message: "no topic has this id" };
+    const topic = broker.findTopic(name);
+    return {
+      name,
+      id: topic === undefined ? noUuid : uuidOf(topic, server),
+      ...(await attempt(() => broker.deleteTopic(name))),
+    };
+  });
+  return { throttleMs: 0, topics: await Promise.all(outcomes) };
+};
 
 export const createPartitions: Handler<"createPartitions"> = async ({ topics, isDryRun }, { broker }) => ({
   throttleMs: 0,
@@ -151,90 +208,11 @@ export const createPartitions: Handler<"createPartitions"> = async ({ topics, is
         if (present !== undefined && count <= present) {
           throw new TopicsError("invalid-partitions", `topic ${name} already has ${present} partitions`);
         }
+        if (present === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
+        checkPartitionCount(count);
         if (!isDryRun) await broker.alterTopic(name, { partitions: count });
       });
       return { name, ...refusal };
-    }),
-  ),
-});
-
-function describeTopic(
-  name: string,
-  names: readonly string[] | null,
-  { node }: RequestContext,
-): readonly DescribedSetting[] {
-  const topic = node.table.find(name);
-  if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
-  return listSettings(topic.settings)
-    .filter((setting) => names === null || names.length === 0 || names.includes(setting.name))
-    .map((setting) => ({
-      ...setting,
-      ...describedAs(setting.isDefault),
-      synonyms: [],
-      kind: 0,
-      documentation: null,
-    }));
-}
-
-function describeNode(names: readonly string[] | null, { server }: RequestContext): readonly DescribedSetting[] {
-  const all = {
-    "auto.create.topics.enable": String(server.partitionsOfNewTopics > 0),
-    "broker.id": String(server.nodeId),
-    "default.replication.factor": String(server.nodes.length),
-    "num.partitions": String(Math.max(1, server.partitionsOfNewTopics)),
-  };
-  return Object.entries(all)
-    .filter(([name]) => names === null || names.length === 0 || names.includes(name))
-    .map(([name, value]) => ({
-      name,
-      value,
-      isReadOnly: true,
-      isDefault: false,
-      source: sources.standard,
-      isSensitive: false,
-      synonyms: [],
-      kind: 0,
-      documentation: null,
-    }));
-}
-
-export const describeConfigs: Handler<"describeConfigs"> = ({ resources }, context) => ({
-  throttleMs: 0,
-  resources: resources.map(({ kind, name, names }) => {
-    let settings: readonly DescribedSetting[] = [];
-    let refusal: Refusal = { error: 0, message: null };
-    try {
-      if (kind === topicResource) settings = describeTopic(name, names, context);
-      else if (kind === nodeResource) settings = describeNode(names, context);
-      else throw new TopicsError("invalid-options", `unsupported config resource type ${kind}`);
-    } catch (thrown) {
-      refusal = refusalOf(thrown);
-    }
-    return { ...refusal, kind, name, settings };
-  }),
-});
-
-export const alterConfigs: Handler<"alterConfigs"> = async ({ resources, isDryRun }, { broker }) => ({
-  throttleMs: 0,
-  resources: await Promise.all(
-    resources.map(async ({ kind, name, settings }) => {
-      const refusal = await attempt(async () => {
-        const topic = broker.findTopic(name);
-        if (kind !== topicResource) throw new TopicsError("invalid-options", "only topic configs can be altered");
-        if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
-        const changes: Record<string, string | null> = {};
-        for (const { name: setting, operation, value } of settings) {
-          if (operation > 1)
-            throw new TopicsError(
-              "invalid-settings",
-              `${setting}: APPEND and SUBTRACT are not supported; set the whole value`,
-            );
-          changes[setting] = operation === 1 ? null : value;
-        }
-        if (isDryRun) parseSettings(changes);
-        else await broker.alterTopic(name, { changes });
-      });
-      return { ...refusal, kind, name };
     }),
   ),
 });

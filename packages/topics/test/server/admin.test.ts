@@ -37,3 +37,30 @@ test("OffsetDelete keeps the offsets of a topic while the group reads it", async
   await consumer.close();
   expect(await deleteOffset()).toBe(0);
 });
+
+test("AlterConfigs replaces all settings, and IncrementalAlterConfigs can append to a list", async () => {
+  await using server = await startKafkaServer();
+  await server.topics.openTopic("t", { settings: { "retention.ms": 5 } });
+  const requestOf = (name: string, operation: number, value: string) => ({
+    isDryRun: false,
+    resources: [{ kind: 2, name: "t", settings: [{ name, operation, value }] }],
+  });
+  await call(server, "replaceConfigs", requestOf("segment.ms", 0, "7"));
+  await call(server, "alterConfigs", requestOf("cleanup.policy", 2, "compact"));
+  expect(server.topics.listTopics()[0]?.settings).toEqual({ "segment.ms": "7", "cleanup.policy": "delete,compact" });
+});
+
+test.each([
+  [{ name: "no name!" }, 17],
+  [{ name: "a_b" }, 17],
+  [{ partitionCount: 0 }, 37],
+  [{ replicaCount: 0 }, 38],
+  [{ assignments: [{ partition: 0, nodes: [77] }] }, 39],
+  [{}, 0],
+])("a dry run of CreateTopics with %j has the error %i", async (fields, error) => {
+  await using server = await startKafkaServer();
+  await server.topics.openTopic("a.b");
+  const topic = { name: "t", partitionCount: -1, replicaCount: -1, assignments: [], settings: [], ...fields };
+  const { topics } = await call(server, "createTopics", { topics: [topic], timeoutMs: 1000, isDryRun: true });
+  expect([topics[0]?.error, server.topics.listTopics().length]).toEqual([error, 1]);
+});

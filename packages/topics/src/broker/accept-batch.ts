@@ -1,0 +1,103 @@
+import {
+  batchBytesAt,
+  batchHeaderBytes,
+  type BatchHeader,
+  currentFormat,
+  formatOf,
+  hasLogAppendTime,
+  isIntact,
+  readHeader,
+  rebuildBatch,
+  stampTimestampMax,
+} from "../core/record-batch.ts";
+import type { RecordsSummary } from "../core/records.ts";
+import { effectiveRows } from "../core/setting-rows.ts";
+import type { LogSettings } from "../core/topic-settings.ts";
+import { compress, compressions, decompress } from "../log/compression.ts";
+import { checkBatchRecords, timestampMsMaxOf } from "../log/read-records.ts";
+import { reasonOf, TopicsError } from "../topics-error.ts";
+
+/** The sender of a batch. */
+export interface BatchOrigin {
+  readonly transactionalId: string | null;
+  /** True for the API in this process, to which Kafka's default limit for future timestamps does not apply. */
+  readonly isLocal: boolean;
+}
+
+const futureMsMaxDefault = Number(effectiveRows["message.timestamp.after.max.ms"].standard);
+
+/**
+ * Checks a produced batch as Kafka does, and throws if the topic does not accept it. Returns the batch to store: with the right
+ * greatest timestamp, and with the topic's compression.
+ */
+export function acceptBatch(
+  batch: Uint8Array,
+  settings: LogSettings,
+  { nowMs, isLocal }: { readonly nowMs: number; readonly isLocal: boolean },
+): Uint8Array {
+  const header = checkHeader(batch, settings);
+  const records = checkContent(batch, header);
+  if (settings.isCompacted && records.hasNullKey) {
+    throw new TopicsError("invalid-record", "a record for a compacted topic must have a key");
+  }
+  if (!settings.hasLogAppendTime && header.firstTimestampMs !== -1) {
+    const futureMsMax = settings.futureMsMax ?? (isLocal ? Infinity : futureMsMaxDefault);
+    checkDistance(header.firstTimestampMs + records.timestampDeltaMax - nowMs, futureMsMax, "after");
+    checkDistance(nowMs - header.firstTimestampMs - records.timestampDeltaMin, settings.pastMsMax, "before");
+  }
+  const timestampMsMax = hasLogAppendTime(batch) ? header.timestampMsMax : timestampMsMaxOf(header, records, nowMs);
+  const wanted = settings.compression === undefined ? header.compression : compressions[settings.compression];
+  if (wanted === header.compression) {
+    if (timestampMsMax !== header.timestampMsMax) stampTimestampMax(batch, timestampMsMax);
+    return batch;
+  }
+  const { bytes, compression } = compress(decompress(batch.subarray(batchHeaderBytes), header.compression), wanted);
+  checkSize(batchHeaderBytes + bytes.length, settings);
+  return rebuildBatch(batch, bytes, { compression, recordCount: header.recordCount, timestampMsMax });
+}
+
+function checkHeader(batch: Uint8Array, settings: LogSettings): BatchHeader {
+  const size = batchBytesAt(batch, 0);
+  if (size === undefined || batch.length < batchHeaderBytes) {
+    throw new TopicsError("corrupt-batch", "the record batch has no header");
+  }
+  if (formatOf(batch) !== currentFormat) {
+    const rule = "record batches must have format 2 (Kafka 0.11 or newer)";
+    throw new TopicsError("unsupported-format", `unsupported message format; ${rule}`);
+  }
+  if (size !== batch.length) {
+    throw new TopicsError("invalid-record", "a produce request must have exactly one record batch for each partition");
+  }
+  checkSize(size, settings);
+  if (!isIntact(batch)) throw new TopicsError("corrupt-batch", "record batch checksum mismatch");
+  const header = readHeader(batch);
+  if (header.isControl) throw new TopicsError("invalid-record", "clients must not write control batches");
+  if (header.recordCount < 1 || header.lastOffset - header.baseOffset + 1 !== header.recordCount) {
+    throw new TopicsError("invalid-record", "the record count does not match the batch header");
+  }
+  return header;
+}
+
+function checkSize(size: number, { messageBytesMax }: LogSettings): void {
+  if (size <= messageBytesMax) return;
+  throw new TopicsError(
+    "record-too-large",
+    `record batch of ${size} bytes exceeds max.message.bytes=${messageBytesMax}`,
+  );
+}
+
+function checkContent(batch: Uint8Array, header: BatchHeader): RecordsSummary {
+  try {
+    return checkBatchRecords(batch, header);
+  } catch (thrown) {
+    const error = TopicsError.from(thrown, "corrupt-batch");
+    // Clients would retry after `corrupt-batch`. The checksum is right, so that cannot help.
+    throw error.code === "corrupt-batch" ? new TopicsError("invalid-record", reasonOf(error), { cause: error }) : error;
+  }
+}
+
+function checkDistance(distanceMs: number, limitMs: number, side: "before" | "after"): void {
+  if (distanceMs <= limitMs) return;
+  const rule = `at most ${limitMs} ms ${side} the server's time (message.timestamp.${side}.max.ms)`;
+  throw new TopicsError("invalid-timestamp", `a timestamp must be ${rule}, got ${distanceMs} ms`);
+}
