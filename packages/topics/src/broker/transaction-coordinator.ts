@@ -58,6 +58,11 @@ export class TransactionCoordinator {
     this.#stopTimer = given.clock.every(expiryCheckMs, () => this.#expire());
   }
 
+  /** The state of each transactional id. */
+  get states(): ReadonlyMap<string, TransactionState> {
+    return this.#states;
+  }
+
   /** Loads an entry of the journal. */
   load([kind, name = ""]: JournalEntry["key"], value: unknown): void {
     if (kind === "transaction") this.#states.set(String(name), value as TransactionState);

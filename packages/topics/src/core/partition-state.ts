@@ -34,6 +34,11 @@ export class PartitionState {
     return this.#open.has(producerId);
   }
 
+  /** Returns the first offset of a producer's open transaction; undefined: it has none here. */
+  openSince(producerId: number): number | undefined {
+    return this.#open.get(producerId);
+  }
+
   /** Checks a batch of a producer. Changes nothing. */
   check(header: BatchHeader): SequenceCheck {
     if (header.producerId < 0) return { kind: "next" };

@@ -27,6 +27,14 @@ export type SequenceCheck =
   | { readonly kind: "duplicate"; readonly baseOffset: number }
   | { readonly kind: "refused"; readonly code: TopicsErrorCode; readonly message: string };
 
+export interface DescribedProducer {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  /** -1: none. */
+  readonly lastSequence: number;
+  readonly lastTimestampMs: number;
+}
+
 /** Stored form of a producer: id, epoch, time, and three numbers for each recent batch. */
 export type StoredProducer = readonly number[];
 
@@ -87,6 +95,13 @@ export class ProducerTable {
       if (producer.lastTimestampMs < 0) producer.lastTimestampMs = timestampMs + producerExpiryMs;
       if (producer.lastTimestampMs < timestampMs && !isNeeded(id)) this.#producers.delete(id);
     }
+  }
+
+  describe(): readonly DescribedProducer[] {
+    return Array.from(this.#producers, ([producerId, { epoch, recent, lastTimestampMs }]) => ({
+      ...{ producerId, producerEpoch: epoch, lastTimestampMs },
+      lastSequence: recent.at(-1)?.lastSequence ?? -1,
+    }));
   }
 
   store(): readonly StoredProducer[] {

@@ -64,8 +64,10 @@ export const errorNumbers = {
   policyViolation: 44,
   /** Older versions of some requests know this number instead of that for fenced producers. */
   invalidProducerEpoch: 47,
+  securityDisabled: 54,
   groupSubscribedToTopic: 86,
   unknownTopicId: 100,
+  transactionalIdNotFound: 105,
 } as const;
 
 export function errorNumberOf(code: TopicsErrorCode | undefined): number {

@@ -3,6 +3,7 @@ import * as group from "./group-requests.ts";
 import * as offset from "./offset-requests.ts";
 import * as records from "./record-requests.ts";
 import * as setting from "./setting-requests.ts";
+import * as tool from "./tool-requests.ts";
 import * as topic from "./topic-requests.ts";
 import * as transaction from "./transaction-requests.ts";
 
@@ -48,6 +49,15 @@ export interface Requests {
   alterConfigs: [setting.AlterConfigsRequest, setting.AlterConfigsAnswer];
   offsetDelete: [offset.OffsetDeleteRequest, offset.OffsetDeleteAnswer];
   describeCluster: [topic.DescribeClusterRequest, topic.DescribeClusterAnswer];
+  describeLogDirs: [tool.DescribeLogDirsRequest, tool.DescribeLogDirsAnswer];
+  describeProducers: [tool.DescribeProducersRequest, tool.DescribeProducersAnswer];
+  describeTransactions: [tool.DescribeTransactionsRequest, tool.DescribeTransactionsAnswer];
+  listTransactions: [tool.ListTransactionsRequest, tool.ListTransactionsAnswer];
+  listReassignments: [null, tool.EmptyListAnswer];
+  describeQuotas: [null, tool.EmptyListAnswer];
+  describeAcls: [null, tool.EmptyListAnswer];
+  createAcls: [tool.ChangeAclsRequest, tool.CreateAclsAnswer];
+  deleteAcls: [tool.ChangeAclsRequest, tool.DeleteAclsAnswer];
 }
 
 export type RequestName = keyof Requests;
@@ -93,4 +103,13 @@ export const requests: { readonly [N in RequestName]: RequestRow<Requests[N][0],
   alterConfigs: row(44, [0, 1, 1], setting.alterConfigsRequest, setting.alterConfigsAnswer),
   offsetDelete: row(47, [0, 0, 1], offset.offsetDeleteRequest, offset.offsetDeleteAnswer),
   describeCluster: row(60, [0, 0, 0], topic.describeClusterRequest, topic.describeClusterAnswer),
+  describeLogDirs: row(35, [0, 4, 2], tool.describeLogDirsRequest, tool.describeLogDirsAnswer),
+  describeProducers: row(61, [0, 0, 0], tool.describeProducersRequest, tool.describeProducersAnswer),
+  describeTransactions: row(65, [0, 0, 0], tool.describeTransactionsRequest, tool.describeTransactionsAnswer),
+  listTransactions: row(66, [0, 1, 0], tool.listTransactionsRequest, tool.listTransactionsAnswer),
+  listReassignments: row(46, [0, 0, 0], tool.unreadRequest, tool.emptyListAnswer),
+  describeQuotas: row(48, [0, 1, 1], tool.unreadRequest, tool.emptyListAnswer),
+  describeAcls: row(29, [0, 3, 2], tool.unreadRequest, tool.emptyListAnswer),
+  createAcls: row(30, [0, 3, 2], tool.changeAclsRequest, tool.createAclsAnswer),
+  deleteAcls: row(31, [0, 3, 2], tool.changeAclsRequest, tool.deleteAclsAnswer),
 };

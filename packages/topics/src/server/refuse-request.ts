@@ -1,3 +1,4 @@
+import { refusedTransaction } from "./handlers/tool-handlers.ts";
 import { noUuid, type ByTopic } from "../protocol/codec.ts";
 import { errorNumberOf, errorNumbers } from "../protocol/error-numbers.ts";
 import type { RequestName, Requests } from "../protocol/requests.ts";
@@ -124,6 +125,16 @@ const refusals: Refusals = {
     throttleMs,
     topics: topics.map(({ name }) => ({ name, error: notController, message: null })),
   }),
+  describeProducers: ({ topics }) => ({
+    throttleMs,
+    topics: perPartition(topics, (partition) => ({ partition, error: notLeader, message: null, producers: [] })),
+  }),
+  describeTransactions: ({ names }) => ({
+    throttleMs,
+    transactions: names.map((name) => refusedTransaction(name, notCoordinator)),
+  }),
+  // As with groups, clients ask all nodes.
+  listTransactions: () => ({ throttleMs, error: 0, unknownStates: [], transactions: [] }),
   alterConfigs: refuseConfigs,
   replaceConfigs: refuseConfigs,
 };

@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { Kafka, logLevel } from "kafkajs";
+import { noUuid } from "../../src/protocol/codec.ts";
 import { startKafkaServer } from "../../src/server/index.ts";
 import { call } from "./raw-requests.ts";
 
@@ -63,4 +65,69 @@ test.each([
   const topic = { name: "t", partitionCount: -1, replicaCount: -1, assignments: [], settings: [], ...fields };
   const { topics } = await call(server, "createTopics", { topics: [topic], timeoutMs: 1000, isDryRun: true });
   expect([topics[0]?.error, server.topics.listTopics().length]).toEqual([error, 1]);
+});
+
+test("DescribeLogDirs has the size of each partition, and the requests for ACLs say that there are none", async () => {
+  await using server = await startKafkaServer();
+  await (await server.topics.openTopic("t", { partitions: 2 })).send({ value: "a", partition: 1 });
+  const { directories } = await call(server, "describeLogDirs", { topics: null });
+  expect(directories[0]?.topics).toMatchObject([{ topic: "t", partitions: [{ byteCount: 0 }, { byteCount: 69 }] }]);
+  const admin = new Kafka({ brokers: [server.address], logLevel: logLevel.NOTHING }).admin();
+  await admin.connect();
+  const acl = {
+    resourceType: 2,
+    resourceName: "t",
+    resourcePatternType: 3,
+    principal: "User:a",
+    host: "*",
+    operation: 3,
+    permissionType: 3,
+  };
+  for (const request of [
+    admin.describeAcls(acl),
+    admin.createAcls({ acl: [acl] }),
+    admin.deleteAcls({ filters: [acl] }),
+  ].map((one) => one.catch(String)))
+    expect(await request).toContain("Security features are disabled");
+  await admin.disconnect();
+});
+
+test("the requests of kafka-transactions show an open transaction and its first offset", async () => {
+  await using server = await startKafkaServer();
+  const topic = await server.topics.openTopic("t");
+  await topic.send({ value: "plain" });
+  const list = (states: string[]) => call(server, "listTransactions", { states, producerIds: [], durationMs: -1 });
+  await (
+    await server.topics.openProducer("p")
+  ).transact(async (transaction) => {
+    await transaction.send(topic, { value: "v" });
+    expect(await list(["Ongoing", "Odd"])).toMatchObject({ unknownStates: ["Odd"], transactions: [{ name: "p" }] });
+    expect((await call(server, "describeTransactions", { names: ["p", "q"] })).transactions).toMatchObject([
+      { state: "Ongoing", topics: [{ topic: "t", partitions: [0] }] },
+      { error: 105 },
+    ]);
+    const { topics } = await call(server, "describeProducers", { topics: [{ topic: "t", partitions: [0] }] });
+    expect(topics[0]?.partitions[0]?.producers).toMatchObject([{ transactionOffset: 1 }]);
+  });
+  expect((await list([])).transactions).toMatchObject([{ state: "CompleteCommit" }]);
+});
+
+test("a topic is found and deleted by its id, which changes when the topic is created again", async () => {
+  await using server = await startKafkaServer();
+  const describe = async (topic: { name: string | null; id: Uint8Array }) =>
+    (
+      await call(server, "metadata", {
+        topics: [topic],
+        createsTopics: false,
+        includesClusterOperations: false,
+        includesTopicOperations: false,
+      })
+    ).topics[0];
+  await server.topics.openTopic("t");
+  const { id } = (await describe({ name: "t", id: noUuid }))!;
+  expect(await describe({ name: null, id })).toMatchObject({ error: 0, name: "t" });
+  await call(server, "deleteTopics", { topics: [{ name: null, id }], timeoutMs: 1000 });
+  expect(server.topics.listTopics()).toEqual([]);
+  await server.topics.openTopic("t");
+  expect(await describe({ name: null, id })).toMatchObject({ error: 100, name: null });
 });

@@ -1,7 +1,8 @@
 // Requests that no client sends by itself.
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { callMember } from "../../src/cluster/call-member.ts";
+import { ByteReader } from "../../src/protocol/byte-reader.ts";
+import { FrameDecoder } from "../../src/server/frame-decoder.ts";
 import { ByteWriter } from "../../src/protocol/byte-writer.ts";
 import { requests, type RequestName, type Requests } from "../../src/protocol/requests.ts";
 import type { KafkaServer } from "../../src/server/index.ts";
@@ -47,11 +48,25 @@ export function fetchFrame(
   );
 }
 
-/** Sends one request on a connection of its own, and returns the response. */
-export function call<Name extends RequestName>(
-  { port }: KafkaServer,
+/** Sends one request in its newest version on a connection of its own, and returns the response. */
+export async function call<Name extends RequestName>(
+  server: KafkaServer,
   name: Name,
   request: Requests[Name][0],
 ): Promise<Requests[Name][1]> {
-  return callMember({ address: { host: "127.0.0.1", port }, name, request, signal: new AbortController().signal });
+  const row = requests[name];
+  const version = row.versions[1];
+  const form = { version, isFlexible: version >= row.flexibleFrom };
+  const body = new ByteWriter(form);
+  body.tags();
+  row.request.write(body, request);
+  const socket = await dial(server);
+  const response = new Promise<Uint8Array>((resolve, reject) => {
+    const decoder = new FrameDecoder(2 ** 24, resolve);
+    socket.on("data", (data: Buffer) => decoder.push(data)).on("close", () => reject(new Error("no response")));
+  });
+  socket.write(frameOf(row.key, version, 1, (writer) => body.join().forEach((byte) => writer.int8(byte))));
+  const reader = new ByteReader(await response.finally(() => socket.destroy()), { ...form, at: 4 });
+  reader.tags();
+  return row.answer.read(reader);
 }

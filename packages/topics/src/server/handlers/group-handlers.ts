@@ -1,8 +1,8 @@
+import { groupByTopic } from "./map-partitions.ts";
 import { decodeSubscription } from "../../protocol/consumer-protocol.ts";
 import type { Broker } from "../../broker/broker.ts";
 import { checkMetadata, type OffsetCommit } from "../../broker/group-coordinator.ts";
 import type { Group, GroupState } from "../../core/group.ts";
-import type { ByTopic } from "../../protocol/codec.ts";
 import { errorNumberOf, errorNumbers } from "../../protocol/error-numbers.ts";
 import type { FetchedOffset, OffsetsOfGroup, WantedOffsets } from "../../protocol/offset-requests.ts";
 import { attempt, type Handler, refusalOf } from "../request-context.ts";
@@ -83,16 +83,6 @@ export const offsetCommit: Handler<"offsetCommit"> = async (request, { broker })
   }));
   return { throttleMs: 0, topics: failed };
 };
-
-function groupByTopic(offsets: readonly OffsetCommit[]): readonly ByTopic<number>[] {
-  const topics = new Map<string, number[]>();
-  for (const { topic, partition } of offsets) {
-    const partitions = topics.get(topic) ?? [];
-    partitions.push(partition);
-    topics.set(topic, partitions);
-  }
-  return [...topics].map(([topic, partitions]) => ({ topic, partitions }));
-}
 
 function fetchOffsets({ group, topics }: WantedOffsets, isStable: boolean, broker: Broker): OffsetsOfGroup {
   const rows = (topics ?? groupByTopic(broker.groups.offsetsOf(group))).map(({ topic, partitions }) => ({

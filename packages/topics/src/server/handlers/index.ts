@@ -5,6 +5,7 @@ import { fetch } from "./fetch-handler.ts";
 import * as group from "./group-handlers.ts";
 import { produce } from "./produce-handler.ts";
 import * as records from "./record-handlers.ts";
+import * as tool from "./tool-handlers.ts";
 import * as topic from "./topic-handlers.ts";
 import * as transaction from "./transaction-handlers.ts";
 
@@ -21,5 +22,9 @@ export const handlers: { readonly [N in RequestName]: Handler<N> } = {
   ...{ listGroups: group.listGroups, deleteGroups: group.deleteGroups },
   ...{ initProducer: transaction.initProducer, addPartitions: transaction.addPartitions },
   ...{ addOffsets: transaction.addOffsets, endTransaction: transaction.endTransaction },
+  ...{ describeLogDirs: tool.describeLogDirs, describeProducers: tool.describeProducers },
+  ...{ describeTransactions: tool.describeTransactions, listTransactions: tool.listTransactions },
+  ...{ listReassignments: tool.listNothing, describeQuotas: tool.listNothing },
+  ...{ describeAcls: tool.describeAcls, createAcls: tool.createAcls, deleteAcls: tool.deleteAcls },
   commitInTransaction: transaction.commitInTransaction,
 };

@@ -1,3 +1,4 @@
+import type { TopicPartition } from "../../core/transaction.ts";
 import type { ByTopic } from "../../protocol/codec.ts";
 
 /** Handles the partitions of a request at the same time, and keeps their order. */
@@ -16,4 +17,15 @@ export function mapPartitions<P, R>(
       partitions: await Promise.all(partitions.map((partition) => run(topic, partition))),
     })),
   );
+}
+
+/** Returns the numbers of partitions by their topic. */
+export function groupByTopic(places: readonly TopicPartition[]): readonly ByTopic<number>[] {
+  const topics = new Map<string, number[]>();
+  for (const { topic, partition } of places) {
+    const partitions = topics.get(topic) ?? [];
+    partitions.push(partition);
+    topics.set(topic, partitions);
+  }
+  return [...topics].map(([topic, partitions]) => ({ topic, partitions }));
 }
