@@ -183,7 +183,11 @@ export function createFrameEngine({
   const copyWhole = async (plan: ResolvedPlan, target: CopyTarget, options: QueryRun): Promise<CopiedFile> => {
     await checkFiles(plan, options);
     const attempt = attemptName({ partition: 0, attempt: 0 });
-    return await execute(plan, (query, one) => copyTo(query, { ...target, attempt }, one), options);
+    return await execute(
+      plan,
+      (query, one) => copyTo(query, { ...target, attempt, signal: options.signal }, one),
+      options,
+    );
   };
   const copy = async (plan: ResolvedPlan, target: CopyTarget, options: QueryRun): Promise<WrittenFiles> => {
     const physical = await cutting?.cut(plan, options);

@@ -65,4 +65,6 @@ export interface FileWriter {
   append(content: string | Uint8Array): Promise<void>;
   /** Resolves when all appended bytes are written. Calling it twice is harmless. */
   close(): Promise<void>;
+  /** Discards the content instead of closing. Does nothing after a successful `close`. undefined: the store must close the file. */
+  readonly abort?: () => Promise<void>;
 }

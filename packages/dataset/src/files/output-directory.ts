@@ -26,7 +26,7 @@ export async function openPartFile(
       await file.close();
       return name;
     },
-    close: () => file.close(),
+    close: () => file.abort?.() ?? file.close(),
   };
 }
 

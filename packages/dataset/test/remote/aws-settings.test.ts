@@ -106,6 +106,12 @@ test("a web identity gives the credentials of its role, which are renewed before
   expect(await profile.credentials()).toMatchObject({ accessKeyId: "id-3" });
 });
 
+test("the token service is at AWS_ENDPOINT_URL if it has no address of its own", async () => {
+  vi.stubEnv("AWS_ENDPOINT_URL", process.env["AWS_ENDPOINT_URL_STS"]);
+  vi.stubEnv("AWS_ENDPOINT_URL_STS", undefined);
+  expect(await (await findAwsSettings("pod")).credentials()).toMatchObject({ accessKeyId: "id-1" });
+});
+
 test("a refused or missing token is an error that names the role, and no secret", async () => {
   await writeFile(inDirectory("token"), "forged-token");
   const { credentials } = await findAwsSettings("pod");

@@ -13,6 +13,7 @@ interface StoredObject {
 export interface ObjectRequest {
   readonly method: string;
   readonly key: string;
+  readonly query: URLSearchParams;
   readonly headers: IncomingHttpHeaders;
 }
 
@@ -22,12 +23,14 @@ export interface ObjectServer {
   readonly address: string;
   /** Objects by bucket and key, such as `lake/out/part-00000`. */
   readonly objects: Map<string, StoredObject>;
-  /** Returns the status of a request that should fail. undefined: it is answered. */
-  fail: (request: ObjectRequest) => number | undefined;
+  /** Returns the status of a request that should fail, and optionally the error code for its body. undefined: it is answered. */
+  fail: (request: ObjectRequest) => number | readonly [status: number, code: string] | undefined;
+  /** The parts of the multipart uploads that are neither completed nor aborted, by key. */
+  readonly uploads: Map<string, Buffer[]>;
   /** Returns the status of a write that is done, but whose answer should be an error. */
   confuse: (request: ObjectRequest) => number | undefined;
   /** Stores an object as another program would. */
-  put(key: string, content: string): void;
+  put(key: string, content: string | Uint8Array): void;
   /** Makes all present objects older. */
   age(ms: number): void;
   close(): void;
@@ -39,6 +42,7 @@ export async function serveObjects(): Promise<ObjectServer> {
   const store: ObjectServer = {
     address: "",
     objects,
+    uploads: new Map(),
     fail: () => undefined,
     confuse: () => undefined,
     put(key, content) {
@@ -60,8 +64,18 @@ export async function serveObjects(): Promise<ObjectServer> {
     const key = decodeURIComponent(url.pathname.slice(1));
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
-    const status = store.fail({ method, key, headers });
-    if (status !== undefined) return void response.writeHead(status).end();
+    const query = url.searchParams;
+    const status = store.fail({ method, key, query, headers });
+    if (typeof status === "number") return void response.writeHead(status).end();
+    if (status !== undefined) return void response.writeHead(status[0]).end(`<Error><Code>${status[1]}</Code></Error>`);
+    if (query.has("uploads") || query.has("uploadId")) {
+      const parts = store.uploads.get(key) ?? [];
+      if (method === "PUT") parts[Number(query.get("partNumber")) - 1] = Buffer.concat(chunks);
+      if (method === "PUT" || query.has("uploads")) store.uploads.set(key, parts);
+      else store.uploads.delete(key);
+      if (method === "POST" && query.has("uploadId")) store.put(key, Buffer.concat(parts));
+      return void response.writeHead(200, { etag: '"part"' }).end("<UploadId>1</UploadId>");
+    }
     const found = objects.get(key);
     if (method === "PUT") {
       const wanted = headers["if-match"];
@@ -75,7 +89,7 @@ export async function serveObjects(): Promise<ObjectServer> {
       const tag = tagOf(body);
       const writer = headers["x-amz-meta-tutti-writer"] as string | undefined;
       objects.set(key, { body, tag, modifiedMs: Date.now(), writer });
-      return void response.writeHead(store.confuse({ method, key, headers }) ?? 200, { etag: tag }).end();
+      return void response.writeHead(store.confuse({ method, key, query, headers }) ?? 200, { etag: tag }).end();
     }
     if (method === "DELETE") {
       objects.delete(key);

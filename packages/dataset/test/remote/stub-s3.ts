@@ -6,6 +6,7 @@ export async function stubS3(directory: string): Promise<ObjectServer> {
   const store = await serveObjects();
   beforeEach(() => {
     store.objects.clear();
+    store.uploads.clear();
     store.fail = () => undefined;
     store.confuse = () => undefined;
     vi.stubEnv("AWS_ENDPOINT_URL_S3", store.address);

@@ -193,14 +193,14 @@ async function deferSlices(query: string, branch: FragmentBranch, task: Fragment
 async function copyAside(
   query: string,
   target: Extract<FragmentOutput, { kind: "files" }>,
-  { context, connection }: FragmentTask,
+  { context, connection, signal }: FragmentTask,
 ): Promise<TaskOutput> {
   const { files, path: directory } = locate(target.directory);
   if ((await files.look(directory)) === undefined) {
     const what = `the output directory ${directory} does not exist on ${hostname()}; workers write the output files, so they must share this directory with the driver`;
     throw new DatasetError("not-found", what);
   }
-  const copied = await copyTo(query, { ...target, attempt: attemptName(context) }, connection);
+  const copied = await copyTo(query, { ...target, attempt: attemptName(context), signal }, connection);
   return { slices: [[copied]], rowCount: copied[1] };
 }
 

@@ -22,7 +22,12 @@ export interface CopyTarget {
 /** Writes the rows of a query to a file, or to folders that are named by values. */
 export async function copyTo(
   query: string,
-  { form, directory, attempt }: CopyTarget & { readonly attempt: string },
+  {
+    form,
+    directory,
+    attempt,
+    signal,
+  }: CopyTarget & { readonly attempt: string; readonly signal: AbortSignal | undefined },
   connection: EngineConnection,
 ): Promise<CopiedFile> {
   const rows = `SELECT ${form.columns} FROM (${query})`;
@@ -37,7 +42,8 @@ export async function copyTo(
   try {
     const file = path.join(local.path, attempt);
     const rowCount = await write(file);
-    await upload(file, target);
+    await upload(file, target, signal);
+    signal?.throwIfAborted();
     return [attempt, rowCount];
   } finally {
     await local.remove();

@@ -61,7 +61,8 @@ export function createHdfsClient({ scheme, nameNodesOf }: HdfsOptions): HdfsClie
       });
       if (answer === undefined) continue;
       const refusal = answer.status === 403 ? await bodyOf(answer.body) : undefined;
-      if (refusal?.includes("StandbyException") === true) continue;
+      // A NameNode that is starting, or in safe mode after a failover, asks for a retry.
+      if (/StandbyException|RetriableException/.test(String(refusal))) continue;
       nameNodes.set(host, [origin, ...origins.filter((one) => one !== origin)]);
       return refusal === undefined ? answer : { ...answer, body: Readable.from([refusal]) };
     }

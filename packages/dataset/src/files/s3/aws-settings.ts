@@ -73,7 +73,7 @@ async function findCredentials({ profile, stored, region }: CredentialSources): 
 
 function webIdentityOf({ profile, stored, region }: CredentialSources): WebIdentity | undefined {
   const env = readEnvironment();
-  const endpoint = env["AWS_ENDPOINT_URL_STS"] ?? `https://sts.${region}.amazonaws.com`;
+  const endpoint = env["AWS_ENDPOINT_URL_STS"] ?? env["AWS_ENDPOINT_URL"] ?? `https://sts.${region}.amazonaws.com`;
   const [role, tokenFile] = [stored.get("role_arn"), stored.get("web_identity_token_file")];
   const session = "tutti";
   if (role !== undefined && tokenFile !== undefined) {

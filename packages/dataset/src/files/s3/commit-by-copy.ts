@@ -5,8 +5,17 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { SaveMode } from "../save-mode.ts";
 import { successName } from "../commit-by-rename.ts";
 import type { OutputCommitter, OutputPart } from "../output-committer.ts";
-import { claimOf, claimOutput, findClaim, isClaim, staleMs, type OutputClaim } from "./output-claim.ts";
-import { parseS3Name } from "./s3-client.ts";
+import {
+  claimOf,
+  claimOutput,
+  findClaim,
+  isClaim,
+  isPending,
+  pendingPrefix,
+  staleMs,
+  type OutputClaim,
+} from "./output-claim.ts";
+import { callS3, parseS3Name, s3Failure } from "./s3-client.ts";
 import type { ObjectStore } from "./s3-files.ts";
 
 /**
@@ -29,11 +38,12 @@ export function commitByCopy(files: ObjectStore): OutputCommitter {
       const found = await findClaim(output);
       if (found?.isStale === true) await (await claimSettled(files, output))?.release();
       else if (found !== undefined && mode === "errorIfExists") throw isPublished(output, found.staleAt);
-      const exists = (await files.look(output)) !== undefined;
-      if (exists && mode === "ignore") return undefined;
-      if (exists && mode === "errorIfExists") throw outputExists(output);
-      const directory = path.posix.join(path.posix.dirname(output), `.${path.posix.basename(output)}.${randomUUID()}`);
-      await files.makeDirectory(directory);
+      const mustBeNew = mode === "ignore" || mode === "errorIfExists";
+      if (mustBeNew && (await exists(files, output))) {
+        if (mode === "ignore") return undefined;
+        throw outputExists(output);
+      }
+      const directory = await makePending(files, output);
       return {
         directory,
         commit: (parts) => commit(files, { output, mode, directory, parts }),
@@ -41,6 +51,23 @@ export function commitByCopy(files: ObjectStore): OutputCommitter {
       };
     },
   };
+}
+
+async function exists(files: ObjectStore, output: string): Promise<boolean> {
+  const kind = (await files.look(output))?.kind;
+  return kind === "directory" ? (await files.listDeep(output)).some((name) => !isPending(name)) : kind !== undefined;
+}
+
+/** Creates the pending directory beside the output, where no reader sees it. If a policy denies that, creates it inside. */
+async function makePending(files: ObjectStore, output: string): Promise<string> {
+  const id = randomUUID();
+  const beside = path.posix.join(path.posix.dirname(output), `.${path.posix.basename(output)}.${id}`);
+  const response = await callS3(`${beside}/`, { method: "PUT", body: "" });
+  if (response.status >= 200 && response.status < 300) return beside;
+  if (response.status !== 403) throw s3Failure(`${beside}/`, response, true);
+  const inside = `${output}/${pendingPrefix}${id}`;
+  await files.makeDirectory(inside);
+  return inside;
 }
 
 interface Commit {
@@ -141,7 +168,9 @@ async function markSuccess(files: ObjectStore, output: string): Promise<void> {
 
 /** Returns the names of the files of an output, without the marks of writers. */
 async function filesOf(files: ObjectStore, output: string): Promise<readonly string[]> {
-  return (await files.listDeep(output)).filter((name) => !isClaim(name) && name !== successName && name !== "");
+  return (await files.listDeep(output)).filter(
+    (name) => !isClaim(name) && !isPending(name) && name !== successName && name !== "",
+  );
 }
 
 /** Returns where the files of a part go, relative to the output. */

@@ -53,6 +53,14 @@ export function isClaim(name: string): boolean {
   return name === claimName;
 }
 
+/** Starts the name of a pending directory inside an output. */
+export const pendingPrefix = ".tutti-pending-";
+
+/** True if a name relative to an output belongs to a write that is not committed. */
+export function isPending(name: string): boolean {
+  return name.startsWith(pendingPrefix);
+}
+
 export async function findClaim(output: string): Promise<FoundClaim | undefined> {
   const name = claimOf(output);
   const answer = await callS3(name);

@@ -16,8 +16,10 @@ export interface S3Request {
   readonly isLarge?: boolean;
 }
 
-/** Retries after 429, 5xx or a network error. AWS: `max_attempts`. */
+/** Retries after 5xx, `RequestTimeout` or a network error. AWS: `max_attempts`. */
 export const s3Retries: RetryPolicy = { attemptsMax: 5, firstDelayMs: 200, delayMsMax: 5000 };
+/** Retries after 429 and 503. S3 throttles for some seconds while it splits a busy prefix. S3A: `fs.s3a.retry.throttle.limit`. */
+const throttleRetries: RetryPolicy = { timeoutMs: 30_000, firstDelayMs: 200, delayMsMax: 5000 };
 const redirectsMax = 3;
 
 /** The store that settings lead to. */
@@ -53,8 +55,9 @@ export function parseS3Name(name: string): S3Name {
 export async function openS3(name: string, request: S3Request = {}): Promise<HttpStream> {
   const { profile, bucket, key } = parseS3Name(name);
   const { settings, regions } = storeOf(profile);
-  const found = await settings;
-  const backoff = createBackoff(s3Retries);
+  let found = await settings;
+  let isRenewed = false;
+  const [backoff, throttle] = [createBackoff(s3Retries), createBackoff(throttleRetries)];
   for (let redirectCount = 0; ;) {
     const region = regions.get(bucket) ?? found.region;
     const url = addressOf({ bucket, key, region, endpoint: found.endpoint });
@@ -69,10 +72,20 @@ export async function openS3(name: string, request: S3Request = {}): Promise<Htt
       answer.body.resume();
       continue;
     }
-    if (answer.status < 500 && answer.status !== 429) return answer;
+    if (answer.status < 500 && answer.status !== 429 && answer.status !== 400) return answer;
     // Reading the body frees the connection during the delay.
     const reason = await bodyOf(answer.body).catch(() => Buffer.alloc(0));
-    if (!(await backoff.wait())) return { ...answer, body: Readable.from([reason]) };
+    const code = textIn(reason.toString(), "Code");
+    // The response to HEAD has no body that could name the reason.
+    if (answer.status === 400 && !isRenewed && (code === "ExpiredToken" || request.method === "HEAD")) {
+      isRenewed = true;
+      stores.delete(profile ?? "");
+      found = await storeOf(profile).settings;
+      continue;
+    }
+    const isFinal = answer.status === 400 && code !== "RequestTimeout";
+    const retries = answer.status === 503 || answer.status === 429 ? throttle : backoff;
+    if (isFinal || !(await retries.wait())) return { ...answer, body: Readable.from([reason]) };
   }
 }
 
@@ -96,6 +109,16 @@ export async function callS3(name: string, request?: S3Request): Promise<HttpAns
     return { ...answer, body: await bodyOf(body) };
   } catch (thrown) {
     throw failed(name, request, thrown);
+  }
+}
+
+/** Like `callS3`, for a copy and for the end of an upload. They can fail after the status 200, with an error in the body. */
+export async function callS3Long(name: string, request: S3Request): Promise<HttpAnswer> {
+  const backoff = createBackoff(s3Retries);
+  for (;;) {
+    const answer = await callS3(name, request);
+    const code = answer.status === 200 ? textIn(answer.body.toString(), "Code") : "";
+    if (!["InternalError", "SlowDown", "ServiceUnavailable"].includes(code) || !(await backoff.wait())) return answer;
   }
 }
 

@@ -6,8 +6,8 @@ import { matchByListing } from "../match-by-listing.ts";
 import { textIn } from "../text-in.ts";
 import { namingFailures } from "../unreachable.ts";
 import { writeIf } from "./conditional-write.ts";
-import { findClaim, isClaim } from "./output-claim.ts";
-import { callS3, openS3, parseS3Name, s3Failure, type S3Request } from "./s3-client.ts";
+import { findClaim, isClaim, isPending } from "./output-claim.ts";
+import { callS3, callS3Long, openS3, parseS3Name, s3Failure, type S3Request } from "./s3-client.ts";
 import { createS3Writer } from "./s3-writer.ts";
 import type { HttpAnswer } from "../http/http-client.ts";
 
@@ -52,6 +52,12 @@ export const s3Files: ObjectStore = {
     const entries = await listAll(directory, { delimiter: "/" });
     // An object with the name of the directory itself only marks that it exists.
     const named = entries.filter(({ name }) => name !== "");
+    if (named.length > 0 && named.every(({ name }) => isPending(name))) {
+      throw new DatasetError(
+        "unreadable",
+        `s3:/${directory} is being written, or its writer failed; if it failed, write it again`,
+      );
+    }
     return named.some(({ name }) => isClaim(name)) ? await listClaimed(directory.replace(/\/$/, ""), named) : named;
   },
   match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
@@ -96,7 +102,7 @@ export const s3Files: ObjectStore = {
       check?.();
       const { bucket, key } = parseS3Name(from);
       const source = `/${bucket}/${key.split("/").map(encodeURIComponent).join("/")}`;
-      const answer = await callS3(to, { method: "PUT", headers: { "x-amz-copy-source": source } });
+      const answer = await callS3Long(to, { method: "PUT", headers: { "x-amz-copy-source": source } });
       // A copy that fails on the way has the status 200 and an error in its body.
       if (answer.status !== 200 || answer.body.includes("<Error>")) {
         const bytes = (await s3Files.look(from))?.bytes ?? 0;

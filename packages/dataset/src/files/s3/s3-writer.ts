@@ -1,7 +1,7 @@
 import type { FileWriter } from "../file-access.ts";
 import type { HttpAnswer } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
-import { callS3, s3Failure, type S3Request } from "./s3-client.ts";
+import { callS3, callS3Long, s3Failure, type S3Request } from "./s3-client.ts";
 
 /** Smaller objects are sent in one request. Each thousand parts doubles it, because an object has at most 10,000. */
 const partBytesMin = 8 * 1024 * 1024;
@@ -16,7 +16,7 @@ export function createS3Writer(name: string): FileWriter {
   let closing: Promise<void> | undefined;
 
   const ask = async (request: S3Request): Promise<HttpAnswer> => {
-    const answer = await callS3(name, request);
+    const answer = await callS3Long(name, request);
     // The end of an upload may fail with the status 200 and an error in the body.
     if (answer.status !== 200 || answer.body.includes("<Error>")) throw s3Failure(name, answer, true);
     return answer;
@@ -41,6 +41,7 @@ export function createS3Writer(name: string): FileWriter {
     const parts = tags.map((tag, index) => `<Part><PartNumber>${index + 1}</PartNumber><ETag>${tag}</ETag></Part>`);
     const body = `<CompleteMultipartUpload>${parts.join("")}</CompleteMultipartUpload>`;
     await ask({ method: "POST", query: { uploadId: upload }, body });
+    upload = undefined;
   };
   return {
     async append(content) {
@@ -50,5 +51,13 @@ export function createS3Writer(name: string): FileWriter {
       if (pendingBytes >= partBytesMin * 2 ** Math.floor(tags.length / doublingParts)) await sendPart();
     },
     close: () => (closing ??= finish()),
+    async abort() {
+      await (closing ??= Promise.resolve()).catch(() => undefined);
+      if (upload === undefined) return;
+      const query = { uploadId: upload };
+      upload = undefined;
+      // The parts of an open upload are billed. If this fails, too, the caller still reports the first error.
+      await callS3(name, { method: "DELETE", query }).catch(() => undefined);
+    },
   };
 }
