@@ -21,6 +21,7 @@ import { filesOfScan, findScan, scanSql, scanVersion, schemaOfScan } from "./sca
 import type { FoundScan } from "./scan/scan-format.ts";
 import { createTextCopies } from "./scan/text-copies.ts";
 import type { Compile, CompileOptions, EngineHost } from "./stages/engine-host.ts";
+import { prunePartitions, withoutPruned } from "./scan/prune-partitions.ts";
 import { locateError } from "./scan/locate-error.ts";
 import { createPartitionedRuns } from "./stages/partitioned-runs.ts";
 import { splitFrame } from "./stages/split-frame.ts";
@@ -78,11 +79,11 @@ export function createFrameEngine({
     const files = await filesOfScan(scan);
     const version = scanVersion(files);
     const known = scans.get(key);
-    if (known?.version === version) return known.found;
+    if (known?.version === version) return withoutPruned(scan, known.found);
     const found = await findScan(scan, files, { engine: connection, copies, remoteCopies });
     if (scans.size >= scansMax) scans.clear();
     scans.set(key, { version, found });
-    return found;
+    return withoutPruned(scan, found);
   };
 
   const leavesOf = async (
@@ -217,8 +218,11 @@ export function createFrameEngine({
           : await describeSql(source, { connection, leavesOf, readsFiles: sqlReadsFiles, local }),
       ),
     partsOf: (text) => withConnection((connection) => stableParts(text, connection)),
-    run,
-    async keep(plan, id, options) {
+    async *run(plan, options) {
+      yield* run(await prunePartitions(plan, host), options);
+    },
+    async keep(whole, id, options) {
+      const plan = await prunePartitions(whole, host);
       await checkFiles(plan, options);
       const sql = (query: string): string => `CREATE TABLE ${sqlName(id)} AS ${query}`;
       await reading(plan, () => execute(plan, (query, connection) => connection.run(sql(query)), options));
@@ -227,7 +231,8 @@ export function createFrameEngine({
       withConnection(async (connection) => {
         await connection.run(`DROP TABLE IF EXISTS ${sqlName(id)}`);
       }),
-    async save(plan, target, options) {
+    async save(whole, target, options) {
+      const plan = await prunePartitions(whole, host);
       if (target.options.singleFile === true) {
         return await writeFile(target.directory, target.mode, (directory) =>
           reading(plan, () => copyWhole(plan, { form: fileFormOf(plan.schema, target), directory }, options)),
@@ -239,7 +244,8 @@ export function createFrameEngine({
       return written?.rowCount ?? 0;
     },
     explain,
-    split: async (plan, count, options) => {
+    split: async (whole, count, options) => {
+      const plan = await prunePartitions(whole, host);
       await checkFiles(plan, options);
       return await reading(plan, () => splitFrame(plan, { count, run: options, host }));
     },

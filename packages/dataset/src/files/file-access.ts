@@ -9,6 +9,11 @@ export interface FileAccess {
   /** Returns the direct entries of a directory, in no order. */
   list(directory: string): Promise<readonly FileEntry[]>;
   /**
+   * Returns what `list` would return for the directories below one, by their names relative to it. May omit directories. Only stores that
+   * list a whole tree in one request have it.
+   */
+  readonly listBelow?: (directory: string) => Promise<ReadonlyMap<string, readonly FileEntry[]>>;
+  /**
    * Returns the names below a directory that match a glob, relative to the directory and in no order.
    * A store without globs of its own lists the directories with `lister`.
    */

@@ -1,8 +1,9 @@
 import path from "node:path";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { FileAccess, FileEntry, FileVersion } from "./file-access.ts";
+import type { FileAccess, FileVersion } from "./file-access.ts";
 import { findTableAbove } from "./find-table.ts";
+import { listOnce } from "./list-once.ts";
 import { locate, type Location } from "./location.ts";
 import type { PartitionValue } from "./paths/partition-name.ts";
 import { partitionOf, selectFiles, type Selection, type SelectOptions } from "./paths/select-files.ts";
@@ -67,7 +68,7 @@ async function search(pattern: string, { isRecursive = false, isRaw = false }: F
   const place = locate(pattern);
   const named = await place.files.look(place.path);
   if (named?.kind === "file") return { files: [{ ...named, path: pattern, partition: [] }], skipped: [] };
-  const files = { ...place.files, list: listOnce(place.files) };
+  const files = { ...place.files, list: listOnce(place.files, { readsPartitions: named !== undefined }) };
   const { directory, glob } =
     named?.kind === "directory" ? { directory: place.path, glob: undefined } : await expand(files, place.path);
   const root = { ...place, files, path: directory };
@@ -83,17 +84,6 @@ async function search(pattern: string, { isRecursive = false, isRaw = false }: F
     if (status !== undefined) found.push({ ...status, path: nameOf(name), partition });
   }
   return { files: found, skipped: selection.skipped.map(nameOf) };
-}
-
-/** Remembers listings, because the expansion of a glob and the selection need the same directories. */
-function listOnce(files: FileAccess): FileAccess["list"] {
-  const known = new Map<string, Promise<readonly FileEntry[]>>();
-  return (directory) => {
-    const key = path.join(directory, "/");
-    const entries = known.get(key) ?? files.list(directory);
-    known.set(key, entries);
-    return entries;
-  };
 }
 
 async function checkLogs({ files, table, uncommitted }: Selection, root: Location): Promise<void> {

@@ -11,7 +11,7 @@ import { groupedByPoints, hasDecimalCommas, hintFor } from "../../formats/text/t
 import { textFormatOf, type TextFormat } from "../../formats/text/text-format.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
-import { partitionColumns, partitionNamed, withPartitions, type PartitionColumn } from "./partition-columns.ts";
+import { partitionColumns, partitionNamed, withPartitions } from "./partition-columns.ts";
 import { partitionSelect } from "./partition-select.ts";
 import { readError } from "./read-error.ts";
 import {
@@ -20,6 +20,7 @@ import {
   fileList,
   type FoundColumn,
   type FoundFormat,
+  type PartitionColumn,
   type ScanFile,
 } from "./scan-format.ts";
 import type { TextCopies } from "./text-copies.ts";
@@ -81,6 +82,7 @@ export async function findCsv(
   const byPath = new Map(looked.map((file) => [plainName(file.path), file]));
   return {
     files: [...byPath.keys()],
+    partitions,
     columns: withPartitions(columns, partitions),
     relationOf: (some) =>
       unionOf(

@@ -12,7 +12,7 @@ import { readSample } from "../../formats/text/text-sample.ts";
 import { rawType } from "./json-value.ts";
 import { warnOfLateKeys, type JsonSource } from "./late-json-keys.ts";
 import { lineBytesOf } from "./line-bytes.ts";
-import { partitionColumns, partitionNamed, withPartitions, type PartitionColumn } from "./partition-columns.ts";
+import { partitionColumns, partitionNamed, withPartitions } from "./partition-columns.ts";
 import { partitionSelect } from "./partition-select.ts";
 import { readError } from "./read-error.ts";
 import {
@@ -21,6 +21,7 @@ import {
   fileList,
   type FoundColumn,
   type FoundFormat,
+  type PartitionColumn,
   type ScanFile,
 } from "./scan-format.ts";
 import type { TextCopies } from "./text-copies.ts";
@@ -62,6 +63,7 @@ export async function findJson(scan: ScanNode, files: readonly ScanFile[], copie
   const byPath = new Map(looked.map((file) => [plainName(file.path), file]));
   return {
     files: [...byPath.keys()],
+    partitions,
     columns: withPartitions(
       stored.map(({ name, type }): FoundColumn => ({ name, type, sql: sqlName(name), format, hasNoNull: false })),
       partitions,

@@ -17,10 +17,11 @@ export interface JsonSource extends ScanFile {
 export async function warnOfLateKeys(
   files: readonly JsonSource[],
   fields: Schema,
-  { engine, signal }: ColumnFetchOptions,
+  { engine, signal, excluded }: ColumnFetchOptions,
 ): Promise<void> {
   const reported = new Set<string>();
   for (const { path, source, form, objectBytesMax } of files) {
+    if (excluded?.has(path) === true) continue;
     signal?.throwIfAborted();
     const options = [
       fileList([plainName(source)]),

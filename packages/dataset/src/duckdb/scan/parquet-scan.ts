@@ -6,11 +6,11 @@ import { plainName } from "../../files/location.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngineType } from "../values/engine-type.ts";
 import { truncateNanos } from "../values/truncate-nanos.ts";
-import { partitionColumns, partitionNamed, withPartitions, type PartitionColumn } from "./partition-columns.ts";
+import { partitionColumns, partitionNamed, withPartitions } from "./partition-columns.ts";
 import { hasSeveralTypes, leavesOf, warnOfLosses } from "./parquet-layout.ts";
 import { partitionSelect } from "./partition-select.ts";
 import { bytesForTask, fetchColumns, fetchFooters } from "./remote-parquet.ts";
-import { fileList, type FoundColumn, type FoundFormat, type ScanFile } from "./scan-format.ts";
+import { fileList, type FoundColumn, type FoundFormat, type PartitionColumn, type ScanFile } from "./scan-format.ts";
 
 export async function findParquet(
   scan: ScanNode,
@@ -65,6 +65,7 @@ export async function findParquet(
   const byName = new Map(found.map((file) => [plainName(file.path), file]));
   return {
     files: [...sources.keys()],
+    ...(!isUnion && { partitions }),
     columns: inStoredOrder(withPartitions(stored, partitions), stored),
     relationOf: (some) =>
       partitions.length === 0

@@ -5,18 +5,7 @@ import type { ScanNode } from "../../plan/plan-node.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { plainName } from "../../files/location.ts";
 import { createTypeGuess } from "../../formats/csv/guess-type.ts";
-import type { FoundColumn } from "./scan-format.ts";
-
-/** A column whose values are in the names of directories. */
-export interface PartitionColumn {
-  readonly name: string;
-  readonly type: DataType;
-  readonly hasNull: boolean;
-  /** A file that is not in a directory of this column. undefined: all files are. */
-  readonly stray: FoundFile | undefined;
-  /** True if a value in the file wins over the name of the directory, as in streams. */
-  readonly prefersStored: boolean;
-}
+import type { FoundColumn, PartitionColumn } from "./scan-format.ts";
 
 /** Returns the columns of the `name=value` directories of files, outermost first. */
 export function partitionColumns(files: readonly FoundFile[], scan: ScanNode): readonly PartitionColumn[] {

@@ -1,7 +1,7 @@
 import { plainName } from "../../files/location.ts";
 import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
-import { itemNames, partitionValueOf, type PartitionColumn } from "./partition-columns.ts";
-import type { ScanFile } from "./scan-format.ts";
+import { itemNames, partitionValueOf } from "./partition-columns.ts";
+import type { PartitionColumn, ScanFile } from "./scan-format.ts";
 
 export interface PartitionSelect {
   /** Select items with the partition values, named by {@link itemNames}. */

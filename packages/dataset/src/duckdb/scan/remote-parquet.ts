@@ -49,12 +49,12 @@ async function footerLength(path: string, bytes: number): Promise<number> {
 export async function fetchColumns(
   files: readonly ScanFile[],
   columns: readonly string[],
-  { engine, ...options }: ColumnFetchOptions,
+  { engine, excluded, ...options }: ColumnFetchOptions,
 ): Promise<void> {
   const names = new Set(columns.map((name) => name.toLowerCase()));
   const wanted: WantedRanges[] = [];
-  for (const { remote: copy, bytes } of files) {
-    if (copy === undefined || bytes <= wholeBytesMax) continue;
+  for (const { path, remote: copy, bytes } of files) {
+    if (copy === undefined || bytes <= wholeBytesMax || excluded?.has(path) === true) continue;
     wanted.push({ copy, ranges: await rangesOf(copy.path, { engine, bytes, names }) });
   }
   await fetchRanges(wanted, options);

@@ -8,6 +8,17 @@ import { isCompressed } from "../../formats/compression/decompressed.ts";
 import type { RowPosition } from "../../formats/text/line-of-row.ts";
 import type { TextFormat } from "../../formats/text/text-format.ts";
 
+/** A column whose values are in the names of directories. */
+export interface PartitionColumn {
+  readonly name: string;
+  readonly type: DataType;
+  readonly hasNull: boolean;
+  /** A file that is not in a directory of this column. undefined: all files are. */
+  readonly stray: FoundFile | undefined;
+  /** True if a value in the file wins over the name of the directory, as in streams. */
+  readonly prefersStored: boolean;
+}
+
 /** The place of a value in a file. */
 export interface ValuePlace {
   readonly file: string;
@@ -40,14 +51,21 @@ export interface RemoteBytes {
   readonly ranges: readonly ByteRange[];
 }
 
-export interface ColumnFetchOptions extends FetchOptions {
+export interface SourceFetchOptions extends FetchOptions {
+  /** The paths of files that the query does not read. */
+  readonly excluded?: ReadonlySet<string>;
+}
+
+export interface ColumnFetchOptions extends SourceFetchOptions {
   readonly engine: EngineConnection;
 }
 
 /** Brings the sources of text files to this machine, as far as they are copies of files in other stores. */
-export async function fetchSources(files: readonly ScanFile[], options?: FetchOptions): Promise<void> {
-  const wanted = files.flatMap(({ source, remote: copy, bytes }) =>
-    copy !== undefined && source === copy.path ? [{ copy, ranges: [{ start: 0, end: bytes }] }] : [],
+export async function fetchSources(files: readonly ScanFile[], options?: SourceFetchOptions): Promise<void> {
+  const wanted = files.flatMap(({ path, source, remote: copy, bytes }) =>
+    copy !== undefined && source === copy.path && options?.excluded?.has(path) !== true
+      ? [{ copy, ranges: [{ start: 0, end: bytes }] }]
+      : [],
   );
   await fetchRanges(wanted, options);
 }
@@ -62,6 +80,8 @@ export interface FoundFormat {
   /** Paths on this machine, in order. */
   readonly files: readonly string[];
   readonly columns: readonly FoundColumn[];
+  /** undefined: files must not be pruned, because the columns or types of the relation depend on all of them. */
+  readonly partitions?: readonly PartitionColumn[];
   /** Returns SQL for the rows of some of the files, to stand after FROM. */
   readonly relationOf: (files: readonly string[]) => string;
   /** Finds the place of a row, by the name of its file or of the copy. undefined: the format has no lines, or the file is not one of these. */
@@ -82,6 +102,8 @@ export interface FoundFormat {
 
 /** The files of a scan, as they are on disk now. */
 export interface FoundScan extends FoundFormat {
+  /** All files that the paths mean, also empty ones. */
+  readonly listed: readonly ScanFile[];
   /** Total size of the files. */
   readonly bytes: number;
 }

@@ -56,11 +56,11 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
       `no files found in ${scan.paths.join(", ")}; declare a schema to read them as an empty frame`,
     );
   }
-  if (files.length === 0) return { files: [], bytes, columns: [], relationOf: () => "", isCopied: false };
+  if (files.length === 0) return { files: [], listed: [], bytes, columns: [], relationOf: () => "", isCopied: false };
   try {
     const format = await findFormat(scan, files, tools);
     const truncated = found.filter(isTruncated).map(({ path }) => path);
-    return { bytes, ...format, compressed: [...(format.compressed ?? []), ...truncated] };
+    return { bytes, listed: files, ...format, compressed: [...(format.compressed ?? []), ...truncated] };
   } catch (thrown) {
     throw (scan.format === "parquet" ? await notParquet(files, thrown) : undefined) ?? unreadable(scan, thrown);
   }

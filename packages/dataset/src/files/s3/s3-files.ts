@@ -3,6 +3,7 @@ import type { FileAccess, FileEntry, FileStatus } from "../file-access.ts";
 import { tagOf } from "../file-version.ts";
 import { createHttpReader } from "../http/http-reader.ts";
 import { matchByListing } from "../match-by-listing.ts";
+import { childOf } from "../paths/listing.ts";
 import { textIn } from "../text-in.ts";
 import { namingFailures } from "../unreachable.ts";
 import { writeIf } from "./conditional-write.ts";
@@ -59,6 +60,23 @@ export const s3Files: ObjectStore = {
       );
     }
     return named.some(({ name }) => isClaim(name)) ? await listClaimed(directory.replace(/\/$/, ""), named) : named;
+  },
+  async listBelow(directory) {
+    const tree = new Map<string, FileEntry[]>([["", []]]);
+    for (const object of await listAll(directory, {})) {
+      const parts = object.name.split("/");
+      const name = parts.pop() ?? "";
+      // `list` does not show a directory with an empty name either.
+      if (parts.includes("")) continue;
+      const parent = parts.reduce((above, part) => {
+        const inner = childOf(above, part);
+        if (!tree.has(inner)) tree.set(inner, []).get(above)?.push({ name: part, kind: "directory" });
+        return inner;
+      }, "");
+      if (name !== "") tree.get(parent)?.push({ ...object, name });
+    }
+    // `list` decides what a directory means while it is written.
+    return new Map([...tree].filter(([, entries]) => !entries.some(({ name }) => isClaim(name) || isPending(name))));
   },
   match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
   openRead: async (name, version) =>
