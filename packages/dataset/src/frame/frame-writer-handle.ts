@@ -6,11 +6,14 @@ import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { signalOf } from "./query-signal.ts";
+import type { QueryOptions } from "./data-frame.ts";
 import type { FrameSession } from "./frame-host.ts";
 import type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame-writer.ts";
 import type { SaveMode } from "../files/save-mode.ts";
 import { checkTexts } from "./frame-arguments.ts";
 import { checkQueryOptions, checkTableOptions } from "./frame-options.ts";
+import { createEncoder } from "../formats/text/text-encoder.ts";
+import { encodingOf } from "../formats/text/text-encoding.ts";
 import { typeText } from "../plan/data-type.ts";
 
 interface WriterState {
@@ -25,6 +28,13 @@ export const writeOptionValues: Readonly<Record<keyof WriteOptions, readonly unk
   separator: undefined,
   escape: ['"', "\\"],
   formulas: ["keep", "text"],
+  decimal: [".", ","],
+  dateFormat: undefined,
+  timestampFormat: undefined,
+  nullValue: undefined,
+  encoding: undefined,
+  lineEnding: ["\n", "\r\n"],
+  byteOrderMark: [true, false],
   singleFile: [true, false],
   signal: undefined,
   timeoutMs: undefined,
@@ -33,7 +43,13 @@ export const writeOptionValues: Readonly<Record<keyof WriteOptions, readonly unk
 
 const checkNames: OptionChecker<WriteOptions> = optionChecker<WriteOptions>(writeOptionValues, {
   isStrict: true,
-  aliases: { sep: "separator", delimiter: "separator", codec: "compression" },
+  aliases: {
+    sep: "separator",
+    delimiter: "separator",
+    codec: "compression",
+    lineSep: "lineEnding",
+    bom: "byteOrderMark",
+  },
   foreign: { mode: { remedy: "call write.mode(…)" }, partitionBy: { remedy: "call write.partitionBy(…)" } },
 });
 
@@ -45,6 +61,34 @@ export function checkWriteValues(caller: string, format: FileFormat, options: Wr
     if (value === undefined || values === undefined || values.includes(value)) continue;
     const wanted = values.map((one) => JSON.stringify(one)).join(", ");
     throw new DatasetError("invalid-argument", `${caller}: ${name} must be one of ${wanted}, got ${shorten(value)}`);
+  }
+  checkSpelling(caller, format, options);
+}
+
+const stringOptions = ["dateFormat", "timestampFormat", "nullValue", "encoding"] as const;
+
+/** The options that decide how CSV spells its values. */
+export const spellingOptions: readonly Exclude<keyof WriteOptions, keyof QueryOptions>[] = [
+  ...stringOptions,
+  "decimal",
+  "lineEnding",
+  "byteOrderMark",
+];
+
+function checkSpelling(caller: string, format: FileFormat, options: WriteOptions): void {
+  const invalid = (rule: string): DatasetError => new DatasetError("invalid-argument", `${caller}: ${rule}`);
+  const given = spellingOptions.find((name) => options[name] !== undefined);
+  if (given !== undefined && format !== "csv") throw invalid(`${given} is an option of CSV, got the format ${format}`);
+  for (const name of stringOptions) {
+    const value = options[name];
+    if (value !== undefined && typeof value !== "string")
+      throw invalid(`${name} must be a string, got ${shorten(value)}`);
+  }
+  const { encoding, byteOrderMark } = options;
+  if (encoding === undefined) return;
+  createEncoder(encoding);
+  if (byteOrderMark === true && !encodingOf(encoding).startsWith("utf-")) {
+    throw invalid(`with byteOrderMark, the encoding must be UTF-8 or UTF-16, got ${encoding}`);
   }
 }
 

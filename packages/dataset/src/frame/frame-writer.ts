@@ -31,10 +31,24 @@ export interface WriteOptions extends QueryOptions {
   /** CSV: before a quote in a value. Default: another quote, as Excel and pandas read it. Spark reads a backslash. */
   readonly escape?: '"' | "\\";
   /**
-   * CSV: `text` writes an apostrophe before texts that begin with `=`, `+`, `-`, `@`, a tab or a carriage return, because spreadsheets run
-   * them as formulas. Default: `keep` writes values as they are.
+   * CSV: `text` writes an apostrophe before strings that spreadsheets may run as formulas. They begin with a tab or a line break, or
+   * with `=`, `+`, `-` or `@`, also in full width or after spaces. Default: `keep` writes values as they are.
    */
   readonly formulas?: "keep" | "text";
+  /** CSV: between a number and its fraction. Default: a point. */
+  readonly decimal?: "." | ",";
+  /** CSV: form of dates, `dd/MM/yyyy` as in Spark or `%d/%m/%Y` as in C. Default: ISO 8601. */
+  readonly dateFormat?: string;
+  /** CSV: form of timestamps, as for `dateFormat`, in the time zone of the context. */
+  readonly timestampFormat?: string;
+  /** CSV: the string for NULL. Default: nothing between two separators. */
+  readonly nullValue?: string;
+  /** CSV: UTF-8, UTF-16 or a single-byte encoding such as `windows-1252`. A character that it lacks is an error. Default: UTF-8. */
+  readonly encoding?: string;
+  /** CSV: default `\n`. Spark: `lineSep`. */
+  readonly lineEnding?: "\n" | "\r\n";
+  /** CSV: true if each file starts with a byte order mark, by which Excel recognizes UTF-8. Default: false. */
+  readonly byteOrderMark?: boolean;
   /** True if the path is the name of one file instead of a directory. A single task writes it. Default: false. */
   readonly singleFile?: boolean;
 }

@@ -1,5 +1,6 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { DatasetError } from "../base/dataset-error.ts";
+import { spellingOptions } from "../frame/frame-writer-handle.ts";
 import type { SaveTarget, TableTarget } from "../frame/frame-engine.ts";
 import type { SaveMode } from "../files/save-mode.ts";
 import { tableIdentifier } from "./expression-message.ts";
@@ -25,8 +26,9 @@ export function fileWrite(
   { directory, mode, format, options, partitionBy }: SaveTarget,
 ): WriteInit {
   const { compression, header = true, separator = ",", escape = '"', formulas, singleFile } = options;
-  if (singleFile === true || formulas === "text") {
-    const name = singleFile === true ? "singleFile" : "formulas";
+  const spelling = spellingOptions.find((one) => options[one] !== undefined);
+  const name = singleFile === true ? "singleFile" : formulas === "text" ? "formulas" : spelling;
+  if (name !== undefined) {
     throw new DatasetError(
       "invalid-argument",
       `the write option ${name} is not supported on Spark; fetch the rows with toLocal(context), and write them locally`,

@@ -9,6 +9,7 @@ import { partName } from "../../files/output-directory.ts";
 import { sqlText } from "../connection/duckdb.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import type { FileForm } from "./file-form.ts";
+import { recodeFiles } from "./recode-files.ts";
 
 /** The name under which an attempt wrote its files, and their number of rows. */
 export type CopiedFile = readonly [attempt: string, rowCount: number];
@@ -35,6 +36,8 @@ export async function copyTo(
   const write = async (file: string): Promise<number> => {
     const rowCount = await connection.run(`COPY (${rows}) TO ${sqlText(file)} (${form.clauses.join(", ")})`);
     if (form.isPartitioned && rowCount > 0) await renamePartitions(file);
+    if (form.recoding !== undefined && (rowCount > 0 || !form.isPartitioned))
+      await recodeFiles(file, form.recoding, signal);
     return rowCount;
   };
   if (!isRemote(target)) return [attempt, await write(plainName(target))];

@@ -1,6 +1,8 @@
 import type { SaveTarget } from "../../frame/frame-engine.ts";
-import type { Field, Schema } from "../../plan/data-type.ts";
+import type { DataType, Field, Schema } from "../../plan/data-type.ts";
 import type { FileFormat } from "../../plan/plan-node.ts";
+import { encodingOf } from "../../formats/text/text-encoding.ts";
+import { formatDate } from "../../plan/functions/format-date.ts";
 import { jsonColumn } from "../sql/json-column.ts";
 import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 
@@ -14,6 +16,15 @@ export interface FileForm {
   readonly ending: string;
   /** True if the engine writes folders that are named by values. */
   readonly isPartitioned: boolean;
+  /** undefined: the files stay as the engine wrote them. */
+  readonly recoding: Recoding | undefined;
+}
+
+/** The final form of text files that the engine writes in UTF-8 and without compression. */
+export interface Recoding {
+  readonly encoding: string;
+  readonly hasMark: boolean;
+  readonly compression: SaveTarget["options"]["compression"];
 }
 
 export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
@@ -21,6 +32,8 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
   const compression = compressionOf(target);
   const options = compression === undefined ? target.options : { ...target.options, compression };
   const ending = endingOf(format, options);
+  const { encoding = "utf-8", byteOrderMark: hasMark = false } = options;
+  const recoding = hasMark || encodingOf(encoding) !== "utf-8" ? { encoding, hasMark, compression } : undefined;
   const columns = schema.map((field, index) => {
     const sql = `CAST(c${index} AS ${sqlType(field.type)})`;
     if (partitionBy.includes(field.name)) {
@@ -29,13 +42,19 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
     }
     if (format === "parquet") return `${optional(sql)} AS ${sqlName(field.name)}`;
     if (format === "json") return `${jsonColumn(sql, field.type)} AS ${sqlName(field.name)}`;
-    return format === "csv" && options.formulas === "text" ? cellSql(sql, field) : `${sql} AS ${sqlName(field.name)}`;
+    if (format === "text") return `${sql} AS ${sqlName(field.name)}`;
+    const cell = spelled(sql, field.type, options);
+    return options.formulas === "text" ? cellSql(cell, field) : `${cell} AS ${sqlName(field.name)}`;
   });
   return {
     columns: columns.join(", "),
-    clauses: [...formatClauses(format, options), ...partitionClauses(partitionBy, ending)],
+    clauses: [
+      ...formatClauses(format, recoding === undefined ? options : { ...options, compression: "none" }),
+      ...partitionClauses(partitionBy, ending),
+    ],
     ending,
     isPartitioned: partitionBy.length > 0,
+    recoding,
   };
 }
 
@@ -54,8 +73,18 @@ function compressionOf({ directory, format, options }: SaveTarget): SaveTarget["
   return directory.endsWith(".gz") ? "gzip" : directory.endsWith(".zst") ? "zstd" : undefined;
 }
 
+/** Returns a CSV value in the spelling that the options ask for. */
+function spelled(sql: string, type: DataType, { decimal, dateFormat, timestampFormat }: SaveTarget["options"]): string {
+  if (decimal === "," && ["float", "double", "decimal"].includes(type.kind))
+    return `replace(${sql}::VARCHAR, '.', ',')`;
+  const isTimestamp = type.kind === "timestamp" || type.kind === "timestampNtz";
+  const pattern = type.kind === "date" ? dateFormat : isTimestamp ? timestampFormat : undefined;
+  if (pattern === undefined) return sql;
+  return pattern.includes("%") ? `strftime(${sql}, ${sqlText(pattern)})` : formatDate({ sql, type }, pattern);
+}
+
 /** Spreadsheets run cells that begin so as formulas. An apostrophe makes them texts. */
-const formulaStart = "^[=+@\\t\\r-]";
+const formulaStart = "^([\\t\\r\\n]|[\\s\u00a0\u3000]*[=+@＝＋＠－-])";
 
 function cellSql(sql: string, { name, type }: Field): string {
   const shown = new RegExp(formulaStart).test(name) ? `'${name}` : name;
@@ -84,9 +113,9 @@ function partitionClauses(names: readonly string[], ending: string): readonly st
 
 function formatClauses(
   format: FileFormat,
-  { compression, header = true, separator = ",", escape = '"' }: SaveTarget["options"],
+  { compression, header = true, separator = ",", escape = '"', nullValue, lineEnding }: SaveTarget["options"],
 ): readonly string[] {
-  const packed = compression === undefined || compression === "none" ? [] : [`COMPRESSION ${compression}`];
+  const packed = compression === undefined ? [] : [`COMPRESSION '${compression}'`];
   switch (format) {
     case "parquet":
       return ["FORMAT parquet", `COMPRESSION ${compression === "none" ? "uncompressed" : (compression ?? "snappy")}`];
@@ -96,6 +125,8 @@ function formatClauses(
         `HEADER ${header}`,
         `DELIMITER ${sqlText(separator)}`,
         `ESCAPE ${sqlText(escape)}`,
+        ...(nullValue === undefined ? [] : [`NULLSTR ${sqlText(nullValue)}`]),
+        ...(lineEnding === undefined ? [] : [`NEW_LINE ${sqlText(lineEnding)}`]),
         ...packed,
       ];
     case "json":
