@@ -22,6 +22,8 @@ import type { FoundScan } from "./scan/scan-format.ts";
 import { createTextCopies } from "./scan/text-copies.ts";
 import type { Compile, CompileOptions, EngineHost } from "./stages/engine-host.ts";
 import { prunePartitions, withoutPruned } from "./scan/prune-partitions.ts";
+import { isRemote } from "../files/location.ts";
+import { startOfScan } from "./scan/scan-start.ts";
 import { locateError } from "./scan/locate-error.ts";
 import { createPartitionedRuns } from "./stages/partitioned-runs.ts";
 import { splitFrame } from "./stages/split-frame.ts";
@@ -34,7 +36,7 @@ import { attemptName } from "../files/attempt-name.ts";
 import { copyTo, filesOfQuery, type CopiedFile, type CopyTarget, type WrittenFiles } from "./write/copy-files.ts";
 import { stableParts } from "./connection/stable-dialect.ts";
 import { checkSqlText } from "./connection/sql-text.ts";
-import { registerJsFunctions } from "./connection/js-plan-functions.ts";
+import { jsFunctionIds, registerJsFunctions } from "./connection/js-plan-functions.ts";
 import { withRoom } from "./sql/with-room.ts";
 
 /** Runs the frames of one context on DuckDB. */
@@ -218,8 +220,9 @@ export function createFrameEngine({
           : await describeSql(source, { connection, leavesOf, readsFiles: sqlReadsFiles, local }),
       ),
     partsOf: (text) => withConnection((connection) => stableParts(text, connection)),
-    async *run(plan, options) {
-      yield* run(await prunePartitions(plan, host), options);
+    async *run(whole, options) {
+      const plan = await prunePartitions(whole, host);
+      yield* (await rowsFromStart(plan, options, host)) ?? run(plan, options);
     },
     async keep(whole, id, options) {
       const plan = await prunePartitions(whole, host);
@@ -275,6 +278,32 @@ async function* runPlan(plan: ResolvedPlan, run: QueryRun, { connect, compile }:
   const connection = await connect();
   const query = (isWide: boolean): Promise<string> => compile(plan, connection, { isWide, run });
   yield* streamRows(query, plan.schema, { run, connection, rowsMax: rowsMaxOf(plan) });
+}
+
+/** Answers a limit from the start of a large remote file. undefined: the query must read the whole files. */
+async function rowsFromStart(
+  plan: ResolvedPlan,
+  run: QueryRun,
+  host: EngineHost,
+): Promise<readonly ColumnBatch[] | undefined> {
+  const rowsMax = rowsMaxOf(plan);
+  const [scan] = rowsMax < streamedRowsMin && endsAtLimit(plan) ? scansIn(plan) : [];
+  // A JavaScript function would be called twice for the same rows.
+  if (scan === undefined || scan.format === "parquet" || !scan.paths.some(isRemote) || jsFunctionIds(plan).size > 0)
+    return undefined;
+  const found = await host.withConnection((connection) => host.find(scan, connection));
+  const batches: ColumnBatch[] = [];
+  try {
+    const start = await startOfScan(scan, found, run);
+    if (start === undefined) return undefined;
+    const query = compilePlan(plan, { leaf: ({ schema }) => scanSql(scan, start, { fields: schema }) });
+    for await (const batch of host.stream(query, plan.schema, run)) batches.push(batch);
+  } catch {
+    // The last row may be cut. The query on the whole files reports every other error again, with its line.
+    throwIfAborted(run.signal);
+    return undefined;
+  }
+  return batches.reduce((sum, { rowCount }) => sum + rowCount, 0) === rowsMax ? batches : undefined;
 }
 
 interface StreamParts {

@@ -145,3 +145,13 @@ test("a text file that starts like another format is read", async () => {
   expect(await tutti.read.csv(await folder("ORCID,PAR1\n1,2\n")).count()).toBe(1);
   expect(await tutti.read.csv(await folder("PAR1\tPAR2\n1\t2\n")).count()).toBe(1);
 });
+
+test("a Parquet column of Arrow's null type takes the type that the other files have", async () => {
+  const top = await parquetFolder("SELECT 1 AS id, NULL::UUID AS note", "SELECT 2 AS id, 'x' AS note");
+  // The engine cannot write this type. In Thrift, ec selects the logical type UUID, and bc the null type.
+  await writeFile(`${top}/0`, (await readFile(`${top}/0`, "latin1")).replace("\xec\0\0", "\xbc\0\0"), "latin1");
+  expect(await tutti.read.parquet(top).collect()).toEqual([
+    { id: 1, note: null },
+    { id: 2, note: "x" },
+  ]);
+});

@@ -105,3 +105,26 @@ test("a partition that is being committed is still rejected when its table is re
     store.put(`lake/busy/${name}`, "id\n1\n");
   await expect(tutti.read.csv("s3://lake/busy").count()).rejects.toThrow("day=2 is being committed");
 });
+
+test.each([
+  ["csv", "id,note\n", (id: number) => `${id},"${"a\n".repeat(50)}"\n`],
+  ["json", "", (id: number) => `{"id":${id},"note":"${"a".repeat(100)}"}\n`],
+] as const)(
+  "the first rows of a large file need only its start, and later rows the whole file: %s",
+  async (format, header, lineOf) => {
+    store.put(`lake/large/day=0/a.${format}`, header + Array.from({ length: 120_000 }, (_, id) => lineOf(id)).join(""));
+    const bytes = countBytes();
+    const read = tutti.read[format]("s3://lake/large").select("id", "day");
+    expect(await read.take(2)).toEqual([
+      { id: 0n, day: 0n },
+      { id: 1n, day: 0n },
+    ]);
+    expect(await read.filter(col("id").gt(99)).first()).toEqual({ id: 100n, day: 0n });
+    expect(bytes[0]).toBeLessThan(3_000_000);
+    expect(await read.filter(col("id").mod(100_000).eq(7)).take(2)).toEqual([
+      { id: 7n, day: 0n },
+      { id: 100_007n, day: 0n },
+    ]);
+    expect(await read.count()).toBe(120_000);
+  },
+);
