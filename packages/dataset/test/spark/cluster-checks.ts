@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { execFile } from "node:child_process";
-import { readFile, writeFile } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { env, execPath } from "node:process";
 import { promisify } from "node:util";
 import { connect, type AddressInfo } from "node:net";
@@ -154,6 +154,20 @@ function fileChecks(spark: Spark, directory: string): Checks {
       const missing = spark.read.parquet(file("none")).collect();
       await assert.rejects(missing, { code: "not-found", message: /storage of the cluster/ });
       assert.equal(await spark.load("parquet", file("parquet"), { schema: Sale }).count(), 3);
+    },
+    async "Spark and the embedded engine name partitions alike, and read each other's values"() {
+      await using local = createContext();
+      const name = "the tö=wn/%";
+      const values = ["Köln", "NULL", "a b", "a/b=c%41", "x+y:z#[1]{2}^", "日本", null];
+      const rows = values.map((value, index) => ({ id: BigInt(index), [name]: value }));
+      const [ours, theirs] = [file("our-partitions"), file("their-partitions")];
+      await local.createDataFrame(rows).write.partitionBy(name).parquet(ours);
+      await spark.createDataFrame(rows).write.partitionBy(name).parquet(theirs);
+      assert.deepEqual(await spark.read.parquet(ours).orderBy("id").collect(), rows);
+      assert.deepEqual(await local.read.parquet(theirs).orderBy("id").collect(), rows);
+      const partitionsOf = async (output: string): Promise<string[]> =>
+        (await readdir(output)).filter((one) => one.includes("=")).sort();
+      assert.deepEqual(await partitionsOf(ours), await partitionsOf(theirs));
     },
     async "a CSV file of other programs is read with its names"() {
       await writeFile(file("given.csv"), 'shop;amount\n"a;b";1.5\nc;2\n');

@@ -64,7 +64,8 @@ export async function startSpark(
   const reflection = "-Djdk.reflect.useDirectMethodHandle=false";
   const child = spawn("java", ["-Xmx1500m", ...javaOptions, reflection, ...openedForSpark, ...main], {
     cwd: directory,
-    env: { ...env, SPARK_LOCAL_IP: "127.0.0.1" },
+    // The locale decides how Java encodes file names.
+    env: { ...env, SPARK_LOCAL_IP: "127.0.0.1", LC_ALL: "C.UTF-8" },
     stdio: ["ignore", "ignore", "pipe"],
   });
   const output = keepOutput(child);
