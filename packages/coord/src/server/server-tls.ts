@@ -52,7 +52,7 @@ export function contextOptionsOf(tls: ServerCertificates & TlsPolicy): SecureCon
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 }
 
-/** The subject in the form that releases before 0.2 used, which existing ACLs may have. */
+/** The subject in an earlier form, which stored ACLs may have. */
 function oldSubjectOf({ subject }: X509Certificate): string {
   return subject.split("\n").toReversed().join(",");
 }

@@ -45,12 +45,10 @@ export function acceptBatch(
     checkDistance(header.firstTimestampMs + records.timestampDeltaMax - nowMs, futureMsMax, "after");
     checkDistance(nowMs - header.firstTimestampMs - records.timestampDeltaMin, settings.pastMsMax, "before");
   }
-  const timestampMsMax = hasLogAppendTime(batch) ? header.timestampMsMax : timestampMsMaxOf(header, records, nowMs);
+  const timestampMsMax = timestampMsMaxOf(header, records, nowMs);
+  if (timestampMsMax !== header.timestampMsMax || hasLogAppendTime(batch)) stampTimestampMax(batch, timestampMsMax);
   const wanted = settings.compression === undefined ? header.compression : compressions[settings.compression];
-  if (wanted === header.compression) {
-    if (timestampMsMax !== header.timestampMsMax) stampTimestampMax(batch, timestampMsMax);
-    return batch;
-  }
+  if (wanted === header.compression) return batch;
   const { bytes, compression } = compress(decompress(batch.subarray(batchHeaderBytes), header.compression), wanted);
   checkSize(batchHeaderBytes + bytes.length, settings);
   return rebuildBatch(batch, bytes, { compression, recordCount: header.recordCount, timestampMsMax });

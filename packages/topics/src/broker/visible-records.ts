@@ -31,11 +31,12 @@ export function visibleRecords({ bytes, aborted }: Fetched, offset: number, part
       aborted.some(
         (one) => one.producerId === producerId && one.firstOffset <= baseOffset && baseOffset <= one.lastOffset,
       ));
-  const last = batches.findLast(({ header }) => !isHidden(header));
+  const damaged = batches.find(({ batch }) => !isIntact(batch));
+  const last = damaged ?? batches.findLast(({ header }) => !isHidden(header));
   function* decode(): Generator<VisibleRecord, void> {
     for (const { header, batch } of batches) {
       try {
-        if (!isIntact(batch)) throw new TopicsError("storage-damaged", "checksum mismatch");
+        if (batch === damaged?.batch) throw new TopicsError("storage-damaged", "checksum mismatch");
         if (isHidden(header)) continue;
         const isStamped = hasLogAppendTime(batch);
         let restCount = header.recordCount;

@@ -71,10 +71,12 @@ async function findTopics(store: LogStore, directory: string): Promise<readonly 
 }
 
 function describe({ name, ranges, copyName }: DamagedSegment): readonly string[] {
-  const lines = ranges.map(({ start, end, firstOffset, nextOffset }) => {
-    const offsets = nextOffset === undefined ? `from ${firstOffset} on` : `${firstOffset} to ${nextOffset - 1}`;
-    return `${name}: ${end - start} damaged bytes at byte ${start}, offsets ${offsets}`;
-  });
+  const lines = ranges.flatMap(({ start, end, firstOffset, nextOffset, filling }) => [
+    `${name}: ${end > start ? `${end - start} damaged bytes at` : "the file ends early, at"} byte ${start}, offsets ${firstOffset} to ${nextOffset - 1}`,
+    ...filling.abortedProducers.map(
+      (id) => `${name}: the transaction of producer ${id} may have ended there; a repair aborts it`,
+    ),
+  ]);
   return copyName === undefined ? lines : [...lines, `${name}: repaired; the original is ${copyName}`];
 }
 
@@ -98,7 +100,12 @@ async function restoreTopics(
       report(`topic ${name}: recorded again, with the settings ${JSON.stringify(settings)}`);
     }
     const nextId = topics.reduce((max, { id }) => Math.max(max, id + 1), Number(valueOf("counter", "topic-id") ?? 0));
-    await journal.put([{ key: ["counter", "topic-id"], value: nextId }]);
+    // A producer with an id that was used before would be taken for a retry. The time is greater than all of those.
+    const nextProducerId = Math.max(Date.now(), Number(valueOf("counter", "producer-id") ?? 0));
+    await journal.put([
+      { key: ["counter", "topic-id"], value: nextId },
+      { key: ["counter", "producer-id"], value: nextProducerId },
+    ]);
   } finally {
     await journal.close();
   }

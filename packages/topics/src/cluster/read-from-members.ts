@@ -1,4 +1,6 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
+import { isIntact } from "../core/record-batch.ts";
+import { batchesIn } from "../log/batches-in.ts";
 import { callMember } from "./call-member.ts";
 import type { CopiedRecords, ReadFromOthers } from "./copy-records.ts";
 
@@ -56,5 +58,7 @@ async function readFrom(
   });
   const row = topics[0]?.partitions[0];
   if (row === undefined || row.error !== 0) return undefined;
+  // Another member may have these records undamaged.
+  if (![...batchesIn(row.records)].every(({ batch }) => isIntact(batch))) return undefined;
   return { bytes: row.records, startOffset: row.logStartOffset, endOffset: row.highWatermark };
 }

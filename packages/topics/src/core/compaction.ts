@@ -36,6 +36,9 @@ export function segmentsToCompact(
   return isDirty || isOverdue || hasExpired ? old.length : 0;
 }
 
+/** All files of a group stay open while it is replaced. */
+const groupSegmentsMax = 8;
+
 /** Divides neighbours into groups that fit into one segment each. */
 export function groupSegments<S extends CompactableSegment>(
   segments: readonly S[],
@@ -45,7 +48,8 @@ export function groupSegments<S extends CompactableSegment>(
   let bytes = 0;
   for (const segment of segments) {
     const group = groups.at(-1);
-    if (group !== undefined && bytes + segment.byteCount <= segmentBytes) group.push(segment);
+    if (group !== undefined && group.length < groupSegmentsMax && bytes + segment.byteCount <= segmentBytes)
+      group.push(segment);
     else {
       groups.push([segment]);
       bytes = 0;

@@ -118,8 +118,9 @@ export function stampLogAppendTime(batch: Uint8Array, nowMs: number): void {
   seal(batch);
 }
 
-/** Corrects the greatest timestamp in the header. */
+/** Corrects the greatest timestamp in the header, and makes readers use the timestamps of the records. */
 export function stampTimestampMax(batch: Uint8Array, timestampMs: number): void {
+  writeInt16(batch, attributesAt, readInt16(batch, attributesAt) & ~logAppendTimeBit);
   writeInt64(batch, timestampMaxAt, timestampMs);
   seal(batch);
 }

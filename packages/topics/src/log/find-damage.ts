@@ -21,7 +21,7 @@ const sectorBytes = 512;
 const batchBytesMax = 268_435_456;
 
 /**
- * True if the bytes from `start` on are the rest of an interrupted write: a batch that ends early, or that has sectors of
+ * True if the bytes from `start` on are the rest of an interrupted write: a batch that ends early, or that ends in sectors of
  * zeros, and no intact batch after it. A flipped bit is none of these, and its batch was acknowledged.
  */
 export async function isTornTail(file: LogFile, start: number, nextOffset: number): Promise<boolean> {
@@ -39,18 +39,16 @@ export async function isTornTail(file: LogFile, start: number, nextOffset: numbe
     const bytes = await read(start, Math.min(end - start, batchBytesMax));
     // Only a field that the checksum does not cover is wrong.
     if (bytes.length >= batchHeaderBytes && hasChecksumOf(bytes, 0, bytes.length)) return false;
-    if (isLast) return endsEarly || !isExpected || hasZeroSector(bytes, start);
+    if (isLast) return endsEarly || !isExpected || endsInZeroSector(bytes, start);
     from = end + 1;
   }
 }
 
-function hasZeroSector(bytes: Uint8Array, position: number): boolean {
-  for (let at = (sectorBytes - (position % sectorBytes)) % sectorBytes; at < bytes.length; at += sectorBytes) {
-    const sector = bytes.subarray(at, at + sectorBytes);
-    // Most batches end with a zero, which is the number of headers of the last record.
-    if (sector.length > 1 && sector.every((byte) => byte === 0)) return true;
-  }
-  return false;
+function endsInZeroSector(bytes: Uint8Array, position: number): boolean {
+  const end = position + bytes.length;
+  // Most batches end with a zero, which is the number of headers of the last record. So the sector must have more.
+  const sectorStart = Math.floor((end - 2) / sectorBytes) * sectorBytes;
+  return sectorStart >= position && bytes.subarray(sectorStart - position).every((byte) => byte === 0);
 }
 
 /** Returns the position of the first intact batch from `start` on whose offset is at least `offsetMin`. undefined: none. */

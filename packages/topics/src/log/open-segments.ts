@@ -1,5 +1,6 @@
+import { batchBytesAt, batchHeaderBytes } from "../core/record-batch.ts";
 import { isTornTail, keepDamaged, repairRemedy } from "./find-damage.ts";
-import { PartitionState } from "../core/partition-state.ts";
+import { PartitionState, type StoredPartitionState } from "../core/partition-state.ts";
 import type { LogDirectory, LogFile } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { readBatches, readerOf, scanSegment } from "./scan-segment.ts";
@@ -33,13 +34,10 @@ export async function openSegments(
       const file = await directory.open(name);
       const segment = new Segment(Number(name.slice(0, -".log".length)), file);
       segments.push(segment);
-      const stored = await segment.loadIndex(directory);
+      const stored = await openIndex(segment, directory, (message) =>
+        options.warn(`${options.name}: ${name}: ${message}`),
+      );
       if (stored !== undefined) state.restore(stored);
-      if (stored !== undefined && !segment.hasCheckedTimes) {
-        if (segment.byteCount >= slowScanBytes) options.warn(`${options.name}: ${name}: updating the index, once`);
-        await segment.correctTimes(readBatches((position, length) => segment.read(position, length), 0));
-        await segment.storeIndex(directory, stored);
-      }
       state.nextOffset = Math.max(state.nextOffset, segment.baseOffset);
       if (segment.byteCount === file.byteCount) continue;
       const isLast = name === names.at(-1);
@@ -56,6 +54,27 @@ export async function openSegments(
   }
 }
 
+/** Loads the index of a segment, and returns the state after its batches. undefined: there is no index that fits the file. */
+async function openIndex(
+  segment: Segment,
+  directory: LogDirectory,
+  warn: OpenOptions["warn"],
+): Promise<StoredPartitionState | undefined> {
+  const stored = await segment.loadIndex(directory);
+  const surplus = stored === undefined ? await segment.storedState(directory) : undefined;
+  if (surplus !== undefined) {
+    warn(`the file is shorter than it was, so records before offset ${surplus.nextOffset} are lost`);
+    // It would seem to fit once the file has grown again.
+    await directory.remove(segmentName(segment.baseOffset, "index"));
+    await directory.sync();
+  }
+  if (stored === undefined || !segment.hasOldIndex) return stored;
+  if (segment.byteCount >= slowScanBytes) warn("updating the index, once");
+  await segment.upgradeIndex(readBatches((position, length) => segment.read(position, length), 0));
+  await segment.storeIndex(directory, stored);
+  return stored;
+}
+
 interface RestOptions extends OpenOptions {
   readonly directory: LogDirectory;
   readonly state: PartitionState;
@@ -68,10 +87,15 @@ async function readRest(segment: Segment, file: LogFile, options: RestOptions): 
   const end = await scanSegment(segment, state, { read: readerOf(file), isCompacted: !isLast });
   if (end === file.byteCount) return;
   const place = `${name} at byte ${end}`;
+  const keep = (): Promise<string> =>
+    keepDamaged(directory, { file, name: segmentName(segment.baseOffset, "log"), start: end });
   if (isLast && (await isTornTail(file, end, state.nextOffset))) {
+    // Only a batch that ends early is certain not to have been acknowledged.
+    const size = batchBytesAt(await readerOf(file)(end, batchHeaderBytes), 0) ?? Infinity;
+    if (size >= batchHeaderBytes && end + size <= file.byteCount) await keep();
     warn(`${place}: removed ${file.byteCount - end} bytes of an interrupted write`);
   } else if (isLast && isReplica) {
-    const copy = await keepDamaged(directory, { file, name: segmentName(segment.baseOffset, "log"), start: end });
+    const copy = await keep();
     warn(`${place}: corrupt record batch; moved the rest to ${copy}, and takes its records from the ensemble again`);
   } else {
     throw new TopicsError("storage-damaged", `corrupt record batch in ${place}; ${repairRemedy}`);

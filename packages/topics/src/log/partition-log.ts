@@ -250,6 +250,7 @@ export class PartitionLog {
       this.#failure ??= new TopicsError("storage-failed", `cannot sync ${this.#options.name}: ${String(cause)}`, {
         cause,
       });
+      this.#options.warn(this.#failure.message);
     });
   }
 

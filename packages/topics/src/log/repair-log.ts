@@ -1,4 +1,12 @@
-import { baseOffsetAt, batchBytesAt, batchHeaderBytes, type BatchHeader, lastOffsetAt } from "../core/record-batch.ts";
+import { fillGap, markerBytes, type Filling } from "./fill-gap.ts";
+import {
+  baseOffsetAt,
+  batchBytesAt,
+  batchHeaderBytes,
+  lastOffsetAt,
+  readHeader,
+  type BatchHeader,
+} from "../core/record-batch.ts";
 import type { LogDirectory, LogFile } from "../ports/log-files.ts";
 import { copyBytesOf, findBatch, isTornTail, keepDamaged } from "./find-damage.ts";
 import { checkBatchRecords } from "./read-records.ts";
@@ -11,8 +19,10 @@ export interface DamagedRange {
   readonly end: number;
   /** First offset that may be lost. */
   readonly firstOffset: number;
-  /** Offset of the next intact batch. undefined: the log has none. */
-  readonly nextOffset: number | undefined;
+  /** Offset of the next intact batch. At the end of a log without an index, it is an estimate. */
+  readonly nextOffset: number;
+  /** The batches that a repair writes in their place. */
+  readonly filling: Filling;
 }
 
 export interface DamagedSegment {
@@ -21,6 +31,9 @@ export interface DamagedSegment {
   /** Name of the copy that a repair has kept. */
   readonly copyName?: string;
 }
+
+/** A greater count in a damaged header is itself damaged. */
+const batchRecordsMax = 10_000_000;
 
 interface FoundBatch {
   readonly header: BatchHeader;
@@ -38,26 +51,26 @@ export async function checkLog(
   const names = (await directory.list()).filter((name) => name.endsWith(".log")).sort();
   const offsets = names.map((name) => Number.parseInt(name, 10));
   const damaged: DamagedSegment[] = [];
+  const open = new Map<number, number>();
   for (const [index, name] of names.entries()) {
     const baseOffset = offsets[index] as number;
     const file = await directory.open(name);
     try {
-      const stored = await new Segment(baseOffset, file).storedState(directory);
+      const stored = await new Segment(baseOffset, file).storedIndex(directory);
       const bounds = {
         baseOffset,
         nextBaseOffset: offsets[index + 1],
-        indexedOffset: stored?.nextOffset ?? baseOffset,
+        indexedBytes: stored?.byteCount ?? 0,
+        indexedOffset: stored?.state.nextOffset ?? baseOffset,
       };
-      const { ranges, endOffset } = await findDamagedRanges(file, bounds);
+      const ranges = await findDamagedRanges(file, bounds, open);
       if (ranges.length === 0) continue;
       if (!repairs) {
         damaged.push({ name, ranges });
         continue;
       }
       damaged.push({ name, ranges, copyName: await keepDamaged(directory, { file, name, start: 0 }) });
-      // Only a sealed segment may have gaps in its offsets.
-      if (bounds.nextBaseOffset === undefined) await (await directory.open(segmentName(endOffset, "log"))).close();
-      await removeRanges(directory, { file, baseOffset, ranges });
+      await replaceRanges(directory, { file, baseOffset, ranges });
     } finally {
       await file.close();
     }
@@ -69,41 +82,63 @@ interface SegmentBounds {
   readonly baseOffset: number;
   /** undefined: the segment is the last one. */
   readonly nextBaseOffset: number | undefined;
-  /** Offset up to which the segment had records when its index was written. */
+  /** Size and end offset of the segment when its index was written. */
+  readonly indexedBytes: number;
   readonly indexedOffset: number;
 }
 
-/** Returns the damaged bytes of a segment, and an offset after all that it is known to have had. */
+/** Returns the damaged bytes of a segment. `open` has the epochs of producers with an open transaction, and is kept up to date. */
 async function findDamagedRanges(
   file: LogFile,
-  { baseOffset, nextBaseOffset, indexedOffset }: SegmentBounds,
-): Promise<{ readonly ranges: readonly DamagedRange[]; readonly endOffset: number }> {
+  { baseOffset, nextBaseOffset, indexedOffset, indexedBytes }: SegmentBounds,
+  open: Map<number, number>,
+): Promise<readonly DamagedRange[]> {
   const isLast = nextBaseOffset === undefined;
   const ranges: DamagedRange[] = [];
   let end = 0;
   let offset = baseOffset;
+  let timestampMs = Date.now();
+  const pass = (header: BatchHeader): void => {
+    if (header.isControl) open.delete(header.producerId);
+    else if (header.isTransactional) open.set(header.producerId, header.producerEpoch);
+  };
+  const addRange = async (position: number, knownOffset: number | undefined): Promise<void> => {
+    const gap = { head: await readerOf(file)(end, Math.min(markerBytes, position - end)), byteCount: position - end };
+    const nextOffset = knownOffset ?? offset + estimateCount(gap);
+    const filling = fillGap({ ...gap, firstOffset: offset, nextOffset, open, timestampMs });
+    for (const batch of filling.batches) pass(readHeader(batch));
+    ranges.push({ start: end, end: position, firstOffset: offset, nextOffset, filling });
+  };
   // The checksum does not cover the offset of a batch, so it must fit between those of its neighbours.
-  const accept = ({ header, position }: FoundBatch, followingOffset: number): void => {
+  const accept = async ({ header, position }: FoundBatch, followingOffset: number): Promise<void> => {
     const fitsBefore = isLast && position === end ? header.baseOffset === offset : header.baseOffset >= offset;
     const fitsAfter = header.lastOffset < followingOffset || header.baseOffset === offset;
     if (!fitsBefore || !fitsAfter) return;
-    if (position > end) ranges.push({ start: end, end: position, firstOffset: offset, nextOffset: header.baseOffset });
-    end = position + header.byteCount;
-    offset = header.lastOffset + 1;
+    if (position > end) await addRange(position, header.baseOffset);
+    pass(header);
+    [end, offset, timestampMs] = [position + header.byteCount, header.lastOffset + 1, header.timestampMsMax];
   };
   let previous: FoundBatch | undefined;
   for await (const found of readableBatches(file, { baseOffset, isLast })) {
     // A following batch whose offset is too small is the damaged one.
-    if (previous !== undefined) accept(previous, found.header.baseOffset > offset ? found.header.baseOffset : Infinity);
+    if (previous !== undefined)
+      await accept(previous, found.header.baseOffset > offset ? found.header.baseOffset : Infinity);
     previous = found;
   }
-  if (previous !== undefined) accept(previous, nextBaseOffset ?? Infinity);
-  const isTorn = isLast && offset >= indexedOffset && end < file.byteCount && (await isTornTail(file, end, offset));
-  // The next start removes a torn tail, unless a repair seals the segment.
-  if (end < file.byteCount && (!isTorn || ranges.length > 0)) {
-    ranges.push({ start: end, end: file.byteCount, firstOffset: offset, nextOffset: nextBaseOffset });
-  }
-  return { ranges, endOffset: Math.max(indexedOffset, end < file.byteCount ? offset + 1 : offset) };
+  if (previous !== undefined) await accept(previous, nextBaseOffset ?? Infinity);
+  const isSound = end === file.byteCount || (isLast && (await isTornTail(file, end, offset)));
+  // The batches that the index covers were complete.
+  if (isSound && end >= indexedBytes) return ranges;
+  await addRange(file.byteCount, nextBaseOffset ?? (file.byteCount <= indexedBytes ? indexedOffset : undefined));
+  return ranges;
+}
+
+/** Returns how many offsets the damaged end of a log had. Too many do no harm; with too few, groups would skip new records. */
+function estimateCount({ head, byteCount }: { readonly head: Uint8Array; readonly byteCount: number }): number {
+  if (head.length < batchHeaderBytes) return 1;
+  const { recordCount, baseOffset, lastOffset, byteCount: statedBytes } = readHeader(head);
+  const counts = [recordCount, lastOffset - baseOffset + 1].filter((count) => count > 0 && count <= batchRecordsMax);
+  return Math.max(1, ...counts) + Math.max(0, byteCount - Math.max(statedBytes, 0));
 }
 
 /** Returns the batches of a file that are intact and well formed, also those after damaged bytes. */
@@ -139,8 +174,8 @@ function isWellFormed(batch: Uint8Array, header: BatchHeader): boolean {
   }
 }
 
-/** Replaces a segment by one without some bytes. The next start writes its index. */
-async function removeRanges(
+/** Replaces a segment by one with other batches in place of the damaged bytes. The next start writes its index. */
+async function replaceRanges(
   directory: LogDirectory,
   {
     file,
@@ -154,9 +189,11 @@ async function removeRanges(
     await target.truncate(0);
     let start = 0;
     let position = 0;
-    for (const range of [...ranges, { start: file.byteCount, end: file.byteCount }]) {
+    for (const range of [...ranges, { start: file.byteCount, end: file.byteCount, filling: { batches: [] } }]) {
       await copyBytesOf(file, { start, end: range.start }, { target, position });
       position += range.start - start;
+      await target.write(range.filling.batches, position);
+      for (const batch of range.filling.batches) position += batch.length;
       start = range.end;
     }
     await target.sync();

@@ -69,7 +69,7 @@ export class SegmentList {
   /** Announces a `read`. */
   readAhead(offset: number, bytesMax: number): void {
     const segment = this.#segments[this.#indexOf(offset)] as Segment;
-    segment.readAhead(segment.positionOf(offset), bytesMax);
+    segment.readAhead(segment.placeOf(offset).position, bytesMax);
   }
 
   /** Index of the segment that has an offset. */

@@ -11,7 +11,7 @@ const cursorsMax = 16;
 const earlySyncBytes = 33_554_432;
 
 /** Everything about a segment that is not in its batches, or costs reading all of them. */
-interface StoredIndex {
+export interface StoredIndex {
   /** Size of the segment that this index covers. Later batches may follow. */
   readonly byteCount: number;
   readonly offsets: readonly number[];
@@ -20,12 +20,18 @@ interface StoredIndex {
   readonly timestamps: readonly number[];
   readonly timestampMsMax: number;
   readonly firstTimestampMs: number | null;
-  /** Absent in the index of an older release, whose timestamps may be too small: see `readStoredHeader`. */
-  readonly hasCheckedTimes?: true;
+  /** Absent in the index of an older release, whose timestamps may also be too small: see `readStoredHeader`. */
+  readonly hasGaps?: boolean;
   /** Time of the compaction that saw its newest deletions for the first time; null: it is not compacted. */
   readonly cleanedAtMs: number | null;
   /** State of the partition after these batches. */
   readonly state: StoredPartitionState;
+}
+
+/** The start of a batch. Its offset is `offset`, or a greater one in a segment with gaps. */
+export interface BatchPlace {
+  readonly offset: number;
+  readonly position: number;
 }
 
 export function segmentName(baseOffset: number, suffix: "log" | "index"): string {
@@ -47,12 +53,16 @@ export class Segment {
   /** Timestamp of the first batch; undefined: the segment is empty. */
   firstTimestampMs: number | undefined;
   cleanedAtMs: number | undefined;
-  /** False after `loadIndex` of an older index, until `correctTimes`. */
-  hasCheckedTimes = true;
+  /** Offset after its last batch. In a segment with gaps it may be greater. */
+  nextOffset: number;
+  /** True if offsets are missing before or between its batches. */
+  hasGaps = false;
+  /** True after `loadIndex` of an older index, until `upgradeIndex`. */
+  hasOldIndex = false;
   #offsets: number[] = [];
   #positions: number[] = [];
   #timestamps: number[] = [];
-  readonly #cursors: { readonly offset: number; readonly position: number }[] = [];
+  readonly #cursors: BatchPlace[] = [];
   #readers = 0;
   #isClosing = false;
   /** A sync in the background. One that has failed stays, because the system reports a lost write only once. */
@@ -62,6 +72,7 @@ export class Segment {
 
   constructor(baseOffset: number, file: LogFile) {
     this.baseOffset = baseOffset;
+    this.nextOffset = baseOffset;
     this.#file = file;
   }
 
@@ -76,13 +87,16 @@ export class Segment {
     this.firstTimestampMs ??= startTimeOf(header);
     this.timestampMsMax = Math.max(this.timestampMsMax, header.timestampMsMax);
     this.byteCount += header.byteCount;
+    this.hasGaps ||= header.baseOffset !== this.nextOffset;
+    this.nextOffset = header.lastOffset + 1;
   }
 
-  /** Returns a position at or before the batch with an offset. */
-  positionOf(offset: number): number {
+  /** Returns a place at or before the batch with an offset. */
+  placeOf(offset: number): BatchPlace {
     const cursor = this.#cursors.find((one) => one.offset === offset);
-    if (cursor !== undefined) return cursor.position;
-    return this.#positions[lastAtMost(this.#offsets, offset)] ?? 0;
+    if (cursor !== undefined) return cursor;
+    const entry = lastAtMost(this.#offsets, offset);
+    return { offset: this.#offsets[entry] ?? this.baseOffset, position: this.#positions[entry] ?? 0 };
   }
 
   /** Returns a position at or before the first batch with a timestamp. */
@@ -91,9 +105,9 @@ export class Segment {
   }
 
   /** Remembers where a reader stopped. */
-  noteCursor(offset: number, position: number): void {
+  noteCursor(place: BatchPlace): void {
     if (this.#cursors.length >= cursorsMax) this.#cursors.shift();
-    this.#cursors.push({ offset, position });
+    this.#cursors.push(place);
   }
 
   read(position: number, length: number): Promise<Uint8Array> {
@@ -175,7 +189,7 @@ export class Segment {
       timestamps: this.#timestamps,
       timestampMsMax: this.timestampMsMax,
       firstTimestampMs: this.firstTimestampMs ?? null,
-      hasCheckedTimes: true,
+      hasGaps: this.hasGaps,
       cleanedAtMs: this.cleanedAtMs ?? null,
       state,
     };
@@ -184,17 +198,18 @@ export class Segment {
 
   /** Returns the state after the batches of the index; undefined: there is no index. */
   async storedState(directory: LogDirectory): Promise<StoredPartitionState | undefined> {
-    return (await this.#storedIndex(directory))?.state;
+    return (await this.storedIndex(directory))?.state;
   }
 
-  async #storedIndex(directory: LogDirectory): Promise<StoredIndex | undefined> {
+  /** Reads the index, whether it fits the file or not; undefined: there is none. */
+  async storedIndex(directory: LogDirectory): Promise<StoredIndex | undefined> {
     const text = await readChecked(directory, segmentName(this.baseOffset, "index"));
     return text === undefined ? undefined : (JSON.parse(text) as StoredIndex);
   }
 
   /** Loads the index. Returns the state after its batches; undefined: there is no index that fits the file. */
   async loadIndex(directory: LogDirectory): Promise<StoredPartitionState | undefined> {
-    const stored = await this.#storedIndex(directory);
+    const stored = await this.storedIndex(directory);
     if (stored === undefined || stored.byteCount > this.#file.byteCount) return undefined;
     this.byteCount = stored.byteCount;
     this.#offsets = [...stored.offsets];
@@ -203,16 +218,19 @@ export class Segment {
     this.timestampMsMax = stored.timestampMsMax;
     this.firstTimestampMs = stored.firstTimestampMs ?? undefined;
     this.cleanedAtMs = stored.cleanedAtMs ?? undefined;
-    this.hasCheckedTimes = stored.hasCheckedTimes === true;
+    this.nextOffset = stored.state.nextOffset;
+    this.hasGaps = stored.hasGaps ?? false;
+    this.hasOldIndex = stored.hasGaps === undefined;
     return stored.state;
   }
 
-  /** Raises the timestamps of the index to those of the segment's batches, which are given in their order. */
-  async correctTimes(
+  /** Completes an older index from the segment's batches, which are given in their order. */
+  async upgradeIndex(
     batches: AsyncIterable<{ readonly header: BatchHeader; readonly position: number }>,
   ): Promise<void> {
     let entry = 0;
     let maxMs = -1;
+    let offset = this.baseOffset;
     const correctUpTo = (position: number): void => {
       for (; (this.#positions[entry] ?? Number.NaN) <= position; entry += 1) {
         this.#timestamps[entry] = Math.max(this.#timestamps[entry] as number, maxMs);
@@ -221,10 +239,14 @@ export class Segment {
     for await (const { header, position } of batches) {
       correctUpTo(position);
       maxMs = Math.max(maxMs, header.timestampMsMax);
+      this.hasGaps ||= header.baseOffset !== offset;
+      offset = header.lastOffset + 1;
     }
     correctUpTo(this.byteCount);
     this.timestampMsMax = Math.max(this.timestampMsMax, maxMs);
-    this.hasCheckedTimes = true;
+    // The batches end early at a damaged one.
+    this.hasGaps ||= offset !== this.nextOffset;
+    this.hasOldIndex = false;
   }
 }
 

@@ -9,8 +9,13 @@ test.each([0, 1])("a wrong greatest timestamp is corrected, with compression %i"
   await using topics = await openTopics();
   const topic = await topics.openTopic("t");
   const firstTimestampMs = Date.now() - 5000;
-  for (const timestampMsMax of [-1, 0, firstTimestampMs])
-    await produce(topics, "t", rawBatch(recordsOf(["a", "b"]), 2, { compression, firstTimestampMs, timestampMsMax }));
+  const hasLogAppendTime = compression === 1;
+  for (const timestampMsMax of [0, -1, firstTimestampMs])
+    await produce(
+      topics,
+      "t",
+      rawBatch(recordsOf(["a", "b"]), 2, { compression, firstTimestampMs, timestampMsMax, hasLogAppendTime }),
+    );
   await brokerOf(topics).clean();
   expect(await valuesOf(topic)).toHaveLength(6);
   expect((await readAll(topic, { from: new Date(firstTimestampMs + 1) }))[0]?.offset).toBe(1n);

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { brokerOf } from "../../src/client/open-topics.ts";
 import { checkDirectory } from "../../src/cli/check-directory.ts";
 import { openTopics } from "../../src/index.ts";
 import { valuesOf } from "../read-all.ts";
@@ -51,6 +52,8 @@ test("a topic whose entry in the journal is damaged keeps its records after a re
   await checkDirectory(directory, { repairs: true, report: () => undefined });
   await using topics = await openTopics({ directory });
   expect(await valuesOf(await topics.openTopic("orders"))).toEqual(["a", "b", "c"]);
+  // The journal may also have lost which producer ids are used.
+  expect((await brokerOf(topics).transactions.beginProducer()).producerId).toBeGreaterThan(2 ** 32);
 });
 
 test("a directory that is in use or has no topics is rejected", async () => {

@@ -1,5 +1,8 @@
 import { createPrng } from "@tutti/stdx";
 import { expect, test } from "vitest";
+import { rawBatch, recordsOf } from "../raw-batch.ts";
+import { offsetAfter } from "../../src/core/record-batch.ts";
+import { markerBytes } from "../../src/log/fill-gap.ts";
 import { brokerOf, openTopicsIn } from "../../src/client/open-topics.ts";
 import type { TopicSettings } from "../../src/index.ts";
 import { createMemoryStore } from "../../src/log/memory-store.ts";
@@ -50,8 +53,9 @@ test("no flipped bit loses a record silently, and a repair loses only the batch 
     expect(Uint8Array.from((await directory.read(found!.copyName!))!)).toEqual(damaged);
     await using topics = await open();
     const topic = await topics.openTopic("t");
-    await topic.send({ value: "e" });
-    const expected = [...values, "e"].map((value, offset) => ({ value, offset: BigInt(offset) })).toSpliced(lost, 1);
+    const sent = await topic.send({ value: "e" });
+    expect(sent.offset).toBeGreaterThanOrEqual(values.length);
+    const expected = [...values.map((value, offset) => ({ value, offset: BigInt(offset) })).toSpliced(lost, 1), sent];
     expect(await readAll(topic), `bit ${bit}`).toMatchObject(expected);
   }
 });
@@ -81,9 +85,9 @@ test.each([
 });
 
 test("a reader gets an error for a flipped bit that the start did not read", async () => {
-  // All bytes of the second batch, but its offset, its leader epoch and its format.
-  for (const at of [8, 9, 10, 11, ...Array.from({ length: batchBytes - 17 }, (_, index) => 17 + index)]) {
-    for (const bit of [0, 6, 7]) {
+  // All bytes of the second batch but its leader epoch and its format.
+  for (const at of Array.from({ length: batchBytes }, (_, index) => index).toSpliced(12, 5)) {
+    for (const bit of [0, 7]) {
       const { flip, open } = await storeWith(values, { isIndexed: true });
       await flip(8 * (batchBytes + at) + bit);
       await using topics = await open();
@@ -117,4 +121,67 @@ test("a consumer waits after a repair has removed the last batch", async () => {
   await new Promise(setImmediate);
   await topic.send({ value: "e" });
   expect((await next).value).toMatchObject({ value: "e", offset: 4n });
+});
+
+test.each([true, false])(
+  "a repair keeps the outcome of a transaction whose marker has a wrong byte (commit: %s)",
+  async (isCommit) => {
+    for (let at = 0; at < markerBytes; at += 1) {
+      if (at >= 12 && at < 16) continue;
+      const { directory, replace, open } = await storeWith([]);
+      {
+        await using topics = await open();
+        const [topic, producer] = [await topics.openTopic("t"), await topics.openProducer("p")];
+        for (const [value, commits] of [
+          ["a", isCommit],
+          ["b", !isCommit],
+        ] as const) {
+          const sending = producer.transact(async (transaction) => {
+            await transaction.send(topic, { value });
+            if (!commits) throw new Error("abort");
+          });
+          await sending.catch(() => undefined);
+        }
+      }
+      await replace(
+        (await directory.read(firstName))!.map((byte, index) => (index === batchBytes + at ? byte ^ 1 : byte)),
+      );
+      await checkLog(directory, { repairs: true });
+      await using topics = await open();
+      expect(await valuesOf(await topics.openTopic("t")), `byte ${at}`).toEqual([isCommit ? "a" : "b"]);
+    }
+  },
+);
+
+test("the offsets of a damaged last batch are not used again, and a fetch crosses them", async () => {
+  const { directory, replace, open } = await storeWith([]);
+  const batch = rawBatch(recordsOf(["\0".repeat(1100), ...values]), 5);
+  await replace(batch.map((byte, at) => (at === batch.length - 2 ? byte ^ 1 : byte)));
+  await expect(open()).rejects.toMatchObject({ code: "storage-damaged" });
+  await checkLog(directory, { repairs: true });
+  await using topics = await open();
+  const { bytes, endOffset } = await brokerOf(topics)
+    .partition({ topic: "t", partition: 0 })
+    .fetch(0, 1000, "committed");
+  expect([offsetAfter(bytes), endOffset]).toEqual([5, 5]);
+});
+
+test("a file that is shorter than its index is reported", async () => {
+  const { directory, original, replace, open, warnings } = await storeWith(values, { isIndexed: true });
+  await replace(original.subarray(0, batchBytes));
+  expect(await checkLog(directory, { repairs: false })).toMatchObject([
+    { ranges: [{ firstOffset: 1, nextOffset: 4 }] },
+  ]);
+  await (await open()).close();
+  expect(warnings).toEqual([expect.stringContaining("records before offset 4 are lost")]);
+});
+
+test("a consumer does not commit past a last batch that looks like a marker", async () => {
+  const { flip, open } = await storeWith(values, { isIndexed: true });
+  await flip(8 * (3 * batchBytes + 22) + 5);
+  await using topics = await open();
+  await using consumer = (await topics.openTopic("t")).consume({ group: "g" });
+  for (const _ of [1, 2, 3]) await consumer.next();
+  await consumer.commit();
+  expect(brokerOf(topics).groups.offsetOf("g", { topic: "t", partition: 0 })?.offset).toBe(3);
 });
