@@ -16,6 +16,10 @@ test.each([
     { "sqrt(4)": 2, "log(100)": 2, "log(2, 8)": 3, n: Number.NaN },
   ],
   ["select round_even(2.5, 0) as a, roundbankers(25, -1) as b, 1 / 0 as c", { a: 2, b: 20, c: Infinity }],
+  [
+    "select -2147483648 - 1 as a, abs(- 2147483648) as b, 1 -2147483648 as c",
+    { a: -2147483649n, b: 2147483648n, c: -2147483647n },
+  ],
   ["from range(1) t", { range: 0n }],
   ["select t from RANGE(1) as t", { t: { range: 0n } }],
   [

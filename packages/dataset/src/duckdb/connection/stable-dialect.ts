@@ -20,7 +20,7 @@ export const dialectSettings: Readonly<Record<string, string>> = {
 const singleColumnFunctions: ReadonlySet<string> = new Set(["range", "generate_series", "unnest"]);
 
 /** Texts without these words need no insertion, and so are not parsed. */
-const affectedWords = /\b(range|generate_series|unnest|true|false)\b/i;
+const affectedWords = /\b(range|generate_series|unnest|true|false|2147483648)\b/i;
 
 interface Insertion {
   /** Position in the UTF-8 bytes of the whole text. */
@@ -38,7 +38,7 @@ export async function stableParts(
   const whole = parts.map((part, index) => `${part}${placeholders[index] ?? ""}`).join("");
   const bytes = Buffer.from(whole);
   const nodes = await parseSql(whole, connection);
-  const found = nodes.flatMap((node) => [...columnAliasOf(node, bytes), ...sortCastsOf(node)]);
+  const found = nodes.flatMap((node) => [...columnAliasOf(node, bytes), ...sortCastsOf(node), ...integerCastOf(node)]);
   // The parser copies some nodes, for example a named window.
   const insertions = [...new Map(found.map(({ offset, text }) => [offset, text]))].toSorted(([a], [b]) => a - b);
   let start = 0;
@@ -80,6 +80,12 @@ function sortCastsOf(node: SyntaxNode): readonly Insertion[] {
   return (node["orders"] as readonly { readonly expression: SyntaxNode }[])
     .filter(({ expression }) => (expression["literal"] as SyntaxNode | undefined)?.["kind"] === "BOOLEAN")
     .map(({ expression }) => ({ offset: endOf(expression), text: "::BOOLEAN" }));
+}
+
+/** `-2147483648` is a BIGINT, as its digits are, so that subtracting from it does not overflow. */
+function integerCastOf(node: SyntaxNode): readonly Insertion[] {
+  const { kind, text } = (node["literal"] as SyntaxNode | undefined) ?? {};
+  return kind === "INTEGER" && text === "-2147483648" ? [{ offset: endOf(node), text: "::BIGINT" }] : [];
 }
 
 function endOf(node: SyntaxNode): number {
