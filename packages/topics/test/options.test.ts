@@ -115,3 +115,14 @@ test("options after a record cause a warning, and a partition from a string is r
   ]);
   expect((await topic.read({ partition: "0" as never }).next()).value).toMatchObject({ value: "v" });
 });
+
+test("openTopic warns if an existing topic has other partitions or settings", async () => {
+  await using topics = await openTopics();
+  const options = { partitions: 2, settings: { "retention.ms": "1e6", "cleanup.policy": "compact, delete" } };
+  expect(
+    await collectWarnings(async () => [await topics.openTopic("t", options), await topics.openTopic("t", options)]),
+  ).toEqual([]);
+  expect(await collectWarnings(() => topics.openTopic("t", { partitions: 3, settings: { "segment.ms": 5 } }))).toEqual([
+    expect.stringContaining("keeps partitions=2, segment.ms=604800000; use alterTopic"),
+  ]);
+});

@@ -97,5 +97,5 @@ function checkContent(batch: Uint8Array, header: BatchHeader): RecordsSummary {
 function checkDistance(distanceMs: number, limitMs: number, side: "before" | "after"): void {
   if (distanceMs <= limitMs) return;
   const rule = `at most ${limitMs} ms ${side} the server's time (message.timestamp.${side}.max.ms)`;
-  throw new TopicsError("invalid-timestamp", `a timestamp must be ${rule}, got ${distanceMs} ms`);
+  throw new TopicsError("invalid-timestamp", `a timestamp must be ${rule}, got one ${distanceMs} ms ${side} it`);
 }

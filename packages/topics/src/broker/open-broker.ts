@@ -32,6 +32,8 @@ export async function openJournal({ store, isSynced, warn, clock }: Omit<OpenOpt
     }),
     warn,
     name: "the journal",
+    // Without its entry, the directory of a topic would be deleted.
+    mustBeWhole: true,
   });
   try {
     return { journal: await Journal.open(log, () => clock.nowMs()), clusterId };

@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { murmur2 } from "../core/murmur2.ts";
 import { buildBatch } from "../core/record-batch.ts";
 import { type BatchRecord, encodeRecords } from "../core/records.ts";
@@ -46,7 +47,7 @@ function encode<Value, Key>(
   if (!Number.isSafeInteger(timestampMs) || timestampMs < 0) {
     throw new TopicsError(
       "invalid-options",
-      `timestampMs must be a non-negative integer (milliseconds since 1970), got ${timestampMs}`,
+      `timestampMs must be a non-negative integer (milliseconds since 1970), got ${showValue(timestampMs)}`,
     );
   }
   if (record.value === undefined)
@@ -69,12 +70,24 @@ function encode<Value, Key>(
 /** Untyped code may pass other values, which would be stored as zeros. An array of numbers works as bytes do. */
 function checkBytes(value: Uint8Array | null, what: string): Uint8Array | null {
   const given: unknown = value;
-  if (given === null || (ArrayBuffer.isView(given) && "length" in given) || Array.isArray(given)) return value;
+  if (
+    given === null ||
+    (ArrayBuffer.isView(given) && "length" in given) ||
+    (Array.isArray(given) && given.every(Number.isInteger))
+  )
+    return value;
   throw new TopicsError("invalid-options", `${what} must be a Uint8Array, got ${typeof given}`);
 }
 
 function listOf(headers: NonNullable<NewRecord["headers"]>): readonly Header<string | Uint8Array>[] {
   if (isList(headers)) return headers;
+  if (typeof headers !== "object" || headers instanceof Map) {
+    const kind = typeof headers === "object" ? "a Map" : typeof headers;
+    throw new TopicsError(
+      "invalid-options",
+      `headers must be a plain object or an array of { key, value }, got ${kind}`,
+    );
+  }
   return Object.entries(headers).map(([key, value]) => ({ key, value }));
 }
 
@@ -103,7 +116,7 @@ function choosePartition<Value, Key>(
   if (Number.isInteger(given) && given >= 0 && given < partitionCount) return given;
   throw new TopicsError(
     "unknown-topic",
-    `partition must be an integer from 0 to ${partitionCount - 1} for topic ${topic}, got ${given}`,
+    `partition must be an integer from 0 to ${partitionCount - 1} for topic ${topic}, got ${showValue(given)}`,
   );
 }
 

@@ -10,7 +10,13 @@ import { text } from "./record-codec.ts";
 import { TopicHandle } from "./topic-handle.ts";
 import type { Topics, TopicsOptions } from "./topics.ts";
 import { openTransactionalProducer } from "./transactional-producer.ts";
-import { checkProducerOptions, checkTopicChange, checkTopicOptions, checkTopicsOptions } from "./option-checks.ts";
+import {
+  checkProducerOptions,
+  checkTopicChange,
+  checkTopicOptions,
+  checkTopicsOptions,
+  warnOfOtherOptions,
+} from "./option-checks.ts";
 
 const transactionTimeoutMs = 60_000;
 const cleanEveryMsDefault = 30_000;
@@ -89,7 +95,9 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
     openTopic: async (name, topicOptions = {}) => {
       checkTopicOptions(topicOptions);
       const { partitions = 1, settings = {}, value, key } = topicOptions;
-      if (broker.findTopic(name) === undefined) {
+      const existing = broker.findTopic(name);
+      if (existing !== undefined) warnOfOtherOptions(existing, topicOptions);
+      else {
         await broker.createTopic(name, { partitions, settings }).catch((thrown: unknown) => {
           // Somebody else created it at the same time.
           if (!(thrown instanceof TopicsError) || thrown.code !== "topic-exists") throw thrown;

@@ -1,4 +1,6 @@
 import { checkOptions, type ForeignOption, type OptionNames, type OptionRules, warnOnce } from "@tutti/stdx";
+import type { Topic } from "../broker/topic.ts";
+import { listSettings } from "../core/topic-settings.ts";
 import { TopicsError } from "../topics-error.ts";
 import type {
   ConsumeOptions,
@@ -78,6 +80,22 @@ const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
 
 export function checkTopicOptions(options: object): void {
   checkOptions<TopicChange>("topics.openTopic", options, topicNames, topicRules);
+}
+
+/** Warns if `openTopic` asks for other partitions or settings than the topic has, because they apply only to a new topic. */
+export function warnOfOtherOptions(
+  topic: Topic,
+  { partitions, settings }: Pick<TopicOptions<unknown, unknown>, "partitions" | "settings">,
+): void {
+  const differing = listSettings(topic.settings).filter(({ name, value }) => {
+    const wanted = settings?.[name] ?? value;
+    return String(wanted).replaceAll(" ", "") !== value && Number(wanted) !== Number(value);
+  });
+  const present = differing.map(({ name, value }) => `${name}=${value}`);
+  if (partitions !== undefined && partitions !== topic.partitions.length)
+    present.unshift(`partitions=${topic.partitions.length}`);
+  if (present.length === 0) return;
+  warnOnce(`topics.openTopic: topic ${topic.name} exists and keeps ${present.join(", ")}; use alterTopic to change it`);
 }
 
 export function checkTopicChange(change: TopicChange): void {

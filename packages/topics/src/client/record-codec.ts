@@ -8,7 +8,7 @@ export interface RecordCodec<Value> {
 }
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder("utf-8", { fatal: true });
+const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Text in UTF-8. */
 export const text: RecordCodec<string> = {
@@ -55,7 +55,7 @@ export function json<Value>(parse: (value: unknown) => Value = (value) => value 
     decode: (encoded) => {
       let value: unknown;
       try {
-        value = JSON.parse(text.decode(encoded));
+        value = JSON.parse(text.decode(encoded).replace(/^\uFEFF/, ""));
       } catch (cause) {
         throw new TopicsError("malformed-record", "the data is not valid JSON", { cause });
       }

@@ -63,6 +63,7 @@ function expectationOf(
   }
   const number = value === "" ? Number.NaN : Number(value);
   if (Number.isNaN(number)) return "a number";
+  if (kind !== "double" && !Number.isInteger(number)) return "an integer";
   if (number < min) return `at least ${min}`;
   return number > max ? `at most ${max}` : undefined;
 }
@@ -80,14 +81,21 @@ export function parseSettings(given: GivenSettings): StoredSettings {
     const text = textOf(value);
     const row = rows.get(name);
     if (row === undefined) throw new TopicsError("invalid-settings", `unknown topic setting ${name}`);
-    const needsDigits = (row.kind === "int" || row.kind === "long") && !/^[+-]?\d+$/.test(text);
-    const expected = expectationOf(row, text) ?? (needsDigits ? "an integer in digits" : undefined);
+    const expected = expectationOf(row, text);
     if (expected !== undefined) {
       throw new TopicsError("invalid-settings", `${name} must be ${expected}, got ${JSON.stringify(text)}`);
     }
     stored[name] = text;
   }
   return stored;
+}
+
+/** Rejects integers that Kafka's parser rejects, such as `1e3`. The API in this process accepts them. */
+export function checkDigits(given: GivenSettings): void {
+  for (const [name, value] of Object.entries(parseSettings(given))) {
+    if (!["int", "long"].includes(rows.get(name)?.kind ?? "") || /^[+-]?\d+$/.test(value)) continue;
+    throw new TopicsError("invalid-settings", `${name} must be an integer in digits, got ${JSON.stringify(value)}`);
+  }
 }
 
 /** Applies changes to stored settings. Checks only the changes, because older releases stored some values unchecked. */

@@ -4,13 +4,15 @@ import { PartitionState, type StoredPartitionState } from "../core/partition-sta
 import type { LogDirectory, LogFile } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { readBatches, readerOf, scanSegment } from "./scan-segment.ts";
-import { Segment, segmentName } from "./segment.ts";
+import { listSegments, Segment, segmentName } from "./segment.ts";
 
 /** Reading a segment of this size delays the start enough to report it. */
 const slowScanBytes = 134_217_728;
 
 interface OpenOptions {
   readonly isReplica?: boolean;
+  /** True if a missing or shortened file is an error instead of a warning. */
+  readonly mustBeWhole?: boolean;
   readonly warn: (message: string) => void;
   readonly name: string;
 }
@@ -24,7 +26,8 @@ export async function openSegments(
   directory: LogDirectory,
   options: OpenOptions,
 ): Promise<{ readonly segments: Segment[]; readonly state: PartitionState }> {
-  const names = (await directory.list()).filter((name) => name.endsWith(".log")).sort();
+  const { names, missing } = await listSegments(directory);
+  for (const name of missing) reportLoss(options, `${name} is missing`);
   const isNew = names.length === 0;
   if (isNew) names.push(segmentName(0, "log"));
   const state = new PartitionState();
@@ -34,9 +37,7 @@ export async function openSegments(
       const file = await directory.open(name);
       const segment = new Segment(Number(name.slice(0, -".log".length)), file);
       segments.push(segment);
-      const stored = await openIndex(segment, directory, (message) =>
-        options.warn(`${options.name}: ${name}: ${message}`),
-      );
+      const stored = await openIndex(segment, directory, { ...options, name: `${options.name}: ${name}` });
       if (stored !== undefined) state.restore(stored);
       state.nextOffset = Math.max(state.nextOffset, segment.baseOffset);
       if (segment.byteCount === file.byteCount) continue;
@@ -54,22 +55,27 @@ export async function openSegments(
   }
 }
 
+function reportLoss({ name, warn, mustBeWhole }: OpenOptions, message: string): void {
+  if (mustBeWhole === true) throw new TopicsError("storage-damaged", `${name}: ${message}; ${repairRemedy}`);
+  warn(`${name}: ${message}`);
+}
+
 /** Loads the index of a segment, and returns the state after its batches. undefined: there is no index that fits the file. */
 async function openIndex(
   segment: Segment,
   directory: LogDirectory,
-  warn: OpenOptions["warn"],
+  options: OpenOptions,
 ): Promise<StoredPartitionState | undefined> {
   const stored = await segment.loadIndex(directory);
   const surplus = stored === undefined ? await segment.storedState(directory) : undefined;
   if (surplus !== undefined) {
-    warn(`the file is shorter than it was, so records before offset ${surplus.nextOffset} are lost`);
+    reportLoss(options, `the file is shorter than it was, so records before offset ${surplus.nextOffset} are lost`);
     // It would seem to fit once the file has grown again.
     await directory.remove(segmentName(segment.baseOffset, "index"));
     await directory.sync();
   }
   if (stored === undefined || !segment.hasOldIndex) return stored;
-  if (segment.byteCount >= slowScanBytes) warn("updating the index, once");
+  if (segment.byteCount >= slowScanBytes) options.warn(`${options.name}: updating the index, once`);
   await segment.upgradeIndex(readBatches((position, length) => segment.read(position, length), 0));
   await segment.storeIndex(directory, stored);
   return stored;

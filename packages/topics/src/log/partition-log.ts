@@ -29,6 +29,8 @@ export interface PartitionLogOptions {
    * anew, and batches that the files have already are not written again. A failed write ends the log.
    */
   readonly isReplica?: boolean;
+  /** True if a missing or shortened file prevents the start. */
+  readonly mustBeWhole?: boolean;
 }
 
 /** A batch with its final offset. */

@@ -1,3 +1,4 @@
+import { createMemoryStore } from "./memory-store.ts";
 import { fillGap, markerBytes, type Filling } from "./fill-gap.ts";
 import {
   baseOffsetAt,
@@ -11,7 +12,7 @@ import type { LogDirectory, LogFile } from "../ports/log-files.ts";
 import { copyBytesOf, findBatch, isTornTail, keepDamaged } from "./find-damage.ts";
 import { checkBatchRecords } from "./read-records.ts";
 import { readBatches, readerOf } from "./scan-segment.ts";
-import { Segment, segmentName } from "./segment.ts";
+import { listSegments, Segment, segmentName } from "./segment.ts";
 
 /** Bytes of a segment that readers cannot use. */
 export interface DamagedRange {
@@ -48,13 +49,17 @@ export async function checkLog(
   directory: LogDirectory,
   { repairs }: { readonly repairs: boolean },
 ): Promise<readonly DamagedSegment[]> {
-  const names = (await directory.list()).filter((name) => name.endsWith(".log")).sort();
+  const { names: present, missing } = await listSegments(directory);
+  const names = [...present, ...missing].sort();
   const offsets = names.map((name) => Number.parseInt(name, 10));
   const damaged: DamagedSegment[] = [];
   const open = new Map<number, number>();
   for (const [index, name] of names.entries()) {
     const baseOffset = offsets[index] as number;
-    const file = await directory.open(name);
+    // A missing file counts as an empty one, which only a repair may create.
+    const file = await (
+      repairs || !missing.includes(name) ? directory : await createMemoryStore().openDirectory("")
+    ).open(name);
     try {
       const stored = await new Segment(baseOffset, file).storedIndex(directory);
       const bounds = {

@@ -38,6 +38,14 @@ export function segmentName(baseOffset: number, suffix: "log" | "index"): string
   return `${String(baseOffset).padStart(20, "0")}.${suffix}`;
 }
 
+/** Returns the names of the segments in their order, and of those that are missing. A deletion removes the index first. */
+export async function listSegments(directory: LogDirectory): Promise<Readonly<Record<"names" | "missing", string[]>>> {
+  const files = new Set(await directory.list());
+  const names = [...files].filter((name) => name.endsWith(".log")).sort();
+  const indexed = [...files].filter((name) => name.endsWith(".index")).map((name) => name.replace(/index$/, "log"));
+  return { names, missing: indexed.filter((name) => !files.has(name)) };
+}
+
 /** Returns the time from which a batch counts for `segment.ms`. */
 export function startTimeOf({ firstTimestampMs, timestampMsMax }: BatchHeader): number {
   return firstTimestampMs < 0 ? timestampMsMax : firstTimestampMs;

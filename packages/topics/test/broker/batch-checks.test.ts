@@ -96,9 +96,11 @@ test("a value whose content would not be stored is rejected, and a number is sti
     );
   await expect(strings.send({ key: Uint8Array.of(1), value: "" } as never)).rejects.toThrow("got bytes");
   await expect(strings.send({ value: "", headers: { n: 5 } } as never)).rejects.toThrow("the header n");
+  for (const headers of [{ n: ["x"] }, new Map([["n", "x"]]), "n"])
+    await expect(strings.send({ value: "", headers } as never)).rejects.toMatchObject({ code: "invalid-options" });
   await expect(binary.send({ value: "text" } as never)).rejects.toThrow("must be a Uint8Array, got string");
-  await strings.sendAll([{ value: 5 }, { value: Buffer.from("é") }] as never);
-  expect(await valuesOf(strings)).toEqual(["5", "é"]);
+  await strings.sendAll([{ value: 5 }, { value: Buffer.from("é") }, { value: "\uFEFFa" }] as never);
+  expect(await valuesOf(strings)).toEqual(["5", "é", "\uFEFFa"]);
 });
 
 test("an error of a codec names the record, and keeps its class", async () => {

@@ -80,7 +80,7 @@ test("a setting without an effect causes one warning, and a wrong value an error
   for (const settings of [
     { "compression.type": "zip" },
     { preallocate: "yes" },
-    { "flush.ms": "1e3" },
+    { "flush.ms": 1.5 },
     { "compression.zstd.level": 23 },
   ])
     await expect(topics.alterTopic("t", { settings })).rejects.toMatchObject({ code: "invalid-settings" });

@@ -46,8 +46,13 @@ test("`check` names the damaged offsets, and `repair` removes only those", async
   expect(await valuesOf(await topics.openTopic("orders"))).toEqual(["a", "c"]);
 });
 
-test("a topic whose entry in the journal is damaged keeps its records after a repair", async () => {
-  await flip("_journal", 80);
+test.each([
+  ["damaged", () => flip("_journal", 80)],
+  ["empty", () => writeFile(path.join(directory, "_journal", firstName), "")],
+  ["missing", () => rm(path.join(directory, "_journal", firstName))],
+])("topics whose journal is %s keep their records after a repair", async (_, damage) => {
+  await damage();
+  expect(await checkDirectory(directory, { repairs: false, report: () => undefined })).toBe(1);
   await expect(openTopics({ directory })).rejects.toMatchObject({ code: "storage-damaged" });
   await checkDirectory(directory, { repairs: true, report: () => undefined });
   await using topics = await openTopics({ directory });

@@ -58,6 +58,7 @@ test.each([
   [{ partitionCount: 0 }, 37],
   [{ replicaCount: 0 }, 38],
   [{ assignments: [{ partition: 0, nodes: [77] }] }, 39],
+  [{ settings: [{ name: "retention.ms", value: "1e3" }] }, 40],
   [{}, 0],
 ])("a dry run of CreateTopics with %j has the error %i", async (fields, error) => {
   await using server = await startKafkaServer();

@@ -4,7 +4,7 @@ import {
   type GivenSettings,
   type ListedSetting,
   listSettings,
-  parseSettings,
+  checkDigits,
   type StoredSettings,
 } from "../../core/topic-settings.ts";
 import type { AlterConfigsAnswer, AlterConfigsRequest, DescribedSetting } from "../../protocol/setting-requests.ts";
@@ -124,8 +124,8 @@ async function alter(
       if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
       const defaults = replacesAll ? Object.keys(topic.settings).map((setting) => [setting, null] as const) : [];
       const changes = { ...Object.fromEntries(defaults), ...changesOf(settings, topic.settings) };
-      if (isDryRun) parseSettings(changes);
-      else await broker.alterTopic(name, { changes });
+      checkDigits(changes);
+      if (!isDryRun) await broker.alterTopic(name, { changes });
     });
     return { ...refusal, kind, name };
   });

@@ -3,7 +3,7 @@ import { crc32c } from "../../core/crc32c.ts";
 import { noUuid } from "../../protocol/codec.ts";
 import { describeSetting } from "./setting-handlers.ts";
 import { checkPartitionCount, checkTopicName, type Topic } from "../../broker/topic.ts";
-import { listSettings, parseSettings } from "../../core/topic-settings.ts";
+import { checkDigits, listSettings, parseSettings } from "../../core/topic-settings.ts";
 import { errorNumberOf, errorNumbers } from "../../protocol/error-numbers.ts";
 import { requests } from "../../protocol/requests.ts";
 import {
@@ -166,10 +166,10 @@ async function createTopic(wanted: NewTopic, isDryRun: boolean, context: Request
   const refusal =
     (broker.findTopic(name) === undefined ? refusalOfNew(wanted, context) : undefined) ??
     (await attempt(async () => {
+      checkDigits(settings);
       if (!isDryRun) return (id = uuidOf(await broker.createTopic(name, { partitions, settings }), server));
       checkTopicName(name);
       checkPartitionCount(partitions);
-      parseSettings(settings);
       if (broker.findTopic(name) !== undefined) throw new TopicsError("topic-exists", `topic ${name} already exists`);
     }));
   if (refusal.error !== 0) return { name, id, ...refusal, partitionCount: -1, replicaCount: -1, settings: null };
