@@ -44,3 +44,9 @@ test("a nameservice has the addresses of all its NameNodes", async () => {
   });
   expect(await nameNodesOf("lake")).toEqual(["https://one:9871", "https://two:9871"]);
 });
+
+test("NameNodes may have IPv6 addresses", async () => {
+  await configure("core-site.xml", { "fs.defaultFS": "hdfs://[::1]:8020" });
+  await configure("hdfs-site.xml", { "dfs.namenode.http-address": "[::]:50070" });
+  expect(await nameNodesOf("default")).toEqual(["http://[::1]:50070"]);
+});

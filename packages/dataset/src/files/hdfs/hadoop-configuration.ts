@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { formatAddress, parseAddress } from "@tutti/stdx";
 import { textIn } from "../text-in.ts";
 import { readEnvironment } from "../read-environment.ts";
 
@@ -20,14 +21,14 @@ export async function nameNodesOf(host: string): Promise<readonly string[]> {
   const isSecure = settings.get("dfs.http.policy") === "HTTPS_ONLY";
   const webKey = `dfs.namenode.${isSecure ? "https" : "http"}-address`;
   const origin = (address: string): string => `${isSecure ? "https" : "http"}://${address}`;
-  const [name = ""] = wanted.split(":");
+  const name = parseAddress(wanted, defaultPort)?.host ?? wanted;
   const nodes = listOf(settings.get(`dfs.ha.namenodes.${name}`)).map((node) => `${name}.${node}`);
   const addresses = nodes.flatMap((node) => settings.get(`${webKey}.${node}`) ?? []);
   if (addresses.length > 0) return addresses.map(origin);
   const only = wanted === standard ? settings.get(webKey) : undefined;
-  const port = only?.split(":").at(-1) ?? String(defaultPort);
-  const [webHost = ""] = only?.split(":") ?? [];
-  return [origin(`${webHost === "" || webHost === "0.0.0.0" ? name : webHost}:${port}`)];
+  // Hadoop also accepts an address without a host.
+  const web = parseAddress((only ?? "").replace(/^:/, "0.0.0.0:"), defaultPort) ?? { host: name, port: defaultPort };
+  return [origin(formatAddress({ ...web, host: ["0.0.0.0", "::"].includes(web.host) ? name : web.host }))];
 }
 
 function listOf(text = ""): readonly string[] {
