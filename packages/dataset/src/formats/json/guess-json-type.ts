@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import {
   arrayOf,
   booleanType,
@@ -16,7 +17,7 @@ const namesMax = 200;
 
 const longMax = 2 ** 63;
 
-/** Guesses the columns of JSON objects. Texts are dates only in the form of ISO 8601, and never numbers. */
+/** Guesses the columns of JSON objects. Strings are dates only in the form of ISO 8601, and never numbers. */
 export function guessJsonSchema(rows: readonly object[], format: TextFormat): Schema {
   return fieldsOf(rows, format);
 }
@@ -30,10 +31,10 @@ function fieldsOf(objects: readonly object[], format: TextFormat): Schema {
       else known.push(value);
     }
   }
-  return Array.from(values, ([name, all]) => ({ name, type: typeOf(all, format), nullable: true }));
+  return Array.from(values, ([name, all]) => ({ name, type: typeOf(name, all, format), nullable: true }));
 }
 
-function typeOf(all: readonly unknown[], format: TextFormat): DataType {
+function typeOf(key: string, all: readonly unknown[], format: TextFormat): DataType {
   const present = all.filter((value) => value !== null);
   const values = present.some((value) => kindOf(value) === "number") ? present.map(numberIn) : present;
   const [first] = values;
@@ -42,11 +43,11 @@ function typeOf(all: readonly unknown[], format: TextFormat): DataType {
     case "boolean":
       return booleanType;
     case "number":
-      return numberType(values as (number | bigint)[]);
+      return numberType(key, values as (number | bigint)[]);
     case "string":
       return textType(values as string[], format);
     case "array":
-      return arrayOf(typeOf((values as unknown[][]).flat(), format));
+      return arrayOf(typeOf(key, (values as unknown[][]).flat(), format));
     default: {
       const fields = fieldsOf(values as object[], format);
       if (fields.length === 0) return stringType;
@@ -57,7 +58,7 @@ function typeOf(all: readonly unknown[], format: TextFormat): DataType {
   }
 }
 
-/** Numbers that JSON lacks are written as texts. They are numbers among numbers. */
+/** Numbers that JSON lacks are written as strings. They are numbers among numbers. */
 function numberIn(value: unknown): unknown {
   return value === "NaN" || value === "Infinity" || value === "-Infinity" ? Number(value) : value;
 }
@@ -68,11 +69,20 @@ function kindOf(value: unknown): string {
 }
 
 /** Integers that the type of the other numbers cannot hold make the column a string, because they are ids. */
-function numberType(values: readonly (number | bigint)[]): DataType {
-  const isWide = (value: number | bigint): boolean => typeof value === "bigint";
-  if (!values.every((value) => isWide(value) || Number.isInteger(value)))
-    return values.some(isWide) ? stringType : doubleType;
-  return values.every((value) => value > -longMax && value < longMax) ? longType : stringType;
+function numberType(key: string, values: readonly (number | bigint)[]): DataType {
+  const isIntegral = values.every((value) => typeof value === "bigint" || Number.isInteger(value));
+  const misfit = values.find(isIntegral ? (value) => value <= -longMax || value >= longMax : losesDigitsAsDouble);
+  if (misfit === undefined) return isIntegral ? longType : doubleType;
+  const reason = `${misfit} does not fit in a ${isIntegral ? "long" : "double"}`;
+  warnOnce(`JSON key ${JSON.stringify(key)} is read as a string, because ${reason}; declare its type with read.schema`);
+  return stringType;
+}
+
+/** JavaScript writes doubles below 1e21 as integers, padded with zeros. Those lose nothing. */
+function losesDigitsAsDouble(value: number | bigint): boolean {
+  if (typeof value === "number") return false;
+  const double = Number(value);
+  return String(double) !== String(value) && !(Number.isFinite(double) && BigInt(double) === value);
 }
 
 function textType(values: readonly string[], format: TextFormat): DataType {
