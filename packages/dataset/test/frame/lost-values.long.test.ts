@@ -70,3 +70,95 @@ test("large doubles that JavaScript writes without an exponent stay doubles amon
   const top = await folder(rows.map((row) => JSON.stringify(row)).join("\n"));
   expect(await tutti.read.json(top).collect()).toEqual(rows);
 });
+
+test("a JSON object that is larger than the sample is read", async () => {
+  const object = { features: Array.from({ length: 5000 }, (_, id) => ({ id, name: "a".repeat(1000) })) };
+  for (const indent of [0, 2])
+    expect(await tutti.read.json(await folder(JSON.stringify(object, null, indent))).count()).toBe(1);
+});
+
+test("JSON keys that cannot be columns are rejected with the file and the keys", async () => {
+  await expect(tutti.read.json(await folder('{"a":{"userId":1}}\n{"a":{"userID":2}}\n')).count()).rejects.toThrow(
+    /\/0\n.*"userId" and "userID"/,
+  );
+  await expect(tutti.read.json(await folder('{"":1,"a":2}\n')).count()).rejects.toThrow(/\/0\n.*empty key/);
+});
+
+test("a new column in a later CSV file causes a warning, unless a schema is declared", async () => {
+  const top = await folder("id,net\n1,2\n", "id,tax,net\n3,5,4\n");
+  expect(await warningsOf(tutti.read.csv(top))).toEqual([expect.stringMatching(/\/1: .*"tax".*unionByName/)]);
+  const other = await folder("id,net\n1,2\n", "id,tax,net\n3,5,4\n");
+  expect(await warningsOf(tutti.read.schema(struct({ id: t.int })).csv(other))).toEqual([]);
+});
+
+test("1.800 stays a string in a CSV file with decimal commas, until an option decides", async () => {
+  const top = await folder("price;count;weight\n12,50;1.800;0.500\n3;950;1.250\n");
+  const { result, warnings } = await collectWarnings(() => tutti.read.csv(top).first());
+  expect(result).toEqual({ price: "12,50", count: "1.800", weight: 0.5 });
+  expect(warnings).toContainEqual(expect.stringMatching(/column "count": "1.800".*thousands: "\."/));
+  expect(await tutti.read.csv(top, { decimal: ",", thousands: "." }).first()).toMatchObject({
+    price: 12.5,
+    count: 1800n,
+  });
+  expect(await tutti.read.csv(top, { decimal: "." }).first()).toMatchObject({ count: 1.8 });
+  expect(await tutti.read.csv(await folder('total,rate\n"1,250",1.800\n')).first()).toMatchObject({ rate: 1.8 });
+});
+
+test("a new column or field in a later Parquet file causes a warning, and mergeSchema reads it", async () => {
+  const queries = ["SELECT 1 AS id, {a: 1} AS s", "SELECT 2 AS id, {a: 1, b: 2} AS s, 5 AS tax"];
+  expect(await warningsOf(tutti.read.parquet(await parquetFolder(...queries)))).toEqual([
+    expect.stringMatching(/\/1: .*"b", "tax".*mergeSchema: true/),
+  ]);
+  const merged = tutti.read.parquet(await parquetFolder(...queries), { mergeSchema: true });
+  expect(await warningsOf(merged)).toEqual([]);
+  expect((await merged.collect()).at(-1)).toMatchObject({ tax: 5 });
+});
+
+test("nanoseconds in Parquet cause a warning, unless a schema declares the column", async () => {
+  const query = "SELECT TIMESTAMP_NS '2024-01-01 00:00:00.000000001' AS at";
+  expect(await warningsOf(tutti.read.parquet(await parquetFolder(query)))).toEqual([
+    expect.stringMatching(/"at".*nanoseconds/),
+  ]);
+  expect(
+    await warningsOf(tutti.read.schema(struct({ at: t.timestampNtz })).parquet(await parquetFolder(query))),
+  ).toEqual([]);
+});
+
+test("a Parquet decimal with more than 38 digits causes a warning", async () => {
+  const top = await parquetFolder("SELECT 1.5::DECIMAL(38, 2) AS amount");
+  // The engine cannot write such a type. In Thrift, 15 4c is the integer field 38, and 15 4e is 39.
+  await writeFile(`${top}/0`, (await readFile(`${top}/0`, "latin1")).replaceAll("\x15\x4c", "\x15\x4e"), "latin1");
+  expect(await warningsOf(tutti.read.parquet(top))).toEqual([expect.stringMatching(/"amount".*39 digits.*double/)]);
+});
+
+test.each([
+  ["gzip", gzipSync("a\n1\n")],
+  ["Zstandard", zstdCompressSync("a\n1\n")],
+  ["Excel", Buffer.from("PK\x03\x04\x14\0\x06\0", "latin1")],
+  ["Avro", Buffer.from("Obj\x01\x04\x16avro.schema", "latin1")],
+  ["ORC", Buffer.from("ORC\x11\0\0\x0a\x06", "latin1")],
+])("a file in another format is rejected with the name of that format: %s", async (name, content) => {
+  const top = await folder(content);
+  for (const frame of [
+    tutti.read.csv(top, { encoding: "windows-1252" }),
+    tutti.read.json(top),
+    tutti.read.parquet(top),
+  ]) {
+    await expect(frame.count()).rejects.toThrow(new RegExp(`\\[unreadable\\] ${top}/0\n.*${name}`));
+  }
+});
+
+test("a text file that starts like another format is read", async () => {
+  expect(await tutti.read.csv(await folder("ORCID,PAR1\n1,2\n")).count()).toBe(1);
+  expect(await tutti.read.csv(await folder("PAR1\tPAR2\n1\t2\n")).count()).toBe(1);
+});
+
+test("a Parquet column of Arrow's null type takes the type that the other files have", async () => {
+  const top = await parquetFolder("SELECT 1 AS id, NULL::UUID AS note", "SELECT 2 AS id, 'x' AS note");
+  // The engine cannot write this type. In Thrift, ec selects the logical type UUID, and bc the null type.
+  await writeFile(`${top}/0`, (await readFile(`${top}/0`, "latin1")).replace("\xec\0\0", "\xbc\0\0"), "latin1");
+  expect(await tutti.read.parquet(top).collect()).toEqual([
+    { id: 1, note: null },
+    { id: 2, note: "x" },
+  ]);
+});
