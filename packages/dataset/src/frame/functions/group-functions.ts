@@ -34,7 +34,7 @@ export const variancePop: (column: Valued<Numeric | null>) => Column<number | nu
 export const skewness: (column: Valued<Numeric | null>) => Column<number | null> = define("skewness");
 /**
  * The excess kurtosis, which is 0 for the normal distribution.
- * @example kurtosis(c.x) // x = 1, 2, 3 => -1.4999999999999787
+ * @example kurtosis(c.x) // x = 1, 2, 3 => -1.5
  */
 export const kurtosis: (column: Valued<Numeric | null>) => Column<number | null> = define("kurtosis");
 /**
