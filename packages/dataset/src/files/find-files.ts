@@ -59,6 +59,23 @@ function warnOfSkipped(pattern: string, [first]: readonly string[]): void {
   );
 }
 
+function warnOfMatches(
+  glob: string,
+  { hidden: [hidden], besideFiles: [beside] }: Selection,
+  nameOf: (name: string) => string,
+): void {
+  if (hidden !== undefined) {
+    warnOnce(
+      `${glob}: wildcards skip directories that start with _, such as ${nameOf(hidden)}; to read one, spell out its name`,
+    );
+  }
+  if (beside !== undefined) {
+    warnOnce(
+      `${glob} also matches the directory ${nameOf(beside)}, whose files are read; to exclude it, narrow the glob`,
+    );
+  }
+}
+
 interface Found {
   readonly files: readonly FoundFile[];
   readonly skipped: readonly string[];
@@ -75,6 +92,7 @@ async function search(pattern: string, { isRecursive = false, isRaw = false }: F
   const selection = await withListing(root, (listing) => selectFiles(listing, { glob, isRecursive, isRaw }));
   const nameOf = (name: string): string => place.nameOf(path.join(directory, name));
   if (!isRaw) await checkLogs(selection, root);
+  warnOfMatches(pattern, selection, nameOf);
   if (glob !== undefined && selection.files.length + selection.skipped.length === 0) {
     throw new DatasetError("not-found", `${pattern} does not exist, and matches no files`);
   }

@@ -200,3 +200,31 @@ test.each(["", "/day=*"])(
     ]);
   },
 );
+
+test("a glob warns if it reads a directory beside files, and if it skips a directory with an underscore", async () => {
+  const warningsOf = async (files: readonly string[], glob: string): Promise<string[]> => {
+    const top = await folder(Object.fromEntries(files.map((name) => [name, "id\n1\n"])));
+    return (await collectWarnings(() => tutti.read.csv(`${top}/${glob}`).count())).warnings;
+  };
+  expect(await warningsOf(["jan.csv", "all.csv/part-0.csv"], "*.csv")).toEqual([
+    expect.stringMatching(/also matches the directory .*all\.csv, whose files are read/),
+  ]);
+  for (const glob of ["*/*.csv", "**/*.csv", "*"]) {
+    expect(await warningsOf(["eu/a.csv", "_default/a.csv"], glob)).toEqual([
+      expect.stringMatching(/wildcards skip .* such as .*_default;/),
+    ]);
+  }
+  expect(await warningsOf(["jan.csv/part-0.csv", "feb.csv/part-0.csv"], "*.csv")).toEqual([]);
+  expect(await warningsOf(["eu/a.csv", "_temporary/a.csv", ".git/a.csv"], "*/*.csv")).toEqual([]);
+  expect(await warningsOf(["eu/a.csv", "_default/a.csv"], "{eu,_default}/*.csv")).toEqual([]);
+});
+
+test("the partition value NULL is NULL in a column that is declared with another type than string", async () => {
+  const top = await folder({ "k=1/a.csv": "id\n1\n", "k=NULL/a.csv": "id\n2\n" });
+  const frame = tutti.read.schema(struct({ id: t.int, k: t.int.nullable() })).csv(top);
+  expect(await frame.orderBy("id").collect()).toEqual([
+    { id: 1, k: 1 },
+    { id: 2, k: null },
+  ]);
+  expect(await frame.filter(col("k").isNull()).collect()).toEqual([{ id: 2, k: null }]);
+});

@@ -1,5 +1,5 @@
 import { warnOnce } from "@tutti/stdx";
-import { isIntegral, isSameType, stringType, type DataType } from "../../plan/data-type.ts";
+import { isIntegral, isSameType, stringType, type DataType, type Schema } from "../../plan/data-type.ts";
 import { sqlType } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import type { FoundFile } from "../../files/find-files.ts";
@@ -25,6 +25,18 @@ export function partitionColumns(files: readonly FoundFile[], scan: ScanNode): r
       stray: files[values.indexOf(undefined)],
     };
   });
+}
+
+/** Some writers name the directory of NULL `k=NULL`. That is unambiguous in a column whose declared type is not string. */
+export function withDeclaredNulls(files: readonly FoundFile[], schema: Schema): readonly FoundFile[] {
+  const typed = new Set(schema.filter(({ type }) => type.kind !== "string").map(({ name }) => name.toLowerCase()));
+  return files.map((file) => ({
+    ...file,
+    partition: file.partition.map(({ name, value }) => ({
+      name,
+      value: value?.toUpperCase() === "NULL" && typed.has(name.toLowerCase()) ? null : value,
+    })),
+  }));
 }
 
 /** undefined: the file is not in a directory of this column. */

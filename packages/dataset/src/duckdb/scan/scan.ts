@@ -18,6 +18,7 @@ import { fromEngine } from "../connection/engine-error.ts";
 import { findJson } from "./json-scan.ts";
 import { valueOfJson } from "./json-value.ts";
 import { findParquet } from "./parquet-scan.ts";
+import { withDeclaredNulls } from "./partition-columns.ts";
 import { sqlBadValue } from "./read-error.ts";
 import type { FoundColumn, FoundFormat, FoundScan, ScanFile } from "./scan-format.ts";
 import type { TextCopies } from "./text-copies.ts";
@@ -31,10 +32,11 @@ export interface ScanTools {
 }
 
 /** Lists the files of a scan. The internal option `basePath` of streams names the directory below which partitions count. */
-export async function filesOfScan({ paths, options }: ScanNode): Promise<readonly FoundFile[]> {
+export async function filesOfScan({ paths, options, schema }: ScanNode): Promise<readonly FoundFile[]> {
   const { rawFiles, basePath } = options;
   const lists = await Promise.all(paths.map((one) => findFiles(one, { isRecursive: true, isRaw: rawFiles === true })));
-  return typeof basePath === "string" ? lists.flat().map((file) => below(basePath, file)) : lists.flat();
+  const files = typeof basePath === "string" ? lists.flat().map((file) => below(basePath, file)) : lists.flat();
+  return schema === undefined ? files : withDeclaredNulls(files, schema);
 }
 
 /** Finds the columns of the files of a scan. Reads only headers, footers and first rows. */

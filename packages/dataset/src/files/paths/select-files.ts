@@ -2,8 +2,8 @@ import path from "node:path";
 import type { FileEntry } from "../file-access.ts";
 import { ancestorsOf, childOf, type Listing } from "./listing.ts";
 import { parsePartitionName, type PartitionValue } from "./partition-name.ts";
-import { committedNames } from "./sink-log.ts";
-import { icebergMetadata, isTableData, tableFormatOf, type TableFormat } from "./table-format.ts";
+import { committedNames, sinkLogName } from "./sink-log.ts";
+import { icebergMetadata, isTableData, tableFormatOf, tableMarkers, type TableFormat } from "./table-format.ts";
 
 export interface SelectOptions {
   /** A glob below the root, and the names that match it. undefined: the path names the root itself. */
@@ -27,6 +27,10 @@ export interface Selection {
   readonly files: readonly SelectedFile[];
   /** Visible directories that are not read, because they are not partitions. */
   readonly skipped: readonly string[];
+  /** Directories that a wildcard skips because of their leading underscore, except for those of well-known tools. */
+  readonly hidden: readonly string[];
+  /** Plain directories that are read because a glob matches them, although it also matches files. */
+  readonly besideFiles: readonly string[];
   /** Directories with files that are not read, because Spark's file sink has not committed them. */
   readonly uncommitted: readonly string[];
   /** A table that owns some of the files, so that they may hold deleted rows. */
@@ -41,7 +45,14 @@ export interface Selection {
  * - Hidden names are skipped as in Spark, except for directories that a glob spells out.
  */
 export function selectFiles(listing: Listing, options: SelectOptions): Selection {
-  const walk: Walk = { listing, options, files: new Map(), skipped: new Set() };
+  const walk: Walk = {
+    listing,
+    options,
+    files: new Map(),
+    skipped: new Set(),
+    hidden: new Set(),
+    besideFiles: new Set(),
+  };
   if (options.glob === undefined) addDirectory(walk, "");
   else addMatches(walk, options.glob);
   const all = Array.from(walk.files, ([name, entry]): SelectedFile => ({ name, entry, partition: partitionOf(name) }));
@@ -51,9 +62,13 @@ export function selectFiles(listing: Listing, options: SelectOptions): Selection
     ({ entry, partition }) => !hasPartitions || partition.length > 0 || entry.status?.bytes !== 0,
   );
   const parents = new Set(files.flatMap(({ name }) => ancestorsOf(name)));
-  const skipped = [...walk.skipped].filter((directory) => !parents.has(directory));
-  if (options.isRaw) return { files, skipped, uncommitted: [], table: undefined };
-  return { ...committedFiles(listing, files, parents), skipped, table: tableOf(listing, files) };
+  const directories = {
+    skipped: [...walk.skipped].filter((directory) => !parents.has(directory)),
+    hidden: [...walk.hidden].sort(),
+    besideFiles: [...walk.besideFiles].filter((directory) => parents.has(directory)),
+  };
+  if (options.isRaw) return { files, ...directories, uncommitted: [], table: undefined };
+  return { ...committedFiles(listing, files, parents), ...directories, table: tableOf(listing, files) };
 }
 
 interface Walk {
@@ -61,7 +76,12 @@ interface Walk {
   readonly options: SelectOptions;
   readonly files: Map<string, FileEntry>;
   readonly skipped: Set<string>;
+  readonly hidden: Set<string>;
+  readonly besideFiles: Set<string>;
 }
+
+/** Hidden directories that never hold rows of the user. */
+const toolDirectories: ReadonlySet<string> = new Set(["_temporary", sinkLogName, ...tableMarkers]);
 
 /** `isInner`: the directory is below the one that the path names. Then all its subdirectories are read. */
 function addDirectory(walk: Walk, directory: string, isInner: boolean = false): void {
@@ -84,21 +104,31 @@ function addMatches(walk: Walk, { pattern, matches }: NonNullable<SelectOptions[
   const isVisible = (name: string): boolean =>
     !isHidden({ name, kind: "directory" }) ||
     spelled.some((part) => part === name || path.posix.matchesGlob(name, part));
+  const admits = (directory: string): boolean => {
+    const names = directory.split("/");
+    const depth = names.findIndex((name) => !isVisible(name));
+    const name = names[depth];
+    if (name?.startsWith("_") === true && !toolDirectories.has(name))
+      walk.hidden.add(names.slice(0, depth + 1).join("/"));
+    return name === undefined;
+  };
   const siblings = Map.groupBy(matches, (name) => name.slice(0, Math.max(0, name.lastIndexOf("/"))));
   const found = [...siblings].flatMap(([parent, names]) => {
-    if (!parent.split("/").every(isVisible)) return [];
+    if (!admits(parent)) return [];
     const wanted = new Set(names);
     return withoutMarkers(walk.listing.entriesOf(parent))
       .map((entry) => ({ name: childOf(parent, entry.name), entry }))
-      .filter(
-        ({ name, entry }) => wanted.has(name) && (entry.kind === "file" ? !isHidden(entry) : isVisible(entry.name)),
-      );
+      .filter(({ name, entry }) => wanted.has(name) && (entry.kind === "file" ? !isHidden(entry) : admits(name)));
   });
-  const meansFiles = parts.at(-1) === "*" && found.some(({ entry }) => entry.kind === "file");
+  const hasFiles = found.some(({ entry }) => entry.kind === "file");
   for (const { name, entry } of found.sort((left, right) => (left.name < right.name ? -1 : 1))) {
     if (entry.kind === "file") walk.files.set(name, entry);
-    else if (meansFiles && !isPartition(entry)) walk.skipped.add(name);
-    else addDirectory(walk, name, isPartition(entry));
+    else if (!hasFiles || isPartition(entry)) addDirectory(walk, name, isPartition(entry));
+    else if (parts.at(-1) === "*") walk.skipped.add(name);
+    else {
+      if (parts.at(-1) !== "**") walk.besideFiles.add(name);
+      addDirectory(walk, name);
+    }
   }
 }
 
