@@ -10,6 +10,7 @@ import type { JournalEntry } from "../core/journal-entry.ts";
 import type { Appended, Partition } from "./partition.ts";
 import { checkPartitionCount, checkTopicName, type StoredTopic, type Topic } from "./topic.ts";
 import type { TopicTable } from "./topic-table.ts";
+import { drawUuid } from "./topic-uuid.ts";
 import { TransactionCoordinator } from "./transaction-coordinator.ts";
 
 export interface BrokerOptions {
@@ -134,7 +135,7 @@ export class Broker {
       if (this.findTopic(name) !== undefined) throw new TopicsError("topic-exists", `topic ${name} already exists`);
       const id = this.#nextTopicId;
       this.#nextTopicId += 1;
-      const stored: StoredTopic = { id, partitionCount: options.partitions, settings };
+      const stored: StoredTopic = { id, uuid: drawUuid(this.#clock), partitionCount: options.partitions, settings };
       await this.#changes.put([
         { key: ["counter", "topic-id"], value: this.#nextTopicId },
         { key: ["topic", name], value: stored },
@@ -157,7 +158,8 @@ export class Broker {
         const message = `cannot reduce the number of partitions of topic ${name}, which has ${topic.partitions.length}`;
         throw new TopicsError("invalid-partitions", message);
       }
-      await this.#changes.put([{ key: ["topic", name], value: { id: topic.id, partitionCount, settings } }]);
+      const stored: StoredTopic = { id: topic.id, uuid: topic.uuid, partitionCount, settings };
+      await this.#changes.put([{ key: ["topic", name], value: stored }]);
     });
   }
 

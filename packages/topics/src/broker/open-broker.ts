@@ -47,7 +47,7 @@ export async function openJournal({ store, isSynced, warn, clock }: Omit<OpenOpt
 export async function openBroker(options: OpenOptions): Promise<Broker> {
   const { clock, cleanEveryMs } = options;
   const { journal, clusterId } = await openJournal(options);
-  const table = new TopicTable(options);
+  const table = new TopicTable(options, () => clusterId);
   const changes = new LocalChanges(journal, table);
   const entries = [...journal.entries()];
   try {

@@ -6,6 +6,7 @@ import type { LogStore } from "../ports/log-files.ts";
 import { cleanPartition } from "./clean-partition.ts";
 import { Partition } from "./partition.ts";
 import type { StoredTopic, Topic } from "./topic.ts";
+import { deriveUuid } from "./topic-uuid.ts";
 
 export interface TopicTableOptions {
   readonly store: LogStore;
@@ -20,12 +21,16 @@ export interface TopicTableOptions {
 export class TopicTable {
   readonly #options: TopicTableOptions;
   readonly #topics = new Map<string, Topic>();
+  readonly #byUuid = new Map<string, Topic>();
+  readonly #clusterId: () => string;
   #cleaning: Promise<void> | undefined;
   /** Partitions whose last cleaning failed, so that a lasting failure is reported once. */
   readonly #uncleaned = new WeakSet<Partition>();
   #isClosed = false;
 
-  constructor(options: TopicTableOptions) {
+  /** `clusterId` is a function, because an ensemble decides on its id after the table exists. */
+  constructor(options: TopicTableOptions, clusterId: () => string) {
+    this.#clusterId = clusterId;
     this.#options = options;
   }
 
@@ -35,6 +40,10 @@ export class TopicTable {
 
   find(name: string): Topic | undefined {
     return this.#topics.get(name);
+  }
+
+  findByUuid(uuid: string): Topic | undefined {
+    return this.#byUuid.get(uuid);
   }
 
   findPartition({ topic, partition }: TopicPartition): Partition | undefined {
@@ -53,8 +62,8 @@ export class TopicTable {
       topic = undefined;
     }
     if (stored === null) return;
-    const { id, partitionCount, settings } = stored;
-    const changed: Topic = topic ?? { name, id, settings, partitions: [] };
+    const { id, uuid = deriveUuid(this.#clusterId(), id), partitionCount, settings } = stored;
+    const changed: Topic = topic ?? { name, id, uuid, settings, partitions: [] };
     const reported = describeIgnored(topic?.settings ?? {});
     for (const line of describeIgnored(settings))
       if (!reported.includes(line)) this.#options.warn(`topic ${name}: ${line}`);
@@ -62,6 +71,9 @@ export class TopicTable {
     for (const partition of changed.partitions) partition.settings = logSettingsOf(settings);
     await this.#openPartitions(changed, partitionCount);
     this.#topics.set(name, changed);
+    this.#byUuid.delete(changed.uuid);
+    changed.uuid = uuid;
+    this.#byUuid.set(uuid, changed);
   }
 
   async #openPartitions(topic: Topic, partitionCount: number): Promise<void> {
@@ -85,6 +97,7 @@ export class TopicTable {
 
   async #delete(topic: Topic): Promise<void> {
     this.#topics.delete(topic.name);
+    this.#byUuid.delete(topic.uuid);
     for (const partition of topic.partitions) {
       partition.isDeleted = true;
       partition.wake();

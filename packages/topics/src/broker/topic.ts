@@ -6,6 +6,8 @@ export interface Topic {
   readonly name: string;
   /** Never used again after the topic is deleted. */
   readonly id: number;
+  /** Kafka's topic id, in base64url. */
+  uuid: string;
   settings: StoredSettings;
   readonly partitions: Partition[];
 }
@@ -13,6 +15,8 @@ export interface Topic {
 /** A topic in the journal. */
 export interface StoredTopic {
   readonly id: number;
+  /** Absent: the id follows from the cluster id and `id`. */
+  readonly uuid?: string;
   readonly partitionCount: number;
   readonly settings: StoredSettings;
 }

@@ -95,9 +95,9 @@ async function restoreTopics(
       const known = valueOf("topic", name) as StoredTopic | undefined;
       if (known !== undefined && (known.id > id || (known.id === id && known.partitionCount >= partitions.length)))
         continue;
-      const settings = known?.id === id ? known.settings : { "retention.ms": "-1" };
-      await journal.put([{ key: ["topic", name], value: { id, partitionCount: partitions.length, settings } }]);
-      report(`topic ${name}: recorded again, with the settings ${JSON.stringify(settings)}`);
+      const kept = known?.id === id ? known : { id, settings: { "retention.ms": "-1" } };
+      await journal.put([{ key: ["topic", name], value: { ...kept, partitionCount: partitions.length } }]);
+      report(`topic ${name}: recorded again, with the settings ${JSON.stringify(kept.settings)}`);
     }
     const nextId = topics.reduce((max, { id }) => Math.max(max, id + 1), Number(valueOf("counter", "topic-id") ?? 0));
     // A producer with an id that was used before would be taken for a retry. The time is greater than all of those.

@@ -117,6 +117,7 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
     listTopics: () =>
       broker.topics().map((topic) => ({
         name: topic.name,
+        id: topic.uuid,
         partitionCount: topic.partitions.length,
         settings: topic.settings,
       })),

@@ -148,6 +148,8 @@ export interface ProducerOptions {
 /** A topic, as `listTopics` returns it. */
 export interface TopicDescription {
   readonly name: string;
+  /** Kafka's topic id: 16 bytes in base64url, as its tools print them. A topic that is created again has another id. */
+  readonly id: string;
   readonly partitionCount: number;
   /** Settings that differ from the defaults. */
   readonly settings: Readonly<Record<string, string>>;

@@ -58,7 +58,9 @@ export class ReplicatedTopics implements Machine {
   constructor(options: ReplicatedTopicsOptions) {
     const { store, warn } = options;
     this.#options = options;
-    this.table = new TopicTable({ store, warn, isSynced: false, isReplica: true });
+    this.table = new TopicTable({ store, warn, isSynced: false, isReplica: true }, () =>
+      String(this.journal.get(["cluster"])),
+    );
     this.#changes = new LocalChanges(this.journal, this.table);
   }
 

@@ -1,4 +1,3 @@
-import { copyBytes } from "@tutti/stdx";
 import { readInt16, readInt32, readInt64 } from "../core/bytes.ts";
 import { TopicsError } from "../topics-error.ts";
 import { decodeName } from "./decode-name.ts";
@@ -83,10 +82,10 @@ export class ByteReader {
     return this.bytes.subarray(start, start + length);
   }
 
-  /** Returns a copy of a UUID. */
-  uuid(): Uint8Array {
+  /** Returns a UUID in base64url. */
+  uuid(): string {
     const start = this.#take(16);
-    return copyBytes(this.bytes.subarray(start, start + 16));
+    return Buffer.from(this.bytes.subarray(start, start + 16)).toString("base64url");
   }
 
   /** Skips tagged fields, which only newer clients send. */

@@ -96,6 +96,11 @@ export class ByteWriter {
     }
   }
 
+  /** Writes a UUID that is given in base64url. */
+  uuid(value: string): void {
+    this.#copy(Buffer.from(value, "base64url"));
+  }
+
   #copy(bytes: Uint8Array): void {
     const at = this.#reserve(bytes.length);
     this.#buffer.set(bytes, at);

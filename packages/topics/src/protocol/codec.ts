@@ -50,15 +50,14 @@ export const data: Codec<Uint8Array> = {
   write: (writer, value) => writer.data(value),
 };
 
-/** The 16 bytes of a UUID. All zeros: none. */
-export const uuid: Codec<Uint8Array> = {
+/** The 16 bytes of a UUID, in base64url. */
+export const uuid: Codec<string> = {
   read: (reader) => reader.uuid(),
-  write: (writer, value) => {
-    for (const byte of value) writer.int8(byte);
-  },
+  write: (writer, value) => writer.uuid(value),
 };
 
-export const noUuid: Uint8Array = new Uint8Array(16);
+/** The UUID of zeros, which means none. */
+export const noUuid = "AAAAAAAAAAAAAAAAAAAAAA";
 
 /** A value whose form changes in a version. */
 export function changedIn<T>(

@@ -46,7 +46,7 @@ export const apiVersionsAnswer: Codec<ApiVersionsAnswer> = record<ApiVersionsAns
 
 /** A topic by its name, or by its id if the name is null. */
 export interface TopicReference {
-  readonly id: Uint8Array;
+  readonly id: string;
   readonly name: string | null;
 }
 
@@ -88,7 +88,7 @@ export interface TopicMetadata {
   readonly error: number;
   /** null: the request named an unknown id. */
   readonly name: string | null;
-  readonly id: Uint8Array;
+  readonly id: string;
   readonly isInternal: boolean;
   readonly partitions: readonly PartitionMetadata[];
   readonly operations: number;
@@ -162,7 +162,7 @@ export const createTopicsRequest: Codec<CreateTopicsRequest> = record<CreateTopi
 
 export interface CreatedTopic {
   readonly name: string;
-  readonly id: Uint8Array;
+  readonly id: string;
   readonly error: number;
   readonly message: string | null;
   readonly partitionCount: number;

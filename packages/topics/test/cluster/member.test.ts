@@ -7,6 +7,7 @@ import { openTopics } from "../../src/index.ts";
 import { writeChecked } from "../../src/log/segment.ts";
 import { openFileStore } from "../../src/node/file-store.ts";
 import { type KafkaMember, startKafkaMember } from "../../src/server/index.ts";
+import { call } from "../server/raw-requests.ts";
 import { drawServers } from "./draw-servers.ts";
 
 let directory = "";
@@ -19,7 +20,8 @@ async function startAlone(): Promise<KafkaMember> {
   return startKafkaMember({ id: 1, servers: await drawServers(1), directory });
 }
 
-test("a member creates topics that clients use, and has their records after a restart", async () => {
+test("a member creates topics that clients use, and has their records and ids after a restart", async () => {
+  const ids = new Set<string | undefined>();
   for (const expected of ["0", "1"]) {
     const member = await startAlone();
     const producer = new Kafka({ brokers: [member.address], logLevel: logLevel.NOTHING }).producer();
@@ -27,9 +29,17 @@ test("a member creates topics that clients use, and has their records after a re
     const [stored] = await producer.send({ topic: "orders", messages: [{ value: "12" }] });
     expect(stored?.baseOffset).toBe(expected);
     expect(member.leaderId).toBe(1);
+    const all = {
+      topics: null,
+      createsTopics: false,
+      includesClusterOperations: false,
+      includesTopicOperations: false,
+    };
+    ids.add((await call({ port: Number(member.address.split(":")[1]) }, "metadata", all)).topics[0]?.id);
     await producer.disconnect();
     await member.close();
   }
+  expect([...ids]).toEqual([expect.stringMatching(/^(?!A{22})[\w-]{22}$/)]);
 });
 
 test("the directory of a single server is refused by a member, and the other way round", async () => {

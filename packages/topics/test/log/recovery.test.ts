@@ -34,7 +34,7 @@ test("topics, records, offsets of groups and transactions survive a restart", as
   await first.close();
 
   const second = await openTopics({ directory });
-  expect(second.listTopics()).toEqual([{ name: "jobs", partitionCount: 2, settings: { "retention.ms": "-1" } }]);
+  expect(second.listTopics()).toMatchObject([{ name: "jobs", partitionCount: 2, settings: { "retention.ms": "-1" } }]);
   const again = await second.openTopic("jobs");
   expect(await valuesOf(again)).toEqual(["1", "2", "3", "4"]);
   const next = again.consume({ group: "workers" });

@@ -115,7 +115,7 @@ test("the requests of kafka-transactions show an open transaction and its first 
 
 test("a topic is found and deleted by its id, which changes when the topic is created again", async () => {
   await using server = await startKafkaServer();
-  const describe = async (topic: { name: string | null; id: Uint8Array }) =>
+  const describe = async (topic: { name: string | null; id: string }) =>
     (
       await call(server, "metadata", {
         topics: [topic],

@@ -7,7 +7,7 @@ import { ByteWriter } from "../../src/protocol/byte-writer.ts";
 import { requests, type RequestName, type Requests } from "../../src/protocol/requests.ts";
 import type { KafkaServer } from "../../src/server/index.ts";
 
-export async function dial({ port }: KafkaServer): Promise<Socket> {
+export async function dial({ port }: Pick<KafkaServer, "port">): Promise<Socket> {
   const socket = connect(port, "127.0.0.1");
   await once(socket, "connect");
   return socket;
@@ -50,7 +50,7 @@ export function fetchFrame(
 
 /** Sends one request in its newest version on a connection of its own, and returns the response. */
 export async function call<Name extends RequestName>(
-  server: KafkaServer,
+  server: Pick<KafkaServer, "port">,
   name: Name,
   request: Requests[Name][0],
 ): Promise<Requests[Name][1]> {

@@ -1,5 +1,3 @@
-import { murmur2 } from "../../core/murmur2.ts";
-import { crc32c } from "../../core/crc32c.ts";
 import { noUuid } from "../../protocol/codec.ts";
 import { describeSetting } from "./setting-handlers.ts";
 import { checkPartitionCount, checkTopicName, type Topic } from "../../broker/topic.ts";
@@ -35,22 +33,11 @@ export const apiVersions: Handler<"apiVersions"> = () => ({
   })),
 });
 
-/** Returns the id that clients see. It is the same on all members, and differs for a topic that is created again. */
-function uuidOf({ id }: Topic, { clusterId }: ServerIdentity): Uint8Array {
-  const cluster = Buffer.from(clusterId ?? "");
-  const uuid = Buffer.alloc(16);
-  // Without the first bit, the id does not begin with "-" in base64, which tools would take for a flag.
-  uuid.writeUInt32BE(crc32c(cluster) >>> 1, 0);
-  uuid.writeUInt32BE(murmur2(cluster) >>> 0, 4);
-  uuid.writeBigUInt64BE(BigInt(id), 8);
-  return uuid;
-}
-
 /** Returns the name of a topic. undefined: the reference has only an id, and no topic has that. */
-function nameOf({ name, id }: TopicReference, { node, server }: RequestContext): string | undefined {
+function nameOf({ name, id }: TopicReference, { node }: RequestContext): string | undefined {
   // Java sends an empty name with an id.
-  if (name || Buffer.compare(id, noUuid) === 0) return name ?? "";
-  return node.table.topics().find((topic) => Buffer.compare(uuidOf(topic, server), id) === 0)?.name;
+  if (name || id === noUuid) return name ?? "";
+  return node.table.findByUuid(id)?.name;
 }
 
 function metadataOf(topic: Topic, server: ServerIdentity): TopicMetadata {
@@ -60,7 +47,7 @@ function metadataOf(topic: Topic, server: ServerIdentity): TopicMetadata {
   return {
     error: 0,
     name,
-    id: uuidOf(topic, server),
+    id: topic.uuid,
     isInternal: false,
     operations: noOperations,
     partitions: partitions.map(({ index }) => ({
@@ -167,7 +154,7 @@ async function createTopic(wanted: NewTopic, isDryRun: boolean, context: Request
     (broker.findTopic(name) === undefined ? refusalOfNew(wanted, context) : undefined) ??
     (await attempt(async () => {
       checkDigits(settings);
-      if (!isDryRun) return (id = uuidOf(await broker.createTopic(name, { partitions, settings }), server));
+      if (!isDryRun) return (id = (await broker.createTopic(name, { partitions, settings })).uuid);
       checkTopicName(name);
       checkPartitionCount(partitions);
       if (broker.findTopic(name) !== undefined) throw new TopicsError("topic-exists", `topic ${name} already exists`);
@@ -184,7 +171,7 @@ export const createTopics: Handler<"createTopics"> = async ({ topics, isDryRun }
 };
 
 export const deleteTopics: Handler<"deleteTopics"> = async ({ topics }, context) => {
-  const { broker, server } = context;
+  const { broker } = context;
   const outcomes = topics.map(async (reference) => {
     const name = nameOf(reference, context);
     if (name === undefined)
@@ -192,7 +179,7 @@ export const deleteTopics: Handler<"deleteTopics"> = async ({ topics }, context)
     const topic = broker.findTopic(name);
     return {
       name,
-      id: topic === undefined ? noUuid : uuidOf(topic, server),
+      id: topic?.uuid ?? noUuid,
       ...(await attempt(() => broker.deleteTopic(name))),
     };
   });
