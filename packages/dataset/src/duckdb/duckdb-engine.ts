@@ -17,11 +17,11 @@ import type { FrameEngineOptions } from "./stages/engine-options.ts";
 import { fromEngineType } from "./values/engine-type.ts";
 import { fileFormOf } from "./write/file-form.ts";
 import { followProgress } from "./connection/follow-progress.ts";
-import { filesOfScan, findScan, scanSql, scanVersion, schemaOfScan } from "./scan/scan.ts";
+import { scanSql } from "./scan/scan.ts";
 import type { FoundScan } from "./scan/scan-format.ts";
 import { createTextCopies } from "./scan/text-copies.ts";
 import type { Compile, CompileOptions, EngineHost } from "./stages/engine-host.ts";
-import { prunePartitions, withoutPruned } from "./scan/prune-partitions.ts";
+import { createScanFinder } from "./scan/scan-finder.ts";
 import { isRemote } from "../files/location.ts";
 import { startOfScan } from "./scan/scan-start.ts";
 import { locateError } from "./scan/locate-error.ts";
@@ -47,10 +47,10 @@ export function createFrameEngine({
   spillDirectory,
   partitioned,
 }: FrameEngineOptions): FrameEngine {
-  const scans = new Map<string, { readonly version: string; readonly found: FoundScan }>();
-
   const copies = createTextCopies();
   const remoteCopies = createRemoteCopies();
+  const scans = createScanFinder({ copies, remoteCopies });
+  const { find } = scans;
 
   let isBounded = memoryBytesMax === undefined && spillDirectory === undefined;
 
@@ -74,18 +74,6 @@ export function createFrameEngine({
     } finally {
       connection.close();
     }
-  };
-
-  const find = async (scan: ScanNode, connection: EngineConnection): Promise<FoundScan> => {
-    const key = JSON.stringify([scan.format, scan.paths, scan.options, scan.schema]);
-    const files = await filesOfScan(scan);
-    const version = scanVersion(files);
-    const known = scans.get(key);
-    if (known?.version === version) return withoutPruned(scan, known.found);
-    const found = await findScan(scan, files, { engine: connection, copies, remoteCopies });
-    if (scans.size >= scansMax) scans.clear();
-    scans.set(key, { version, found });
-    return withoutPruned(scan, found);
   };
 
   const leavesOf = async (
@@ -200,7 +188,8 @@ export function createFrameEngine({
     await checkFiles(plan, options);
     return await cutting.copy(physical, target, options);
   };
-  const explain: FrameEngine["explain"] = async (plan, detail, options) => {
+  const explain: FrameEngine["explain"] = async (whole, detail, options) => {
+    const plan = await scans.pin(whole);
     switch (detail) {
       case "stages": {
         const physical = await cutting?.cut(plan, options);
@@ -213,19 +202,25 @@ export function createFrameEngine({
     }
   };
   return {
-    schemaOf: (source, { local }) =>
+    schemaOf: (source, { local, conditions = [] }) =>
       withConnection(async (connection) =>
         source.kind === "scan"
-          ? schemaOfScan(await find(source, connection))
-          : await describeSql(source, { connection, leavesOf, readsFiles: sqlReadsFiles, local }),
+          ? await scans.schemaOf(source, { conditions, engine: connection })
+          : await describeSql((await scans.pin(source)) as TextPlan, {
+              connection,
+              leavesOf,
+              readsFiles: sqlReadsFiles,
+              local,
+            }),
       ),
+    forgetFiles: scans.forgetListing,
     partsOf: (text) => withConnection((connection) => stableParts(text, connection)),
     async *run(whole, options) {
-      const plan = await prunePartitions(whole, host);
+      const plan = await scans.pin(whole);
       yield* (await rowsFromStart(plan, options, host)) ?? run(plan, options);
     },
     async keep(whole, id, options) {
-      const plan = await prunePartitions(whole, host);
+      const plan = await scans.pin(whole);
       await checkFiles(plan, options);
       const sql = (query: string): string => `CREATE TABLE ${sqlName(id)} AS ${query}`;
       await reading(plan, () => execute(plan, (query, connection) => connection.run(sql(query)), options));
@@ -235,7 +230,7 @@ export function createFrameEngine({
         await connection.run(`DROP TABLE IF EXISTS ${sqlName(id)}`);
       }),
     async save(whole, target, options) {
-      const plan = await prunePartitions(whole, host);
+      const plan = await scans.pin(whole);
       if (target.options.singleFile === true) {
         return await writeFile(target.directory, target.mode, (directory) =>
           reading(plan, () => copyWhole(plan, { form: fileFormOf(plan.schema, target), directory }, options)),
@@ -248,7 +243,7 @@ export function createFrameEngine({
     },
     explain,
     split: async (whole, count, options) => {
-      const plan = await prunePartitions(whole, host);
+      const plan = await scans.pin(whole);
       await checkFiles(plan, options);
       return await reading(plan, () => splitFrame(plan, { count, run: options, host }));
     },
@@ -257,9 +252,6 @@ export function createFrameEngine({
     },
   };
 }
-
-/** Maximum number of scans whose files are remembered. */
-const scansMax = 1000;
 
 interface Access {
   readonly connect: () => Promise<EngineConnection>;

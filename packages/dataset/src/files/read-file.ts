@@ -2,9 +2,12 @@ import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import type { FileReader, FileVersion, FileWriter } from "./file-access.ts";
 import { locate } from "./location.ts";
 
-const chunkBytes = 256 * 1024;
+/** The size of a read when a file is read in chunks. */
+export const chunkBytes: number = 256 * 1024;
 /** A remote store may end a response early. These retries start again whenever bytes arrive. */
 const resumeRetries: RetryPolicy = { attemptsMax: 3, firstDelayMs: 20, delayMsMax: 100 };
+
+export type OpenFile = (name: string) => Promise<FileReader>;
 
 export async function openReader(name: string, version?: FileVersion): Promise<FileReader> {
   const { files, path } = locate(name);
@@ -63,8 +66,8 @@ export async function readWhole(name: string): Promise<Buffer> {
 }
 
 /** Reads a whole file in pieces. Closes it at the end, or when the caller leaves the loop. */
-export async function* chunksOfWhole(name: string): AsyncGenerator<Buffer> {
-  const file = await openReader(name);
+export async function* chunksOfWhole(name: string, open: OpenFile = openReader): AsyncGenerator<Buffer> {
+  const file = await open(name);
   try {
     yield* chunksOf(file, 0, Infinity);
   } finally {

@@ -30,6 +30,8 @@ export interface RemoteCopy {
   fetch(ranges: readonly ByteRange[], options?: TransferOptions): Promise<void>;
   /** Returns how many of these bytes no call has asked for. */
   missingBytes(ranges: readonly ByteRange[]): number;
+  /** Opens the file for reads that fetch their bytes into the copy, so that a later query does not transfer them again. */
+  openRead(): Promise<FileReader>;
 }
 
 export interface TransferOptions {
@@ -51,6 +53,7 @@ export interface RemoteFile extends FileVersion {
 
 /** Size of one request. */
 const pieceBytes = 32 * 1024 * 1024;
+/** Closer ranges share a request, because a request costs more than a few bytes. */
 const gapBytesMax = 64 * 1024;
 /** Names in other stores may be longer than those of this machine. */
 const nameLengthMax = 60;
@@ -113,42 +116,80 @@ interface CopyNames {
   readonly target: string;
 }
 
+/** Bytes that have arrived, or are in flight. */
+interface Started extends ByteRange {
+  readonly work: Promise<void>;
+  readonly signal: AbortSignal | undefined;
+}
+
 function createCopy({ name, version, directory, target }: CopyNames): RemoteCopy {
-  const transfers = new Map<string, { readonly work: Promise<void>; readonly signal: AbortSignal | undefined }>();
-  const missing = (ranges: readonly ByteRange[]): readonly ByteRange[] =>
-    ranges.filter((range) => !transfers.has(keyOf(range)));
-  const begin = (ranges: readonly ByteRange[], options: TransferOptions): void => {
-    if (ranges.length === 0) return;
-    const started = { work: transfer(name, target, { ...options, ranges, version }), signal: options.signal };
-    for (const range of ranges) transfers.set(keyOf(range), started);
-    started.work.catch(() => {
-      for (const range of ranges) transfers.delete(keyOf(range));
+  /** Sorted, and without overlaps. */
+  let started: readonly Started[] = [];
+  const begin = (ranges: readonly ByteRange[], options: TransferOptions): readonly Started[] => {
+    if (ranges.length === 0) return [];
+    const work = transfer(name, target, { ...options, ranges, version });
+    const added = ranges.map((range): Started => ({ ...range, work, signal: options.signal }));
+    started = [...started, ...added].sort((a, b) => a.start - b.start);
+    work.catch(() => {
+      started = started.filter((one) => one.work !== work);
     });
+    return added;
   };
-  return {
+  const copy: RemoteCopy = {
     name,
     version,
     directory,
     path: target,
-    missingBytes: (ranges) => missing(ranges).reduce((sum, { start, end }) => sum + end - start, 0),
+    missingBytes: (ranges) => compare(ranges, started).missing.reduce((sum, { start, end }) => sum + end - start, 0),
     async fetch(ranges, options = {}) {
-      begin(missing(ranges), options);
-      for (const range of ranges) {
-        const started = transfers.get(keyOf(range));
+      const { missing, overlapping } = compare(ranges, started);
+      for (const { work, signal } of [...begin(missing, options), ...overlapping]) {
         try {
-          await started?.work;
+          await work;
         } catch (thrown) {
           // Another query has started this transfer, and was aborted.
-          if (options.signal?.aborted === true || started?.signal?.aborted !== true) throw thrown;
-          await this.fetch([range], options);
+          if (options.signal?.aborted === true || signal?.aborted !== true) throw thrown;
+          return await copy.fetch(ranges, options);
         }
       }
     },
+    async openRead() {
+      const local = await openReader(target);
+      return {
+        async read(position, length) {
+          await copy.fetch([{ start: position, end: Math.min(version.bytes, position + length) }]);
+          return await local.read(position, length);
+        },
+        close: () => local.close(),
+      };
+    },
   };
+  return copy;
 }
 
-function keyOf({ start, end }: ByteRange): string {
-  return `${start}-${end}`;
+/** Returns the transfers that have some of the wanted bytes, and the bytes that none has. */
+function compare(
+  wanted: readonly ByteRange[],
+  started: readonly Started[],
+): { readonly missing: readonly ByteRange[]; readonly overlapping: readonly Started[] } {
+  const missing: ByteRange[] = [];
+  const overlapping: Started[] = [];
+  let index = 0;
+  for (const { start, end } of joined(wanted, 0)) {
+    for (let position = start; position < end;) {
+      while ((started[index]?.end ?? Infinity) <= position) index += 1;
+      const next = started[index];
+      if (next !== undefined && next.start <= position) {
+        overlapping.push(next);
+        position = next.end;
+      } else {
+        const gapEnd = Math.min(end, next?.start ?? end);
+        missing.push({ start: position, end: gapEnd });
+        position = gapEnd;
+      }
+    }
+  }
+  return { missing, overlapping };
 }
 
 interface Transfer extends TransferOptions {
@@ -159,7 +200,7 @@ interface Transfer extends TransferOptions {
 async function transfer(name: string, target: string, { ranges, version, ...options }: Transfer): Promise<void> {
   const reader = await openReader(name, version);
   const writer = await open(target, "r+");
-  const pieces = piecesOf(joined(ranges));
+  const pieces = piecesOf(joined(ranges, gapBytesMax));
   const work = async (): Promise<void> => {
     for (const piece of pieces) await movePiece(piece, { ...options, name, reader, writer });
   };
@@ -170,12 +211,12 @@ async function transfer(name: string, target: string, { ranges, version, ...opti
   }
 }
 
-/** Joins ranges that are close to each other, because a request costs more than a few bytes. */
-function joined(ranges: readonly ByteRange[]): readonly ByteRange[] {
+/** Sorts ranges, and joins those that are at most `gapBytes` apart. */
+function joined(ranges: readonly ByteRange[], gapBytes: number): readonly ByteRange[] {
   const all: ByteRange[] = [];
   for (const range of ranges.toSorted((a, b) => a.start - b.start)) {
     const last = all.at(-1);
-    if (last !== undefined && range.start - last.end <= gapBytesMax) {
+    if (last !== undefined && range.start - last.end <= gapBytes) {
       all[all.length - 1] = { start: last.start, end: Math.max(last.end, range.end) };
     } else all.push(range);
   }

@@ -1,5 +1,6 @@
 import type { ColumnBatch } from "../plan/column-batch.ts";
 import type { Schema } from "../plan/data-type.ts";
+import type { Expression } from "../plan/expression.ts";
 import type { FileFormat, ScanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import type { FrameSplit } from "../rdd/frame-split.ts";
@@ -19,6 +20,11 @@ export interface QueryRun {
   readonly onProgress?: QueryOptions["onProgress"] | undefined;
   /** Rows in memory that the plan reads, by the ids of their attachments. */
   readonly local: ReadonlyMap<string, RowsInMemory>;
+}
+
+export interface SchemaRun extends QueryRun {
+  /** Conditions that hold for all rows that are used of a scan. The engine may infer the columns without the files that they exclude. */
+  readonly conditions?: readonly Expression[];
 }
 
 /** The destination of a written result. */
@@ -50,7 +56,9 @@ export type ExplainDetail = "stages" | "text" | "profile";
 /** The port behind which an engine runs analysed plans. An engine refuses the nodes and functions that it lacks. */
 export interface FrameEngine {
   /** Returns the columns of files, or of a text in the engine's own language. Does not run the text. */
-  readonly schemaOf: (source: ScanNode | TextPlan, run: QueryRun) => Promise<Schema>;
+  readonly schemaOf: (source: ScanNode | TextPlan, run: SchemaRun) => Promise<Schema>;
+  /** Called unless a query on the scan directly follows `schemaOf`. Until then, the engine may keep its listing for that query. */
+  readonly forgetFiles?: (scan: ScanNode) => void;
   /** Returns the parts of a text as the engine must run them. Default: unchanged. */
   readonly partsOf?: (text: TextPlan) => Promise<readonly string[]>;
   readonly run: (plan: ResolvedPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;

@@ -16,6 +16,7 @@ import { frameTooDeep, isStackOverflow } from "../base/too-deep.ts";
 import { callSite } from "./call-site.ts";
 import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
 import { pivotValuesPlan, readPivotValues } from "./pivot-values.ts";
+import { withOwnScan, type ScanConditions } from "./scan-schemas.ts";
 
 export type StartStream = (
   session: FrameSession,
@@ -84,7 +85,8 @@ export function createFrameSession(host: FrameHost): FrameSession {
   const schemas = new WeakMap<PlanNode, Schema>();
   const sqlParts = new WeakMap<PlanNode, readonly string[]>();
   const pivotValues = new WeakMap<PlanNode, readonly LiteralValue[]>();
-  const environment: AnalyzerEnvironment = {
+  const conditions: ScanConditions = new WeakMap();
+  let environment: AnalyzerEnvironment = {
     schemaOf: (node) => schemas.get(node),
     sqlPartsOf: (node) => sqlParts.get(node),
     pivotValuesOf: (node) => pivotValues.get(node),
@@ -97,7 +99,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
   const node = (shape: PlanShape): PlanNode => {
     host.checkOpen();
     const site = callSite();
-    const plan: PlanNode = Object.freeze(site === undefined ? shape : { ...shape, site });
+    const plan = withOwnScan(Object.freeze(site === undefined ? shape : { ...shape, site }), { schemas, conditions });
     try {
       analyzePlan(plan, environment);
     } catch (thrown) {
@@ -107,12 +109,19 @@ export function createFrameSession(host: FrameHost): FrameSession {
     return plan;
   };
 
-  const look = async (plan: PlanNode, signal: AbortSignal | undefined): Promise<void> => {
+  /** Adds the leaves whose columns it infers to `inferred`. */
+  const look = async (plan: PlanNode, signal: AbortSignal | undefined, inferred: PlanNode[]): Promise<void> => {
     const engine = await host.engine();
     for (const leaf of leavesOf(plan)) {
+      if (leaf.kind === "scan") engine.forgetFiles?.(leaf);
       if (schemas.has(leaf) || (leaf.kind === "scan" && leaf.schema !== undefined)) continue;
-      if (leaf.kind === "scan") schemas.set(leaf, await engine.schemaOf(leaf, { signal, local: new Map() }));
-      else if (leaf.kind === "aggregate") {
+      if (!pivotValues.has(leaf)) inferred.push(leaf);
+      if (leaf.kind === "scan") {
+        schemas.set(
+          leaf,
+          await engine.schemaOf(leaf, { signal, local: new Map(), conditions: conditions.get(leaf) ?? [] }),
+        );
+      } else if (leaf.kind === "aggregate") {
         if (pivotValues.has(leaf)) continue;
         const values = optimize(analyzePlan(pivotValuesPlan(leaf), environment));
         await keep(values, signal);
@@ -126,12 +135,23 @@ export function createFrameSession(host: FrameHost): FrameSession {
     }
   };
 
-  const analyze = async (plan: PlanNode, signal?: AbortSignal): Promise<ResolvedPlan> => {
-    await look(plan, signal);
+  const analyze = async (
+    plan: PlanNode,
+    signal: AbortSignal | undefined,
+    inferred: PlanNode[],
+  ): Promise<ResolvedPlan> => {
     try {
+      await look(plan, signal, inferred);
       return analyzePlan(plan, environment);
     } catch (thrown) {
-      throw thrown instanceof OuterUnknown ? new DatasetError("invalid-plan", thrown.message) : thrown;
+      if (thrown instanceof OuterUnknown) throw new DatasetError("invalid-plan", thrown.message);
+      if (!(thrown instanceof DatasetError) || signal?.aborted === true) throw thrown;
+      // The query may need a column or a type that only the excluded files show.
+      const narrowed = inferred.filter((leaf) => leaf.kind === "scan" && conditions.delete(leaf));
+      if (narrowed.length === 0) throw thrown;
+      for (const leaf of inferred) for (const known of [schemas, pivotValues]) known.delete(leaf);
+      environment = { ...environment, known: new WeakMap() };
+      return await analyze(plan, signal, inferred);
     }
   };
 
@@ -203,10 +223,16 @@ export function createFrameSession(host: FrameHost): FrameSession {
   return {
     host,
     node,
-    analyze,
+    analyze: async (plan, signal) => {
+      const inferred: PlanNode[] = [];
+      const analyzed = await analyze(plan, signal, inferred);
+      const engine = await host.loadedEngine();
+      for (const leaf of inferred) if (leaf.kind === "scan") engine?.forgetFiles?.(leaf);
+      return analyzed;
+    },
     resolve: async (plan, signal) => {
       try {
-        return optimize(await analyze(plan, signal));
+        return optimize(await analyze(plan, signal, []));
       } catch (thrown) {
         throw isStackOverflow(thrown) ? frameTooDeep(thrown) : thrown;
       }

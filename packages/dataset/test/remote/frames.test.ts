@@ -95,7 +95,7 @@ test("the progress of a query tells how much of its remote files is copied, unti
     .collect({ onProgress: (one) => copied.push(one.copied) });
   expect(rows).toEqual([{ total: 59_999_700_000n }]);
   const last = copied.findLast((one) => one !== undefined);
-  expect(last?.bytesTotal).toBeGreaterThan(600_000 * 8);
+  expect(last?.bytesTotal).toBeGreaterThan(600_000 * 7);
   expect(last?.bytesDone).toBe(last?.bytesTotal);
   // A second query finds the copies.
   await read

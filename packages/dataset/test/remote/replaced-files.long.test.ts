@@ -84,7 +84,8 @@ test.each(["s3://lake/in", "s3://lake/in/a.csv"])(
       store.put("lake/in/a.csv", rows(`old${index}`));
       let readCount = 0;
       store.fail = ({ headers }) => {
-        if (headers.range !== undefined && (readCount += 1) === 2) store.put("lake/in/a.csv", rows(`new${index}`));
+        if (headers.range !== undefined && (readCount += 1) === index + 1)
+          store.put("lake/in/a.csv", rows(`new${index}`));
         return undefined;
       };
       await expect(read()).rejects.toThrow(changed);

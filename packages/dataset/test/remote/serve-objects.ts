@@ -29,6 +29,8 @@ export interface ObjectServer {
   readonly uploads: Map<string, Buffer[]>;
   /** Returns the status of a write that is done, but whose answer should be an error. */
   confuse: (request: ObjectRequest) => number | undefined;
+  /** The number of requests, and the bytes in the bodies of the responses to reads and listings. Tests may reset them. */
+  traffic: { requestCount: number; bytes: number };
   /** Stores an object as another program would. */
   put(key: string, content: string | Uint8Array): void;
   /** Makes all present objects older. */
@@ -43,6 +45,7 @@ export async function serveObjects(): Promise<ObjectServer> {
     address: "",
     objects,
     uploads: new Map(),
+    traffic: { requestCount: 0, bytes: 0 },
     fail: () => undefined,
     confuse: () => undefined,
     put(key, content) {
@@ -65,6 +68,7 @@ export async function serveObjects(): Promise<ObjectServer> {
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const query = url.searchParams;
+    store.traffic.requestCount += 1;
     const status = store.fail({ method, key, query, headers });
     if (typeof status === "number") return void response.writeHead(status).end();
     if (status !== undefined) return void response.writeHead(status[0]).end(`<Error><Code>${status[1]}</Code></Error>`);
@@ -95,7 +99,11 @@ export async function serveObjects(): Promise<ObjectServer> {
       objects.delete(key);
       return void response.writeHead(204).end();
     }
-    if (url.searchParams.has("list-type")) return void response.end(listing(objects, key, url.searchParams));
+    const send = (body: Buffer | string): void => {
+      store.traffic.bytes += body.length;
+      response.end(body);
+    };
+    if (query.has("list-type")) return send(listing(objects, key, query));
     if (found === undefined) return void response.writeHead(404).end();
     const [, first, last] = /bytes=(\d+)-(\d*)/.exec(headers.range ?? "") ?? [];
     const body = first === undefined ? found.body : found.body.subarray(Number(first), Number(last || Infinity) + 1);
@@ -105,7 +113,7 @@ export async function serveObjects(): Promise<ObjectServer> {
       "last-modified": new Date(found.modifiedMs).toUTCString(),
       ...(found.writer !== undefined && { "x-amz-meta-tutti-writer": found.writer }),
     });
-    response.end(method === "HEAD" ? undefined : body);
+    send(method === "HEAD" ? "" : body);
   };
 
   server.listen(0, "127.0.0.1");
@@ -133,7 +141,7 @@ function listing(objects: ReadonlyMap<string, StoredObject>, bucket: string, que
     }
   }
   const inner = Array.from(
-    folders,
+    [...folders].slice(0, Number(query.get("max-keys") ?? Infinity)),
     (one) => `<CommonPrefixes><Prefix>${encodeURIComponent(one)}</Prefix></CommonPrefixes>`,
   );
   return `<ListBucketResult>${files.join("")}${inner.join("")}<IsTruncated>false</IsTruncated></ListBucketResult>`;

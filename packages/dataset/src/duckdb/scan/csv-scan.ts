@@ -22,6 +22,7 @@ import {
   type FoundFormat,
   type PartitionColumn,
   type ScanFile,
+  type ScanTools,
 } from "./scan-format.ts";
 import type { TextCopies } from "./text-copies.ts";
 import { warnOfUnread } from "./unread-columns.ts";
@@ -46,7 +47,7 @@ interface CsvFile extends ScanFile {
 export async function findCsv(
   scan: ScanNode,
   files: readonly ScanFile[],
-  { engine, copies }: { readonly engine: EngineConnection; readonly copies: TextCopies },
+  { engine, copies, partitions: known }: ScanTools,
 ): Promise<FoundFormat> {
   const looked: CsvFile[] = [];
   for (let first = 0; first < files.length; first += filesAtOnce) {
@@ -58,7 +59,7 @@ export async function findCsv(
   }
   const [main] = looked;
   if (main === undefined) return noRows(scan, files);
-  const partitions = partitionColumns(looked, scan);
+  const partitions = known ?? partitionColumns(looked, scan);
   const names = namesOf(looked, partitions);
   const ambiguous = ambiguousColumns(scan, looked);
   const types = typesOf(scan, looked, names).map((type, index) =>

@@ -23,6 +23,7 @@ import {
   type FoundFormat,
   type PartitionColumn,
   type ScanFile,
+  type ScanTools,
 } from "./scan-format.ts";
 import type { TextCopies } from "./text-copies.ts";
 
@@ -43,11 +44,14 @@ interface JsonFile extends JsonSource {
 }
 
 /** Finds the form of JSON files and their columns. The engine then reads scalars as texts, because it rounds numbers to fit a type. */
-export async function findJson(scan: ScanNode, files: readonly ScanFile[], copies: TextCopies): Promise<FoundFormat> {
+export async function findJson(
+  scan: ScanNode,
+  files: readonly ScanFile[],
+  { copies, partitions = partitionColumns(files, scan) }: ScanTools,
+): Promise<FoundFormat> {
   const looked: JsonFile[] = [];
   for (const file of files) looked.push(await lookAt(file, { scan, copies, isFirst: looked.length === 0 }));
   const format = textFormatOf(scan.options);
-  const partitions = partitionColumns(files, scan);
   const schema =
     scan.schema ??
     guessJsonSchema(

@@ -10,17 +10,23 @@ import { partitionColumns, partitionNamed, withPartitions } from "./partition-co
 import { hasSeveralTypes, leavesOf, warnOfLosses } from "./parquet-layout.ts";
 import { partitionSelect } from "./partition-select.ts";
 import { bytesForTask, fetchColumns, fetchFooters } from "./remote-parquet.ts";
-import { fileList, type FoundColumn, type FoundFormat, type PartitionColumn, type ScanFile } from "./scan-format.ts";
+import {
+  fileList,
+  type FoundColumn,
+  type FoundFormat,
+  type PartitionColumn,
+  type ScanFile,
+  type ScanTools,
+} from "./scan-format.ts";
 
 export async function findParquet(
   scan: ScanNode,
   found: readonly ScanFile[],
-  engine: EngineConnection,
+  { engine, partitions = partitionColumns(found, scan) }: ScanTools,
 ): Promise<FoundFormat> {
   await fetchFooters(found);
   // All but the names in results and messages comes from the sources.
   const files = found.map(({ source }) => plainName(source));
-  const partitions = partitionColumns(found, scan);
   const isMerged = scan.options["mergeSchema"] === true;
   const hasStrays = partitions.some(({ stray }) => stray !== undefined);
   const leaves = await leavesOf(found, engine);

@@ -1,87 +1,98 @@
-import { isRemote, plainName } from "../../files/location.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FoundFile } from "../../files/find-files.ts";
+import { plainName } from "../../files/location.ts";
+import { analyzePlan, SchemaUnknown } from "../../plan/analyze/analyze-plan.ts";
 import { callWith } from "../../plan/analyze/resolve-call.ts";
-import { stringType } from "../../plan/data-type.ts";
+import { OuterUnknown } from "../../plan/analyze/scope.ts";
+import { stringType, type Schema } from "../../plan/data-type.ts";
+import type { Expression } from "../../plan/expression.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn, type Resolved, type ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isSteady } from "../../plan/rules/merge-projects.ts";
 import { mapExpression, someExpression } from "../../plan/walk-expression.ts";
-import { foldPlan, mapPlan, walkPlan } from "../../plan/walk-plan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { compilePlan } from "../sql/compile-plan.ts";
-import type { EngineHost } from "../stages/engine-host.ts";
-import { itemNames, partitionNamed, partitionValueOf } from "./partition-columns.ts";
-import type { FoundScan } from "./scan-format.ts";
+import { itemNames, partitionColumns, partitionNamed, partitionValueOf, withPartitions } from "./partition-columns.ts";
+import type { FoundScan, PartitionColumn } from "./scan-format.ts";
 import { selectFrom } from "./scan.ts";
 
-type FilteredScan = Extract<ResolvedPlan, { kind: "filter" }> & {
+export type FilteredScan = Extract<ResolvedPlan, { kind: "filter" }> & {
   readonly input: Extract<ResolvedPlan, { kind: "scan" }>;
 };
 
-/** The files that a scan need not read, by the copy of its node in a pruned plan. */
-const exclusions = new WeakMap<ScanNode, ReadonlySet<string>>();
-
-/**
- * Marks the remote files that filters on partition columns exclude, so that they are not transferred. The engine skips local files by
- * itself. The filters stay in the plan, so a file that is not marked only costs time.
- */
-export async function prunePartitions(
-  plan: ResolvedPlan,
-  host: Pick<EngineHost, "find" | "withConnection">,
-): Promise<ResolvedPlan> {
-  const filters = new Set<FilteredScan>();
-  walkPlan(plan, (node) => {
-    if (node.kind === "filter" && node.input.kind === "scan" && node.input.scan.paths.some(isRemote))
-      filters.add(node as FilteredScan);
-  });
-  const pruned = new Map<ResolvedPlan, ResolvedPlan>();
-  for (const filter of filters) {
-    const excluded = await host.withConnection(async (connection) =>
-      excludedBy(filter, await host.find(filter.input.scan, connection), connection),
-    );
-    if (excluded.size === 0) continue;
-    const scan = { ...filter.input.scan };
-    exclusions.set(scan, excluded);
-    pruned.set(filter, { ...filter, input: { ...filter.input, scan } });
-  }
-  if (pruned.size === 0) return plan;
-  return foldPlan<ResolvedPlan>(plan, (node, madeOf) => pruned.get(node) ?? mapPlan(node, madeOf));
+/** Returns the partition columns whose values the names of the files decide alone. Empty: no file can be excluded by its name. */
+export function prunableColumns(scan: ScanNode, files: readonly FoundFile[]): readonly PartitionColumn[] {
+  if (scan.format === "text" || scan.options["mergeSchema"] === true) return [];
+  const partitions = partitionColumns(files, scan);
+  return partitions.some(({ stray, prefersStored }) => stray !== undefined || prefersStored) ? [] : partitions;
 }
 
-/** Runs the conditions that read only partition columns on a table with one row for each file. */
-async function excludedBy(
+/** Analyzes the conditions that need only partition columns, before the other columns are known. undefined: there are none. */
+export function filterOfPartitions(
+  scan: ScanNode,
+  {
+    conditions,
+    partitions,
+  }: { readonly conditions: readonly Expression[]; readonly partitions: readonly PartitionColumn[] },
+): FilteredScan | undefined {
+  const schema: Schema = partitions.map(({ name, type }) => ({ name, type, nullable: true }));
+  const environment = {
+    schemaOf: (node: object) => (node === scan ? schema : undefined),
+    pivotValuesOf: () => undefined,
+    known: new WeakMap(),
+  };
+  const filters = conditions.flatMap((predicate) => {
+    try {
+      const plan = analyzePlan({ kind: "filter", input: scan, predicate }, environment);
+      return isFilteredScan(plan) ? [plan] : [];
+    } catch (thrown) {
+      // The analysis of the whole query reports real errors.
+      if (thrown instanceof DatasetError || thrown instanceof SchemaUnknown || thrown instanceof OuterUnknown)
+        return [];
+      throw thrown;
+    }
+  });
+  const [first] = filters;
+  return first && { ...first, predicate: allOf(filters.map(({ predicate }) => predicate)) };
+}
+
+export function isFilteredScan(plan: ResolvedPlan): plan is FilteredScan {
+  return plan.kind === "filter" && plan.input.kind === "scan";
+}
+
+interface PartitionedFiles {
+  readonly files: readonly FoundFile[];
+  readonly partitions: readonly PartitionColumn[];
+  readonly engine: EngineConnection;
+}
+
+/** Returns the paths of the files that a filter excludes. Runs its conditions on partition columns on a table with one row for each file. */
+export async function excludedBy(
   { input, predicate }: FilteredScan,
-  found: FoundScan,
-  engine: EngineConnection,
+  { files, partitions, engine }: PartitionedFiles,
 ): Promise<ReadonlySet<string>> {
-  const { partitions = [], listed } = found;
-  const known = partitions.filter(({ stray, prefersStored }) => stray === undefined && !prefersStored);
-  const own = input.schema.filter(({ name }) => partitionNamed(known, name) !== undefined);
+  const own = input.schema.filter(({ name }) => partitionNamed(partitions, name) !== undefined);
   const indexes = input.schema.map((field) => own.indexOf(field));
   const conditions = conjunctsOf(predicate).filter((one) => dependsOnlyOn(one, indexes));
   if (own.length === 0 || conditions.length === 0) return new Set();
   const fields = [...own, { name: fileNameColumn, type: stringType, nullable: false }];
   const column = (values: readonly (string | null | undefined)[], name: string): string =>
     `unnest([${values.map((value) => (typeof value === "string" ? sqlText(value) : "NULL")).join(", ")}]::VARCHAR[]) AS ${name}`;
+  const paths = files.map(({ path }) => path);
   const columns = partitions.map(({ name }, index) =>
     column(
-      listed.map((file) => partitionValueOf(file, name)),
+      files.map((file) => partitionValueOf(file, name)),
       itemNames(index).value,
     ),
   );
-  const table = `(SELECT ${[
-    ...columns,
-    column(
-      listed.map(({ path }) => path),
-      "file",
-    ),
-  ].join(", ")})`;
+  const table = `(SELECT ${[...columns, column(paths, "file")].join(", ")})`;
   // The mode `dropMalformed` would read the other columns.
   const scan = { ...input.scan, options: input.scan.options["mode"] === "permissive" ? input.scan.options : {} };
-  const condition = mapExpression(
-    conditions.reduce((left, right) => callWith("and", [left, right])),
-    (one) => (one.kind === "column" ? { ...one, index: indexes[one.index] ?? 0 } : one),
+  const condition = mapExpression(allOf(conditions), (one) =>
+    one.kind === "column" ? { ...one, index: indexes[one.index] ?? 0 } : one,
   );
+  const found = { columns: withPartitions([], partitions) };
   const query = compilePlan(
     { kind: "filter", schema: fields, input: { ...input, schema: fields }, predicate: condition },
     { leaf: () => selectFrom(table, { scan, found, fields, fileName: "file" }) },
@@ -89,7 +100,11 @@ async function excludedBy(
   // A condition may fail for a partition whose rows the other conditions exclude. The query itself reports real errors.
   const rows = await engine.rows(query).catch(() => undefined);
   const kept = new Set(rows?.map((row) => row.at(-1)));
-  return new Set(rows === undefined ? [] : listed.map(({ path }) => path).filter((path) => !kept.has(path)));
+  return new Set(rows === undefined ? [] : paths.filter((path) => !kept.has(path)));
+}
+
+function allOf(conditions: readonly Resolved[]): Resolved {
+  return conditions.reduce((left, right) => callWith("and", [left, right]));
 }
 
 function conjunctsOf(predicate: Resolved): readonly Resolved[] {
@@ -97,7 +112,7 @@ function conjunctsOf(predicate: Resolved): readonly Resolved[] {
 }
 
 /** True if a condition reads only columns whose index is not -1, and has the same value when the query evaluates it again. */
-function dependsOnlyOn(condition: Resolved, indexes: readonly number[]): boolean {
+export function dependsOnlyOn(condition: Resolved, indexes: readonly number[]): boolean {
   const isOther = (one: Resolved): boolean => {
     if (one.kind === "column") return one.level > 0 || (indexes[one.index] ?? -1) < 0;
     // Functions without arguments include those that read the clock.
@@ -107,12 +122,11 @@ function dependsOnlyOn(condition: Resolved, indexes: readonly number[]): boolean
   return isSteady(condition) && !someExpression(condition, isOther);
 }
 
-/** Returns the files of a scan without those that {@link prunePartitions} has excluded. */
-export function withoutPruned(scan: ScanNode, found: FoundScan): FoundScan {
-  const excluded = exclusions.get(scan);
-  if (excluded === undefined) return found;
+/** Returns a scan without some of its files. */
+export function withoutFiles(found: FoundScan, excluded: ReadonlySet<string>): FoundScan {
   const { files, compressed = [], fetch, audit } = found;
   const skipped = found.listed.filter(({ path }) => excluded.has(path));
+  if (skipped.length === 0) return found;
   const names = new Set(skipped.flatMap(({ path, source }) => [path, plainName(path), source]));
   return {
     ...found,

@@ -14,7 +14,7 @@ import {
 /** Bytes at the end of a file that are read first. Most footers are shorter. */
 const tailBytes = 64 * 1024;
 /** Smaller files are brought whole. */
-const wholeBytesMax = 1024 * 1024;
+export const wholeBytesMax: number = 1024 * 1024;
 /** Length of the footer, and the letters PAR1. */
 const endBytes = 8;
 /** Files whose footers are read at once. */
@@ -49,13 +49,13 @@ async function footerLength(path: string, bytes: number): Promise<number> {
 export async function fetchColumns(
   files: readonly ScanFile[],
   columns: readonly string[],
-  { engine, excluded, ...options }: ColumnFetchOptions,
+  { engine, excluded, spans, ...options }: ColumnFetchOptions,
 ): Promise<void> {
   const names = new Set(columns.map((name) => name.toLowerCase()));
   const wanted: WantedRanges[] = [];
   for (const { path, remote: copy, bytes } of files) {
     if (copy === undefined || bytes <= wholeBytesMax || excluded?.has(path) === true) continue;
-    wanted.push({ copy, ranges: await rangesOf(copy.path, { engine, bytes, names }) });
+    wanted.push({ copy, ranges: await rangesOf(copy.path, { engine, bytes, names, rows: spans?.get(path) }) });
   }
   await fetchRanges(wanted, options);
 }
@@ -86,12 +86,12 @@ interface RangeOptions {
   readonly bytes: number;
   readonly names: ReadonlySet<string>;
   /** undefined: all rows. */
-  readonly rows?: RowSpan | undefined;
+  readonly rows?: readonly RowSpan[] | undefined;
 }
 
 async function rangesOf(
   path: string,
-  { engine, bytes, names, rows = { from: 0, to: Infinity } }: RangeOptions,
+  { engine, bytes, names, rows = [{ from: 0, to: Infinity }] }: RangeOptions,
 ): Promise<ByteRange[]> {
   const start = "least(data_page_offset, coalesce(nullif(dictionary_page_offset, 0), data_page_offset))";
   const firstRow =
@@ -100,7 +100,7 @@ async function rangesOf(
     `SELECT path_in_schema, ${start}, total_compressed_size, bloom_filter_offset, bloom_filter_length, ${firstRow}, row_group_num_rows::DOUBLE FROM parquet_metadata(${fileList([path])})`,
   )) as readonly Chunk[];
   const wanted = chunks.filter(([name, , , , , first, count]) => {
-    const hasRows = first < rows.to && first + count > rows.from;
+    const hasRows = rows.some(({ from, to }) => first < to && first + count > from);
     return hasRows && isWanted(name.toLowerCase(), names);
   });
   return wanted.flatMap(([, from, length, filterStart, filterLength]) => {

@@ -2,11 +2,20 @@ import type { DataType } from "../../plan/data-type.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fetchRanges, type FetchOptions } from "./fetch-ranges.ts";
-import type { ByteRange, RemoteCopy } from "../../files/remote-copies.ts";
+import type { ByteRange, RemoteCopies, RemoteCopy } from "../../files/remote-copies.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { isCompressed } from "../../formats/compression/decompressed.ts";
 import type { RowPosition } from "../../formats/text/line-of-row.ts";
 import type { TextFormat } from "../../formats/text/text-format.ts";
+import type { TextCopies } from "./text-copies.ts";
+
+export interface ScanTools {
+  readonly engine: EngineConnection;
+  readonly copies: TextCopies;
+  readonly remoteCopies: RemoteCopies;
+  /** The partition columns of all files, if only some files are opened. */
+  readonly partitions?: readonly PartitionColumn[] | undefined;
+}
 
 /** A column whose values are in the names of directories. */
 export interface PartitionColumn {
@@ -37,7 +46,7 @@ export interface FilePart {
   readonly engine: EngineConnection;
   readonly columns: readonly string[];
   /** undefined: all rows. */
-  readonly rows: RowSpan | undefined;
+  readonly rows: readonly RowSpan[] | undefined;
 }
 
 /** The rows [from, to) of a file. */
@@ -54,6 +63,8 @@ export interface RemoteBytes {
 export interface SourceFetchOptions extends FetchOptions {
   /** The paths of files that the query does not read. */
   readonly excluded?: ReadonlySet<string>;
+  /** The rows that the query reads, by the plain name of a Parquet file. A missing file is read whole. */
+  readonly spans?: ReadonlyMap<string, readonly RowSpan[]>;
 }
 
 export interface ColumnFetchOptions extends SourceFetchOptions {

@@ -4,7 +4,6 @@ import { isIntegral, isSameType, typeText, type DataType, type Field, type Schem
 import { sqlError, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import { compileCast } from "../../plan/functions/compile-cast.ts";
 import { suggest } from "../../plan/nearest-names.ts";
-import type { RemoteCopies } from "../../files/remote-copies.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn } from "../../plan/resolved-plan.ts";
 import { below, findFiles, type FoundFile } from "../../files/find-files.ts";
@@ -13,23 +12,15 @@ import { plainName } from "../../files/location.ts";
 import { chunksOfWhole } from "../../files/read-file.ts";
 import { otherFormatError } from "../../formats/file-signature.ts";
 import { findCsv } from "./csv-scan.ts";
-import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { findJson } from "./json-scan.ts";
 import { valueOfJson } from "./json-value.ts";
 import { findParquet } from "./parquet-scan.ts";
 import { withDeclaredNulls } from "./partition-columns.ts";
 import { sqlBadValue } from "./read-error.ts";
-import type { FoundColumn, FoundFormat, FoundScan, ScanFile } from "./scan-format.ts";
-import type { TextCopies } from "./text-copies.ts";
+import type { FoundColumn, FoundFormat, FoundScan, ScanFile, ScanTools } from "./scan-format.ts";
 import { findText } from "./text-scan.ts";
 import { valueOfText, type TextRule } from "./text-value.ts";
-
-export interface ScanTools {
-  readonly engine: EngineConnection;
-  readonly copies: TextCopies;
-  readonly remoteCopies: RemoteCopies;
-}
 
 /** Lists the files of a scan. The internal option `basePath` of streams names the directory below which partitions count. */
 export async function filesOfScan({ paths, options, schema }: ScanNode): Promise<readonly FoundFile[]> {
@@ -39,7 +30,7 @@ export async function filesOfScan({ paths, options, schema }: ScanNode): Promise
   return schema === undefined ? files : withDeclaredNulls(files, schema);
 }
 
-/** Finds the columns of the files of a scan. Reads only headers, footers and first rows. */
+/** Finds the columns of some or all files of a scan. Reads only headers, footers and first rows. */
 export async function findScan(scan: ScanNode, found: readonly FoundFile[], tools: ScanTools): Promise<FoundScan> {
   const isTruncated = (file: FoundFile): boolean => tools.copies.traitsOf(file).has("truncated");
   const files = await Promise.all(
@@ -71,11 +62,11 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
 async function findFormat(scan: ScanNode, files: readonly ScanFile[], tools: ScanTools): Promise<FoundFormat> {
   switch (scan.format) {
     case "parquet":
-      return await findParquet(scan, files, tools.engine);
+      return await findParquet(scan, files, tools);
     case "csv":
       return await findCsv(scan, files, tools);
     case "json":
-      return await findJson(scan, files, tools.copies);
+      return await findJson(scan, files, tools);
     case "text":
       return await findText(scan, files, tools.copies);
     case "external":
@@ -105,8 +96,10 @@ function unreadable(scan: ScanNode, thrown: unknown): DatasetError {
   });
 }
 
+type FoundColumns = Pick<FoundScan, "columns">;
+
 /** Returns the columns of the files, all of them nullable. */
-export function schemaOfScan({ columns }: FoundScan): Schema {
+export function schemaOfScan({ columns }: FoundColumns): Schema {
   return columns.map(({ name, type }): Field => ({ name, type, nullable: true }));
 }
 
@@ -132,7 +125,7 @@ export function scanSql(
 
 interface ScanParts {
   readonly scan: ScanNode;
-  readonly found: FoundScan;
+  readonly found: FoundColumns;
   readonly fields: Schema;
   /** SQL for the name of the file. */
   readonly fileName?: string;
@@ -150,7 +143,7 @@ export function selectFrom(relation: string, { scan, found, fields, fileName }: 
 }
 
 /** Conditions that exclude rows with malformed values, in whichever columns they are. */
-function conditionsOf(scan: ScanNode, found: FoundScan): string[] {
+function conditionsOf(scan: ScanNode, found: FoundColumns): string[] {
   return (scan.schema ?? schemaOfScan(found)).flatMap((field) => {
     const { column } = columnFor(scan, found, field);
     if (column.format === undefined || field.type.kind === "string") return [];
@@ -158,7 +151,7 @@ function conditionsOf(scan: ScanNode, found: FoundScan): string[] {
   });
 }
 
-function columnFor(scan: ScanNode, { columns }: FoundScan, field: Field): { readonly column: FoundColumn } {
+function columnFor(scan: ScanNode, { columns }: FoundColumns, field: Field): { readonly column: FoundColumn } {
   const column = columns.find((one) => one.name.toLowerCase() === field.name.toLowerCase());
   if (column !== undefined) return { column };
   const names = columns.map(({ name }) => name);
@@ -168,7 +161,7 @@ function columnFor(scan: ScanNode, { columns }: FoundScan, field: Field): { read
   );
 }
 
-function columnSql(scan: ScanNode, found: FoundScan, field: Field): string {
+function columnSql(scan: ScanNode, found: FoundColumns, field: Field): string {
   const { column } = columnFor(scan, found, field);
   const cast = castSql(scan, column, field);
   if (field.nullable || (column.hasNoNull && scan.options["mode"] !== "permissive")) return cast;

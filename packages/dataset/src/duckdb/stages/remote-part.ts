@@ -33,11 +33,11 @@ export async function remotePartOf(
   { remoteBytes }: FoundScan,
   options: RemotePartOptions,
 ): Promise<RemotePart | undefined> {
-  if (remoteBytes === undefined) return undefined;
+  if (remoteBytes === undefined || files.length === 0) return undefined;
   const parts: RemotePartFile[] = [];
   let directory = "";
   for (const file of files) {
-    const { copy, ranges } = await remoteBytes(file, { ...options, rows });
+    const { copy, ranges } = await remoteBytes(file, { ...options, rows: rows && [rows] });
     ({ directory } = copy);
     parts.push({ ranges, version: copy.version, name: copy.name, place: path.relative(directory, copy.path) });
   }

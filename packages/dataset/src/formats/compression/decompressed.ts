@@ -2,7 +2,7 @@ import { pipeline, Readable, type Transform } from "node:stream";
 import { constants, createGunzip, createZstdDecompress } from "node:zlib";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { baseName } from "../../files/location.ts";
-import { chunksOf, chunksOfWhole, openReader } from "../../files/read-file.ts";
+import { chunksOf, chunksOfWhole, openReader, type OpenFile } from "../../files/read-file.ts";
 import { zstdFrames } from "./zstd-frames.ts";
 
 /** True if the name of a file says that it is compressed. */
@@ -16,17 +16,17 @@ export function compressionOf(path: string): "gz" | "zst" | undefined {
 }
 
 /** Reads a file, and decompresses it if its name says that it is compressed. */
-export function contentOf(path: string): AsyncGenerator<Buffer> {
-  return isCompressed(path) ? decompressed(path) : chunksOfWhole(path);
+export function contentOf(path: string, open?: OpenFile): AsyncGenerator<Buffer> {
+  return isCompressed(path) ? decompressed(path, open) : chunksOfWhole(path, open);
 }
 
 /** Decompresses a file. Throws `unreadable` if it is damaged or truncated. */
-async function* decompressed(path: string): AsyncGenerator<Buffer> {
+async function* decompressed(path: string, open: OpenFile = openReader): AsyncGenerator<Buffer> {
   if (compressionOf(path) === "gz") {
-    yield* inflated(chunksOfWhole(path), createGunzip(), path);
+    yield* inflated(chunksOfWhole(path, open), createGunzip(), path);
     return;
   }
-  const file = await openReader(path);
+  const file = await open(path);
   try {
     for await (const { start, end } of zstdFrames(file, path)) {
       yield* inflated(chunksOf(file, start, end), createZstdDecompress(), path);
@@ -51,8 +51,8 @@ export async function* completeLinesOf(path: string): AsyncGenerator<Buffer> {
 }
 
 /** Reads the first frame of a `.zst` file without a check that the file is complete. Most files have a single frame. */
-export function firstFrameOf(path: string): AsyncGenerator<Buffer> {
-  return inflated(chunksOfWhole(path), createZstdDecompress(), path);
+export function firstFrameOf(path: string, open?: OpenFile): AsyncGenerator<Buffer> {
+  return inflated(chunksOfWhole(path, open), createZstdDecompress(), path);
 }
 
 /** Throws `unreadable` if a compressed file is truncated. Decompresses all of a `.gz` file for that. */

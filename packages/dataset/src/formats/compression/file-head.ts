@@ -1,3 +1,4 @@
+import type { OpenFile } from "../../files/read-file.ts";
 import { compressionOf, contentOf, firstFrameOf } from "./decompressed.ts";
 
 /** The first bytes of a file, decompressed. */
@@ -8,12 +9,12 @@ export interface FileHead {
 }
 
 /** Reads the first bytes of a file. The rest may be missing or damaged. */
-export async function readHead(path: string, bytesMax: number): Promise<FileHead> {
+export async function readHead(path: string, bytesMax: number, open?: OpenFile): Promise<FileHead> {
   if (compressionOf(path) === "zst") {
-    const head = await firstBytes(firstFrameOf(path), bytesMax).catch(() => undefined);
+    const head = await firstBytes(firstFrameOf(path, open), bytesMax).catch(() => undefined);
     if (head?.isWhole === false) return head;
   }
-  return await firstBytes(contentOf(path), bytesMax);
+  return await firstBytes(contentOf(path, open), bytesMax);
 }
 
 async function firstBytes(content: AsyncIterable<Buffer>, bytesMax: number): Promise<FileHead> {

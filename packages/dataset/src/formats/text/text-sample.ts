@@ -1,5 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { FoundFile } from "../../files/find-files.ts";
+import { chunkBytes } from "../../files/read-file.ts";
+import type { RemoteCopy } from "../../files/remote-copies.ts";
 import { readHead } from "../compression/file-head.ts";
 import { otherFormatError } from "../file-signature.ts";
 import { createDecoder, detectEncoding, encodingOf, invalidByte } from "./text-encoding.ts";
@@ -20,8 +21,20 @@ export interface SampleOptions {
   readonly encoding: string | undefined;
 }
 
-export async function readSample({ path }: FoundFile, { bytesMax, encoding }: SampleOptions): Promise<TextSample> {
-  const { bytes, isWhole } = await readHead(path, bytesMax);
+interface SampledFile {
+  readonly path: string;
+  /** The copy that keeps the bytes of the sample. undefined: the file is on this machine. */
+  readonly remote: RemoteCopy | undefined;
+}
+
+export async function readSample(
+  { path, remote }: SampledFile,
+  { bytesMax, encoding }: SampleOptions,
+): Promise<TextSample> {
+  // One request instead of one for each chunk.
+  const end = Math.ceil((bytesMax + 1) / chunkBytes) * chunkBytes;
+  await remote?.fetch([{ start: 0, end: Math.min(remote.version.bytes, end) }]);
+  const { bytes, isWhole } = await readHead(path, bytesMax, remote && (() => remote.openRead()));
   const other = otherFormatError(path, bytes);
   if (other !== undefined) throw other;
   const found = detectEncoding(bytes);

@@ -1,0 +1,197 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FoundFile } from "../../files/find-files.ts";
+import { isRemote } from "../../files/location.ts";
+import { isSameType, type Schema } from "../../plan/data-type.ts";
+import type { Expression } from "../../plan/expression.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
+import { fileNameColumn, type ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { foldPlan, mapPlan, walkPlan } from "../../plan/walk-plan.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import {
+  excludedBy,
+  filterOfPartitions,
+  isFilteredScan,
+  prunableColumns,
+  withoutFiles,
+  type FilteredScan,
+} from "./prune-partitions.ts";
+import { withoutRowGroups } from "./prune-row-groups.ts";
+import type { FoundScan, ScanTools } from "./scan-format.ts";
+import { filesOfScan, findScan, scanVersion, schemaOfScan } from "./scan.ts";
+
+/** Lists and opens the files of the scans of one context. */
+export interface ScanFinder {
+  /** Returns the files of a scan as they are now, or, in a plan from `pin`, those that its query reads. */
+  readonly find: (scan: ScanNode, engine: EngineConnection) => Promise<FoundScan>;
+  /** Infers the columns. Does not open remote files that the conditions exclude. The next `pin` reuses the listing. */
+  readonly schemaOf: (
+    scan: ScanNode,
+    options: { readonly conditions: readonly Expression[]; readonly engine: EngineConnection },
+  ) => Promise<Schema>;
+  /** Drops the listing of `schemaOf`. */
+  readonly forgetListing: (scan: ScanNode) => void;
+  /**
+   * Returns a plan for one query, which lists each remote path once, and skips the partitions and row groups that its filters exclude. The
+   * engine skips local files by itself. The filters stay in the plan, so a file that is not skipped only costs time.
+   */
+  readonly pin: (plan: ResolvedPlan) => Promise<ResolvedPlan>;
+  /** Forgets the forms of all files. */
+  readonly clear: () => void;
+}
+
+/** Maximum number of scans whose files are remembered. */
+const scansMax = 1000;
+
+/** The columns of a table with at most this many files are inferred from all files, whatever the filter is. */
+const fewFilesMax = 8;
+
+interface PinnedScan {
+  readonly files: readonly FoundFile[];
+  readonly filter: FilteredScan | undefined;
+  /** The result of `find`, and the number of calls of `clear` before it. */
+  known?: { readonly found: FoundScan; readonly clearCount: number };
+}
+
+interface Opening {
+  readonly files: readonly FoundFile[];
+  readonly engine: EngineConnection;
+}
+
+export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies">): ScanFinder {
+  const scans = new Map<string, { readonly version: string; readonly found: FoundScan }>();
+  const listings = new WeakMap<ScanNode, readonly FoundFile[]>();
+  const pinned = new WeakMap<ScanNode, PinnedScan>();
+  let clearCount = 0;
+
+  const open: Open = async (scan, { files, engine, only }) => {
+    const key = JSON.stringify([scan.format, scan.paths, scan.options, scan.schema, only?.map(({ path }) => path)]);
+    const version = scanVersion(files);
+    const known = scans.get(key);
+    if (known?.version === version) return known.found;
+    const found = await findScan(scan, only ?? files, {
+      ...tools,
+      engine,
+      partitions: only && prunableColumns(scan, files),
+    });
+    if (scans.size >= scansMax) scans.clear();
+    scans.set(key, { version, found });
+    return found;
+  };
+
+  return {
+    async find(scan, engine) {
+      const pin = pinned.get(scan);
+      if (pin === undefined) return await open(scan, { files: await filesOfScan(scan), engine });
+      if (pin.known?.clearCount !== clearCount) {
+        const { files, filter } = pin;
+        pin.known = {
+          clearCount,
+          found: await (filter === undefined
+            ? open(scan, { files, engine })
+            : openFiltered(filter, { files, engine, open })),
+        };
+      }
+      return pin.known.found;
+    },
+    async schemaOf(scan, { conditions, engine }) {
+      const files = await filesOfScan(scan);
+      const isPinned = scan.paths.some(isRemote);
+      const partitions =
+        isPinned && conditions.length > 0 && files.length > fewFilesMax ? prunableColumns(scan, files) : [];
+      const filter = partitions.length === 0 ? undefined : filterOfPartitions(scan, { conditions, partitions });
+      const excluded =
+        filter === undefined ? new Set<string>() : await excludedBy(filter, { files, partitions, engine });
+      const found =
+        (await openOthers(scan, { files, engine, open, excluded })) ?? (await open(scan, { files, engine }));
+      if (isPinned) listings.set(scan, files);
+      return schemaOfScan(found);
+    },
+    forgetListing: (scan) => void listings.delete(scan),
+    async pin(plan) {
+      const remote = await listRemote(plan, listings);
+      if (remote.size === 0) return plan;
+      const copyOf = (leaf: FilteredScan["input"], filter?: FilteredScan): ResolvedPlan => {
+        const files = remote.get(leaf.scan);
+        if (files === undefined) return leaf;
+        const scan = { ...leaf.scan };
+        pinned.set(scan, { files, filter });
+        return { ...leaf, scan };
+      };
+      return foldPlan<ResolvedPlan>(plan, (node, madeOf) => {
+        if (isFilteredScan(node))
+          return mapPlan(node, (part) => (part === node.input ? copyOf(node.input, node) : madeOf(part)));
+        return node.kind === "scan" ? copyOf(node) : mapPlan(node, madeOf);
+      });
+    },
+    clear() {
+      scans.clear();
+      clearCount += 1;
+    },
+  };
+}
+
+/** Opens the files of a scan, or `only` some of them. */
+type Open = (scan: ScanNode, options: Opening & { readonly only?: readonly FoundFile[] }) => Promise<FoundScan>;
+
+/** Lists the remote scans of a plan. Takes and removes the listings that are known. */
+async function listRemote(
+  plan: ResolvedPlan,
+  listings: WeakMap<ScanNode, readonly FoundFile[]>,
+): Promise<ReadonlyMap<ScanNode, readonly FoundFile[]>> {
+  const scans = new Set<ScanNode>();
+  walkPlan(plan, (node) => {
+    if (node.kind === "scan" && node.scan.format !== "external" && node.scan.paths.some(isRemote)) scans.add(node.scan);
+  });
+  const remote = new Map<ScanNode, readonly FoundFile[]>();
+  for (const scan of scans) {
+    remote.set(scan, listings.get(scan) ?? (await filesOfScan(scan)));
+    listings.delete(scan);
+  }
+  return remote;
+}
+
+async function openFiltered(
+  filter: FilteredScan,
+  { files, engine, open }: Opening & { readonly open: Open },
+): Promise<FoundScan> {
+  const { scan, schema } = filter.input;
+  const excluded = await excludedBy(filter, { files, partitions: prunableColumns(scan, files), engine });
+  const others = await openOthers(scan, { files, engine, open, excluded });
+  // The columns of the plan may have been inferred from all files.
+  const found =
+    others !== undefined && hasFields(others, { scan, schema }) ? others : await open(scan, { files, engine });
+  // Files whose types differ are read in a type that depends on all of them.
+  const isPrunable = found === others || found.partitions !== undefined;
+  return await withoutRowGroups(isPrunable ? withoutFiles(found, excluded) : found, { filter, engine });
+}
+
+/** Opens the files that are not excluded, or the first one if all are. undefined: none is excluded, or the others do not suffice. */
+async function openOthers(
+  scan: ScanNode,
+  { files, engine, open, excluded }: Opening & { readonly open: Open; readonly excluded: ReadonlySet<string> },
+): Promise<FoundScan | undefined> {
+  if (excluded.size === 0) return undefined;
+  const others = files.filter(({ path }) => !excluded.has(path));
+  return await open(scan, { files, engine, only: others.length > 0 ? others : files.slice(0, 1) }).catch(
+    (thrown: unknown) => {
+      // Files without rows have no columns.
+      if (thrown instanceof DatasetError && others.every(({ bytes }) => bytes <= emptyBytesMax)) return undefined;
+      throw thrown;
+    },
+  );
+}
+
+/** A text file without rows may still have line breaks, and the frame of its compression. */
+const emptyBytesMax = 256;
+
+function hasFields(
+  { columns }: FoundScan,
+  { scan, schema }: { readonly scan: ScanNode; readonly schema: Schema },
+): boolean {
+  return schema.every(({ name, type }) => {
+    const column = columns.find((one) => one.name.toLowerCase() === name.toLowerCase());
+    return (
+      name === fileNameColumn || (column !== undefined && (scan.schema !== undefined || isSameType(column.type, type)))
+    );
+  });
+}
