@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { nameNodesOf } from "../../src/files/hdfs/hadoop-configuration.ts";
+import { collectWarnings } from "../collect-warnings.ts";
 
 let directory = "";
 beforeEach(async () => {
@@ -49,4 +50,24 @@ test("NameNodes may have IPv6 addresses", async () => {
   await configure("core-site.xml", { "fs.defaultFS": "hdfs://[::1]:8020" });
   await configure("hdfs-site.xml", { "dfs.namenode.http-address": "[::]:50070" });
   expect(await nameNodesOf("default")).toEqual(["http://[::1]:50070"]);
+});
+
+test("values may refer to other properties and to the environment", async () => {
+  vi.stubEnv("CLUSTER", "lake");
+  await configure("core-site.xml", { "fs.defaultFS": "hdfs://${host.${env.CLUSTER}}:8020", "host.lake": "master" });
+  await configure("hdfs-site.xml", { "dfs.namenode.http-address": "${host.lake}:${env.NO_SUCH_PORT:-50070}" });
+  expect(await nameNodesOf("default")).toEqual(["http://master:50070"]);
+});
+
+test("included files count in their place, and one that is missing or includes itself causes a warning", async () => {
+  await configure("cluster.xml", { "fs.defaultFS": "hdfs://master:8020", "dfs.http.policy": "HTTPS_ONLY" });
+  const includes = ["cluster.xml", "none.xml", "core-site.xml"].map((name) => `<xi:include href="${name}"/>`);
+  const optional = '<xi:include href="optional.xml"><xi:fallback/></xi:include>';
+  await writeFile(
+    path.join(directory, "core-site.xml"),
+    `<configuration>${optional}${includes.join("")}</configuration>`,
+  );
+  const { result, warnings } = await collectWarnings(() => nameNodesOf("default"));
+  expect(result).toEqual(["https://master:9871"]);
+  expect(warnings).toEqual([expect.stringContaining("file none.xml"), expect.stringContaining("file core-site.xml")]);
 });

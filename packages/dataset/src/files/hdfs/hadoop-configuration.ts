@@ -1,11 +1,8 @@
-import { readFile } from "node:fs/promises";
-import path from "node:path";
 import { formatAddress, parseAddress } from "@tutti/stdx";
-import { textIn } from "../text-in.ts";
-import { readEnvironment } from "../read-environment.ts";
+import { readHadoopSettings } from "./hadoop-settings.ts";
 
-/** Hadoop's own port for the NameNode's web interface. */
-const defaultPort = 9870;
+/** Hadoop's own ports for the NameNode's web interface. */
+const defaultPorts = { http: 9870, https: 9871 };
 
 /** The host in names that have none, such as `hdfs:///data`. */
 export const defaultHost = "default";
@@ -15,10 +12,11 @@ export const defaultHost = "default";
  * protocol. They are in the configuration in HADOOP_CONF_DIR. Without one, the port is Hadoop's default.
  */
 export async function nameNodesOf(host: string): Promise<readonly string[]> {
-  const settings = await readSettings();
+  const settings = await readHadoopSettings();
   const standard = new URL(settings.get("fs.defaultFS") ?? `hdfs://${host}`).host;
   const wanted = host === defaultHost ? standard : host;
   const isSecure = settings.get("dfs.http.policy") === "HTTPS_ONLY";
+  const defaultPort = defaultPorts[isSecure ? "https" : "http"];
   const webKey = `dfs.namenode.${isSecure ? "https" : "http"}-address`;
   const origin = (address: string): string => `${isSecure ? "https" : "http"}://${address}`;
   const name = parseAddress(wanted, defaultPort)?.host ?? wanted;
@@ -36,18 +34,4 @@ function listOf(text = ""): readonly string[] {
     .split(",")
     .map((one) => one.trim())
     .filter(Boolean);
-}
-
-async function readSettings(): Promise<ReadonlyMap<string, string>> {
-  const { HADOOP_CONF_DIR: folder, HADOOP_HOME: home } = readEnvironment();
-  const directory = folder ?? (home === undefined ? undefined : path.join(home, "etc", "hadoop"));
-  const settings = new Map<string, string>();
-  if (directory === undefined) return settings;
-  for (const file of ["core-site.xml", "hdfs-site.xml"]) {
-    const text = await readFile(path.join(directory, file), "utf8").catch(() => "");
-    for (const [, property = ""] of text.replaceAll(/<!--.*?-->/gs, "").matchAll(/<property>(.*?)<\/property>/gs)) {
-      settings.set(textIn(property, "name").trim(), textIn(property, "value").trim());
-    }
-  }
-  return settings;
 }
