@@ -13,6 +13,7 @@ overrides:
   '@tutti/stdx': workspace:*
   '@tutti/testkit': workspace:*
   '@tutti/topics': workspace:*
+  '@tutti/dataset>@aws-sdk/credential-provider-node': '-'
 
 importers:
 

@@ -14,6 +14,8 @@ overrides:
   "@tutti/stdx": workspace:*
   "@tutti/testkit": workspace:*
   "@tutti/topics": workspace:*
+  # pnpm would install this optional peer. Tests must not have it, because it looks for credentials on the network.
+  "@tutti/dataset>@aws-sdk/credential-provider-node": "-"
 # Links the Node.js of scripts/node as node_modules/.bin/node.
 publicHoistPattern:
   - node-linux-*
