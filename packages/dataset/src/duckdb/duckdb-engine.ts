@@ -1,7 +1,8 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FrameEngine, QueryRun } from "../frame/frame-engine.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
-import { deadlineOf, throwIfAborted } from "../frame/query-signal.ts";
+import { throwIfAborted } from "../base/aborted.ts";
+import { deadlineOf } from "../frame/query-signal.ts";
 import { checkDistinct } from "../plan/column-names.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
@@ -189,7 +190,7 @@ export function createFrameEngine({
     return await cutting.copy(physical, target, options);
   };
   const explain: FrameEngine["explain"] = async (whole, detail, options) => {
-    const plan = await scans.pin(whole);
+    const plan = await scans.pin(whole, options.signal);
     switch (detail) {
       case "stages": {
         const physical = await cutting?.cut(plan, options);
@@ -202,11 +203,11 @@ export function createFrameEngine({
     }
   };
   return {
-    schemaOf: (source, { local, conditions = [] }) =>
+    schemaOf: (source, { local, signal, conditions = [] }) =>
       withConnection(async (connection) =>
         source.kind === "scan"
-          ? await scans.schemaOf(source, { conditions, engine: connection })
-          : await describeSql((await scans.pin(source)) as TextPlan, {
+          ? await scans.schemaOf(source, { conditions, signal, engine: connection })
+          : await describeSql((await scans.pin(source, signal)) as TextPlan, {
               connection,
               leavesOf,
               readsFiles: sqlReadsFiles,
@@ -216,11 +217,11 @@ export function createFrameEngine({
     forgetFiles: scans.forgetListing,
     partsOf: (text) => withConnection((connection) => stableParts(text, connection)),
     async *run(whole, options) {
-      const plan = await scans.pin(whole);
+      const plan = await scans.pin(whole, options.signal);
       yield* (await rowsFromStart(plan, options, host)) ?? run(plan, options);
     },
     async keep(whole, id, options) {
-      const plan = await scans.pin(whole);
+      const plan = await scans.pin(whole, options.signal);
       await checkFiles(plan, options);
       const sql = (query: string): string => `CREATE TABLE ${sqlName(id)} AS ${query}`;
       await reading(plan, () => execute(plan, (query, connection) => connection.run(sql(query)), options));
@@ -230,20 +231,27 @@ export function createFrameEngine({
         await connection.run(`DROP TABLE IF EXISTS ${sqlName(id)}`);
       }),
     async save(whole, target, options) {
-      const plan = await scans.pin(whole);
+      const plan = await scans.pin(whole, options.signal);
       if (target.options.singleFile === true) {
-        return await writeFile(target.directory, target.mode, (directory) =>
-          reading(plan, () => copyWhole(plan, { form: fileFormOf(plan.schema, target), directory }, options)),
+        return await writeFile(
+          target.directory,
+          target.mode,
+          (directory) =>
+            reading(plan, () => copyWhole(plan, { form: fileFormOf(plan.schema, target), directory }, options)),
+          options.signal,
         );
       }
-      const written = await writeDirectory(target.directory, target.mode, (directory) =>
-        reading(plan, () => copy(plan, { form: fileFormOf(plan.schema, target), directory }, options)),
+      const written = await writeDirectory(
+        target.directory,
+        target.mode,
+        (directory) => reading(plan, () => copy(plan, { form: fileFormOf(plan.schema, target), directory }, options)),
+        options.signal,
       );
       return written?.rowCount ?? 0;
     },
     explain,
     split: async (whole, count, options) => {
-      const plan = await scans.pin(whole);
+      const plan = await scans.pin(whole, options.signal);
       await checkFiles(plan, options);
       return await reading(plan, () => splitFrame(plan, { count, run: options, host }));
     },

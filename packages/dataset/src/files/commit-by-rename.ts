@@ -14,12 +14,13 @@ const renamesMax = 64;
 /** Commits output directories on stores that rename a directory in one step. */
 export function commitByRename(files: FileAccess): OutputCommitter {
   return {
-    async prepare(output, mode) {
-      const exists = (await files.look(output)) !== undefined;
+    async prepare(output, mode, signal) {
+      const abortable = files.withSignal?.(signal) ?? files;
+      const exists = (await abortable.look(output)) !== undefined;
       if (exists && mode === "ignore") return undefined;
       if (exists && mode === "errorIfExists") throw outputExists(output);
       const directory = hiddenName(output);
-      await files.makeDirectory(directory);
+      await abortable.makeDirectory(directory);
       return {
         directory,
         async commit(parts) {

@@ -4,6 +4,8 @@
  * `output-exists`.
  */
 export interface FileAccess {
+  /** Returns the store with retries that end when the signal aborts. undefined: the store does not retry. */
+  readonly withSignal?: (signal: AbortSignal | undefined) => FileAccess;
   /** undefined: nothing has this name. */
   look(name: string): Promise<FileStatus | undefined>;
   /** Returns the direct entries of a directory, in no order. */

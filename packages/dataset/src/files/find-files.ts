@@ -19,7 +19,9 @@ export interface FoundFile extends FileVersion {
   readonly partition: readonly PartitionValue[];
 }
 
-export type FindOptions = Partial<Pick<SelectOptions, "isRecursive" | "isRaw">>;
+export type FindOptions = Partial<Pick<SelectOptions, "isRecursive" | "isRaw">> & {
+  readonly signal?: AbortSignal | undefined;
+};
 
 /**
  * Finds the files of a path: a single file, a directory or a glob. A name that exists is that name, whatever characters it has.
@@ -32,8 +34,8 @@ export async function findFiles(pattern: string, options: FindOptions = {}): Pro
 }
 
 /** Finds the files for an RDD. Rejects a directory that has only plain directories, because their files are not read. */
-export async function findDirectFiles(pattern: string): Promise<readonly FoundFile[]> {
-  const { files, skipped } = await search(pattern, {});
+export async function findDirectFiles(pattern: string, signal?: AbortSignal): Promise<readonly FoundFile[]> {
+  const { files, skipped } = await search(pattern, { signal });
   const [inner] = skipped;
   if (files.length === 0 && inner !== undefined) {
     const remedy = `use a glob such as ${inner.slice(0, -path.basename(inner).length)}${path.join("*", "*")}, or read a frame`;
@@ -81,8 +83,8 @@ interface Found {
   readonly skipped: readonly string[];
 }
 
-async function search(pattern: string, { isRecursive = false, isRaw = false }: FindOptions): Promise<Found> {
-  const place = locate(pattern);
+async function search(pattern: string, { isRecursive = false, isRaw = false, signal }: FindOptions): Promise<Found> {
+  const place = locate(pattern, signal);
   const named = await place.files.look(place.path);
   if (named?.kind === "file") return { files: [{ ...named, path: pattern, partition: [] }], skipped: [] };
   const files = { ...place.files, list: listOnce(place.files, { readsPartitions: named !== undefined }) };

@@ -44,9 +44,9 @@ function renaming(files: FileAccess): Store {
 
 /**
  * Finds the store of a name that a caller gave. `file:///data/x` and `file:/data/x` are the path `/data/x`, taken literally as in Spark: it has no
- * escapes.
+ * escapes. `signal` ends the retries of a remote store.
  */
-export function locate(name: string): Location {
+export function locate(name: string, signal?: AbortSignal): Location {
   if (typeof name !== "string" || name === "") {
     throw new DatasetError("invalid-argument", `a path must be a non-empty string, got ${shorten(name)}`);
   }
@@ -59,6 +59,7 @@ export function locate(name: string): Location {
   if (store !== undefined && !rest.startsWith("/") && rest !== "") {
     return {
       ...store,
+      files: (signal && store.files.withSignal?.(signal)) ?? store.files,
       path: `/${store === s3 ? rest.replace(/\/+$/, "/") : rest}`,
       nameOf: (other) => `${scheme}:/${other}`,
     };

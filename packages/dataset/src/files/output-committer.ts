@@ -7,9 +7,9 @@ import type { SaveMode } from "./save-mode.ts";
 export interface OutputCommitter {
   /**
    * Prepares a pending directory for the parts of `output`. Rejects with `output-exists` if the mode does not allow an existing
-   * output. undefined: the output exists, and the mode is `ignore`.
+   * output. undefined: the output exists, and the mode is `ignore`. `signal` ends retries and waits until the commit changes the output.
    */
-  prepare(output: string, mode: SaveMode): Promise<PendingOutput | undefined>;
+  prepare(output: string, mode: SaveMode, signal?: AbortSignal): Promise<PendingOutput | undefined>;
 }
 
 export interface PendingOutput {

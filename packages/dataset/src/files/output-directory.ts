@@ -1,4 +1,5 @@
 import type { TaskContext } from "@tutti/runtime";
+import { reportingAbort } from "../base/aborted.ts";
 import { attemptName } from "./attempt-name.ts";
 import { checkOutput } from "./find-table.ts";
 import { entryName, locate } from "./location.ts";
@@ -17,9 +18,10 @@ export interface PartFile {
 export async function openPartFile(
   directory: string,
   context: Pick<TaskContext, "partition" | "attempt">,
+  signal?: AbortSignal,
 ): Promise<PartFile> {
   const name = attemptName(context);
-  const file = await openWriter(entryName(directory, name));
+  const file = await openWriter(entryName(directory, name), signal);
   return {
     append: (content) => file.append(content),
     async finish() {
@@ -43,10 +45,13 @@ export async function writeDirectory<W extends { readonly parts: readonly Output
   output: string,
   mode: SaveMode,
   write: (pending: string) => Promise<W>,
+  signal?: AbortSignal,
 ): Promise<W | undefined> {
-  const place = locate(output);
-  await checkOutput(place, mode);
-  const pending = await place.outputs.prepare(place.path, mode);
+  const place = locate(output, signal);
+  const pending = await reportingAbort(async () => {
+    await checkOutput(place, mode);
+    return await place.outputs.prepare(place.path, mode, signal);
+  }, signal);
   if (pending === undefined) return undefined;
   try {
     const written = await write(place.nameOf(pending.directory));

@@ -11,15 +11,16 @@ export async function writeFile(
   output: string,
   mode: SaveMode,
   write: (pending: string) => Promise<readonly [name: string, rowCount: number]>,
+  signal: AbortSignal | undefined,
 ): Promise<number> {
-  const { files, outputs, path: target, nameOf } = locate(output);
+  const { files, outputs, path: target, nameOf } = locate(output, signal);
   if (target.endsWith("/") && mode !== "ignore") {
     throw new DatasetError("invalid-argument", `with singleFile, the path must not end with a slash, got ${output}`);
   }
   if ((await files.look(target))?.kind === "directory" && mode !== "ignore") {
     throw new DatasetError("output-exists", `${output} is a directory; remove it or choose another name`);
   }
-  const pending = await outputs.prepare(target, mode);
+  const pending = await outputs.prepare(target, mode, signal);
   if (pending === undefined) return 0;
   try {
     const [name, rowCount] = await write(nameOf(pending.directory));

@@ -9,13 +9,18 @@ const resumeRetries: RetryPolicy = { attemptsMax: 3, firstDelayMs: 20, delayMsMa
 
 export type OpenFile = (name: string) => Promise<FileReader>;
 
-export async function openReader(name: string, version?: FileVersion): Promise<FileReader> {
-  const { files, path } = locate(name);
+export async function openReader(name: string, version?: FileVersion, signal?: AbortSignal): Promise<FileReader> {
+  const { files, path } = locate(name, signal);
   return await files.openRead(path, version);
 }
 
-export async function openWriter(name: string): Promise<FileWriter> {
-  const { files, path } = locate(name);
+/** Returns `openReader` with retries that end when the signal aborts. */
+export function opener(signal: AbortSignal | undefined): OpenFile {
+  return (name) => openReader(name, undefined, signal);
+}
+
+export async function openWriter(name: string, signal?: AbortSignal): Promise<FileWriter> {
+  const { files, path } = locate(name, signal);
   return await files.openWrite(path);
 }
 
@@ -59,9 +64,9 @@ async function* resumed(stream: NonNullable<FileReader["stream"]>, start: number
 }
 
 /** Returns the content of a file. */
-export async function readWhole(name: string): Promise<Buffer> {
+export async function readWhole(name: string, signal?: AbortSignal): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for await (const chunk of chunksOfWhole(name)) chunks.push(chunk);
+  for await (const chunk of chunksOfWhole(name, opener(signal))) chunks.push(chunk);
   return Buffer.concat(chunks);
 }
 

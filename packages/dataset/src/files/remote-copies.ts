@@ -31,7 +31,7 @@ export interface RemoteCopy {
   /** Returns how many of these bytes no call has asked for. */
   missingBytes(ranges: readonly ByteRange[]): number;
   /** Opens the file for reads that fetch their bytes into the copy, so that a later query does not transfer them again. */
-  openRead(): Promise<FileReader>;
+  openRead(signal: AbortSignal | undefined): Promise<FileReader>;
 }
 
 export interface TransferOptions {
@@ -153,11 +153,11 @@ function createCopy({ name, version, directory, target }: CopyNames): RemoteCopy
         }
       }
     },
-    async openRead() {
+    async openRead(signal) {
       const local = await openReader(target);
       return {
         async read(position, length) {
-          await copy.fetch([{ start: position, end: Math.min(version.bytes, position + length) }]);
+          await copy.fetch([{ start: position, end: Math.min(version.bytes, position + length) }], { signal });
           return await local.read(position, length);
         },
         close: () => local.close(),
@@ -198,7 +198,7 @@ interface Transfer extends TransferOptions {
 }
 
 async function transfer(name: string, target: string, { ranges, version, ...options }: Transfer): Promise<void> {
-  const reader = await openReader(name, version);
+  const reader = await openReader(name, version, options.signal);
   const writer = await open(target, "r+");
   const pieces = piecesOf(joined(ranges, gapBytesMax));
   const work = async (): Promise<void> => {

@@ -9,7 +9,7 @@ export async function upload(source: string, target: string, signal: AbortSignal
       await upload(path.join(source, name), `${target}/${name}`, signal);
     return;
   }
-  const writer = await openWriter(target);
+  const writer = await openWriter(target, signal);
   try {
     for await (const chunk of chunksOfWhole(source)) {
       signal?.throwIfAborted();

@@ -16,6 +16,7 @@ import { frameTooDeep, isStackOverflow } from "../base/too-deep.ts";
 import { callSite } from "./call-site.ts";
 import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
 import { pivotValuesPlan, readPivotValues } from "./pivot-values.ts";
+import { throwIfAborted } from "../base/aborted.ts";
 import { withOwnScan, type ScanConditions } from "./scan-schemas.ts";
 
 export type StartStream = (
@@ -145,7 +146,8 @@ export function createFrameSession(host: FrameHost): FrameSession {
       return analyzePlan(plan, environment);
     } catch (thrown) {
       if (thrown instanceof OuterUnknown) throw new DatasetError("invalid-plan", thrown.message);
-      if (!(thrown instanceof DatasetError) || signal?.aborted === true) throw thrown;
+      throwIfAborted(signal);
+      if (!(thrown instanceof DatasetError)) throw thrown;
       // The query may need a column or a type that only the excluded files show.
       const narrowed = inferred.filter((leaf) => leaf.kind === "scan" && conditions.delete(leaf));
       if (narrowed.length === 0) throw thrown;

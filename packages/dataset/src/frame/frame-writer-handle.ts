@@ -5,6 +5,7 @@ import type { FileFormat } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
+import { reportingAbort } from "../base/aborted.ts";
 import { signalOf } from "./query-signal.ts";
 import type { QueryOptions } from "./data-frame.ts";
 import type { FrameSession } from "./frame-host.ts";
@@ -184,7 +185,10 @@ async function writeFrame(
   const engine = await session.host.engine();
   await session.keep(resolved, signal);
   const run = { signal, onProgress: options.onProgress, local: session.rowsOf(resolved) };
-  const rowCount = await engine.save(resolved, { directory, mode: state.mode, format, options, partitionBy }, run);
+  const rowCount = await reportingAbort(
+    () => engine.save(resolved, { directory, mode: state.mode, format, options, partitionBy }, run),
+    signal,
+  );
   return { directory, rowCount };
 }
 

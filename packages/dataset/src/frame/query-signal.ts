@@ -1,4 +1,5 @@
 import { showValue } from "@tutti/stdx";
+import { throwIfAborted } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { QueryOptions } from "./data-frame.ts";
 
@@ -22,19 +23,6 @@ export function signalOf({ signal, timeoutMs }: QueryOptions): AbortSignal | und
 /** Returns when the time of a query is over, in milliseconds since 1970. undefined: it has no bound. */
 export function deadlineOf(signal: AbortSignal | undefined): number | undefined {
   return signal && deadlines.get(signal);
-}
-
-/** Throws `timeout` or `canceled` if the signal of a query is aborted. */
-export function throwIfAborted(signal: AbortSignal | undefined): void {
-  if (signal?.aborted !== true) return;
-  const isTimeout = signal.reason instanceof DOMException && signal.reason.name === "TimeoutError";
-  throw new DatasetError(
-    isTimeout ? "timeout" : "canceled",
-    isTimeout ? "the query timed out" : "the query was canceled",
-    {
-      cause: signal.reason,
-    },
-  );
 }
 
 /** Rejects as soon as the signal is aborted. Only for work without side effects, because the work may continue in the background. */

@@ -2,7 +2,7 @@ import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { Context } from "../context.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import { throwIfAborted } from "../frame/query-signal.ts";
+import { throwIfAborted } from "../base/aborted.ts";
 import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";

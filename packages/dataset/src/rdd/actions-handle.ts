@@ -316,13 +316,18 @@ export class ActionsHandle extends PairTransformationsHandle {
     nameOf = partName,
   ): Promise<SavedFiles> {
     const { directory } = sink;
-    const written = await writeDirectory(directory, "errorIfExists", async (pending) => {
-      const result = await this.runJob(name, { sink: { ...sink, directory: pending }, options });
-      // These are the attempts that count.
-      const files = result.partitions.flat() as (readonly [attempt: string, rowCount: number])[];
-      const parts = files.map(([attempt], index) => ({ attempt, kind: "file", name: nameOf(index) }) as const);
-      return { parts, rowCount: sumOf(files.map(([, count]) => count)), stages: result.stages };
-    });
+    const written = await writeDirectory(
+      directory,
+      "errorIfExists",
+      async (pending) => {
+        const result = await this.runJob(name, { sink: { ...sink, directory: pending }, options });
+        // These are the attempts that count.
+        const files = result.partitions.flat() as (readonly [attempt: string, rowCount: number])[];
+        const parts = files.map(([attempt], index) => ({ attempt, kind: "file", name: nameOf(index) }) as const);
+        return { parts, rowCount: sumOf(files.map(([, count]) => count)), stages: result.stages };
+      },
+      options?.signal,
+    );
     assert(written !== undefined, "a write that may not replace its output writes it or fails");
     const { parts, rowCount, stages } = written;
     return { directory, partCount: parts.length, rowCount, stages };

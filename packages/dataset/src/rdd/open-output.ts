@@ -25,7 +25,7 @@ export interface OpenOutput {
 
 type PushSink = Extract<LoopSink, { kind: "push" }>;
 
-export async function openOutput(sink: Sink, context: TaskContext): Promise<OpenOutput> {
+export async function openOutput(sink: Sink, context: TaskContext, signal: AbortSignal): Promise<OpenOutput> {
   switch (sink.kind) {
     case "collect":
       return sink.rowsMax === undefined
@@ -38,7 +38,10 @@ export async function openOutput(sink: Sink, context: TaskContext): Promise<Open
     case "reduce":
       return reduceOutput(sink, context);
     case "file":
-      return fileOutput(await openPartFile(sink.directory, context), sink.as === "text" ? encodeLines : encodeBlock);
+      return fileOutput(
+        await openPartFile(sink.directory, context, signal),
+        sink.as === "text" ? encodeLines : encodeBlock,
+      );
     case "combine":
       return combineOutput(sink, context);
     case "exchange":

@@ -1,5 +1,6 @@
 import { RuntimeError, type AnyFunction, type Executor, type JobResult, type TaskModule } from "@tutti/runtime";
 import { DatasetError } from "../base/dataset-error.ts";
+import { reportingAbort } from "../base/aborted.ts";
 import { shorten } from "../base/shorten.ts";
 import { planParquetRanges } from "../embedded-engine.ts";
 import { planTextSplits } from "../formats/text/text.ts";
@@ -75,7 +76,7 @@ export class RddHandle {
 
   async #runOnce(name: string, { sink, options, rowsWanted, rowsMax, hasEffects }: RunParts): Promise<JobResult> {
     const executor = this.host.executor();
-    const plan = await this.planOptions(name);
+    const plan = await this.planOptions(name, options?.signal);
     const { graph, keeps } = planJob(this.lineage, sink, {
       ...plan,
       ...(rowsWanted === undefined ? {} : { rowsWanted }),
@@ -91,21 +92,22 @@ export class RddHandle {
   }
 
   /** Looks up the files that the lineage reads, and splits them into partitions. */
-  protected async planOptions(name: string): Promise<PlanOptions> {
+  protected async planOptions(name: string, signal?: AbortSignal): Promise<PlanOptions> {
     const { kept, module } = this.host;
     const splits = new Map<SourceNode, readonly unknown[]>();
-    for (const source of sourcesOf(this.lineage, (key) => kept.has(key))) splits.set(source, await planSource(source));
+    for (const source of sourcesOf(this.lineage, (key) => kept.has(key)))
+      splits.set(source, await reportingAbort(() => planSource(source, signal), signal));
     return { name, module, splits, kept };
   }
 }
 
-async function planSource(source: SourceNode): Promise<readonly unknown[]> {
+async function planSource(source: SourceNode, signal: AbortSignal | undefined): Promise<readonly unknown[]> {
   switch (source.kind) {
     case "text":
-      return await planTextSplits(source.path, source);
+      return await planTextSplits(source.path, source, signal);
     case "objects":
     case "files":
-      return await planWholeFiles(source.path);
+      return await planWholeFiles(source.path, signal);
     case "parquet":
       return await planParquetRanges(source.path, source);
     case "frame":

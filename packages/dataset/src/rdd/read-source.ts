@@ -21,7 +21,11 @@ type CombinedSource = Extract<Source, { kind: "combined" }>;
 const batchRows = 2048;
 
 /** The rows of a source, for the partition of this task. */
-export async function* batchesOf(source: Source, context: TaskContext): AsyncGenerator<readonly unknown[]> {
+export async function* batchesOf(
+  source: Source,
+  context: TaskContext,
+  signal: AbortSignal,
+): AsyncGenerator<readonly unknown[]> {
   switch (source.kind) {
     case "rows":
       for (const block of blocksAt(context, source.input)) yield* cut(block);
@@ -30,13 +34,13 @@ export async function* batchesOf(source: Source, context: TaskContext): AsyncGen
       yield* numbersOf(context.partitionArgs as NumberRange, batchRows);
       break;
     case "text":
-      yield* readTextLines(context.partitionArgs as TextSplit);
+      yield* readTextLines(context.partitionArgs as TextSplit, signal);
       break;
     case "objects":
-      yield* readObjectFile(context.partitionArgs as string);
+      yield* readObjectFile(context.partitionArgs as string, signal);
       break;
     case "files":
-      yield [await readWholeFile(context.partitionArgs as string, source)];
+      yield [await readWholeFile(context.partitionArgs as string, source, signal)];
       break;
     case "parquet":
       yield* readParquetRows(context.partitionArgs as ParquetRange);

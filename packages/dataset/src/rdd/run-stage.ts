@@ -1,5 +1,6 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
+import { watchTask } from "../base/watch-task.ts";
 import { withAccumulators } from "./accumulator.ts";
 import { openOutput } from "./open-output.ts";
 import { openPipeline } from "./pipeline.ts";
@@ -8,17 +9,27 @@ import { batchesOf } from "./read-source.ts";
 
 /** Runs a task of an RDD stage: source → steps → sink, batch by batch. */
 export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
-  return await withAccumulators(() => runProgram(context));
+  const { sink, branches } = context.args as StageProgram;
+  const hasFiles =
+    sink.kind === "file" || branches.some(({ source }) => ["text", "objects", "files"].includes(source.kind));
+  const ended = new AbortController();
+  // A remote store may retry a request for many seconds.
+  const stopWatching = hasFiles ? watchTask(context, () => ended.abort()) : undefined;
+  try {
+    return await withAccumulators(() => runProgram(context, ended.signal));
+  } finally {
+    stopWatching?.();
+  }
 }
 
-async function runProgram(context: TaskContext): Promise<TaskOutput> {
+async function runProgram(context: TaskContext, signal: AbortSignal): Promise<TaskOutput> {
   const program = context.args as StageProgram;
   const branch = program.branches.findLast((one) => one.first <= context.partition && one.partitionCount > 0);
   assert(branch !== undefined, "every partition of a stage lies in a branch");
-  const output = await openOutput(program.sink, context);
+  const output = await openOutput(program.sink, context, signal);
   try {
     const pipeline = openPipeline(branch, context, output.loopSink);
-    for await (const batch of batchesOf(branch.source, context)) {
+    for await (const batch of batchesOf(branch.source, context, signal)) {
       await context.checkpoint();
       pipeline.push(batch);
       if ((await output.afterBatch?.()) === "enough") return await output.finish();

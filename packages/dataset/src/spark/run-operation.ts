@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { createBackoff } from "@tutti/stdx";
-import { throwIfAborted } from "../frame/query-signal.ts";
+import { throwIfAborted } from "../base/aborted.ts";
 import type { QueryOptions } from "../frame/data-frame.ts";
 import type { SparkSession } from "./session.ts";
 import { failureOf, fromSpark } from "./spark-error.ts";

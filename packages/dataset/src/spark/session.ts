@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { throwIfAborted } from "../frame/query-signal.ts";
+import { throwIfAborted } from "../base/aborted.ts";
 import type { Channel } from "./channel.ts";
 import { failureOf, fromSpark } from "./spark-error.ts";
 import { InterruptRequest_InterruptType as InterruptType, type AnalyzePlanRequestSchema } from "./wire/base_pb.js";

@@ -74,7 +74,8 @@ export async function serveObjects(): Promise<ObjectServer> {
     if (status !== undefined) return void response.writeHead(status[0]).end(`<Error><Code>${status[1]}</Code></Error>`);
     if (query.has("uploads") || query.has("uploadId")) {
       const parts = store.uploads.get(key) ?? [];
-      if (method === "PUT") parts[Number(query.get("partNumber")) - 1] = Buffer.concat(chunks);
+      if (method === "PUT")
+        parts[Number(query.get("partNumber")) - 1] = copiedPart(objects, headers) ?? Buffer.concat(chunks);
       if (method === "PUT" || query.has("uploads")) store.uploads.set(key, parts);
       else store.uploads.delete(key);
       if (method === "POST" && query.has("uploadId")) store.put(key, Buffer.concat(parts));
@@ -119,6 +120,12 @@ export async function serveObjects(): Promise<ObjectServer> {
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   return Object.assign(store, { address: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+}
+
+function copiedPart(objects: ReadonlyMap<string, StoredObject>, headers: IncomingHttpHeaders): Buffer | undefined {
+  const [, first, last] = /bytes=(\d+)-(\d+)/.exec(String(headers["x-amz-copy-source-range"])) ?? [];
+  const source = objects.get(decodeURIComponent(String(headers["x-amz-copy-source"]).slice(1)));
+  return source?.body.subarray(Number(first), Number(last) + 1);
 }
 
 function tagOf(body: Buffer): string {

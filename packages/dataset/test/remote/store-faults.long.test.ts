@@ -90,3 +90,65 @@ test("a NameNode that asks for a retry is asked again", async () => {
   expect(await tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).count()).toBe(2);
   hdfs.close();
 });
+
+test("a file that the store does not copy in one request is committed in parts", async () => {
+  store.fail = ({ headers, query }) =>
+    "x-amz-copy-source" in headers && !query.has("partNumber") ? [400, "InvalidRequest"] : undefined;
+  await tutti.rangeFrame(3).write.csv("s3://lake/out");
+  await tutti.rangeFrame(2).write.csv("s3://lake/one.csv", { singleFile: true });
+  expect(await tutti.read.csv(["s3://lake/out", "s3://lake/one.csv"]).count()).toBe(5);
+  store.fail = ({ headers, query }) =>
+    "x-amz-copy-source" in headers ? [400, query.has("partNumber") ? "InvalidArgument" : "InvalidRequest"] : undefined;
+  await expect(tutti.rangeFrame(1).write.csv("s3://lake/other")).rejects.toThrow("InvalidArgument");
+  expect([...store.uploads.keys()]).toEqual([]);
+});
+
+const isRead = ({ headers }: ObjectRequest): boolean => headers.range !== undefined;
+const isPart = ({ method, key }: ObjectRequest): boolean => method === "PUT" && key.includes("_attempt");
+const actions = {
+  frameRead: (signal: AbortSignal) => tutti.read.csv("s3://lake/a.csv").collect({ signal }),
+  frameWrite: (signal: AbortSignal) => tutti.rangeFrame(1).write.csv("s3://lake/out", { signal }),
+  rddRead: (signal: AbortSignal) => tutti.textFile("s3://lake/a.csv", { partitionCount: 1 }).count({ signal }),
+  rddWrite: (signal: AbortSignal) =>
+    tutti.range(0, 1, { partitionCount: 1 }).saveAsTextFile("s3://lake/out", { signal }),
+};
+
+test.each([
+  ["frameRead", "listing", () => true],
+  ["frameRead", "sample", isRead],
+  ["frameWrite", "preparation", () => true],
+  ["frameWrite", "upload", isPart],
+  ["frameWrite", "commit", ({ headers }: ObjectRequest) => "x-amz-copy-source" in headers],
+  ["rddRead", "listing", () => true],
+  ["rddRead", "task", ({ headers }: ObjectRequest) => /^bytes=[1-9]/.test(headers.range ?? "")],
+  ["rddWrite", "preparation", () => true],
+  ["rddWrite", "upload", isPart],
+] as const)("an abort ends the retries of a throttled request: %s, %s", async (action, _, isThrottled) => {
+  store.put("lake/a.csv", `${action}\n${_}\n`);
+  const stop = new AbortController();
+  let count = 0;
+  store.fail = (request) => {
+    if (!isThrottled(request)) return undefined;
+    count += 1;
+    stop.abort();
+    return [503, "SlowDown"];
+  };
+  await expect(actions[action](stop.signal)).rejects.toMatchObject({ code: "canceled" });
+  // Without the signal there are more than ten attempts.
+  expect(count).toBeLessThan(6);
+  expect([...store.objects.keys()]).toEqual(["lake/a.csv"]);
+});
+
+test("an abort ends the retries while no NameNode is active", async () => {
+  const hdfs = await serveHdfs();
+  const stop = new AbortController();
+  hdfs.refuse = (_, response) => {
+    stop.abort();
+    response.writeHead(403).end('{"RemoteException":{"exception":"StandbyException"}}');
+    return true;
+  };
+  const counting = tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).count({ signal: stop.signal });
+  await expect(counting).rejects.toMatchObject({ code: "canceled" });
+  expect(hdfs.asked).toHaveLength(1);
+  hdfs.close();
+});

@@ -10,6 +10,7 @@ export async function stubS3(directory: string): Promise<ObjectServer> {
     store.fail = () => undefined;
     store.confuse = () => undefined;
     vi.stubEnv("AWS_ENDPOINT_URL_S3", store.address);
+    vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
     vi.stubEnv("AWS_ACCESS_KEY_ID", "key-id");
     vi.stubEnv("AWS_SECRET_ACCESS_KEY", "secret");
     vi.stubEnv("AWS_CONFIG_FILE", `${directory}/none`);

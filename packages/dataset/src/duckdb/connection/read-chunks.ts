@@ -1,6 +1,6 @@
 import type { DuckDBDataChunk } from "@duckdb/node-api";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
-import { throwIfAborted } from "../../frame/query-signal.ts";
+import { throwIfAborted } from "../../base/aborted.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ColumnReader } from "../values/column-reader.ts";
 import type { EngineConnection } from "./engine-connection.ts";

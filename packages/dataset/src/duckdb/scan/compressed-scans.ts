@@ -2,7 +2,7 @@ import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { expressionsOf } from "../../plan/walk-plan.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
 import { checkCompressed } from "../../formats/compression/decompressed.ts";
-import { throwIfAborted } from "../../frame/query-signal.ts";
+import { throwIfAborted } from "../../base/aborted.ts";
 import type { ColumnFetchOptions, FoundScan } from "./scan-format.ts";
 
 /** Files that were found whole. A file that changes has another description. */

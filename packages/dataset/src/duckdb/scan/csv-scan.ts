@@ -47,13 +47,13 @@ interface CsvFile extends ScanFile {
 export async function findCsv(
   scan: ScanNode,
   files: readonly ScanFile[],
-  { engine, copies, partitions: known }: ScanTools,
+  { engine, copies, signal, partitions: known }: ScanTools,
 ): Promise<FoundFormat> {
   const looked: CsvFile[] = [];
   for (let first = 0; first < files.length; first += filesAtOnce) {
     const some = files.slice(first, first + filesAtOnce);
     const forms = await Promise.all(
-      some.map((file, index) => lookAt(file, { scan, copies, isFirst: first + index === 0 })),
+      some.map((file, index) => lookAt(file, { scan, copies, signal, isFirst: first + index === 0 })),
     );
     looked.push(...forms.filter((file) => file !== undefined));
   }
@@ -194,14 +194,19 @@ function rowSyntaxOf({ form, quote }: CsvFile, { options: { header = true, comme
 interface LookOptions {
   readonly scan: ScanNode;
   readonly copies: TextCopies;
+  readonly signal: AbortSignal | undefined;
   readonly isFirst: boolean;
 }
 
 /** Returns the form of a file. undefined: it is empty. */
 async function lookAt(file: ScanFile, options: LookOptions): Promise<CsvFile | undefined> {
-  const { scan, copies, isFirst } = options;
+  const { scan, copies, signal, isFirst } = options;
   for (let bytesMax = isFirst ? sampleBytes : otherSampleBytes; ; bytesMax *= 16) {
-    const sample = await readSample(file, { bytesMax, encoding: scan.options["encoding"] as string | undefined });
+    const sample = await readSample(file, {
+      bytesMax,
+      signal,
+      encoding: scan.options["encoding"] as string | undefined,
+    });
     const hints = hintsOf(scan, sample.text);
     const form = sniffCsv(sample, hints);
     const rowCount = form === undefined ? 0 : "what" in form ? 1 : form.rows.length;

@@ -47,10 +47,10 @@ interface JsonFile extends JsonSource {
 export async function findJson(
   scan: ScanNode,
   files: readonly ScanFile[],
-  { copies, partitions = partitionColumns(files, scan) }: ScanTools,
+  { copies, signal, partitions = partitionColumns(files, scan) }: ScanTools,
 ): Promise<FoundFormat> {
   const looked: JsonFile[] = [];
-  for (const file of files) looked.push(await lookAt(file, { scan, copies, isFirst: looked.length === 0 }));
+  for (const file of files) looked.push(await lookAt(file, { scan, copies, signal, isFirst: looked.length === 0 }));
   const format = textFormatOf(scan.options);
   const schema =
     scan.schema ??
@@ -127,17 +127,18 @@ const linesOnly: RowSyntax = { separator: "", quote: "", comment: "", firstLines
 interface LookOptions {
   readonly scan: ScanNode;
   readonly copies: TextCopies;
+  readonly signal: AbortSignal | undefined;
   readonly isFirst: boolean;
 }
 
-async function lookAt(file: ScanFile, { scan, copies, isFirst }: LookOptions): Promise<JsonFile> {
+async function lookAt(file: ScanFile, { scan, copies, signal, isFirst }: LookOptions): Promise<JsonFile> {
   const encoding = scan.options["encoding"] as string | undefined;
   let bytesMax = isFirst ? sampleBytes : otherSampleBytes;
-  let sample = await readSample(file, { bytesMax, encoding });
+  let sample = await readSample(file, { bytesMax, signal, encoding });
   let { form, values } = readJsonStart(sample.text);
   while (values.length === 0 && !sample.isWhole && bytesMax < sampleBytesMax) {
     bytesMax *= 4;
-    sample = await readSample(file, { bytesMax, encoding });
+    sample = await readSample(file, { bytesMax, signal, encoding });
     ({ form, values } = readJsonStart(sample.text));
   }
   const objects = values.filter(isObject);

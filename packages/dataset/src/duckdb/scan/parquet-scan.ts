@@ -22,9 +22,9 @@ import {
 export async function findParquet(
   scan: ScanNode,
   found: readonly ScanFile[],
-  { engine, partitions = partitionColumns(found, scan) }: ScanTools,
+  { engine, signal, partitions = partitionColumns(found, scan) }: ScanTools,
 ): Promise<FoundFormat> {
-  await fetchFooters(found);
+  await fetchFooters(found, signal);
   // All but the names in results and messages comes from the sources.
   const files = found.map(({ source }) => plainName(source));
   const isMerged = scan.options["mergeSchema"] === true;

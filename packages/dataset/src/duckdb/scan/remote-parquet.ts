@@ -21,18 +21,19 @@ const endBytes = 8;
 const filesAtOnce = 16;
 
 /** Brings the footers of files in other stores to this machine. They say where the columns are. */
-export async function fetchFooters(files: readonly ScanFile[]): Promise<void> {
-  const remote = files.flatMap(({ remote: copy, bytes }) => (copy === undefined ? [] : [{ copy, bytes }]));
+export async function fetchFooters(files: readonly ScanFile[], signal: AbortSignal | undefined): Promise<void> {
+  const remote = files.flatMap(({ remote: copy }) => copy ?? []);
   for (let first = 0; first < remote.length; first += filesAtOnce) {
-    await Promise.all(remote.slice(first, first + filesAtOnce).map(({ copy, bytes }) => fetchFooter(copy, bytes)));
+    await Promise.all(remote.slice(first, first + filesAtOnce).map((copy) => fetchFooter(copy, signal)));
   }
 }
 
-async function fetchFooter(copy: RemoteCopy, bytes: number): Promise<void> {
+async function fetchFooter(copy: RemoteCopy, signal: AbortSignal | undefined): Promise<void> {
+  const { bytes } = copy.version;
   const tail = { start: bytes <= wholeBytesMax ? 0 : bytes - tailBytes, end: bytes };
-  await copy.fetch([tail]);
+  await copy.fetch([tail], { signal });
   const footerStart = bytes - endBytes - (await footerLength(copy.path, bytes));
-  if (footerStart < tail.start) await copy.fetch([{ start: Math.max(0, footerStart), end: tail.start }]);
+  if (footerStart < tail.start) await copy.fetch([{ start: Math.max(0, footerStart), end: tail.start }], { signal });
 }
 
 async function footerLength(path: string, bytes: number): Promise<number> {

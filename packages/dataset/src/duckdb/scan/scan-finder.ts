@@ -1,6 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { isRemote } from "../../files/location.ts";
+import { reportingAbort } from "../../base/aborted.ts";
 import { isSameType, type Schema } from "../../plan/data-type.ts";
 import type { Expression } from "../../plan/expression.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
@@ -26,7 +27,7 @@ export interface ScanFinder {
   /** Infers the columns. Does not open remote files that the conditions exclude. The next `pin` reuses the listing. */
   readonly schemaOf: (
     scan: ScanNode,
-    options: { readonly conditions: readonly Expression[]; readonly engine: EngineConnection },
+    options: { readonly conditions: readonly Expression[] } & Access,
   ) => Promise<Schema>;
   /** Drops the listing of `schemaOf`. */
   readonly forgetListing: (scan: ScanNode) => void;
@@ -34,7 +35,7 @@ export interface ScanFinder {
    * Returns a plan for one query, which lists each remote path once, and skips the partitions and row groups that its filters exclude. The
    * engine skips local files by itself. The filters stay in the plan, so a file that is not skipped only costs time.
    */
-  readonly pin: (plan: ResolvedPlan) => Promise<ResolvedPlan>;
+  readonly pin: (plan: ResolvedPlan, signal: AbortSignal | undefined) => Promise<ResolvedPlan>;
   /** Forgets the forms of all files. */
   readonly clear: () => void;
 }
@@ -48,13 +49,18 @@ const fewFilesMax = 8;
 interface PinnedScan {
   readonly files: readonly FoundFile[];
   readonly filter: FilteredScan | undefined;
+  readonly signal: AbortSignal | undefined;
   /** The result of `find`, and the number of calls of `clear` before it. */
   known?: { readonly found: FoundScan; readonly clearCount: number };
 }
 
-interface Opening {
-  readonly files: readonly FoundFile[];
+interface Access {
   readonly engine: EngineConnection;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface Opening extends Access {
+  readonly files: readonly FoundFile[];
 }
 
 export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies">): ScanFinder {
@@ -63,7 +69,7 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
   const pinned = new WeakMap<ScanNode, PinnedScan>();
   let clearCount = 0;
 
-  const open: Open = async (scan, { files, engine, only }) => {
+  const open: Open = async (scan, { files, engine, signal, only }) => {
     const key = JSON.stringify([scan.format, scan.paths, scan.options, scan.schema, only?.map(({ path }) => path)]);
     const version = scanVersion(files);
     const known = scans.get(key);
@@ -71,6 +77,7 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
     const found = await findScan(scan, only ?? files, {
       ...tools,
       engine,
+      signal,
       partitions: only && prunableColumns(scan, files),
     });
     if (scans.size >= scansMax) scans.clear();
@@ -83,18 +90,18 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
       const pin = pinned.get(scan);
       if (pin === undefined) return await open(scan, { files: await filesOfScan(scan), engine });
       if (pin.known?.clearCount !== clearCount) {
-        const { files, filter } = pin;
+        const { files, filter, signal } = pin;
         pin.known = {
           clearCount,
           found: await (filter === undefined
-            ? open(scan, { files, engine })
-            : openFiltered(filter, { files, engine, open })),
+            ? open(scan, { files, engine, signal })
+            : openFiltered(filter, { files, engine, signal, open })),
         };
       }
       return pin.known.found;
     },
-    async schemaOf(scan, { conditions, engine }) {
-      const files = await filesOfScan(scan);
+    async schemaOf(scan, { conditions, engine, signal }) {
+      const files = await filesOfScan(scan, signal);
       const isPinned = scan.paths.some(isRemote);
       const partitions =
         isPinned && conditions.length > 0 && files.length > fewFilesMax ? prunableColumns(scan, files) : [];
@@ -102,19 +109,20 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
       const excluded =
         filter === undefined ? new Set<string>() : await excludedBy(filter, { files, partitions, engine });
       const found =
-        (await openOthers(scan, { files, engine, open, excluded })) ?? (await open(scan, { files, engine }));
+        (await openOthers(scan, { files, engine, signal, open, excluded })) ??
+        (await open(scan, { files, engine, signal }));
       if (isPinned) listings.set(scan, files);
       return schemaOfScan(found);
     },
     forgetListing: (scan) => void listings.delete(scan),
-    async pin(plan) {
-      const remote = await listRemote(plan, listings);
+    async pin(plan, signal) {
+      const remote = await reportingAbort(() => listRemote(plan, listings, signal), signal);
       if (remote.size === 0) return plan;
       const copyOf = (leaf: FilteredScan["input"], filter?: FilteredScan): ResolvedPlan => {
         const files = remote.get(leaf.scan);
         if (files === undefined) return leaf;
         const scan = { ...leaf.scan };
-        pinned.set(scan, { files, filter });
+        pinned.set(scan, { files, filter, signal });
         return { ...leaf, scan };
       };
       return foldPlan<ResolvedPlan>(plan, (node, madeOf) => {
@@ -137,6 +145,7 @@ type Open = (scan: ScanNode, options: Opening & { readonly only?: readonly Found
 async function listRemote(
   plan: ResolvedPlan,
   listings: WeakMap<ScanNode, readonly FoundFile[]>,
+  signal: AbortSignal | undefined,
 ): Promise<ReadonlyMap<ScanNode, readonly FoundFile[]>> {
   const scans = new Set<ScanNode>();
   walkPlan(plan, (node) => {
@@ -144,7 +153,7 @@ async function listRemote(
   });
   const remote = new Map<ScanNode, readonly FoundFile[]>();
   for (const scan of scans) {
-    remote.set(scan, listings.get(scan) ?? (await filesOfScan(scan)));
+    remote.set(scan, listings.get(scan) ?? (await filesOfScan(scan, signal)));
     listings.delete(scan);
   }
   return remote;
@@ -152,14 +161,14 @@ async function listRemote(
 
 async function openFiltered(
   filter: FilteredScan,
-  { files, engine, open }: Opening & { readonly open: Open },
+  { files, engine, signal, open }: Opening & { readonly open: Open },
 ): Promise<FoundScan> {
   const { scan, schema } = filter.input;
   const excluded = await excludedBy(filter, { files, partitions: prunableColumns(scan, files), engine });
-  const others = await openOthers(scan, { files, engine, open, excluded });
+  const others = await openOthers(scan, { files, engine, signal, open, excluded });
   // The columns of the plan may have been inferred from all files.
   const found =
-    others !== undefined && hasFields(others, { scan, schema }) ? others : await open(scan, { files, engine });
+    others !== undefined && hasFields(others, { scan, schema }) ? others : await open(scan, { files, engine, signal });
   // Files whose types differ are read in a type that depends on all of them.
   const isPrunable = found === others || found.partitions !== undefined;
   return await withoutRowGroups(isPrunable ? withoutFiles(found, excluded) : found, { filter, engine });
@@ -168,11 +177,11 @@ async function openFiltered(
 /** Opens the files that are not excluded, or the first one if all are. undefined: none is excluded, or the others do not suffice. */
 async function openOthers(
   scan: ScanNode,
-  { files, engine, open, excluded }: Opening & { readonly open: Open; readonly excluded: ReadonlySet<string> },
+  { files, engine, signal, open, excluded }: Opening & { readonly open: Open; readonly excluded: ReadonlySet<string> },
 ): Promise<FoundScan | undefined> {
   if (excluded.size === 0) return undefined;
   const others = files.filter(({ path }) => !excluded.has(path));
-  return await open(scan, { files, engine, only: others.length > 0 ? others : files.slice(0, 1) }).catch(
+  return await open(scan, { files, engine, signal, only: others.length > 0 ? others : files.slice(0, 1) }).catch(
     (thrown: unknown) => {
       // Files without rows have no columns.
       if (thrown instanceof DatasetError && others.every(({ bytes }) => bytes <= emptyBytesMax)) return undefined;

@@ -13,6 +13,7 @@ export interface ScanTools {
   readonly engine: EngineConnection;
   readonly copies: TextCopies;
   readonly remoteCopies: RemoteCopies;
+  readonly signal: AbortSignal | undefined;
   /** The partition columns of all files, if only some files are opened. */
   readonly partitions?: readonly PartitionColumn[] | undefined;
 }

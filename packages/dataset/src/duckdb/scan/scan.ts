@@ -23,9 +23,14 @@ import { findText } from "./text-scan.ts";
 import { valueOfText, type TextRule } from "./text-value.ts";
 
 /** Lists the files of a scan. The internal option `basePath` of streams names the directory below which partitions count. */
-export async function filesOfScan({ paths, options, schema }: ScanNode): Promise<readonly FoundFile[]> {
+export async function filesOfScan(
+  { paths, options, schema }: ScanNode,
+  signal?: AbortSignal,
+): Promise<readonly FoundFile[]> {
   const { rawFiles, basePath } = options;
-  const lists = await Promise.all(paths.map((one) => findFiles(one, { isRecursive: true, isRaw: rawFiles === true })));
+  const lists = await Promise.all(
+    paths.map((one) => findFiles(one, { isRecursive: true, isRaw: rawFiles === true, signal })),
+  );
   const files = typeof basePath === "string" ? lists.flat().map((file) => below(basePath, file)) : lists.flat();
   return schema === undefined ? files : withDeclaredNulls(files, schema);
 }
@@ -68,7 +73,7 @@ async function findFormat(scan: ScanNode, files: readonly ScanFile[], tools: Sca
     case "json":
       return await findJson(scan, files, tools);
     case "text":
-      return await findText(scan, files, tools.copies);
+      return await findText(scan, files, tools);
     case "external":
       throw new DatasetError(
         "unknown-table",

@@ -4,8 +4,14 @@ import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
 import { lineBytesOf, lineOptions } from "./line-bytes.ts";
-import { compressedSources, fetchSources, fileList, type FoundFormat, type ScanFile } from "./scan-format.ts";
-import type { TextCopies } from "./text-copies.ts";
+import {
+  compressedSources,
+  fetchSources,
+  fileList,
+  type FoundFormat,
+  type ScanFile,
+  type ScanTools,
+} from "./scan-format.ts";
 
 /** Unicode keeps this code point for programs, so that no text has it. */
 const noSeparator = "\u{10ffff}";
@@ -13,13 +19,17 @@ const noSeparator = "\u{10ffff}";
 const sampleBytes = 64 * 1024;
 
 /** Reads the lines of text files as CSV with one column, which the engine does in parallel and piece by piece. */
-export async function findText(scan: ScanNode, found: readonly ScanFile[], copies: TextCopies): Promise<FoundFormat> {
+export async function findText(
+  scan: ScanNode,
+  found: readonly ScanFile[],
+  { copies, signal }: ScanTools,
+): Promise<FoundFormat> {
   const looked: ScanFile[] = [];
   const sources = new Map<string, string>();
   let lineBytesMax: number | undefined;
   const encoding = scan.options["encoding"] as string | undefined;
   for (const file of found) {
-    const sample = await readSample(file, { bytesMax: sampleBytes, encoding });
+    const sample = await readSample(file, { bytesMax: sampleBytes, encoding, signal });
     const source = sample.encoding === "utf-8" ? file.source : await copies.copyOf(file, { encoding: sample.encoding });
     const lineBytes = lineBytesOf(file, copies.traitsOf(file));
     if (lineBytes !== undefined) lineBytesMax = Math.max(lineBytesMax ?? 0, lineBytes);

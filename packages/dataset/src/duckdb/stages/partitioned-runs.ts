@@ -10,7 +10,7 @@ import type { LeafPlan, PhysicalPlan } from "../../plan/physical/physical-plan.t
 import { fromEngine } from "../connection/engine-error.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { parquetOf, writePieces } from "./parquet-pieces.ts";
-import { throwIfAborted } from "../../frame/query-signal.ts";
+import { throwIfAborted } from "../../base/aborted.ts";
 import type { EngineHost } from "./engine-host.ts";
 import type { PartitionedOptions } from "./engine-options.ts";
 import { cutRows } from "./cut-rows.ts";

@@ -9,6 +9,7 @@ import { fromEngine } from "../connection/engine-error.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { locate } from "../../files/location.ts";
 import { attemptName } from "../../files/attempt-name.ts";
+import { watchTask } from "../../base/watch-task.ts";
 import { copyTo } from "../write/copy-files.ts";
 import { queriesOf, type DeferredSlice } from "./deferred-slice.ts";
 import type { FragmentBranch, FragmentOutput, FragmentProgram, LeafPart } from "./fragment.ts";
@@ -38,7 +39,7 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
   const directory = await openFragmentDirectory();
   const connection = await connectEngine();
   const ended = new AbortController();
-  const stopWatching = watch(context, () => {
+  const stopWatching = watchTask(context, () => {
     ended.abort();
     connection.interrupt();
   });
@@ -116,16 +117,6 @@ async function chooseQuery(
   );
   const [[rows = 0, keys = 0] = []] = result.map((row) => row.map(Number));
   return rows === probeRows && keys > rows * distinctShareMax ? unreduced : branch;
-}
-
-/** Interval at which a task checks if its job has ended. */
-const watchMs = 50;
-
-function watch(context: TaskContext, stop: () => void): () => void {
-  const timer = setInterval(() => {
-    void (async () => await context.checkpoint())().catch(stop);
-  }, watchMs);
-  return () => clearInterval(timer);
 }
 
 /** Creates a view for each name that the query reads. */

@@ -30,6 +30,8 @@ export interface Question {
   readonly options?: Readonly<Record<string, string>>;
   /** Returns undefined instead of an error if the name does not exist. */
   readonly isOptional?: boolean;
+  /** Ends the retries. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Requests to the WebHDFS interface of clusters. */
@@ -77,7 +79,7 @@ export function createHdfsClient({ scheme, nameNodesOf }: HdfsOptions): HdfsClie
     const [, host = ""] = partsOf(name);
     const file = pathOf(name).split("/").map(encodeURIComponent).join("/");
     const query = new URLSearchParams({ op: operation, ...(await identityFor(host)), ...options });
-    const backoff = createBackoff(failoverRetries);
+    const backoff = createBackoff(failoverRetries, question);
     for (;;) {
       const answer = await openActive(host, question, `/webhdfs/v1${file}?${String(query)}`);
       if (answer !== undefined) return answer;

@@ -5,7 +5,7 @@ import { fileChanged } from "../file-version.ts";
 import { bodyOf } from "../http/http-client.ts";
 import { matchByListing } from "../match-by-listing.ts";
 import { namingFailures } from "../unreachable.ts";
-import { createHdfsClient, pathOf, type HdfsOptions } from "./hdfs-client.ts";
+import { createHdfsClient, pathOf, type HdfsClient, type HdfsOptions } from "./hdfs-client.ts";
 
 interface HdfsStatus {
   readonly pathSuffix: string;
@@ -27,9 +27,17 @@ interface ListingPage {
  * are several NameNodes, the active one answers.
  */
 export function hdfsFiles(options: HdfsOptions): FileAccess {
-  const { scheme } = options;
-  const { open, ask, upload } = createHdfsClient(options);
+  return filesOf(createHdfsClient(options), { scheme: options.scheme, signal: undefined });
+}
+
+function filesOf(
+  client: HdfsClient,
+  { scheme, signal }: { readonly scheme: string; readonly signal: AbortSignal | undefined },
+): FileAccess {
+  const open: HdfsClient["open"] = (name, question) => client.open(name, { ...question, signal });
+  const ask: HdfsClient["ask"] = (name, question) => client.ask(name, { ...question, signal });
   const files: FileAccess = {
+    withSignal: (other) => filesOf(client, { scheme, signal: other }),
     async look(name) {
       // The parent of all hosts.
       if (name === "/") return { kind: "directory", bytes: 0, modifiedMs: 0 };
@@ -86,7 +94,7 @@ export function hdfsFiles(options: HdfsOptions): FileAccess {
       const { Location } = (await ask(name, { method: "PUT", operation: "CREATE", options })) as {
         readonly Location: string;
       };
-      const sent = upload(name, Location);
+      const sent = client.upload(name, Location);
       let closing: Promise<void> | undefined;
       return {
         append: (content) => sent.write(content),

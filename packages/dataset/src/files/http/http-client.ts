@@ -30,6 +30,8 @@ export interface HttpCall {
   readonly isLarge?: boolean;
   /** True if the request must not be sent twice. Then it has a connection of its own. */
   readonly isOnce?: boolean;
+  /** Opens the connections to `https:` servers. Default: directly, with the authorities of Node.js. */
+  readonly secureAgent?: HttpsAgent | undefined;
   /** Returns the address that is used for a server. Redirects may name others. */
   readonly route?: (url: URL) => URL;
 }
@@ -56,13 +58,16 @@ export async function openHttp(
     follows = true,
     isLarge = false,
     isOnce = false,
+    secureAgent,
     route = (url) => url,
   }: HttpCall = {},
 ): Promise<HttpStream> {
   let url = route(new URL(address));
   for (let count = 0; ; count += 1) {
+    const agent = url.protocol === "https:" ? secureAgent : undefined;
     const answer =
-      (isLarge ? await download(url, headers) : undefined) ?? (await send(url, { method, headers, body, isOnce }));
+      (isLarge && agent === undefined ? await download(url, headers) : undefined) ??
+      (await send(url, { method, headers, body, isOnce, agent }));
     const { location } = answer.headers;
     if (!follows || location === undefined || answer.status < 300 || count >= redirectsMax) return answer;
     answer.body.resume();
@@ -75,11 +80,12 @@ interface Sent {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array | string | undefined;
   readonly isOnce: boolean;
+  readonly agent?: HttpsAgent | undefined;
 }
 
-async function send(url: URL, { method, headers, body, isOnce }: Sent): Promise<HttpStream> {
+async function send(url: URL, { method, headers, body, isOnce, agent }: Sent): Promise<HttpStream> {
   const length = body === undefined ? {} : { "content-length": String(Buffer.byteLength(body)) };
-  const sent = openRequest(url, { method, headers: { ...headers, ...length }, isOnce });
+  const sent = openRequest(url, { method, headers: { ...headers, ...length }, isOnce, agent });
   sent.request.end(body);
   try {
     const response = await sent.response;
@@ -88,7 +94,7 @@ async function send(url: URL, { method, headers, body, isOnce }: Sent): Promise<
     // The server may close a connection that waits. A busy process notices that too late.
     const isStale = sent.request.reusedSocket && (thrown as NodeJS.ErrnoException).code === "ECONNRESET";
     if (!isStale) throw thrown;
-    return await send(url, { method, headers, body, isOnce: true });
+    return await send(url, { method, headers, body, isOnce: true, agent });
   }
 }
 
@@ -123,11 +129,15 @@ export function startUpload(url: URL, method: string): HttpUpload {
   };
 }
 
-function openRequest(url: URL, { method, headers, isOnce }: Omit<Sent, "body">) {
+function openRequest(url: URL, { method, headers, isOnce, agent }: Omit<Sent, "body">) {
   const { protocol } = url;
   const isSecure = protocol === "https:";
   const sendBy = isSecure ? httpsRequest : httpRequest;
-  const request = sendBy(url, { method, headers, agent: isOnce ? false : agents[isSecure ? "https:" : "http:"] });
+  const request = sendBy(url, {
+    method,
+    headers,
+    agent: agent ?? (isOnce ? false : agents[isSecure ? "https:" : "http:"]),
+  });
   request.setTimeout(silentMsMax, () => request.destroy(new Error(`no response for ${silentMsMax} ms`)));
   const response = new Promise<IncomingMessage>((resolve, reject) => {
     request.on("response", resolve).on("error", reject);

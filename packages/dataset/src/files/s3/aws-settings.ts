@@ -1,8 +1,10 @@
 import { readFile } from "node:fs/promises";
+import type { Agent } from "node:https";
 import { homedir } from "node:os";
 import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { unreachable } from "../unreachable.ts";
+import { findAwsAgent } from "./aws-agent.ts";
 import { assumeRole, type WebIdentity } from "./web-identity.ts";
 import { readEnvironment } from "../read-environment.ts";
 
@@ -19,6 +21,10 @@ export interface AwsSettings {
   /** The address of a store other than AWS. undefined: AWS. */
   readonly endpoint: string | undefined;
   readonly credentials: () => Promise<AwsCredentials>;
+  /** True if the user has asked for requests without a signature. */
+  readonly isAnonymous: boolean;
+  /** undefined: there is no proxy, and no further authority. */
+  readonly agent: Agent | undefined;
 }
 
 /** Credentials are renewed this long before their end. */
@@ -44,10 +50,14 @@ export async function findAwsSettings(profile: string | undefined): Promise<AwsS
   const fromProfile = { region: stored.get("region"), endpoint: stored.get("endpoint_url") };
   const [first, second] = profile === undefined ? [fromEnvironment, fromProfile] : [fromProfile, fromEnvironment];
   const region = first.region ?? second.region ?? "us-east-1";
+  const bundles = [env["AWS_CA_BUNDLE"], stored.get("ca_bundle")];
+  const agent = await findAwsAgent((profile === undefined ? bundles : bundles.toReversed()).find(Boolean));
   return {
     region,
+    agent,
+    isAnonymous: profile === undefined && /^(1|true|yes)$/i.test(env["AWS_NO_SIGN_REQUEST"] ?? ""),
     endpoint: (first.endpoint ?? second.endpoint)?.replace(/\/$/, ""),
-    credentials: renewing(() => findCredentials({ profile, stored, region })),
+    credentials: renewing(() => findCredentials({ profile, stored, region }, agent)),
   };
 }
 
@@ -57,7 +67,10 @@ interface CredentialSources {
   readonly region: string;
 }
 
-async function findCredentials({ profile, stored, region }: CredentialSources): Promise<AwsCredentials> {
+async function findCredentials(
+  { profile, stored, region }: CredentialSources,
+  agent: Agent | undefined,
+): Promise<AwsCredentials> {
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = readEnvironment();
   if (profile === undefined && id !== undefined && secret !== undefined) {
     return { accessKeyId: id, secretAccessKey: secret, sessionToken: token };
@@ -68,7 +81,7 @@ async function findCredentials({ profile, stored, region }: CredentialSources): 
     return { accessKeyId, secretAccessKey, sessionToken: stored.get("aws_session_token") };
   }
   const identity = webIdentityOf({ profile, stored, region });
-  return await (identity === undefined ? askProviders(profile) : assumeRole(identity));
+  return await (identity === undefined ? askProviders(profile) : assumeRole(identity, agent));
 }
 
 function webIdentityOf({ profile, stored, region }: CredentialSources): WebIdentity | undefined {

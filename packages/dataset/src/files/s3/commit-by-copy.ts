@@ -30,23 +30,23 @@ import type { ObjectStore } from "./s3-files.ts";
  */
 export function commitByCopy(files: ObjectStore): OutputCommitter {
   return {
-    async prepare(name, mode) {
+    async prepare(name, mode, signal) {
       const output = name.replace(/\/$/, "");
       if (parseS3Name(output).key === "") {
         throw new DatasetError("invalid-argument", `s3:/${output} is a bucket; write to a directory in it`);
       }
-      const found = await findClaim(output);
+      const found = await findClaim(output, signal);
       if (found?.isStale === true) await (await claimSettled(files, output))?.release();
       else if (found !== undefined && mode === "errorIfExists") throw isPublished(output, found.staleAt);
       const mustBeNew = mode === "ignore" || mode === "errorIfExists";
-      if (mustBeNew && (await exists(files, output))) {
+      if (mustBeNew && (await exists(files.withSignal(signal), output))) {
         if (mode === "ignore") return undefined;
         throw outputExists(output);
       }
-      const directory = await makePending(files, output);
+      const directory = await makePending(files, output, signal);
       return {
         directory,
-        commit: (parts) => commit(files, { output, mode, directory, parts }),
+        commit: (parts) => commit(files, { output, mode, directory, parts, signal }),
         abort: () => files.remove(directory),
       };
     },
@@ -59,10 +59,10 @@ async function exists(files: ObjectStore, output: string): Promise<boolean> {
 }
 
 /** Creates the pending directory beside the output, where no reader sees it. If a policy denies that, creates it inside. */
-async function makePending(files: ObjectStore, output: string): Promise<string> {
+async function makePending(files: ObjectStore, output: string, signal: AbortSignal | undefined): Promise<string> {
   const id = randomUUID();
   const beside = path.posix.join(path.posix.dirname(output), `.${path.posix.basename(output)}.${id}`);
-  const response = await callS3(`${beside}/`, { method: "PUT", body: "" });
+  const response = await callS3(`${beside}/`, { method: "PUT", body: "", signal });
   if (response.status >= 200 && response.status < 300) return beside;
   if (response.status !== 403) throw s3Failure(`${beside}/`, response, true);
   const inside = `${output}/${pendingPrefix}${id}`;
@@ -75,17 +75,18 @@ interface Commit {
   readonly mode: SaveMode;
   readonly directory: string;
   readonly parts: readonly OutputPart[];
+  readonly signal: AbortSignal | undefined;
 }
 
 async function commit(files: ObjectStore, options: Commit): Promise<void> {
   const { output, mode } = options;
-  const claim = await waitForClaim(files, output, mode);
+  const claim = await waitForClaim(files, options);
   let isCommitted = false;
   try {
     const old = await filesOf(files, output);
     if (old.length > 0 && mode === "errorIfExists") throw outputExists(output);
     if (old.length === 0 || mode !== "ignore") {
-      await publish(files, { ...options, old, claim });
+      await publish(files.withSignal(options.signal), { ...options, old, claim });
       isCommitted = true;
       await settle(files, output, claim);
     }
@@ -129,8 +130,8 @@ async function publish(files: ObjectStore, { output, mode, directory, parts, old
 }
 
 /** Appending and replacing wait for another writer, because they are possible after it. */
-async function waitForClaim(files: ObjectStore, output: string, mode: SaveMode): Promise<OutputClaim> {
-  const backoff = createBackoff({ timeoutMs: 2 * staleMs, firstDelayMs: 100, delayMsMax: 5000 });
+async function waitForClaim(files: ObjectStore, { output, mode, signal }: Commit): Promise<OutputClaim> {
+  const backoff = createBackoff({ timeoutMs: 2 * staleMs, firstDelayMs: 100, delayMsMax: 5000 }, { signal });
   for (;;) {
     const claim = await claimSettled(files, output);
     if (claim !== undefined) return claim;

@@ -61,9 +61,9 @@ export function isPending(name: string): boolean {
   return name.startsWith(pendingPrefix);
 }
 
-export async function findClaim(output: string): Promise<FoundClaim | undefined> {
+export async function findClaim(output: string, signal?: AbortSignal): Promise<FoundClaim | undefined> {
   const name = claimOf(output);
-  const answer = await callS3(name);
+  const answer = await callS3(name, { signal });
   if (answer.status === 404) return undefined;
   if (answer.status !== 200) throw s3Failure(name, answer, false);
   const { date = "", "last-modified": renewed = "", etag = "" } = answer.headers;

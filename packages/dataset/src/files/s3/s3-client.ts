@@ -14,6 +14,8 @@ export interface S3Request {
   readonly body?: Uint8Array | string;
   /** True if the answer may be large. */
   readonly isLarge?: boolean;
+  /** Ends the retries. The first attempt is always sent. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Retries after 5xx, `RequestTimeout` or a network error. AWS: `max_attempts`. */
@@ -29,6 +31,8 @@ interface Store {
   readonly environment: string;
   /** Regions of buckets that are not in the region of the settings. */
   readonly regions: Map<string, string>;
+  /** Buckets that were read without a signature, because no credentials were found. The search can take seconds. */
+  readonly publicBuckets: Set<string>;
 }
 
 /** The last store of each profile. "" stands for no profile. */
@@ -51,17 +55,44 @@ export function parseS3Name(name: string): S3Name {
   };
 }
 
-/** Sends a signed request, and returns the answer before its body. */
+/** Sends a request, and returns the response before its body. Without credentials, tries a read without a signature. */
 export async function openS3(name: string, request: S3Request = {}): Promise<HttpStream> {
+  const { profile, bucket } = parseS3Name(name);
+  const { settings, publicBuckets } = storeOf(profile);
+  const { credentials, isAnonymous } = await settings;
+  if (isAnonymous || changesStore(request)) return await openRetrying(name, request, !isAnonymous);
+  const hasCredentials = (): Promise<boolean> =>
+    credentials().then(
+      () => true,
+      () => false,
+    );
+  if (publicBuckets.has(bucket) || !(await hasCredentials())) {
+    const response = await openRetrying(name, request, false).catch(async (thrown: unknown) => {
+      // Missing credentials are the more likely cause.
+      await credentials();
+      throw thrown;
+    });
+    if (response.status !== 401 && response.status !== 403) {
+      publicBuckets.add(bucket);
+      return response;
+    }
+    response.body.resume();
+    publicBuckets.delete(bucket);
+  }
+  // Throws the reason if there are still no credentials.
+  return await openRetrying(name, request, true);
+}
+
+async function openRetrying(name: string, request: S3Request, isSigned: boolean): Promise<HttpStream> {
   const { profile, bucket, key } = parseS3Name(name);
   const { settings, regions } = storeOf(profile);
   let found = await settings;
   let isRenewed = false;
-  const [backoff, throttle] = [createBackoff(s3Retries), createBackoff(throttleRetries)];
+  const [backoff, throttle] = [createBackoff(s3Retries, request), createBackoff(throttleRetries, request)];
   for (let redirectCount = 0; ;) {
     const region = regions.get(bucket) ?? found.region;
     const url = addressOf({ bucket, key, region, endpoint: found.endpoint });
-    const answer = await send(url, request, { found, region }).catch(async (thrown: unknown) => {
+    const answer = await send(url, request, { found, region, isSigned }).catch(async (thrown: unknown) => {
       if (thrown instanceof DatasetError || !(await backoff.wait())) throw failed(name, request, thrown);
     });
     if (answer === undefined) continue;
@@ -90,11 +121,18 @@ export async function openS3(name: string, request: S3Request = {}): Promise<Htt
 }
 
 function storeOf(profile: string | undefined): Store {
-  const environment = JSON.stringify(Object.entries(process.env).filter(([name]) => name.startsWith("AWS_")));
+  const environment = JSON.stringify(
+    Object.entries(process.env).filter(([name]) => /^(AWS_|(HTTPS|NO)_PROXY$)/i.test(name)),
+  );
   const id = profile ?? "";
   const known = stores.get(id);
   if (known?.environment === environment) return known;
-  const store: Store = { settings: findAwsSettings(profile), environment, regions: new Map() };
+  const store: Store = {
+    settings: findAwsSettings(profile),
+    environment,
+    regions: new Map(),
+    publicBuckets: new Set(),
+  };
   stores.set(id, store);
   store.settings.catch(() => {
     if (stores.get(id) === store) stores.delete(id);
@@ -114,7 +152,7 @@ export async function callS3(name: string, request?: S3Request): Promise<HttpAns
 
 /** Like `callS3`, for a copy and for the end of an upload. They can fail after the status 200, with an error in the body. */
 export async function callS3Long(name: string, request: S3Request): Promise<HttpAnswer> {
-  const backoff = createBackoff(s3Retries);
+  const backoff = createBackoff(s3Retries, request);
   for (;;) {
     const answer = await callS3(name, request);
     const code = answer.status === 200 ? textIn(answer.body.toString(), "Code") : "";
@@ -122,8 +160,12 @@ export async function callS3Long(name: string, request: S3Request): Promise<Http
   }
 }
 
-function failed(name: string, { method = "GET" }: S3Request = {}, thrown: unknown): DatasetError {
-  return unreachable(`s3:/${name}`, thrown, method !== "GET" && method !== "HEAD");
+function changesStore({ method = "GET" }: S3Request): boolean {
+  return method !== "GET" && method !== "HEAD";
+}
+
+function failed(name: string, request: S3Request = {}, thrown: unknown): DatasetError {
+  return unreachable(`s3:/${name}`, thrown, changesStore(request));
 }
 
 interface Address {
@@ -149,9 +191,11 @@ function encodePart(text: string): string {
 async function send(
   url: URL,
   { method = "GET", query = {}, headers = {}, body, isLarge = false }: S3Request,
-  { found, region }: { readonly found: AwsSettings; readonly region: string },
+  { found, region, isSigned }: { readonly found: AwsSettings; readonly region: string; readonly isSigned: boolean },
 ): Promise<HttpStream> {
   for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
+  const call = { method, follows: false, isLarge, secureAgent: found.agent, ...(body !== undefined && { body }) };
+  if (!isSigned) return await openHttp(url, { ...call, headers });
   const { accessKeyId, secretAccessKey, sessionToken } = await found.credentials();
   const signer = new AwsV4Signer({
     method,
@@ -164,13 +208,7 @@ async function send(
     region,
   });
   const signed = await signer.sign();
-  return await openHttp(signed.url, {
-    method,
-    headers: Object.fromEntries(signed.headers.entries()),
-    follows: false,
-    isLarge,
-    ...(body !== undefined && { body }),
-  });
+  return await openHttp(signed.url, { ...call, headers: Object.fromEntries(signed.headers.entries()) });
 }
 
 /** Returns the error for a refusal. It names the object and the reason, never the credentials. */

@@ -7,19 +7,20 @@ import { childOf } from "../paths/listing.ts";
 import { textIn } from "../text-in.ts";
 import { namingFailures } from "../unreachable.ts";
 import { writeIf } from "./conditional-write.ts";
+import { copyObject } from "./copy-object.ts";
 import { findClaim, isClaim, isPending } from "./output-claim.ts";
-import { callS3, callS3Long, openS3, parseS3Name, s3Failure, type S3Request } from "./s3-client.ts";
+import { callS3, openS3, parseS3Name, s3Failure, type S3Request } from "./s3-client.ts";
 import { createS3Writer } from "./s3-writer.ts";
 import type { HttpAnswer } from "../http/http-client.ts";
 
 /** Requests in flight while many objects are copied or removed. */
 const requestsMax = 16;
 
-/** Stores refuse to copy larger objects in one request. */
-const copyBytesMax = 5 * 1024 ** 3;
+type Signal = AbortSignal | undefined;
 
 /** The objects of a store that speaks the protocol of S3. A name is `/bucket/key`, or `/profile@bucket/key`. */
 export interface ObjectStore extends FileAccess {
+  readonly withSignal: (signal: Signal) => ObjectStore;
   /** Returns the names of all objects in a directory and below, relative to it. */
   listDeep(directory: string): Promise<readonly string[]>;
   /** Copies objects within the store, several at once. */
@@ -38,114 +39,118 @@ export interface CopyOptions {
   readonly check?: () => void;
 }
 
-export const s3Files: ObjectStore = {
-  async look(name) {
-    const { bucket, key } = parseS3Name(name);
-    if (bucket === "" || key === "") return { kind: "directory", bytes: 0, modifiedMs: 0 };
-    const object = key.endsWith("/") ? undefined : await lookAtObject(name);
-    // Some programs mark a directory with an empty object of its name. Credentials that may not list still read an empty file.
-    if (object !== undefined && (object.bytes > 0 || !(await hasEntries(name).catch(() => false)))) return object;
-    return object !== undefined || (await hasEntries(name))
-      ? { kind: "directory", bytes: 0, modifiedMs: 0 }
-      : undefined;
-  },
-  async list(directory) {
-    const entries = await listAll(directory, { delimiter: "/" });
-    // An object with the name of the directory itself only marks that it exists.
-    const named = entries.filter(({ name }) => name !== "");
-    if (named.length > 0 && named.every(({ name }) => isPending(name))) {
-      throw new DatasetError(
-        "unreadable",
-        `s3:/${directory} is being written, or its writer failed; if it failed, write it again`,
-      );
-    }
-    return named.some(({ name }) => isClaim(name)) ? await listClaimed(directory.replace(/\/$/, ""), named) : named;
-  },
-  async listBelow(directory) {
-    const tree = new Map<string, FileEntry[]>([["", []]]);
-    for (const object of await listAll(directory, {})) {
-      const parts = object.name.split("/");
-      const name = parts.pop() ?? "";
-      // `list` does not show a directory with an empty name either.
-      if (parts.includes("")) continue;
-      const parent = parts.reduce((above, part) => {
-        const inner = childOf(above, part);
-        if (!tree.has(inner)) tree.set(inner, []).get(above)?.push({ name: part, kind: "directory" });
-        return inner;
-      }, "");
-      if (name !== "") tree.get(parent)?.push({ ...object, name });
-    }
-    // `list` decides what a directory means while it is written.
-    return new Map([...tree].filter(([, entries]) => !entries.some(({ name }) => isClaim(name) || isPending(name))));
-  },
-  match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
-  openRead: async (name, version) =>
-    namingFailures(
-      `s3:/${name}`,
-      createHttpReader({
-        name: `s3:/${name}`,
-        version,
-        hasExactTags: true,
-        open: (headers, isLarge = false) => openS3(name, { headers, isLarge }),
-        refusal: (status) => s3Failure(name, { status, headers: {}, body: Buffer.alloc(0) }, false),
-      }),
-    ),
-  openWrite: async (name) => createS3Writer(name),
-  async create(name, content) {
-    return (await writeIf(name, content)) !== undefined;
-  },
-  async makeDirectory(name) {
-    await ask(`${name}/`, { method: "PUT", body: "" });
-  },
-  async rename(from, to) {
-    const inside = await s3Files.listDeep(from);
-    const moves = inside.length === 0 ? [""] : inside.map((name) => `/${name}`);
-    await s3Files.copyAll(moves.map((name) => ({ from: from + name, to: to + name })));
-    await s3Files.remove(from);
-  },
-  async remove(name) {
-    const inside = await s3Files.listDeep(name);
-    await s3Files.removeAll([name, ...inside.map((one) => `${name}/${one}`)]);
-  },
-  async removeAll(names) {
-    await inParallel(names, async (name) => {
-      await ask(name, { method: "DELETE" });
-    });
-  },
-  async listDeep(directory) {
-    return (await listAll(directory, {})).map(({ name }) => name);
-  },
-  async copyAll(copies, { check } = {}) {
-    await inParallel(copies, async ({ from, to }) => {
-      check?.();
-      const { bucket, key } = parseS3Name(from);
-      const source = `/${bucket}/${key.split("/").map(encodeURIComponent).join("/")}`;
-      const answer = await callS3Long(to, { method: "PUT", headers: { "x-amz-copy-source": source } });
-      // A copy that fails on the way has the status 200 and an error in its body.
-      if (answer.status !== 200 || answer.body.includes("<Error>")) {
-        const bytes = (await s3Files.look(from))?.bytes ?? 0;
-        if (bytes <= copyBytesMax) throw s3Failure(to, answer, true);
-        throw s3Failure(`${to} (larger than 5 GiB; write more partitions)`, answer, true);
-      }
-    });
-  },
-};
+export const s3Files: ObjectStore = createS3Files(undefined);
 
-async function lookAtObject(name: string): Promise<FileStatus | undefined> {
-  const answer = await callS3(name, { method: "HEAD" });
+function createS3Files(signal: Signal): ObjectStore {
+  const files: ObjectStore = {
+    withSignal: createS3Files,
+    async look(name) {
+      const { bucket, key } = parseS3Name(name);
+      if (bucket === "" || key === "") return { kind: "directory", bytes: 0, modifiedMs: 0 };
+      const object = key.endsWith("/") ? undefined : await lookAtObject(name, signal);
+      // Some programs mark a directory with an empty object of its name. Credentials that may not list still read an empty file.
+      if (object !== undefined && (object.bytes > 0 || !(await hasEntries(name, signal).catch(() => false))))
+        return object;
+      return object !== undefined || (await hasEntries(name, signal))
+        ? { kind: "directory", bytes: 0, modifiedMs: 0 }
+        : undefined;
+    },
+    async list(directory) {
+      const entries = await listAll(directory, { delimiter: "/" }, signal);
+      // An object with the name of the directory itself only marks that it exists.
+      const named = entries.filter(({ name }) => name !== "");
+      if (named.length > 0 && named.every(({ name }) => isPending(name))) {
+        throw new DatasetError(
+          "unreadable",
+          `s3:/${directory} is being written, or its writer failed; if it failed, write it again`,
+        );
+      }
+      return named.some(({ name }) => isClaim(name))
+        ? await listClaimed(directory.replace(/\/$/, ""), named, signal)
+        : named;
+    },
+    listBelow: (directory) => listBelow(directory, signal),
+    match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
+    openRead: async (name, version) =>
+      namingFailures(
+        `s3:/${name}`,
+        createHttpReader({
+          name: `s3:/${name}`,
+          version,
+          hasExactTags: true,
+          open: (headers, isLarge = false) => openS3(name, { headers, isLarge, signal }),
+          refusal: (status) => s3Failure(name, { status, headers: {}, body: Buffer.alloc(0) }, false),
+        }),
+      ),
+    openWrite: async (name) => createS3Writer(name, signal),
+    async create(name, content) {
+      return (await writeIf(name, content)) !== undefined;
+    },
+    async makeDirectory(name) {
+      await ask(`${name}/`, { method: "PUT", body: "", signal });
+    },
+    async rename(from, to) {
+      const inside = await files.listDeep(from);
+      const moves = inside.length === 0 ? [""] : inside.map((name) => `/${name}`);
+      await files.copyAll(moves.map((name) => ({ from: from + name, to: to + name })));
+      await files.remove(from);
+    },
+    async remove(name) {
+      const inside = await files.listDeep(name);
+      await files.removeAll([name, ...inside.map((one) => `${name}/${one}`)]);
+    },
+    async removeAll(names) {
+      await inParallel(names, async (name) => {
+        await ask(name, { method: "DELETE", signal });
+      });
+    },
+    async listDeep(directory) {
+      return (await listAll(directory, {}, signal)).map(({ name }) => name);
+    },
+    async copyAll(copies, { check } = {}) {
+      await inParallel(copies, (copy) => copyObject(copy, { check, signal }));
+    },
+  };
+  return files;
+}
+
+async function listBelow(directory: string, signal: Signal): Promise<ReadonlyMap<string, readonly FileEntry[]>> {
+  const tree = new Map<string, FileEntry[]>([["", []]]);
+  for (const object of await listAll(directory, {}, signal)) {
+    const parts = object.name.split("/");
+    const name = parts.pop() ?? "";
+    // `list` does not show a directory with an empty name either.
+    if (parts.includes("")) continue;
+    const parent = parts.reduce((above, part) => {
+      const inner = childOf(above, part);
+      if (!tree.has(inner)) tree.set(inner, []).get(above)?.push({ name: part, kind: "directory" });
+      return inner;
+    }, "");
+    if (name !== "") tree.get(parent)?.push({ ...object, name });
+  }
+  // `list` decides what a directory means while it is written.
+  return new Map([...tree].filter(([, entries]) => !entries.some(({ name }) => isClaim(name) || isPending(name))));
+}
+
+async function lookAtObject(name: string, signal: Signal): Promise<FileStatus | undefined> {
+  const answer = await callS3(name, { method: "HEAD", signal });
   if (answer.status === 404) return undefined;
   if (answer.status !== 200) throw s3Failure(name, answer, false);
   return statusOf(answer);
 }
 
-async function hasEntries(directory: string): Promise<boolean> {
-  return (await listPage(directory, { delimiter: "/", "max-keys": "1" })).entries.length > 0;
+async function hasEntries(directory: string, signal: Signal): Promise<boolean> {
+  return (await listPage(directory, { delimiter: "/", "max-keys": "1" }, signal)).entries.length > 0;
 }
 
 /** Returns the files that a directory had before its writer began, or has after it. */
-async function listClaimed(directory: string, entries: readonly FileEntry[]): Promise<readonly FileEntry[]> {
-  const claim = await findClaim(directory);
-  if (claim === undefined) return await s3Files.list(directory);
+async function listClaimed(
+  directory: string,
+  entries: readonly FileEntry[],
+  signal: Signal,
+): Promise<readonly FileEntry[]> {
+  const claim = await findClaim(directory, signal);
+  if (claim === undefined) return await createS3Files(signal).list(directory);
   const { state, staleAt } = claim;
   // Files in inner directories are listed later, without this claim.
   if (state?.isWhole === true && !state.surplus.some((name) => name.includes("/"))) {
@@ -177,22 +182,30 @@ interface Page {
   readonly next: string | undefined;
 }
 
-async function listAll(directory: string, query: Readonly<Record<string, string>>): Promise<readonly FileEntry[]> {
+async function listAll(
+  directory: string,
+  query: Readonly<Record<string, string>>,
+  signal: Signal,
+): Promise<readonly FileEntry[]> {
   const all: FileEntry[] = [];
   for (let next: string | undefined; ;) {
-    const page = await listPage(directory, next === undefined ? query : { ...query, "continuation-token": next });
+    const page = await listPage(
+      directory,
+      next === undefined ? query : { ...query, "continuation-token": next },
+      signal,
+    );
     all.push(...page.entries);
     next = page.next;
     if (next === undefined) return all;
   }
 }
 
-async function listPage(directory: string, query: Readonly<Record<string, string>>): Promise<Page> {
+async function listPage(directory: string, query: Readonly<Record<string, string>>, signal: Signal): Promise<Page> {
   const { key } = parseS3Name(directory);
   const prefix = key === "" || key.endsWith("/") ? key : `${key}/`;
   const root = directory.slice(0, directory.length - key.length);
   const options = { "list-type": "2", "encoding-type": "url", prefix, ...query };
-  const xml = (await ask(root, { method: "GET", query: options })).body.toString();
+  const xml = (await ask(root, { method: "GET", query: options, signal })).body.toString();
   const below = (part: string, tag: string): string =>
     decodeURIComponent(textIn(part, tag).replaceAll("+", " ")).slice(prefix.length);
   const files = elementsOf(xml, "Contents").map((part): FileEntry => {

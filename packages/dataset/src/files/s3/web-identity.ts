@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import type { Agent } from "node:https";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { callHttp } from "../http/http-client.ts";
 import { textIn } from "../text-in.ts";
@@ -15,7 +16,10 @@ export interface WebIdentity {
 }
 
 /** Exchanges the token for credentials. */
-export async function assumeRole({ role, tokenFile, session, endpoint }: WebIdentity): Promise<AwsCredentials> {
+export async function assumeRole(
+  { role, tokenFile, session, endpoint }: WebIdentity,
+  secureAgent: Agent | undefined,
+): Promise<AwsCredentials> {
   const what = `the credentials of the role ${role}`;
   // Others renew the token in the file.
   const token = await readFile(tokenFile, "utf8").catch((thrown: unknown) => {
@@ -29,9 +33,11 @@ export async function assumeRole({ role, tokenFile, session, endpoint }: WebIden
     WebIdentityToken: token.trim(),
   });
   const headers = { "content-type": "application/x-www-form-urlencoded" };
-  const answer = await callHttp(endpoint, { method: "POST", headers, body: String(body) }).catch((thrown: unknown) => {
-    throw unreachable(what, thrown);
-  });
+  const answer = await callHttp(endpoint, { method: "POST", headers, body: String(body), secureAgent }).catch(
+    (thrown: unknown) => {
+      throw unreachable(what, thrown);
+    },
+  );
   const text = answer.body.toString();
   if (answer.status !== 200) {
     const reason = [textIn(text, "Code"), textIn(text, "Message")].filter(Boolean).join(": ");

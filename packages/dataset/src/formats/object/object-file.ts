@@ -3,8 +3,8 @@ import { openReader } from "../../files/read-file.ts";
 import { blockBytesMax, blockHeaderBytes, decodeBlock, decodeHeader } from "./object-blocks.ts";
 
 /** Reads a part that `saveAsObjectFile` wrote, block by block. */
-export async function* readObjectFile(path: string): AsyncGenerator<readonly unknown[]> {
-  const file = await openReader(path);
+export async function* readObjectFile(path: string, signal?: AbortSignal): AsyncGenerator<readonly unknown[]> {
+  const file = await openReader(path, undefined, signal);
   try {
     for (let position = 0; ;) {
       const head = await file.read(position, blockHeaderBytes);

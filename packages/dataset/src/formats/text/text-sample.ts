@@ -19,6 +19,7 @@ export interface SampleOptions {
   readonly bytesMax: number;
   /** The encoding that the caller named. A byte-order mark is stronger. undefined: it is detected. */
   readonly encoding: string | undefined;
+  readonly signal: AbortSignal | undefined;
 }
 
 interface SampledFile {
@@ -29,12 +30,12 @@ interface SampledFile {
 
 export async function readSample(
   { path, remote }: SampledFile,
-  { bytesMax, encoding }: SampleOptions,
+  { bytesMax, encoding, signal }: SampleOptions,
 ): Promise<TextSample> {
   // One request instead of one for each chunk.
   const end = Math.ceil((bytesMax + 1) / chunkBytes) * chunkBytes;
-  await remote?.fetch([{ start: 0, end: Math.min(remote.version.bytes, end) }]);
-  const { bytes, isWhole } = await readHead(path, bytesMax, remote && (() => remote.openRead()));
+  await remote?.fetch([{ start: 0, end: Math.min(remote.version.bytes, end) }], { signal });
+  const { bytes, isWhole } = await readHead(path, bytesMax, remote && (() => remote.openRead(signal)));
   const other = otherFormatError(path, bytes);
   if (other !== undefined) throw other;
   const found = detectEncoding(bytes);

@@ -2,7 +2,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileReader, FileVersion } from "../../files/file-access.ts";
 import { versionOf } from "../../files/file-version.ts";
 import { isRemote } from "../../files/location.ts";
-import { chunksOf, openReader } from "../../files/read-file.ts";
+import { chunksOf, opener, openReader } from "../../files/read-file.ts";
 import { contentOf, isCompressed } from "../compression/decompressed.ts";
 import { readHead } from "../compression/file-head.ts";
 import { findDirectFiles, type FoundFile } from "../../files/find-files.ts";
@@ -38,13 +38,14 @@ export interface TextOptions {
 export async function planTextSplits(
   pattern: string,
   { partitionsMin, encoding }: TextOptions,
+  signal?: AbortSignal,
 ): Promise<readonly TextSplit[]> {
-  const files = await findDirectFiles(pattern);
+  const files = await findDirectFiles(pattern, signal);
   const totalBytes = files.reduce((sum, file) => sum + file.bytes, 0);
   const splitBytes = Math.max(1, Math.min(splitBytesMax, Math.ceil(totalBytes / partitionsMin)));
   const splits: TextSplit[] = [];
   for (const file of files) {
-    const own = splitsOf(file, { splitBytes, encoding: await encodingOfFile(file, encoding) });
+    const own = splitsOf(file, { splitBytes, encoding: await encodingOfFile(file, encoding, signal) });
     for (const split of own) splits.push(split);
   }
   return splits;
@@ -53,8 +54,12 @@ export async function planTextSplits(
 /** Number of bytes that show a byte-order mark, or the zeros of UTF-16. */
 const markedBytes = 1024;
 
-async function encodingOfFile({ path }: FoundFile, encoding: string | undefined): Promise<string> {
-  const found = detectEncoding((await readHead(path, markedBytes)).bytes);
+async function encodingOfFile(
+  { path }: FoundFile,
+  encoding: string | undefined,
+  signal: AbortSignal | undefined,
+): Promise<string> {
+  const found = detectEncoding((await readHead(path, markedBytes, opener(signal))).bytes);
   if (found !== undefined && (found.markBytes > 0 || encoding === undefined)) return found.encoding;
   return encoding === undefined ? "utf-8" : encodingOf(encoding);
 }
@@ -80,13 +85,16 @@ function splitsOf(
  * A line belongs to the split in which it starts. A reader skips the rest of a line that started in the split before, and reads past
  * the end of its split to finish its last line. It decodes only whole lines, so that it never cuts a character.
  */
-export async function* readTextLines({ path, start, end, encoding, version }: TextSplit): AsyncGenerator<string[]> {
+export async function* readTextLines(
+  { path, start, end, encoding, version }: TextSplit,
+  signal?: AbortSignal,
+): AsyncGenerator<string[]> {
   if (end === undefined) {
-    const content = contentOf(path);
+    const content = contentOf(path, opener(signal));
     yield* linesOf(encoding === undefined ? content : inUtf8(content, encoding), { path, isStart: true });
     return;
   }
-  const file = await openReader(path, version);
+  const file = await openReader(path, version, signal);
   try {
     const first = start === 0 ? 0 : await lineStartAfter(file, start - 1);
     const last = await lineStartAfter(file, end - 1);

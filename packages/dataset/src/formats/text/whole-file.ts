@@ -7,8 +7,9 @@ import { createDecoder, detectEncoding } from "./text-encoding.ts";
 export async function readWholeFile(
   path: string,
   { as, encoding }: { readonly as: "text" | "bytes"; readonly encoding?: string },
+  signal: AbortSignal,
 ): Promise<readonly [string, string | Uint8Array]> {
-  const bytes = await readWhole(path);
+  const bytes = await readWhole(path, signal);
   return [plainName(path), as === "text" ? textOf(bytes, encoding) : Uint8Array.from(bytes)];
 }
 
@@ -20,6 +21,6 @@ function textOf(bytes: Buffer, encoding: string | undefined): string {
 }
 
 /** Returns one partition for each file. */
-export async function planWholeFiles(pattern: string): Promise<readonly string[]> {
-  return (await findDirectFiles(pattern)).map((file) => file.path);
+export async function planWholeFiles(pattern: string, signal: AbortSignal | undefined): Promise<readonly string[]> {
+  return (await findDirectFiles(pattern, signal)).map((file) => file.path);
 }

@@ -1,0 +1,24 @@
+import { DatasetError } from "./dataset-error.ts";
+
+/** Throws `timeout` or `canceled` if the signal of a query is aborted. */
+export function throwIfAborted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted !== true) return;
+  const isTimeout = signal.reason instanceof DOMException && signal.reason.name === "TimeoutError";
+  throw new DatasetError(
+    isTimeout ? "timeout" : "canceled",
+    isTimeout ? "the query timed out" : "the query was canceled",
+    {
+      cause: signal.reason,
+    },
+  );
+}
+
+/** Runs work that ends by itself when the signal aborts. Its error is then `timeout` or `canceled`, not that of the last attempt. */
+export async function reportingAbort<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  try {
+    return await work();
+  } catch (thrown) {
+    throwIfAborted(signal);
+    throw thrown;
+  }
+}
