@@ -58,10 +58,11 @@ export const suites: readonly Suite[] = [
   {
     kind: "interop",
     name: "s3",
-    about: "files on an S3 server",
+    about: "files on an S3 server that verifies signatures, and the bytes that queries transfer",
     program: "packages/dataset/test/remote/main-s3.ts",
-    tools: java,
-    sample: "",
+    sample: "--sample",
+    nightly: "",
+    short: "--sample",
   },
   {
     kind: "interop",

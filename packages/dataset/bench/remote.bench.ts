@@ -79,16 +79,11 @@ async function openHdfs(): Promise<Part> {
 }
 
 async function openS3(): Promise<Part> {
-  const s3 = await startS3("bench", []);
-  Object.assign(process.env, {
-    AWS_ENDPOINT_URL_S3: s3.fastAddress,
-    AWS_ACCESS_KEY_ID: "test",
-    AWS_SECRET_ACCESS_KEY: "test",
-    AWS_REGION: "us-east-1",
-  });
+  const s3 = await startS3("bench");
+  Object.assign(process.env, s3.environment);
   const name = "s3://bench/numbers.parquet";
   await writeNumbers(name);
-  const duckdb = await openHttpfs(s3.fastAddress);
+  const duckdb = await openHttpfs(s3.address);
   return {
     cases: [
       {

@@ -1,25 +1,23 @@
-// Reads and writes objects of Adobe's S3Mock: `npm run test:interop -- s3`.
+// Reads and writes objects of SeaweedFS, which verifies signatures: `npm run test:interop -- s3`.
+//   --sample   the large file has 100 MB instead of 2 GB
 import { strict as assert } from "node:assert";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import path from "node:path";
+import { writeFile } from "node:fs/promises";
+import { parseArgs } from "node:util";
 import { locate } from "../../src/files/location.ts";
+import { createContext } from "../../src/index.ts";
 import { startTestCluster } from "../../../runtime/test/cluster/worker-processes.ts";
 import { runChecks, type Check } from "./checks.ts";
+import { checkCosts } from "./s3-cost-checks.ts";
 import { startS3 } from "./start-s3.ts";
 
+const { sample } = parseArgs({ options: { sample: { type: "boolean", default: false } } }).values;
 const s3 = await startS3("tutti");
-Object.assign(process.env, {
-  AWS_ENDPOINT_URL_S3: s3.address,
-  AWS_ACCESS_KEY_ID: "test",
-  AWS_SECRET_ACCESS_KEY: "test",
-  AWS_REGION: "us-east-1",
-});
-const folder = await mkdtemp(path.join(tmpdir(), "tutti-aws-"));
-await writeFile(path.join(folder, "config"), `[profile lake]\nendpoint_url = ${s3.address}\nregion = eu-central-1\n`);
-await writeFile(path.join(folder, "credentials"), "[lake]\naws_access_key_id = lake\naws_secret_access_key = secret\n");
-process.env["AWS_CONFIG_FILE"] = path.join(folder, "config");
-process.env["AWS_SHARED_CREDENTIALS_FILE"] = path.join(folder, "credentials");
+Object.assign(process.env, s3.environment);
+const { AWS_CONFIG_FILE: config = "", AWS_SHARED_CREDENTIALS_FILE: credentials = "" } = s3.environment;
+await writeFile(config, `[profile lake]\nendpoint_url = ${s3.address}\nregion = eu-central-1\n`);
+const profile = (name: string, secret: string): string =>
+  `[${name}]\naws_access_key_id = test\naws_secret_access_key = ${secret}\n`;
+await writeFile(credentials, profile("lake", "test") + profile("mistyped", "other"));
 
 const checks: Readonly<Record<string, Check>> = {
   async "of jobs that write the same output at once, one succeeds"(tutti, root) {
@@ -53,6 +51,7 @@ const checks: Readonly<Record<string, Check>> = {
     await tutti.range(0, 3).saveAsTextFile(root.replace("s3://", "s3://lake@").concat("/by-profile"));
     assert.equal(await tutti.textFile(`${root}/by-profile`).count(), 3);
     await assert.rejects(tutti.textFile("s3://none@tutti/a").count(), /profile none does not exist/);
+    await assert.rejects(tutti.textFile(`${root.replace("s3://", "s3://mistyped@")}/by-profile`).count(), /403/);
   },
 };
 const cluster = await startTestCluster({ workerCount: 2 });
@@ -66,6 +65,14 @@ const tally = await runChecks(
   checks,
 );
 await cluster.close();
-await rm(folder, { recursive: true });
+await checkCosts(tally, { address: s3.address, csvBytes: sample ? 1e8 : 2e9 });
+await tally.check("without credentials, only a public bucket can be read", async () => {
+  const tutti = createContext();
+  await tutti.rangeFrame(3).write.parquet("s3://open/table");
+  process.env["AWS_ACCESS_KEY_ID"] = "";
+  assert.equal(await tutti.read.parquet("s3://open/table").count(), 3);
+  await assert.rejects(tutti.read.parquet("s3://tutti/costs/parquet").count(), /no S3 credentials found/);
+  await tutti.close();
+});
 await s3.stop();
 process.exit(tally.finish());
