@@ -182,7 +182,7 @@ export function createFrameEngine({
     );
   };
   const copy = async (plan: ResolvedPlan, target: CopyTarget, options: QueryRun): Promise<WrittenFiles> => {
-    const physical = await cutting?.cut(plan, options);
+    const physical = await cutting?.cut(plan, options, target.form.hasOneWriter);
     if (cutting === undefined || physical === undefined) {
       return filesOfQuery(await copyWhole(plan, target, options), target.form);
     }

@@ -4,6 +4,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { isAttemptName } from "./attempt-name.ts";
 import type { FileAccess } from "./file-access.ts";
 import type { OutputCommitter, OutputPart } from "./output-committer.ts";
+import { existingSpelling } from "./paths/partition-name.ts";
 
 /** Marks a directory as complete. */
 export const successName = "_SUCCESS";
@@ -63,9 +64,12 @@ interface Move {
 /** Moves files into another directory, with the folders in which they are. */
 async function moveFiles(files: FileAccess, { from, to, rename }: Move): Promise<void> {
   await files.makeDirectory(to);
-  for (const { name, kind } of await files.list(from)) {
+  const entries = await files.list(from);
+  const present = entries.some(({ kind }) => kind === "directory") ? await files.list(to) : [];
+  const spellingOf = existingSpelling(present.filter(({ kind }) => kind !== "file").map(({ name }) => name));
+  for (const { name, kind } of entries) {
     const source = path.join(from, name);
-    if (kind === "directory") await moveFiles(files, { from: source, to: path.join(to, name), rename });
+    if (kind === "directory") await moveFiles(files, { from: source, to: path.join(to, spellingOf(name)), rename });
     else await files.rename(source, path.join(to, rename(name)));
   }
 }

@@ -8,6 +8,8 @@ export interface FileAccess {
   readonly withSignal?: (signal: AbortSignal | undefined) => FileAccess;
   /** undefined: nothing has this name. */
   look(name: string): Promise<FileStatus | undefined>;
+  /** Returns a name with its symbolic links resolved. undefined: the store has no links. */
+  readonly realName?: (name: string) => Promise<string>;
   /** Returns the direct entries of a directory, in no order. */
   list(directory: string): Promise<readonly FileEntry[]>;
   /**

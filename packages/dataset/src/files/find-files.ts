@@ -10,6 +10,7 @@ import { partitionOf, selectFiles, type Selection, type SelectOptions } from "./
 import { sinkLogName } from "./paths/sink-log.ts";
 import { isTableData } from "./paths/table-format.ts";
 import { withListing } from "./with-listing.ts";
+import { withoutAliases } from "./without-aliases.ts";
 
 /** A file to read, with its status when it was found. */
 export interface FoundFile extends FileVersion {
@@ -99,7 +100,7 @@ async function search(pattern: string, { isRecursive = false, isRaw = false, sig
     throw new DatasetError("not-found", `${pattern} does not exist, and matches no files`);
   }
   const found: FoundFile[] = [];
-  for (const { name, entry, partition } of selection.files) {
+  for (const { name, entry, partition } of await withoutAliases(selection.files, root)) {
     const status = entry.status ?? (await files.look(path.join(directory, name)));
     if (status !== undefined) found.push({ ...status, path: nameOf(name), partition });
   }

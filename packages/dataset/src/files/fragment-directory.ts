@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -33,6 +34,11 @@ export async function openSharedDirectory(): Promise<FragmentDirectory> {
       await directory.remove();
     },
   };
+}
+
+/** Returns a new name for a temporary directory of this process. */
+export function temporaryName(): string {
+  return path.join(tmpdir(), `${fragmentPrefix(process.pid)}${randomUUID()}`);
 }
 
 let sweeping: Promise<void> | undefined;

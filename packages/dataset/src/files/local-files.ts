@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { glob, link, mkdir, open, readdir, rename, rm, stat, type FileHandle } from "node:fs/promises";
+import { glob, link, mkdir, open, readdir, realpath, rename, rm, stat, type FileHandle } from "node:fs/promises";
 import type { Dirent, Stats } from "node:fs";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FileAccess, FileKind, FileReader, FileWriter } from "./file-access.ts";
@@ -19,6 +19,7 @@ export const localFiles: FileAccess = {
     const entries = await reading(directory, readdir(directory, { withFileTypes: true }));
     return entries.map((entry) => ({ name: entry.name, kind: kindOf(entry) }));
   },
+  realName: (name) => reading(name, realpath(name)),
   match: (directory, pattern) => glob(pattern, { cwd: directory }),
   async openRead(name) {
     return reader(name, await reading(name, open(name, "r")));

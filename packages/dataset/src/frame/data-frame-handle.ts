@@ -21,6 +21,7 @@ import { planOf } from "./frame-plan.ts";
 import { createGaps } from "./gaps-handle.ts";
 import { computedPlan } from "./computed-rows.ts";
 import { createGroupedFrame, type GroupedHandle } from "./grouped-frame-handle.ts";
+import { layoutOf, withLayout } from "./row-layout.ts";
 import { columnsProxy } from "./columns-proxy.ts";
 import { callWith, checkTexts, itemExpression, namedColumns } from "./frame-arguments.ts";
 import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNames } from "./frame-options.ts";
@@ -139,6 +140,20 @@ class FrameHandle extends FrameActions implements Methods {
   offset(count: number): FrameHandle {
     checkCount("offset: count", count);
     return this.derive({ kind: "limit", input: this.plan, offset: count });
+  }
+
+  repartition(...args: readonly (number | string)[]): FrameHandle {
+    const hasCount = typeof args[0] !== "string";
+    const count = hasCount ? (args[0] as number) : this.session.host.slotCount();
+    const keys = (hasCount ? args.slice(1) : args) as readonly string[];
+    checkCount("repartition: count", count, 1);
+    checkTexts("repartition", keys);
+    return this.derive({ kind: "repartition", input: this.plan, layout: { count, isMaximum: false, keys } });
+  }
+
+  coalesce(count: number): FrameHandle {
+    checkCount("coalesce: count", count, 1);
+    return this.derive({ kind: "repartition", input: this.plan, layout: { count, isMaximum: true, keys: [] } });
   }
 
   sample(fraction: number, seed: number = 42): FrameHandle {
@@ -290,7 +305,8 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   get rdd(): unknown {
-    return this.rows("rows");
+    const layout = layoutOf(this.plan);
+    return layout === undefined ? this.rows("rows") : withLayout(this.rows("rows"), layout);
   }
 
   mapBatches(fn: AnyFunction, struct: Struct<unknown>): FrameHandle {
@@ -365,6 +381,7 @@ warnOfSurplusArguments("frame", FrameHandle.prototype, {
     toDF: Infinity,
     dropDuplicatesWithinWatermark: Infinity,
     dropDuplicates: Infinity,
+    repartition: Infinity,
     orderBy: Infinity,
     sort: Infinity,
     groupBy: Infinity,

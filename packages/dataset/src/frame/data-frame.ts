@@ -229,6 +229,15 @@ export interface DataFrame<S extends Shape = Row> extends AnyFrame, AsyncIterabl
   limit(count: number): DataFrame<S>;
   /** Skips the first `count` rows. */
   offset(count: number): DataFrame<S>;
+  /**
+   * Sets the number of files that `write` makes, and of partitions of `rdd`. Rows that are equal in the named columns stay together; other
+   * rows are dealt in turn. Call it last: the engine divides the rows for sorts, joins and aggregates by itself.
+   */
+  repartition(count: number, ...names: readonly (keyof S & string)[]): DataFrame<S>;
+  /** The count is the number of tasks that run at once. */
+  repartition(name: keyof S & string, ...names: readonly (keyof S & string)[]): DataFrame<S>;
+  /** Like `repartition`, but `count` is a maximum, and rows keep their order. `write` then makes one file. */
+  coalesce(count: number): DataFrame<S>;
   /** Returns a random sample. The same seed and input give the same rows. */
   sample(fraction: number, seed?: number): DataFrame<S>;
   /** Splits the rows randomly into disjoint parts, in these proportions. */

@@ -1,7 +1,7 @@
 import type { ColumnBatch } from "../plan/column-batch.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { Expression } from "../plan/expression.ts";
-import type { FileFormat, ScanNode } from "../plan/plan-node.ts";
+import type { FileFormat, RowLayout, ScanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import type { FrameSplit } from "../rdd/frame-split.ts";
 import type { QueryOptions } from "./data-frame.ts";
@@ -36,6 +36,8 @@ export interface SaveTarget {
   readonly options: Omit<WriteOptions, keyof QueryOptions>;
   /** Columns whose values name the folders of the files, outermost first. Empty: no folders. */
   readonly partitionBy: readonly string[];
+  /** undefined: the engine decides the number of files. */
+  readonly layout?: RowLayout | undefined;
 }
 
 /** A table of the engine's catalog. */
@@ -46,6 +48,7 @@ export interface TableTarget {
   /** The format of a new table. undefined: the engine's own choice. */
   readonly format: string | undefined;
   readonly partitionBy: readonly string[];
+  readonly layout?: RowLayout | undefined;
   /** True if the table must exist. Columns then go to its columns by position. */
   readonly isInsert: boolean;
 }

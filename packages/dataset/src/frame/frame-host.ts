@@ -17,6 +17,8 @@ import { callSite } from "./call-site.ts";
 import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
 import { pivotValuesPlan, readPivotValues } from "./pivot-values.ts";
 import { throwIfAborted } from "../base/aborted.ts";
+import { createSpools, type Spools } from "../files/spool.ts";
+import { untilAborted } from "./query-signal.ts";
 import { withOwnScan, type ScanConditions } from "./scan-schemas.ts";
 
 export type StartStream = (
@@ -47,6 +49,8 @@ export interface FrameHost {
 /** Knowledge about the plans of a context: analyzed plans, schemas of files, and rows in memory. */
 export interface FrameSession {
   readonly host: FrameHost;
+  /** Stores a buffer or a stream, and returns the paths of a scan for it. */
+  readonly spool: Spools["add"];
   /** Creates a frozen plan node with the position of the caller. Checks it immediately if all its columns are known. */
   readonly node: (shape: PlanShape) => PlanNode;
   /** Looks up the files of a plan, and returns the analyzed and optimized plan. */
@@ -95,6 +99,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
   };
   /** An entry is collected with the last plan that contains the attachment. */
   const rows = new WeakMap<Attachment, HeldRows>();
+  const spools = createSpools();
   const kept = new Map<string, Promise<void>>();
 
   const node = (shape: PlanShape): PlanNode => {
@@ -115,6 +120,8 @@ export function createFrameSession(host: FrameHost): FrameSession {
     const engine = await host.engine();
     for (const leaf of leavesOf(plan)) {
       if (leaf.kind === "scan") engine.forgetFiles?.(leaf);
+      const storing = leaf.kind === "scan" ? spools.whenStored(leaf.paths) : undefined;
+      if (storing !== undefined) await untilAborted(() => storing, signal);
       if (schemas.has(leaf) || (leaf.kind === "scan" && leaf.schema !== undefined)) continue;
       if (!pivotValues.has(leaf)) inferred.push(leaf);
       if (leaf.kind === "scan") {
@@ -224,6 +231,10 @@ export function createFrameSession(host: FrameHost): FrameSession {
 
   return {
     host,
+    spool: (content, ending) => {
+      host.checkOpen();
+      return spools.add(content, ending);
+    },
     node,
     analyze: async (plan, signal) => {
       const inferred: PlanNode[] = [];
@@ -248,6 +259,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
     close: async () => {
       for (const attachment of [...kept.keys()]) await release(attachment);
       await (await host.loadedEngine())?.close?.();
+      await spools.close();
     },
   };
 }

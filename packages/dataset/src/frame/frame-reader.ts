@@ -3,6 +3,7 @@ import type { FileFormat } from "../plan/plan-node.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker } from "../base/option-checker.ts";
+import { isFileContent } from "../files/spool.ts";
 import { encodingOf } from "../formats/text/text-encoding.ts";
 import { textFormatOf } from "../formats/text/text-format.ts";
 import type { Row, Shape } from "./column-types.ts";
@@ -82,12 +83,14 @@ export interface ParquetReadOptions extends FileReadOptions {
   readonly mergeSchema?: boolean;
 }
 
-type Paths = string | readonly string[];
+type Paths = string | readonly string[] | Uint8Array | AsyncIterable<Uint8Array | string>;
 
 /**
  * Reads files as frames. A path names a file, a directory or a glob; a name that exists is never taken for a glob. Hidden files are
  * skipped, and `.gz` and `.zst` are decompressed. Directories `name=value` below the path become columns, and files that a filter on
  * them excludes are not opened. Nothing is read before an action, or before a schema is asked for.
+ *
+ * Instead of a path, a method takes the content of one file as a buffer or a stream. That is copied to a temporary file at once.
  */
 export interface FrameReader<S extends Shape = Row> {
   /** Declares the columns. Their types are then known to the compiler, and every value is checked while it is read. */
@@ -102,20 +105,26 @@ export interface FrameReader<S extends Shape = Row> {
 
 /** `basePath`: the paths are single files, and the `name=value` directories below this directory are columns. */
 export function createFrameReader(session: FrameSession, schema?: Schema, basePath?: string): FrameReader {
-  const scan = <F>(format: FileFormat, paths: Paths, options: object = {}): F =>
-    createFrame<F>(
+  const scan = <F>(format: FileFormat, paths: Paths, given?: object): F => {
+    const isContent = isFileContent(paths);
+    const names = isContent ? [] : checkPaths(format, paths);
+    const options = {
+      ...checkReadOptions(`read.${format}`, { format, options: given ?? {} }),
+      ...(basePath !== undefined && { basePath }),
+      // Other machines do not see the temporary file.
+      ...(isContent && { isSpooled: true }),
+    };
+    return createFrame<F>(
       session,
       session.node({
         kind: "scan",
         format,
-        paths: checkPaths(format, paths),
-        options: {
-          ...checkReadOptions(`read.${format}`, { format, options }),
-          ...(basePath !== undefined && { basePath }),
-        },
+        paths: isContent ? session.spool(paths, format) : names,
+        options,
         ...(format === "text" ? { schema: textSchema } : schema === undefined ? {} : { schema }),
       }),
     );
+  };
   return {
     schema: <R extends Shape>(struct: Struct<R>) => {
       if (!Array.isArray(struct?.schema)) {
@@ -171,7 +180,7 @@ const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCh
   text: textOptions,
 };
 
-function checkPaths(format: FileFormat, paths: Paths): readonly string[] {
+function checkPaths(format: FileFormat, paths: string | readonly string[]): readonly string[] {
   const list = typeof paths === "string" ? [paths] : paths;
   if (
     Array.isArray(list) &&
@@ -181,7 +190,7 @@ function checkPaths(format: FileFormat, paths: Paths): readonly string[] {
     return list;
   throw new DatasetError(
     "invalid-argument",
-    `read.${format}: paths must be a non-empty string or a non-empty array of such strings, got ${shorten(paths)}`,
+    `read.${format}: paths must be a non-empty string or a non-empty array of such strings, or a buffer or a stream, got ${shorten(paths)}`,
   );
 }
 

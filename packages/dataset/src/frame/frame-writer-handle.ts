@@ -1,3 +1,5 @@
+import type { Readable } from "node:stream";
+import { streamOfFile } from "../files/spool.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { indexOfName } from "../plan/analyze/scope.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
@@ -11,6 +13,8 @@ import type { QueryOptions } from "./data-frame.ts";
 import type { FrameSession } from "./frame-host.ts";
 import type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame-writer.ts";
 import type { SaveMode } from "../files/save-mode.ts";
+import { checkCount } from "../base/check-argument.ts";
+import { layoutOfWrite } from "./row-layout.ts";
 import { checkTexts } from "./frame-arguments.ts";
 import { checkQueryOptions, checkTableOptions } from "./frame-options.ts";
 import { createEncoder } from "../formats/text/text-encoder.ts";
@@ -37,6 +41,7 @@ export const writeOptionValues: Readonly<Record<keyof WriteOptions, readonly unk
   lineEnding: ["\n", "\r\n"],
   byteOrderMark: [true, false],
   singleFile: [true, false],
+  fileBytesMax: undefined,
   signal: undefined,
   timeoutMs: undefined,
   onProgress: undefined,
@@ -50,6 +55,7 @@ const checkNames: OptionChecker<WriteOptions> = optionChecker<WriteOptions>(writ
     codec: "compression",
     lineSep: "lineEnding",
     bom: "byteOrderMark",
+    maxRecordsPerFile: "fileBytesMax",
   },
   foreign: { mode: { remedy: "call write.mode(…)" }, partitionBy: { remedy: "call write.partitionBy(…)" } },
 });
@@ -63,6 +69,7 @@ export function checkWriteValues(caller: string, format: FileFormat, options: Wr
     const wanted = values.map((one) => JSON.stringify(one)).join(", ");
     throw new DatasetError("invalid-argument", `${caller}: ${name} must be one of ${wanted}, got ${shorten(value)}`);
   }
+  if (options.fileBytesMax !== undefined) checkCount(`${caller}: fileBytesMax`, options.fileBytesMax, 1);
   checkSpelling(caller, format, options);
 }
 
@@ -103,8 +110,10 @@ export function createFrameWriter(
 ): FrameWriter {
   const write =
     (format: FileFormat) =>
-    (directory: string, options: WriteOptions = {}): Promise<WrittenFrame> =>
-      writeFrame({ session, plan, state, format }, directory, options);
+    (directory: string, options?: WriteOptions): Promise<WrittenFrame> =>
+      writeFrame({ session, plan, state, format }, directory, options ?? {});
+  const toStream = (format: FileFormat, options?: WriteOptions) =>
+    streamFrame({ session, plan, state, format }, options ?? {});
   return {
     mode(mode) {
       if (!modes.includes(mode))
@@ -119,8 +128,10 @@ export function createFrameWriter(
     csv: write("csv"),
     json: write("json"),
     text: write("text"),
-    saveAsTable: (table, options = {}) => writeTable({ session, plan, state, isInsert: false }, table, options),
-    insertInto: (table, options = {}) => writeTable({ session, plan, state, isInsert: true }, table, options),
+    toStream,
+    toBuffer: async (format, options) => Buffer.concat(await toStream(format, options).toArray()),
+    saveAsTable: (table, options = {}) => writeTable({ session, plan, state, isInsert: false }, table, options ?? {}),
+    insertInto: (table, options = {}) => writeTable({ session, plan, state, isInsert: true }, table, options ?? {}),
   };
 }
 
@@ -148,7 +159,14 @@ async function writeTable(
   await session.keep(resolved, signal);
   // Rows are added to a table that exists, unless the caller says otherwise.
   const mode = isInsert && state.mode === "errorIfExists" ? "append" : state.mode;
-  const target = { table, mode, format, isInsert, partitionBy: partitionNames(resolved, state) };
+  const target = {
+    table,
+    mode,
+    format,
+    isInsert,
+    partitionBy: partitionNames(resolved, state),
+    layout: layoutOfWrite(plan, resolved.schema),
+  };
   const run = { signal, onProgress: options.onProgress, local: session.rowsOf(resolved) };
   return { table, rowCount: await engine.saveTable(resolved, target, run) };
 }
@@ -182,14 +200,50 @@ async function writeFrame(
   const resolved = await session.resolve(plan, signal);
   const partitionBy = partitionNames(resolved, state);
   checkColumns(resolved, format, partitionBy);
+  const layout = layoutOfWrite(plan, resolved.schema);
+  if (
+    options.singleFile === true &&
+    (options.fileBytesMax !== undefined || (layout?.isMaximum === false && layout.count > 1))
+  ) {
+    throw new DatasetError(
+      "invalid-argument",
+      "singleFile cannot be combined with fileBytesMax, or with repartition into several parts",
+    );
+  }
   const engine = await session.host.engine();
   await session.keep(resolved, signal);
   const run = { signal, onProgress: options.onProgress, local: session.rowsOf(resolved) };
   const rowCount = await reportingAbort(
-    () => engine.save(resolved, { directory, mode: state.mode, format, options, partitionBy }, run),
+    () => engine.save(resolved, { directory, mode: state.mode, format, options, partitionBy, layout }, run),
     signal,
   );
   return { directory, rowCount };
+}
+
+const formats: readonly FileFormat[] = ["csv", "json", "text", "parquet"];
+
+function streamFrame(parts: WriteParts, options: WriteOptions): Readable {
+  const { format, state } = parts;
+  if (!formats.includes(format))
+    throw new DatasetError(
+      "invalid-argument",
+      `the format must be one of ${formats.join(", ")}, got ${shorten(format)}`,
+    );
+  if (state.partitionBy.length > 0 || options.singleFile === false)
+    throw new DatasetError(
+      "invalid-argument",
+      "a stream or a buffer is a single file, so partitionBy and singleFile: false do not apply",
+    );
+  checkNames(`write.${format}`, options);
+  checkWriteValues(`write.${format}`, format, options);
+  return streamOfFile(async (file, closed) => {
+    const signal = options.signal === undefined ? closed : AbortSignal.any([options.signal, closed]);
+    await writeFrame({ ...parts, state: { ...state, mode: "errorIfExists" } }, file, {
+      ...options,
+      singleFile: true,
+      signal,
+    });
+  });
 }
 
 function checkColumns({ schema }: ResolvedPlan, format: FileFormat, partitionBy: readonly string[]): void {

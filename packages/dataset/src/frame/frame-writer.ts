@@ -1,3 +1,4 @@
+import type { Readable } from "node:stream";
 import type { SaveMode } from "../files/save-mode.ts";
 import type { QueryOptions } from "./data-frame.ts";
 
@@ -51,6 +52,11 @@ export interface WriteOptions extends QueryOptions {
   readonly byteOrderMark?: boolean;
   /** True if the path is the name of one file instead of a directory. A single task writes it. Default: false. */
   readonly singleFile?: boolean;
+  /**
+   * Starts another file before one exceeds this size. Files end after whole batches of about 2,000 rows, so a small limit can be exceeded,
+   * with a warning. Default: no limit. Spark: `maxRecordsPerFile`.
+   */
+  readonly fileBytesMax?: number;
 }
 
 /** Writes a frame into a directory, which appears whole or not at all. */
@@ -65,6 +71,10 @@ export interface FrameWriter {
   json(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
   /** Writes the only column, a text, one line for each row. */
   text(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
+  /** Returns the content of a single file. The query starts at the first read, and runs into a temporary file. Destroy the stream to cancel it. */
+  toStream(format: "csv" | "json" | "text" | "parquet", options?: WriteOptions): Readable;
+  /** Returns the content of a single file. */
+  toBuffer(format: "csv" | "json" | "text" | "parquet", options?: WriteOptions): Promise<Buffer>;
   /** Writes a table of a cluster's catalog, and creates it if it does not exist. Only frames of Spark have a catalog. */
   saveAsTable(table: string, options?: TableOptions): Promise<WrittenTable>;
   /** Adds the rows to a table that exists. Columns go to its columns by position. `mode("overwrite")` replaces its rows. */

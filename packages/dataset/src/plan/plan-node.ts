@@ -79,8 +79,19 @@ export type PlanShape =
   | { readonly kind: "conform"; readonly input: PlanNode; readonly schema: Schema }
   /** The input. Streams read from the column how far the event time has advanced. */
   | { readonly kind: "watermark"; readonly input: PlanNode; readonly name: string; readonly delayMs: number }
+  /** The input. Writes and RDDs read from it how to divide the rows. */
+  | { readonly kind: "repartition"; readonly input: PlanNode; readonly layout: RowLayout }
   /** A plan that is already analyzed. Streams rewrite analyzed plans. */
   | { readonly kind: "analyzed"; readonly plan: ResolvedPlan };
+
+/** How rows are divided among files, or among the partitions of an RDD. */
+export interface RowLayout {
+  readonly count: number;
+  /** True if there may be fewer parts, and rows keep their order, as after `coalesce`. */
+  readonly isMaximum: boolean;
+  /** Rows that are equal in these columns are in the same part. Empty: rows go to the parts in turn. */
+  readonly keys: readonly string[];
+}
 
 export type FileFormat = "parquet" | "csv" | "json" | "text";
 

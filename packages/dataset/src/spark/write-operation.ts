@@ -2,8 +2,9 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { DatasetError } from "../base/dataset-error.ts";
 import { spellingOptions } from "../frame/frame-writer-handle.ts";
 import type { SaveTarget, TableTarget } from "../frame/frame-engine.ts";
+import type { RowLayout } from "../plan/plan-node.ts";
 import type { SaveMode } from "../files/save-mode.ts";
-import { tableIdentifier } from "./expression-message.ts";
+import { sourceColumn, tableIdentifier } from "./expression-message.ts";
 import type { RelationInit } from "./relation.ts";
 import {
   WriteOperation_SaveMode as Mode,
@@ -23,10 +24,10 @@ const modes: Readonly<Record<SaveMode, Mode>> = {
 /** Writes files to the cluster's storage. */
 export function fileWrite(
   input: RelationInit,
-  { directory, mode, format, options, partitionBy }: SaveTarget,
+  { directory, mode, format, options, partitionBy, layout }: SaveTarget,
 ): WriteInit {
   const { compression, header = true, separator = ",", escape = '"', formulas, singleFile } = options;
-  const spelling = spellingOptions.find((one) => options[one] !== undefined);
+  const spelling = [...spellingOptions, "fileBytesMax" as const].find((one) => options[one] !== undefined);
   const name = singleFile === true ? "singleFile" : formulas === "text" ? "formulas" : spelling;
   if (name !== undefined) {
     throw new DatasetError(
@@ -36,7 +37,7 @@ export function fileWrite(
   }
   const ofText = format === "csv" ? { header: String(header), sep: separator, escape } : {};
   return {
-    input,
+    input: withLayout(input, layout),
     source: format,
     saveType: { case: "path", value: directory },
     mode: modes[mode],
@@ -48,14 +49,23 @@ export function fileWrite(
 /** Writes a table of the cluster's catalog. */
 export function tableWrite(
   input: RelationInit,
-  { table, mode, format, isInsert, partitionBy }: TableTarget,
+  { table, mode, format, isInsert, partitionBy, layout }: TableTarget,
 ): WriteInit {
   const saveMethod = isInsert ? SaveMethod.INSERT_INTO : SaveMethod.SAVE_AS_TABLE;
   return {
-    input,
+    input: withLayout(input, layout),
     ...(format === undefined ? {} : { source: format }),
     saveType: { case: "table", value: { tableName: tableIdentifier(table), saveMethod } },
     mode: modes[mode],
     partitioningColumns: [...partitionBy],
   };
+}
+
+function withLayout(input: RelationInit, layout: RowLayout | undefined): RelationInit {
+  if (layout === undefined) return input;
+  const { count: numPartitions, isMaximum, keys } = layout;
+  if (keys.length === 0)
+    return { relType: { case: "repartition", value: { input, numPartitions, shuffle: !isMaximum } } };
+  const partitionExprs = keys.map((name) => sourceColumn(name));
+  return { relType: { case: "repartitionByExpression", value: { input, numPartitions, partitionExprs } } };
 }

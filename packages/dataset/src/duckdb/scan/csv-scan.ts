@@ -5,6 +5,7 @@ import { stringType, type DataType } from "../../plan/data-type.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { createTypeGuess } from "../../formats/csv/guess-type.ts";
+import { quotesNullValue } from "../../formats/csv/quotes-null-value.ts";
 import { lineOfRow, type RowSyntax } from "../../formats/text/line-of-row.ts";
 import { sniffCsv, type CsvForm, type CsvHints } from "../../formats/csv/sniff-csv.ts";
 import { groupedByPoints, hasDecimalCommas, hintFor } from "../../formats/text/text-hints.ts";
@@ -39,6 +40,8 @@ interface CsvFile extends ScanFile {
   readonly form: CsvForm;
   readonly quote: string;
   readonly escape: string;
+  /** True if the `nullValue` in quotes is a string. */
+  readonly quotesStrings: boolean;
   /** Maximum length of a line. */
   readonly lineBytesMax: number | undefined;
 }
@@ -68,10 +71,14 @@ export async function findCsv(
   if (scan.schema === undefined) warnOfNewColumns(looked, names);
   const format = textFormatOf(scan.options);
   if (scan.schema === undefined && scan.options["inferSchema"] !== false) warnOfTexts(main, format);
+  const keepsQuoted = looked.every(({ quotesStrings }) => quotesStrings);
+  const isString = (name: string, index: number): boolean =>
+    (scan.schema?.find((field) => field.name.toLowerCase() === name.toLowerCase())?.type ?? types[index])?.kind ===
+    "string";
   const columns = names.map((name, index): FoundColumn => ({
     name,
     type: types[index] ?? stringType,
-    sql: nullIf(`v${index}`, scan),
+    sql: keepsQuoted && isString(name, index) ? `v${index}` : nullIf(`v${index}`, scan),
     format,
     hasNoNull: false,
   }));
@@ -88,7 +95,7 @@ export async function findCsv(
     relationOf: (some) =>
       unionOf(
         some.flatMap((file) => byPath.get(file) ?? []),
-        { scan, names, partitions },
+        { scan, names, partitions, keepsQuoted },
       ),
     locate: async (name, position) => {
       const file = looked.find(({ path, source }) => plainName(source) === name || plainName(path) === name);
@@ -159,8 +166,13 @@ function ambiguousColumns({ schema, options }: ScanNode, files: readonly CsvFile
     for (const [index, name] of form.names.entries()) {
       const example = groupedByPoints(columns[index] ?? []);
       if (name === undefined || example === undefined || ambiguous.has(name)) continue;
-      ambiguous.add(name);
-      const what = `${plainName(path)}, column ${JSON.stringify(name)}: "${example}" is read as a string, because other columns have decimal commas`;
+      // Files with decimal commas rarely separate by commas. There, `"38,40"` is more likely a list.
+      const isString = form.separator !== ",";
+      if (isString) ambiguous.add(name);
+      const reading = isString
+        ? "as a string, because other columns have"
+        : "with a decimal point, although other columns may have";
+      const what = `${plainName(path)}, column ${JSON.stringify(name)}: "${example}" is read ${reading} decimal commas`;
       warnOnce(hideSecrets(`${what}; pass decimal: "," and thousands: ".", or decimal: "."`));
     }
   }
@@ -224,7 +236,20 @@ async function lookAt(file: ScanFile, options: LookOptions): Promise<CsvFile | u
     const encoded = { encoding: sample.encoding };
     const cleaned = isClean ? encoded : { ...encoded, lineEndsOutside: hints.quote, clearsSpaces };
     const source = sample.encoding === "utf-8" && isClean ? file.source : await copies.copyOf(file, cleaned);
-    return { ...file, source, form, quote: hints.quote, escape: hints.escape, lineBytesMax: lineBytesOf(file, traits) };
+    const quotesStrings = quotesNullValue(sample.text, {
+      ...hints,
+      separator: form.separator,
+      nullValue: String(scan.options["nullValue"] ?? ""),
+    });
+    return {
+      ...file,
+      source,
+      form,
+      quotesStrings,
+      quote: hints.quote,
+      escape: hints.escape,
+      lineBytesMax: lineBytesOf(file, traits),
+    };
   }
 }
 
@@ -291,6 +316,8 @@ interface UnionParts {
   /** Names of the columns of the first file. */
   readonly names: readonly string[];
   readonly partitions: readonly PartitionColumn[];
+  /** True if the engine reads the `nullValue` as NULL, which it does only without quotes. */
+  readonly keepsQuoted?: boolean;
 }
 
 /** Returns the rows of files. Neighbours with the same form are read together. */
@@ -316,7 +343,7 @@ function unionOf(files: readonly CsvFile[], parts: UnionParts): string {
 /** Returns the rows of files of one form, with the columns `v0`, `v1` … in the order of the first file's names. */
 function readCsv(
   { form, quote, escape, lineBytesMax, path }: CsvFile,
-  { scan, names, partitions, list }: UnionParts & { readonly list: readonly CsvFile[] },
+  { scan, names, partitions, keepsQuoted, list }: UnionParts & { readonly list: readonly CsvFile[] },
 ): string {
   const { header = true, comment = "", mode } = scan.options;
   const isPermissive = mode === "permissive";
@@ -345,7 +372,7 @@ function readCsv(
     `quote = ${sqlText(quote)}`,
     `escape = ${sqlText(quote === "" ? "" : escape)}`,
     `comment = ${sqlText(String(comment))}`,
-    "nullstr = ''",
+    keepsQuoted === true ? `nullstr = ['', ${sqlText(String(scan.options["nullValue"]))}]` : "nullstr = ''",
     "allow_quoted_nulls = false",
     ...lineOptions(lineBytesMax),
     ...options,

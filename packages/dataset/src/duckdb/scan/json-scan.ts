@@ -11,6 +11,7 @@ import { readTextLines } from "../../formats/text/text.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
 import { rawType } from "./json-value.ts";
 import { warnOfLateKeys, type JsonSource } from "./late-json-keys.ts";
+import { keysWithPoint, warnOfLateIntegers, withLateFractions } from "./late-json-numbers.ts";
 import { lineBytesOf } from "./line-bytes.ts";
 import { partitionColumns, partitionNamed, withPartitions } from "./partition-columns.ts";
 import { partitionSelect } from "./partition-select.ts";
@@ -41,23 +42,35 @@ interface JsonFile extends JsonSource {
   readonly rows: readonly object[];
   /** True if the values are no objects. */
   readonly isPlain: boolean;
+  /** Keys whose whole numbers the sample spells as `1.0`. */
+  readonly pointKeys: ReadonlySet<string>;
 }
 
 /** Finds the form of JSON files and their columns. The engine then reads scalars as texts, because it rounds numbers to fit a type. */
 export async function findJson(
   scan: ScanNode,
   files: readonly ScanFile[],
-  { copies, signal, partitions = partitionColumns(files, scan) }: ScanTools,
+  { engine, copies, signal, partitions = partitionColumns(files, scan) }: ScanTools,
 ): Promise<FoundFormat> {
   const looked: JsonFile[] = [];
   for (const file of files) looked.push(await lookAt(file, { scan, copies, signal, isFirst: looked.length === 0 }));
   const format = textFormatOf(scan.options);
+  const sampled = looked.filter(({ isWhole }) => !isWhole);
   const schema =
     scan.schema ??
-    guessJsonSchema(
-      looked.flatMap(({ rows }) => rows),
-      format,
-    );
+    (await withLateFractions(
+      guessJsonSchema(
+        looked.flatMap(({ rows }) => rows),
+        format,
+      ),
+      {
+        // A remote file would have to be transferred before the first row.
+        files: sampled.filter(({ remote }) => remote === undefined),
+        keys: new Set(looked.flatMap(({ pointKeys }) => [...pointKeys])),
+        engine,
+        signal,
+      },
+    ));
   if (schema.length === 0) throw noObjects(files);
   if (scan.schema === undefined) checkKeys(looked, schema);
   const stored = schema.filter(({ name }) => {
@@ -83,12 +96,10 @@ export async function findJson(
       return { file: plainName(file.path), line: await lineIn(file, position) };
     },
     ...(scan.schema === undefined && {
-      audit: (options) =>
-        warnOfLateKeys(
-          looked.filter(({ isWhole }) => !isWhole),
-          [...schema, ...partitions.map((one) => ({ ...one, nullable: true }))],
-          options,
-        ),
+      async audit(options) {
+        await warnOfLateKeys(sampled, [...schema, ...partitions.map((one) => ({ ...one, nullable: true }))], options);
+        await warnOfLateIntegers(sampled, stored, options);
+      },
     }),
     compressed: compressedSources(looked),
     isCopied: looked.some(({ path, source }) => source !== path),
@@ -157,6 +168,7 @@ async function lookAt(file: ScanFile, { scan, copies, signal, isFirst }: LookOpt
     rows,
     isWhole: sample.isWhole,
     isPlain,
+    pointKeys: scan.schema === undefined ? keysWithPoint(sample.text) : new Set(),
     objectBytesMax: lineBytesOf(file, copies.traitsOf(file)),
   };
 }
@@ -239,7 +251,8 @@ function readJson(
   const rows = `read_json(${[
     fileList(sources),
     "auto_detect = false",
-    `columns = {${columns.join(", ")}}`,
+    // The engine needs a column, also if the names of the directories have all values.
+    `columns = {${columns.join(", ") || "tutti_none: 'VARCHAR'"}}`,
     ...(isPlain ? ["records = 'false'"] : []),
     ...shared,
     ...(isTolerant ? ["ignore_errors = true"] : []),

@@ -20,17 +20,11 @@ export async function warnOfLateKeys(
   { engine, signal, excluded }: ColumnFetchOptions,
 ): Promise<void> {
   const reported = new Set<string>();
-  for (const { path, source, form, objectBytesMax } of files) {
+  for (const file of files) {
+    const { path } = file;
     if (excluded?.has(path) === true) continue;
     signal?.throwIfAborted();
-    const options = [
-      fileList([plainName(source)]),
-      `format = '${form}'`,
-      "hive_partitioning = false",
-      ...(objectBytesMax === undefined ? [] : [`maximum_object_size = ${objectBytesMax}`]),
-      ...(form === "newline_delimited" ? ["ignore_errors = true"] : []),
-    ];
-    const shapes = `SELECT DISTINCT json_structure(json)::VARCHAR AS shape FROM read_json_objects(${options.join(", ")})`;
+    const shapes = `SELECT DISTINCT json_structure(json)::VARCHAR AS shape FROM ${objectsOf(file)}`;
     // The query itself reports a file that cannot be read, unless a filter excludes the file.
     const rows = await engine
       .rows(`FROM (${shapes}) WHERE shape IS NOT NULL ORDER BY length(shape) DESC LIMIT ${shapesMax}`)
@@ -44,4 +38,16 @@ export async function warnOfLateKeys(
       "because columns are inferred from the start of each file; declare all columns with read.schema",
     );
   }
+}
+
+/** Returns a relation with the objects of a file in the column `json`. */
+export function objectsOf({ source, form, objectBytesMax }: JsonSource): string {
+  const options = [
+    fileList([plainName(source)]),
+    `format = '${form}'`,
+    "hive_partitioning = false",
+    ...(objectBytesMax === undefined ? [] : [`maximum_object_size = ${objectBytesMax}`]),
+    ...(form === "newline_delimited" ? ["ignore_errors = true"] : []),
+  ];
+  return `read_json_objects(${options.join(", ")})`;
 }

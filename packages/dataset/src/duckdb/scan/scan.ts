@@ -58,7 +58,8 @@ export async function findScan(scan: ScanNode, found: readonly FoundFile[], tool
   try {
     const format = await findFormat(scan, files, tools);
     const truncated = found.filter(isTruncated).map(({ path }) => path);
-    return { bytes, listed: files, ...format, compressed: [...(format.compressed ?? []), ...truncated] };
+    const isCopied = format.isCopied || scan.options["isSpooled"] === true;
+    return { bytes, listed: files, ...format, isCopied, compressed: [...(format.compressed ?? []), ...truncated] };
   } catch (thrown) {
     throw (scan.format === "parquet" ? await notParquet(files, thrown) : undefined) ?? unreadable(scan, thrown);
   }

@@ -91,7 +91,9 @@ function guessedValue(text: string, type: DataType, { format, isJson }: TextRule
     case "timestamp":
     case "timestampNtz":
       if (format.timestamp !== undefined) return momentOf(text, format.timestamp, sqlType(type));
-      return `CASE WHEN regexp_full_match(${text}, ${sqlText(type.kind === "timestamp" ? instantPattern : localPattern)}) THEN TRY_CAST(${text} AS ${sqlType(type)}) END`;
+      if (type.kind === "timestampNtz")
+        return `CASE WHEN regexp_full_match(${text}, ${sqlText(localPattern)}) THEN TRY_CAST(${text} AS ${sqlType(type)}) END`;
+      return `CASE WHEN regexp_full_match(${text}, ${sqlText(instantPattern)}) THEN coalesce(TRY_CAST(${text} AS ${sqlType(type)}), TRY_CAST(${plainInstant(text)} AS ${sqlType(type)})) END`;
     default:
       return compileCast(text, { from: { kind: "string" }, to: type, isTry: true });
   }
@@ -103,6 +105,12 @@ const dayPattern = "[0-9]{4}-[0-9]{2}-[0-9]{2}";
 const timePattern = "[0-9]{2}:[0-9]{2}(:[0-9]{2}(\\.[0-9]{1,6})?)?";
 const localPattern = `${dayPattern}([T ]${timePattern})?`;
 const instantPattern = `${dayPattern}[T ]${timePattern} ?(Z|[+-][0-9]{2}(:?[0-9]{2})?)`;
+
+/** The engine needs seconds before an offset, and no space. */
+function plainInstant(text: string): string {
+  const withSeconds = `regexp_replace(${text}, '([T ][0-9]{2}:[0-9]{2})( ?[Z+-])', '\\1:00\\2')`;
+  return `regexp_replace(${withSeconds}, ' ([Z+-])', '\\1')`;
+}
 
 function declaredValue(text: string, type: DataType, { format, isJson }: TextRule): string {
   const pattern = type.kind === "date" ? format.date : format.timestamp;
@@ -127,5 +135,8 @@ function wholeOfJson(text: string, type: DataType): string {
 }
 
 function momentOf(text: string, pattern: string, type: string): string {
-  return `CAST(try_strptime(${text}, ${sqlText(pattern)}) AS ${type})`;
+  const parsed = (sql: string): string => `try_strptime(${sql}, ${sqlText(pattern)})`;
+  if (!pattern.includes("%z")) return `CAST(${parsed(text)} AS ${type})`;
+  // The engine does not read the offset `Z`.
+  return `CAST(coalesce(${parsed(text)}, ${parsed(`regexp_replace(${text}, 'Z([^A-Za-z]*)$', '+00\\1')`)}) AS ${type})`;
 }

@@ -22,8 +22,8 @@ import { remotePartOf } from "./remote-part.ts";
 import { splitRange, splitScan } from "./split-leaf.ts";
 
 export interface PartitionedRuns {
-  /** Cuts a plan into stages. undefined: the plan runs as a single stage. */
-  readonly cut: (plan: ResolvedPlan, run: QueryRun) => Promise<PhysicalPlan | undefined>;
+  /** Cuts a plan into stages. undefined: the plan runs as a single stage. `isGathered`: one task has the result. */
+  readonly cut: (plan: ResolvedPlan, run: QueryRun, isGathered?: boolean) => Promise<PhysicalPlan | undefined>;
   readonly run: (plan: PhysicalPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;
   /** The tasks of the last stage write files. */
   readonly copy: (plan: PhysicalPlan, target: CopyTarget, run: QueryRun) => Promise<WrittenFiles>;
@@ -70,7 +70,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
   };
 
   return {
-    async cut(plan, run) {
+    async cut(plan, run, isGathered = false) {
       const isAuto = options.mode === "auto";
       if (isAuto && !isSpread(options.executor())) return undefined;
       if (holdsInterval(plan)) return undefined;
@@ -80,6 +80,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
       const { broadcastBytesMax } = options;
       return cutPlan(fixTime(plan, BigInt(Date.now()) * 1000n), {
         broadcastBytesMax,
+        isGathered,
         bytesOf: (leaf) => sizes.get(keyOf(leaf)) ?? Infinity,
       });
     },

@@ -8,7 +8,8 @@ import { upload } from "../../files/upload.ts";
 import { partName } from "../../files/output-directory.ts";
 import { sqlText } from "../connection/duckdb.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
-import type { FileForm } from "./file-form.ts";
+import { sliceColumn, type FileForm } from "./file-form.ts";
+import { numberFiles } from "./number-files.ts";
 import { recodeFiles } from "./recode-files.ts";
 
 /** The name under which an attempt wrote its files, and their number of rows. */
@@ -31,13 +32,26 @@ export async function copyTo(
   }: CopyTarget & { readonly attempt: string; readonly signal: AbortSignal | undefined },
   connection: EngineConnection,
 ): Promise<CopiedFile> {
-  const rows = `SELECT ${form.columns} FROM (${query})`;
+  const { division } = form;
+  const slice = division?.slice === undefined ? "" : `, ${division.slice} AS ${sliceColumn}`;
   const target = entryName(directory, attempt);
+  const copy = (rows: string, file: string, clauses: readonly string[]): Promise<number> =>
+    connection.run(`COPY (${rows}) TO ${sqlText(file)} (${clauses.join(", ")})`);
   const write = async (file: string): Promise<number> => {
-    const rowCount = await connection.run(`COPY (${rows}) TO ${sqlText(file)} (${form.clauses.join(", ")})`);
-    if (form.isPartitioned && rowCount > 0) await renamePartitions(file);
-    if (form.recoding !== undefined && (rowCount > 0 || !form.isPartitioned))
-      await recodeFiles(file, form.recoding, signal);
+    const rowCount = await copy(`SELECT ${form.columns}${slice} FROM (${query})`, file, form.clauses);
+    if (form.isPartitioned && rowCount === 0) return 0;
+    if (division !== undefined && rowCount === 0) {
+      await localFiles.remove(file);
+      await localFiles.makeDirectory(file);
+      await copy(
+        `SELECT ${form.columns} FROM (${query}) LIMIT 0`,
+        path.join(file, `part.${form.ending}`),
+        division.emptyClauses,
+      );
+    }
+    if (form.recoding !== undefined) await recodeFiles(file, form.recoding, signal);
+    if (division !== undefined) await numberFiles(file, division.fileBytesMax);
+    if (form.isPartitioned) await renamePartitions(file);
     return rowCount;
   };
   if (!isRemote(target)) return [attempt, await write(plainName(target))];
@@ -77,11 +91,14 @@ export function filesOfQuery(copied: CopiedFile, form: FileForm): WrittenFiles {
 }
 
 /** Names the files of several tasks. If none has rows, one file stays, because it has the columns. */
-export function filesOfTasks(copied: readonly CopiedFile[], { ending, isPartitioned }: FileForm): WrittenFiles {
+export function filesOfTasks(
+  copied: readonly CopiedFile[],
+  { ending, isPartitioned, division }: FileForm,
+): WrittenFiles {
   const full = copied.filter(([, rowCount]) => rowCount > 0);
   const files = full.length > 0 || isPartitioned ? full : copied.slice(0, 1);
   const parts = files.map(([attempt], index): OutputPart =>
-    isPartitioned
+    isPartitioned || division !== undefined
       ? { attempt, kind: "folder", name: partName(index) }
       : { attempt, kind: "file", name: `${partName(index)}.${ending}` },
   );

@@ -3,6 +3,7 @@ import type { DataType, Field, Schema } from "../../plan/data-type.ts";
 import type { FileFormat } from "../../plan/plan-node.ts";
 import { encodingOf } from "../../formats/text/text-encoding.ts";
 import { formatDate } from "../../plan/functions/format-date.ts";
+import { hasOwnQuotes, quotedCell, quotedName } from "./csv-quotes.ts";
 import { jsonColumn } from "../sql/json-column.ts";
 import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 
@@ -16,9 +17,24 @@ export interface FileForm {
   readonly ending: string;
   /** True if the engine writes folders that are named by values. */
   readonly isPartitioned: boolean;
+  /** True if the number of files is set, so that one task must write them all. */
+  readonly hasOneWriter: boolean;
+  /** undefined: a task writes one file, or one for each folder. */
+  readonly division: Division | undefined;
   /** undefined: the files stay as the engine wrote them. */
   readonly recoding: Recoding | undefined;
 }
+
+/** How a task divides its rows among several files. */
+export interface Division {
+  /** SQL for the number of each row's part, which becomes the column {@link sliceColumn}. undefined: there is one part. */
+  readonly slice: string | undefined;
+  readonly fileBytesMax: number | undefined;
+  /** Options of COPY for a single file without rows. */
+  readonly emptyClauses: readonly string[];
+}
+
+export const sliceColumn = "tutti_part";
 
 /** The final form of text files that the engine writes in UTF-8 and without compression. */
 export interface Recoding {
@@ -44,16 +60,29 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
     if (format === "json") return `${jsonColumn(sql, field.type)} AS ${sqlName(field.name)}`;
     if (format === "text") return `${sql} AS ${sqlName(field.name)}`;
     const cell = spelled(sql, field.type, options);
-    return options.formulas === "text" ? cellSql(cell, field) : `${cell} AS ${sqlName(field.name)}`;
+    const { value, name } = options.formulas === "text" ? guarded(cell, field) : { value: cell, name: field.name };
+    if (!hasOwnQuotes(options)) return `${value} AS ${sqlName(name)}`;
+    return `${quotedCell(value, options)} AS ${sqlName(quotedName(name, options))}`;
   });
+  const clauses = formatClauses(format, recoding === undefined ? options : { ...options, compression: "none" });
+  const { fileBytesMax } = options;
+  const slice = sliceOf(schema, target);
+  const isDivided = slice !== undefined || fileBytesMax !== undefined;
+  const folders = slice === undefined ? partitionBy : [...partitionBy, sliceColumn];
   return {
     columns: columns.join(", "),
     clauses: [
-      ...formatClauses(format, recoding === undefined ? options : { ...options, compression: "none" }),
-      ...partitionClauses(partitionBy, ending),
+      ...clauses,
+      ...(folders.length > 0 ? [`PARTITION_BY (${folders.map(sqlName).join(", ")})`] : []),
+      ...(fileBytesMax === undefined ? [] : sizeClauses(format, fileBytesMax)),
+      ...(folders.length > 0 || isDivided
+        ? ["FILENAME_PATTERN 'part-{i}'", `FILE_EXTENSION '${ending}'`, "OVERWRITE_OR_IGNORE true"]
+        : []),
     ],
     ending,
     isPartitioned: partitionBy.length > 0,
+    hasOneWriter: target.layout !== undefined,
+    division: isDivided ? { slice, fileBytesMax, emptyClauses: clauses } : undefined,
     recoding,
   };
 }
@@ -86,11 +115,11 @@ function spelled(sql: string, type: DataType, { decimal, dateFormat, timestampFo
 /** Spreadsheets run cells that begin so as formulas. An apostrophe makes them texts. */
 const formulaStart = "^([\\t\\r\\n]|[\\s\u00a0\u3000]*[=+@＝＋＠－-])";
 
-function cellSql(sql: string, { name, type }: Field): string {
+function guarded(sql: string, { name, type }: Field): { readonly value: string; readonly name: string } {
   const shown = new RegExp(formulaStart).test(name) ? `'${name}` : name;
-  if (type.kind !== "string") return `${sql} AS ${sqlName(shown)}`;
+  if (type.kind !== "string") return { value: sql, name: shown };
   const prefix = `CASE WHEN regexp_matches(${sql}, ${sqlText(formulaStart)}) THEN '''' ELSE '' END`;
-  return `${prefix} || ${sql} AS ${sqlName(shown)}`;
+  return { value: `${prefix} || ${sql}`, name: shown };
 }
 
 const endings: Readonly<Record<FileFormat, string>> = { parquet: "parquet", csv: "csv", json: "json", text: "txt" };
@@ -101,20 +130,24 @@ function endingOf(format: FileFormat, { compression }: SaveTarget["options"]): s
   return `${endings[format]}${format === "parquet" ? "" : packed}`;
 }
 
-function partitionClauses(names: readonly string[], ending: string): readonly string[] {
-  if (names.length === 0) return [];
-  return [
-    `PARTITION_BY (${names.map(sqlName).join(", ")})`,
-    "FILENAME_PATTERN 'part-{i}'",
-    `FILE_EXTENSION '${ending}'`,
-    "OVERWRITE_OR_IGNORE true",
-  ];
+function sliceOf(schema: Schema, { layout }: SaveTarget): string | undefined {
+  if (layout === undefined || layout.isMaximum || layout.count === 1) return undefined;
+  const keys = layout.keys.map((key) => `c${schema.findIndex(({ name }) => name === key)}`);
+  return `${keys.length === 0 ? "(row_number() OVER () - 1)" : `hash(${keys.join(", ")})`} % ${layout.count}`;
 }
 
-function formatClauses(
-  format: FileFormat,
-  { compression, header = true, separator = ",", escape = '"', nullValue, lineEnding }: SaveTarget["options"],
-): readonly string[] {
+/** Row groups of the default number of rows rarely have more bytes. */
+const groupBytesMax = 128 * 1024 * 1024;
+
+/** The engine ends a file after the batch or the row group that passes its limit, so that limit leaves room for one. */
+function sizeClauses(format: FileFormat, fileBytesMax: number): readonly string[] {
+  const groupBytes = Math.ceil(fileBytesMax / 8);
+  const groups = format === "parquet" && groupBytes < groupBytesMax ? [`ROW_GROUP_SIZE_BYTES ${groupBytes}`] : [];
+  return [`FILE_SIZE_BYTES ${Math.ceil(fileBytesMax * 0.75)}`, ...groups];
+}
+
+function formatClauses(format: FileFormat, options: SaveTarget["options"]): readonly string[] {
+  const { compression, header = true, separator = ",", escape = '"', nullValue = "", lineEnding } = options;
   const packed = compression === undefined ? [] : [`COMPRESSION '${compression}'`];
   switch (format) {
     case "parquet":
@@ -124,8 +157,9 @@ function formatClauses(
         "FORMAT csv",
         `HEADER ${header}`,
         `DELIMITER ${sqlText(separator)}`,
-        `ESCAPE ${sqlText(escape)}`,
-        ...(nullValue === undefined ? [] : [`NULLSTR ${sqlText(nullValue)}`]),
+        ...(hasOwnQuotes(options)
+          ? ["QUOTE ''", "ESCAPE ''", `NULLSTR ${sqlText(nullValue)}`]
+          : [`ESCAPE ${sqlText(escape)}`]),
         ...(lineEnding === undefined ? [] : [`NEW_LINE ${sqlText(lineEnding)}`]),
         ...packed,
       ];

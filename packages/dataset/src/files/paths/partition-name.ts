@@ -42,3 +42,17 @@ function decode(text: string): string {
     return bytes.toString(isUtf8(bytes) ? "utf8" : "latin1");
   });
 }
+
+/** Returns a function from a path to the one among `directories` that means the same partitions. Other writers escape other characters. */
+export function existingSpelling(directories: Iterable<string>): (directory: string) => string {
+  const meaningOf = (directory: string): string =>
+    JSON.stringify(directory.split("/").map((name) => parsePartitionName(name) ?? name));
+  const present = new Set(directories);
+  const byMeaning = new Map(Array.from(present, (one) => [meaningOf(one), one]));
+  const spellingOf = (directory: string): string => {
+    const known = present.has(directory) ? directory : byMeaning.get(meaningOf(directory));
+    const at = directory.lastIndexOf("/");
+    return known ?? (at < 0 ? directory : spellingOf(directory.slice(0, at)) + directory.slice(at));
+  };
+  return spellingOf;
+}

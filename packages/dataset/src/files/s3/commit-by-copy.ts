@@ -5,6 +5,8 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { SaveMode } from "../save-mode.ts";
 import { successName } from "../commit-by-rename.ts";
 import type { OutputCommitter, OutputPart } from "../output-committer.ts";
+import { ancestorsOf } from "../paths/listing.ts";
+import { existingSpelling } from "../paths/partition-name.ts";
 import {
   claimOf,
   claimOutput,
@@ -116,7 +118,12 @@ async function publish(files: ObjectStore, { output, mode, directory, parts, old
   if (isFile && !isReplaced) throw outputExists(output);
   const inside = await files.listDeep(directory);
   const rename = old.length > 0 ? withUniqueName() : (name: string) => name;
-  const places = parts.flatMap((part) => placesOf(part, inside)).map(({ from, to }) => ({ from, to: rename(to) }));
+  const spellingOf = existingSpelling(isReplaced ? [] : old.flatMap((name) => ancestorsOf(name)));
+  const placeOf = (name: string): string =>
+    path.posix.join(spellingOf(path.posix.dirname(name)), path.posix.basename(name));
+  const places = parts
+    .flatMap((part) => placesOf(part, inside))
+    .map(({ from, to }) => ({ from, to: rename(placeOf(to)) }));
   const isWhole = old.length > 0;
   await claim.change({ surplus: places.map(({ to }) => to), isWhole, lacksSuccess: isWhole && isReplaced });
   // Other programs wait for it.

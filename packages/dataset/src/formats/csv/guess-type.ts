@@ -67,7 +67,8 @@ const longMax = 2n ** 63n;
 export function createTypeGuess(format: TextFormat): { add(text: string): void; readonly type: DataType } {
   const dates: (readonly [TextKind, RegExp])[] = [];
   if (format.date !== undefined) dates.push(["date", expressionOf(format.date)]);
-  if (format.timestamp !== undefined) dates.push(["timestampNtz", expressionOf(format.timestamp)]);
+  if (format.timestamp !== undefined)
+    dates.push([format.timestamp.includes("%z") ? "timestamp" : "timestampNtz", expressionOf(format.timestamp)]);
   let found: TextKind | undefined;
   let last: RegExp | undefined;
   const kindOf = (spaced: string): TextKind => {
@@ -75,7 +76,9 @@ export function createTypeGuess(format: TextFormat): { add(text: string): void; 
     const text = spaced.trim();
     const number = plainNumber(text, format);
     const [kind = "string", pattern] =
-      dates.find(([, one]) => one.test(text)) ?? kinds.find(([, one]) => one.test(number)) ?? [];
+      dates.find(([, one]) => one.test(text)) ??
+      kinds.find(([name, one]) => one.test(name.startsWith("timestamp") ? text : number)) ??
+      [];
     last = pattern;
     if (kind === "wideLong" && !isLong(number)) return "string";
     if (kind === "date" || kind === "timestamp" || kind === "timestampNtz") {

@@ -171,6 +171,8 @@ function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: Analyz
       return lowerUnpivot(plan, analyze(plan.input));
     case "analyzed":
       return plan.plan;
+    case "repartition":
+      return withNames(analyze(plan.input), plan.layout.keys);
     case "watermark":
       return analyzeWatermark(plan, analyze(plan.input));
     case "conform":
@@ -264,4 +266,10 @@ function sqlOf(
   );
   const views = plan.views.map((view) => ({ name: view.name, plan: analyze(view.plan) }));
   return { kind: "sql", parts: plan.parts, holes, views, schema };
+}
+
+/** Returns the plan. Throws if it lacks one of the columns. */
+function withNames(plan: ResolvedPlan, names: readonly string[]): ResolvedPlan {
+  for (const name of names) indexOfName(plan.schema, name);
+  return plan;
 }

@@ -17,6 +17,8 @@ export interface CutOptions {
   readonly broadcastBytesMax: number;
   /** Estimates the size of a leaf without reading it. */
   readonly bytesOf: (leaf: LeafPlan) => number;
+  /** True if the last stage must have a single task. */
+  readonly isGathered?: boolean;
 }
 
 /**
@@ -27,11 +29,15 @@ export interface CutOptions {
  * - Small joins, subqueries: one side is broadcast to every task.
  * - Everything else that needs more than one row: all rows in one task.
  */
-export function cutPlan(plan: ResolvedPlan, { broadcastBytesMax, bytesOf }: CutOptions): PhysicalPlan {
+export function cutPlan(
+  plan: ResolvedPlan,
+  { broadcastBytesMax, bytesOf, isGathered = false }: CutOptions,
+): PhysicalPlan {
   const exchanges = createExchanges();
   const distribute = (one: ResolvedPlan): Part => cutNode(one, cutter, bytesOf);
   const cutter: Cutter = { exchanges, broadcastBytesMax, distribute };
-  exchanges.close(distribute(plan), { kind: "gather" });
+  const result = distribute(plan);
+  exchanges.close(isGathered ? exchanges.gather(result) : result, { kind: "gather" });
   return { stages: exchanges.stages };
 }
 
