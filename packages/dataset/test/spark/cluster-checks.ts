@@ -9,7 +9,19 @@ import { connect, type AddressInfo } from "node:net";
 import path from "node:path";
 import { createServer } from "node:tls";
 import { makeCertificate, startLossyProxy } from "@tutti/testkit";
-import { array, count, createContext, createMap, decimal, lit, struct, sum, t, udf } from "../../src/index.ts";
+import {
+  array,
+  count,
+  createContext,
+  inputFileName,
+  createMap,
+  decimal,
+  lit,
+  struct,
+  sum,
+  t,
+  udf,
+} from "../../src/index.ts";
 import { connectSpark, type Spark, type SparkOptions } from "../../src/spark/index.ts";
 import { openChannel } from "../../src/spark/channel.ts";
 import { parseConnectionString } from "../../src/spark/connection-string.ts";
@@ -168,6 +180,19 @@ function fileChecks(spark: Spark, directory: string): Checks {
       const partitionsOf = async (output: string): Promise<string[]> =>
         (await readdir(output)).filter((one) => one.includes("=")).sort();
       assert.deepEqual(await partitionsOf(ours), await partitionsOf(theirs));
+    },
+    async "repartition and coalesce set the partitions of a write"() {
+      const rows = spark.rangeFrame(100).withColumn("the.key", (c) => c.id.mod(1));
+      const frames = [rows.repartition(5), rows.repartition(5, "the.key"), rows.coalesce(1)];
+      const counts = [];
+      for (const [index, frame] of frames.entries()) {
+        assert.equal((await frame.write.parquet(file(`layout-${index}`))).rowCount, 100);
+        const files = spark.read.parquet(file(`layout-${index}`)).select(inputFileName().as("file"));
+        counts.push(await files.distinct().count());
+      }
+      assert.deepEqual(counts, [5, 1, 1]);
+      await assert.rejects(rows.write.csv(file("sized"), { fileBytesMax: 1000 }), /fileBytesMax is not supported/);
+      await assert.rejects(spark.read.csv(Buffer.from("a\n1\n")).count(), /cannot read a buffer/);
     },
     async "a CSV file of other programs is read with its names"() {
       await writeFile(file("given.csv"), 'shop;amount\n"a;b";1.5\nc;2\n');
