@@ -10,6 +10,8 @@
  * - `topic-exists`, `unknown-topic`: the latter also for a partition that the topic does not have.
  * - `offset-out-of-range`: the offset is after the end of the partition, or its records are deleted.
  * - `not-leader`: another member of the ensemble leads. Kafka's clients look for it and try again.
+ * - `too-few-replicas`: fewer servers are in sync than `min.insync.replicas` demands. Nothing was appended.
+ * - `too-few-copies`: the records are stored, but on fewer servers than `min.insync.replicas` demands.
  * - `closed`: the topics, the consumer or the transaction are closed.
  * - `aborted`: the signal of the call was aborted.
  *
@@ -64,6 +66,8 @@ export type TopicsErrorCode =
   | "unknown-topic"
   | "offset-out-of-range"
   | "not-leader"
+  | "too-few-replicas"
+  | "too-few-copies"
   | "closed"
   | "aborted"
   | "malformed-record"

@@ -126,3 +126,30 @@ test("openTopic warns if an existing topic has other partitions or settings", as
     expect.stringContaining("keeps partitions=2, segment.ms=604800000; use alterTopic"),
   ]);
 });
+
+test("null counts as no options, and is an error of ours where a field is required", async () => {
+  const none = null as never;
+  await using topics = await openTopics(none);
+  const topic = await topics.openTopic("t", none);
+  await topics.openProducer("p", none);
+  expect(await topic.read(none).next()).toMatchObject({ done: true });
+  for (const start of [startKafkaServer, startTestServer]) await (await start(none)).close();
+  const calls = [
+    () => topic.consume(none),
+    () => topic.send(none),
+    () => topic.sendAll(none),
+    () => topics.alterTopic("t", none),
+    () => startKafkaMember(none),
+  ];
+  for (const call of calls) await expect((async () => call())()).rejects.toMatchObject({ code: "invalid-options" });
+});
+
+test("an array or a Date for a topic of strings is stored as a string, with a warning", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  const warnings = await collectWarnings(() =>
+    topic.sendAll([[1, 2], new Date(0)].map((value) => ({ value: value as never }))),
+  );
+  expect(warnings).toEqual([expect.stringContaining("joined with commas"), expect.stringContaining("toISOString")]);
+  expect((await topic.read().next()).value).toMatchObject({ value: "1,2" });
+});

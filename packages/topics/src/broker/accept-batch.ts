@@ -22,6 +22,10 @@ export interface BatchOrigin {
   readonly transactionalId: string | null;
   /** True for the API in this process, to which Kafka's default limit for future timestamps does not apply. */
   readonly isLocal: boolean;
+  /** True if a transactional batch adds its partition to the transaction by itself. */
+  readonly addsPartition?: boolean;
+  /** True for `acks=all`, to which `min.insync.replicas` applies. */
+  readonly wantsAllCopies?: boolean;
 }
 
 const futureMsMaxDefault = Number(effectiveRows["message.timestamp.after.max.ms"].standard);
@@ -49,26 +53,33 @@ export function acceptBatch(
   if (timestampMsMax !== header.timestampMsMax || hasLogAppendTime(batch)) stampTimestampMax(batch, timestampMsMax);
   const wanted = settings.compression === undefined ? header.compression : compressions[settings.compression];
   if (wanted === header.compression) return batch;
-  const { bytes, compression } = compress(decompress(batch.subarray(batchHeaderBytes), header.compression), wanted);
+  const bytes = compress(decompress(batch.subarray(batchHeaderBytes), header.compression), wanted);
   checkSize(batchHeaderBytes + bytes.length, settings);
-  return rebuildBatch(batch, bytes, { compression, recordCount: header.recordCount, timestampMsMax });
+  return rebuildBatch(batch, bytes, { compression: wanted, recordCount: header.recordCount, timestampMsMax });
+}
+
+/** Checks that the bytes are exactly one batch of the current format. */
+export function checkFraming(batch: Uint8Array): void {
+  const size = batchBytesAt(batch, 0);
+  const rule = "a produce request must have exactly one record batch for each partition";
+  if (size === undefined) throw new TopicsError("invalid-record", rule);
+  if (batch.length < batchHeaderBytes) throw new TopicsError("corrupt-batch", "the record batch has no header");
+  if (formatOf(batch) !== currentFormat) {
+    throw new TopicsError(
+      "unsupported-format",
+      "unsupported message format; record batches must have format 2 (Kafka 0.11 or newer)",
+    );
+  }
+  if (size !== batch.length) throw new TopicsError("invalid-record", rule);
 }
 
 function checkHeader(batch: Uint8Array, settings: LogSettings): BatchHeader {
-  const size = batchBytesAt(batch, 0);
-  if (size === undefined || batch.length < batchHeaderBytes) {
-    throw new TopicsError("corrupt-batch", "the record batch has no header");
-  }
-  if (formatOf(batch) !== currentFormat) {
-    const rule = "record batches must have format 2 (Kafka 0.11 or newer)";
-    throw new TopicsError("unsupported-format", `unsupported message format; ${rule}`);
-  }
-  if (size !== batch.length) {
-    throw new TopicsError("invalid-record", "a produce request must have exactly one record batch for each partition");
-  }
-  checkSize(size, settings);
+  checkFraming(batch);
+  checkSize(batch.length, settings);
   if (!isIntact(batch)) throw new TopicsError("corrupt-batch", "record batch checksum mismatch");
   const header = readHeader(batch);
+  if (header.baseOffset !== 0)
+    throw new TopicsError("invalid-record", `the base offset of a produced batch must be 0, got ${header.baseOffset}`);
   if (header.isControl) throw new TopicsError("invalid-record", "clients must not write control batches");
   if (header.recordCount < 1 || header.lastOffset - header.baseOffset + 1 !== header.recordCount) {
     throw new TopicsError("invalid-record", "the record count does not match the batch header");

@@ -2,7 +2,7 @@ import type { Clock } from "@tutti/consensus";
 import { readHeader } from "../core/record-batch.ts";
 import { acceptBatch, type BatchOrigin } from "./accept-batch.ts";
 import { changeSettings, parseSettings, type GivenSettings } from "../core/topic-settings.ts";
-import type { TopicPartition } from "../core/transaction.ts";
+import { isSamePartition, type TopicPartition } from "../core/transaction.ts";
 import { errorAt, TopicsError } from "../topics-error.ts";
 import type { Changes } from "./changes.ts";
 import { GroupCoordinator } from "./group-coordinator.ts";
@@ -167,12 +167,22 @@ export class Broker {
     return this.#change(name, async () => {
       this.#topic(name);
       await this.#changes.put([{ key: ["topic", name], value: null }]);
+      await this.transactions.forgetOffsets(({ topic }) => topic === name);
       await this.groups.forgetTopic(name);
     });
   }
 
+  /** Deletes some offsets of a group, or else the group. That includes the offsets in open transactions. */
+  async deleteOffsets(group: string, places?: readonly TopicPartition[]): Promise<void> {
+    await this.groups.delete(group, places);
+    await this.transactions.forgetOffsets(
+      (offset) => offset.group === group && (places?.some((place) => isSamePartition(place, offset)) ?? true),
+    );
+  }
+
   /** Appends a batch as a client sent it. Resolves when it is stored. */
-  append(place: TopicPartition, sent: Uint8Array, { transactionalId, isLocal }: BatchOrigin): Promise<Appended> {
+  append(place: TopicPartition, sent: Uint8Array, origin: BatchOrigin): Promise<Appended> {
+    const { transactionalId, isLocal } = origin;
     try {
       const partition = this.partition(place);
       const nowMs = this.#clock.nowMs();
@@ -183,10 +193,18 @@ export class Broker {
         throw errorAt(partition.name, TopicsError.from(thrown, "invalid-record"));
       }
       const header = readHeader(batch);
-      if (header.isTransactional && !partition.log.state.isOpen(header.producerId)) {
-        this.transactions.verify(transactionalId, header, place);
+      const copyCount = origin.wantsAllCopies === true ? partition.settings.copyCountMin : 1;
+      if (!header.isTransactional) return this.#changes.append(partition, batch, nowMs, copyCount);
+      const { state } = partition.log;
+      const isContinued =
+        state.isOpen(header.producerId) && state.producers.epochOf(header.producerId) === header.producerEpoch;
+      // A batch must not overtake one that waits until the journal has its partition.
+      if (origin.addsPartition === true && (!isContinued || this.transactions.isBusy(transactionalId ?? ""))) {
+        const added = this.transactions.extend(transactionalId ?? "", header, { partitions: [place] });
+        return added.then(() => this.#changes.append(this.partition(place), batch, nowMs, copyCount));
       }
-      return this.#changes.append(partition, batch, nowMs);
+      if (!isContinued) this.transactions.verify(transactionalId, header, place);
+      return this.#changes.append(partition, batch, nowMs, copyCount);
     } catch (thrown) {
       return Promise.reject(thrown);
     }

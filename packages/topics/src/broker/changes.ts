@@ -9,8 +9,8 @@ import type { Appended, Partition } from "./partition.ts";
 export interface Changes {
   /** Stores entries of the journal in one step, and creates, changes and deletes the topics that they name. */
   put(entries: readonly JournalEntry[]): Promise<void>;
-  /** Appends a batch whose content is checked. Resolves when it is stored. */
-  append(partition: Partition, batch: Uint8Array, nowMs: number): Promise<Appended>;
+  /** Appends a batch whose content is checked. Resolves when it is stored, on `copyCount` servers or else on all. */
+  append(partition: Partition, batch: Uint8Array, nowMs: number, copyCount: number): Promise<Appended>;
   /** Ends a transaction in a partition. Does nothing if it has no records there. */
   endTransaction(partition: Partition, marker: Marker, nowMs: number): Promise<void>;
   /** Deletes the records before an offset. */

@@ -139,7 +139,8 @@ function keepRecords(
   const hasDeletion = kept.some(({ value }) => value === null);
   // A copy, because the chunk would otherwise stay in memory.
   if (kept.length === header.recordCount) return { batch: copyBytes(batch), hasDeletion };
-  const { bytes, compression } = compress(encodeRecords(kept), header.compression);
+  const { compression } = header;
+  const bytes = compress(encodeRecords(kept), compression);
   const keptMsMax = kept.reduce(
     (max, { timestampDelta }) => Math.max(max, header.firstTimestampMs + timestampDelta),
     -1,

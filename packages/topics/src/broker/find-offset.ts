@@ -14,11 +14,11 @@ export interface FoundOffset {
 
 const readBytesMax = 1_048_576;
 
-/** Returns the offset of a position; undefined: no record has such a time. */
+/** Returns the offset of a position; undefined: no record has such a time. Kafka counts the markers of transactions as records. */
 export async function findOffset(
   partition: Partition,
   position: Position,
-  isolation: Isolation,
+  { isolation, findsMarkers = false }: { readonly isolation: Isolation; readonly findsMarkers?: boolean },
 ): Promise<FoundOffset | undefined> {
   const { log } = partition;
   if (position === "start") return { offset: log.startOffset, timestampMs: -1 };
@@ -32,7 +32,7 @@ export async function findOffset(
     if (chunk.length === 0) return undefined;
     for (const { header, batch } of batchesIn(chunk)) {
       offset = header.lastOffset + 1;
-      if (header.isControl || header.timestampMsMax < timestampMs) continue;
+      if ((header.isControl && !findsMarkers) || header.timestampMsMax < timestampMs) continue;
       const isStamped = hasLogAppendTime(batch);
       for (const { offsetDelta, timestampDelta } of readRecords(batch, header)) {
         const found = isStamped ? header.timestampMsMax : header.firstTimestampMs + timestampDelta;

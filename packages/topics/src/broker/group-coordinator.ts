@@ -66,6 +66,7 @@ export class GroupCoordinator {
         `session timeout must be from ${limits}, got ${sessionTimeoutMs}`,
       );
     }
+    if (request.memberId === "") this.keep(name);
     const group = this.#groups.get(name) ?? new Group();
     this.#groups.set(name, group);
     const newMemberId = `${request.instanceId ?? clientId}-${this.#clock.drawName().toString(16)}`;
@@ -114,11 +115,11 @@ export class GroupCoordinator {
     if (group.state === "joining") this.#wakeMembers(name);
     this.#timers.get(name)?.();
     this.#timers.delete(name);
-    this.#emptiedAtMs.delete(name);
+    const wasKept = this.#emptiedAtMs.delete(name);
     this.#forgetEmptyGroups();
     if (group.isEmpty) {
       // A group that never had a member was only asked for.
-      if (group.generation === 0) this.#groups.delete(name);
+      if (group.generation === 0 && !wasKept) this.#groups.delete(name);
       else this.#emptiedAtMs.set(name, this.#nowMs());
       return;
     }
@@ -129,6 +130,14 @@ export class GroupCoordinator {
       this.#advance(name, group);
     };
     this.#timers.set(name, this.#clock.after(delayMs, onDeadline));
+  }
+
+  /** Makes a group exist for some time, even if it has neither members nor offsets. */
+  keep(name: string): void {
+    if (this.#groups.has(name)) return;
+    this.#forgetEmptyGroups();
+    this.#groups.set(name, new Group());
+    this.#emptiedAtMs.set(name, this.#nowMs());
   }
 
   #forgetEmptyGroups(): void {
@@ -175,6 +184,7 @@ export class GroupCoordinator {
   async commit(name: string, commits: readonly OffsetCommit[]): Promise<void> {
     await this.#changes.put(commits.map((commit) => entryOf({ group: name, ...commit })));
     for (const commit of commits) this.#note(name, commit);
+    if (!this.#offsets.has(name)) this.keep(name);
   }
 
   /** Notes offsets that a transaction has stored. */
@@ -208,7 +218,9 @@ export class GroupCoordinator {
     if (places === undefined && !group.isEmpty)
       throw new TopicsError("group-not-empty", `consumer group ${name} is not empty`);
     await this.#remove(name, places ?? this.offsetsOf(name));
-    if (places === undefined) this.#groups.delete(name);
+    if (places !== undefined) return;
+    this.#groups.delete(name);
+    this.#emptiedAtMs.delete(name);
   }
 
   async #remove(name: string, places: readonly TopicPartition[]): Promise<void> {
@@ -217,7 +229,9 @@ export class GroupCoordinator {
     );
     const offsets = this.#offsets.get(name);
     for (const place of places) offsets?.delete(placeOf(place));
-    if (offsets?.size === 0) this.#offsets.delete(name);
+    if (offsets?.size !== 0) return;
+    this.#offsets.delete(name);
+    this.keep(name);
   }
 
   /** Removes the offsets of a deleted topic from all groups. */

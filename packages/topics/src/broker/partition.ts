@@ -13,6 +13,8 @@ export interface Appended {
   readonly baseOffset: number;
   /** Time of the log, if the topic uses it; undefined: records keep the time of their producer. */
   readonly timestampMs: number | undefined;
+  /** First offset that the partition still has. */
+  readonly startOffset: number;
 }
 
 export interface Fetched {
@@ -60,10 +62,14 @@ export class Partition {
     }
     if (checked.kind === "duplicate") {
       const { baseOffset } = checked;
-      return this.untilStored(baseOffset + header.recordCount).then(() => ({ baseOffset, timestampMs: undefined }));
+      return this.untilStored(baseOffset + header.recordCount).then(() => ({
+        baseOffset,
+        timestampMs: undefined,
+        startOffset: this.log.startOffset,
+      }));
     }
     const stored = this.log.append([{ bytes: batch, header, isCommit: false }]);
-    return stored.then(() => ({ baseOffset: header.baseOffset, timestampMs }));
+    return stored.then(() => ({ baseOffset: header.baseOffset, timestampMs, startOffset: this.log.startOffset }));
   }
 
   get name(): string {
@@ -81,8 +87,9 @@ export class Partition {
 
   /** Offset after the last record that a reader may see. */
   endFor(isolation: Isolation): number {
-    const { endOffset } = this.log;
-    return isolation === "committed" ? this.log.state.stableOffset(endOffset) : endOffset;
+    const { startOffset, endOffset, state } = this.log;
+    // The first records of an open transaction may be deleted.
+    return isolation === "committed" ? Math.max(startOffset, state.stableOffset(endOffset)) : endOffset;
   }
 
   /** Reads whole batches: at least one, unless `bytesMax` is 0. The first one may begin before the offset. */
@@ -92,7 +99,7 @@ export class Partition {
       const range = `${this.name} has offsets ${startOffset} to ${endOffset}`;
       throw new TopicsError("offset-out-of-range", `offset ${offset} is out of range: ${range}`);
     }
-    const stableOffset = state.stableOffset(endOffset);
+    const stableOffset = this.endFor("committed");
     const limit = isolation === "committed" ? stableOffset : endOffset;
     const bytes = offset < limit && bytesMax > 0 ? await this.log.read(offset, limit, bytesMax) : new Uint8Array(0);
     const aborted = isolation === "committed" && bytes.length > 0 ? state.abortedBetween(offset, limit) : [];

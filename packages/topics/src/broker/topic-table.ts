@@ -1,5 +1,5 @@
 import { TopicsError } from "../topics-error.ts";
-import { describeIgnored, logSettingsOf, type LogSettings } from "../core/topic-settings.ts";
+import { describeProblems, logSettingsOf, type LogSettings } from "../core/topic-settings.ts";
 import type { TopicPartition } from "../core/transaction.ts";
 import { PartitionLog } from "../log/partition-log.ts";
 import type { LogStore } from "../ports/log-files.ts";
@@ -14,6 +14,8 @@ export interface TopicTableOptions {
   readonly isSynced: boolean;
   /** True: an ensemble orders all changes. */
   readonly isReplica?: boolean;
+  /** Servers that have a copy of each topic. Default 1. */
+  readonly serverCount?: number;
   readonly warn: (message: string) => void;
 }
 
@@ -64,8 +66,8 @@ export class TopicTable {
     if (stored === null) return;
     const { id, uuid = deriveUuid(this.#clusterId(), id), partitionCount, settings } = stored;
     const changed: Topic = topic ?? { name, id, uuid, settings, partitions: [] };
-    const reported = describeIgnored(topic?.settings ?? {});
-    for (const line of describeIgnored(settings))
+    const reported = describeProblems(topic?.settings ?? {}, this.#options.serverCount);
+    for (const line of describeProblems(settings, this.#options.serverCount))
       if (!reported.includes(line)) this.#options.warn(`topic ${name}: ${line}`);
     changed.settings = settings;
     for (const partition of changed.partitions) partition.settings = logSettingsOf(settings);

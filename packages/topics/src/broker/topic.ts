@@ -24,10 +24,13 @@ export interface StoredTopic {
 const nameLengthMax = 249;
 const partitionsMax = 10_000;
 
+export function isTopicName(name: string): boolean {
+  return /^[\w.-]+$/.test(name) && name !== "." && name !== ".." && name.length <= nameLengthMax;
+}
+
 /** Refuses names that Kafka refuses, so that a topic can move to it. */
 export function checkTopicName(name: string): void {
-  const isValid = /^[\w.-]+$/.test(name) && name !== "." && name !== ".." && name.length <= nameLengthMax;
-  if (isValid) return;
+  if (isTopicName(name)) return;
   const rule = `1 to ${nameLengthMax} letters, digits, ".", "_" and "-"`;
   throw new TopicsError("invalid-topic", `topic name must be ${rule}, got ${JSON.stringify(name)}`);
 }

@@ -4,6 +4,7 @@ import {
   checkProducer,
   complete,
   decide,
+  decideWithEpoch,
   type Decision,
   extend,
   fence,
@@ -109,21 +110,21 @@ export class TransactionCoordinator {
     }
     return this.#inTurn(name, async () => {
       let old = this.#states.get(name);
-      if (known !== undefined && old !== undefined && isPrevious(old, known) && !isExhausted(old)) {
-        // The abort after a timeout belongs to the earlier epoch.
-        const { wasCommitted, ...fresh } = old;
-        if (wasCommitted !== undefined) await this.#store(name, fresh);
-        return old;
-      }
-      const error =
-        known === undefined || old === undefined || isPrevious(old, known) ? undefined : checkProducer(old, known);
-      if (error !== undefined)
+      const isRepeated = known !== undefined && old !== undefined && isPrevious(old, known);
+      if (known !== undefined && old !== undefined && !isRepeated && checkProducer(old, known) !== undefined)
         throw new TopicsError("producer-fenced", `fenced by a newer producer with the transactional id ${name}`);
       const previous = known && { previous: { producerId: known.producerId, producerEpoch: known.producerEpoch } };
-      if (old?.phase === "open") {
+      // After a repeated request, an open transaction belongs to the new epoch.
+      if (old?.phase === "open" && (!isRepeated || isExhausted(old))) {
         const fencing = { ...fence(old), ...previous };
         await this.#store(name, fencing);
         old = await this.#finish(name, fencing);
+      }
+      if (known !== undefined && old !== undefined && isPrevious(old, known) && !isExhausted(old)) {
+        // The end of the last transaction has started the new epoch, but belongs to the earlier one.
+        const { wasCommitted, ...fresh } = old;
+        if (wasCommitted !== undefined) await this.#store(name, { ...fresh, timeoutMs });
+        return old;
       }
       const newProducerId = old === undefined || isExhausted(old) ? await this.#drawId() : old.producerId;
       const state = { ...beginLife(old, { newProducerId, timeoutMs, nowMs: this.#given.clock.nowMs() }), ...previous };
@@ -148,12 +149,28 @@ export class TransactionCoordinator {
     return this.#inTurn(name, async () => {
       const state = this.#states.get(name);
       // The transaction has timed out. Its producer aborts it, too, and then asks for the new epoch.
-      if (!isCommit && state !== undefined && isPrevious(state, producer)) return;
+      if (!isCommit && state !== undefined && state.wasCommitted !== true && isPrevious(state, producer)) return;
       const next = this.#decided(name, decide(this.#require(name, producer), isCommit));
       if (next === undefined) return;
       await this.#store(name, next);
       // The decision is stored, so the transaction has ended for the producer, although a marker may come later.
       await this.#finish(name, next).catch(() => undefined);
+    });
+  }
+
+  /** Ends a transaction and starts the next epoch, so that no late batch joins the next one (KIP-890). Returns the new identity. */
+  endEpoch(name: string, producer: ProducerIdentity, isCommit: boolean): Promise<ProducerIdentity> {
+    return this.#inTurn(name, async () => {
+      let state = this.#states.get(name);
+      if (state?.phase !== "empty" || state.wasCommitted === undefined || !isPrevious(state, producer)) {
+        const next = this.#decided(name, decideWithEpoch(this.#require(name, producer), isCommit)) as TransactionState;
+        await this.#store(name, next);
+        state = await this.#finish(name, next);
+      } else this.#decided(name, decide(state, isCommit));
+      if (!isExhausted(state)) return state;
+      const renewed = { ...state, producerId: await this.#drawId(), producerEpoch: 0 };
+      await this.#store(name, renewed);
+      return renewed;
     });
   }
 
@@ -247,12 +264,29 @@ export class TransactionCoordinator {
     }).catch(() => undefined);
   }
 
+  /** True if a call for this transactional id is in progress. */
+  isBusy(name: string): boolean {
+    return this.#turns.has(name);
+  }
+
   /** Checks the first batch of a transaction in a partition. */
   verify(name: string | null, producer: ProducerIdentity, place: TopicPartition): void {
     const state = this.#require(name ?? "", producer);
     if (includesPartition(state, place)) return;
     const message = `partition ${place.topic}-${place.partition} was not added to the transaction of ${name}`;
     throw new TopicsError("invalid-transaction-state", message);
+  }
+
+  /** Removes offsets from open transactions, so that a commit does not bring back those of a deleted topic or group. */
+  async forgetOffsets(isDeleted: (offset: PendingOffset) => boolean): Promise<void> {
+    const names = [...this.#states].flatMap(([name, { offsets }]) => (offsets.some(isDeleted) ? [name] : []));
+    for (const name of names) {
+      await this.#inTurn(name, async () => {
+        const state = this.#states.get(name);
+        if (state?.phase === "open")
+          await this.#store(name, { ...state, offsets: state.offsets.filter((offset) => !isDeleted(offset)) });
+      });
+    }
   }
 
   /** True if an open transaction would change this offset. */

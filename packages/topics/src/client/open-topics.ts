@@ -15,6 +15,7 @@ import {
   checkTopicChange,
   checkTopicOptions,
   checkTopicsOptions,
+  orNone,
   warnOfOtherOptions,
 } from "./option-checks.ts";
 
@@ -55,7 +56,7 @@ async function openDirectory(directory: string): Promise<LogStore> {
  */
 export async function openTopics(options: TopicsOptions = {}): Promise<Topics> {
   checkTopicsOptions(options);
-  return openCheckedTopics(options);
+  return openCheckedTopics(orNone(options));
 }
 
 /** Opens topics for a caller that has checked the names of the options. */
@@ -92,7 +93,8 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => (closing ??= broker.close().then(() => store.release()));
   const topics: Topics = {
-    openTopic: async (name, topicOptions = {}) => {
+    openTopic: async (name, given) => {
+      const topicOptions = orNone(given);
       checkTopicOptions(topicOptions);
       const { partitions = 1, settings = {}, value, key } = topicOptions;
       const existing = broker.findTopic(name);
@@ -123,7 +125,7 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
       })),
     openProducer: (transactionalId, producerOptions = {}) => {
       checkProducerOptions(producerOptions);
-      const { timeoutMs = transactionTimeoutMs } = producerOptions;
+      const { timeoutMs = transactionTimeoutMs } = orNone(producerOptions);
       return openTransactionalProducer(broker, transactionalId, timeoutMs);
     },
     close,

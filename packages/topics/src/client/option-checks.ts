@@ -20,6 +20,17 @@ export function invalidOptions(message: string): TopicsError {
   return new TopicsError("invalid-options", message);
 }
 
+/** Returns options that may be left out. Untyped code may pass null for none. */
+export function orNone<Options extends object>(options: Options | null | undefined): Partial<Options> {
+  return options ?? {};
+}
+
+/** Throws if an argument that has a required field is missing. */
+export function checkPresent(caller: string, argument: unknown, field: string): void {
+  if (argument === null || argument === undefined)
+    throw invalidOptions(`${caller} takes an object with ${field}, got ${argument}`);
+}
+
 export const topicsOptionNames: OptionNames<TopicsOptions> = {
   directory: true,
   durability: true,
@@ -99,6 +110,7 @@ export function warnOfOtherOptions(
 }
 
 export function checkTopicChange(change: TopicChange): void {
+  checkPresent("topics.alterTopic", change, "partitions or settings");
   checkOptions("topics.alterTopic", change, changeNames, topicRules);
 }
 
@@ -142,6 +154,7 @@ const consumeRules: OptionRules<ConsumeOptions> = {
 };
 
 export function checkConsumeOptions(options: ConsumeOptions): void {
+  checkPresent("topic.consume", options, "group");
   checkOptions("topic.consume", options, consumeNames, consumeRules);
   const from: unknown = options.from ?? "start";
   if (from === "start" || from === "end") return;
@@ -167,11 +180,14 @@ const recordRules: OptionRules<AnyRecord> = {
 
 /** Warns about unknown fields. A program may forward a record that it has read, with all its fields. */
 export function checkRecord(caller: string, record: AnyRecord): void {
+  checkPresent(caller, record, "value");
   const isConsumed = (record as Partial<TopicRecord> | undefined)?.headerList !== undefined;
   checkOptions(caller, record, isConsumed ? consumedNames : recordNames, recordRules);
 }
 
 export function checkRecords(caller: string, records: readonly AnyRecord[]): void {
+  if (records === null || records === undefined)
+    throw invalidOptions(`${caller} takes an array of records, got ${String(records)}`);
   // The call itself rejects any other argument.
   if (Array.isArray(records)) for (const record of records as readonly AnyRecord[]) checkRecord(caller, record);
 }

@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { TopicsError } from "../topics-error.ts";
 
 /** Converts keys or values to bytes, and back. */
@@ -26,7 +27,13 @@ export const text: RecordCodec<string> = {
 function stringOf(value: unknown): string {
   const isBytes = ArrayBuffer.isView(value) && !Buffer.isBuffer(value);
   const converted = isBytes || Object.getPrototypeOf(value) === null ? undefined : String(value);
-  if (converted !== undefined && (Buffer.isBuffer(value) || !/\[object \w+\]/.test(converted))) return converted;
+  if (converted !== undefined && (Buffer.isBuffer(value) || !/\[object \w+\]/.test(converted))) {
+    if (Array.isArray(value))
+      warnOnce("an array for a topic of strings is joined with commas; open the topic with the codec json()");
+    if (value instanceof Date)
+      warnOnce("a Date for a topic of strings is stored in local time, without milliseconds; use toISOString()");
+    return converted;
+  }
   const [kind, codec] = isBytes ? ["bytes", "bytes"] : ["an object", "json()"];
   throw new TopicsError(
     "invalid-options",

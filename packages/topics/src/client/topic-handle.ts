@@ -17,7 +17,14 @@ import type {
   Topic,
   TopicRecord,
 } from "./topics.ts";
-import { checkConsumeOptions, checkNoOptions, checkReadOptions, checkRecord, checkRecords } from "./option-checks.ts";
+import {
+  checkConsumeOptions,
+  checkNoOptions,
+  checkReadOptions,
+  checkRecord,
+  checkRecords,
+  orNone,
+} from "./option-checks.ts";
 
 const fetchBytesMax = 1_048_576;
 
@@ -106,7 +113,8 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     return positions;
   }
 
-  async *read(options: ReadOptions = {}): AsyncIterableIterator<TopicRecord<Value, Key>> {
+  async *read(given?: ReadOptions): AsyncIterableIterator<TopicRecord<Value, Key>> {
+    const options = orNone(given);
     checkReadOptions(options);
     const ends = new Map(this.offsets().map(({ partition, end }) => [partition, Number(end)]));
     const partitions = options.partition === undefined ? [...ends.keys()] : [Number(options.partition)];
@@ -136,7 +144,7 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     const source = this.#broker.partition({ topic: this.name, partition });
     if (typeof from === "bigint") return Number(from);
     if (from === "start") return source.log.startOffset;
-    const found = await findOffset(source, { timestampMs: from.getTime() }, "committed");
+    const found = await findOffset(source, { timestampMs: from.getTime() }, { isolation: "committed" });
     return found?.offset ?? source.log.endOffset;
   }
 

@@ -1,9 +1,11 @@
+import type { Clock } from "@tutti/consensus";
 import type { Changes } from "../broker/changes.ts";
 import type { Appended, Partition } from "../broker/partition.ts";
 import { type Change, type ChangedPartition, encodeChange, type SentChange } from "../core/change.ts";
 import type { JournalEntry } from "../core/journal-entry.ts";
 import type { Marker } from "../core/record-batch.ts";
 import type { TopicsError } from "../topics-error.ts";
+import { exceedsQuorum, InSyncMembers } from "./in-sync-members.ts";
 
 const nothing = new Uint8Array(0);
 
@@ -11,23 +13,31 @@ function placeOf({ topic, topicId, index }: Partition): ChangedPartition {
   return { topic, topicId, partition: index };
 }
 
+interface LeaderChangesOptions {
+  /** Sends bytes through the log of the ensemble. Returns false if there is no leader. */
+  readonly submit: (bytes: Uint8Array) => boolean;
+  readonly notLeader: () => TopicsError;
+  readonly followerIds: readonly number[];
+  readonly clock: Clock;
+}
+
 /** Changes of a leader in one term. Each resolves when a quorum has it and this member has carried it out. */
 export class LeaderChanges implements Changes {
   readonly term: number;
+  readonly inSync: InSyncMembers;
+  readonly #serverCount: number;
   readonly #submit: (bytes: Uint8Array) => boolean;
   readonly #notLeader: () => TopicsError;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   #serial = 0;
   #hasEnded = false;
 
-  /** `submit` sends bytes through the log of the ensemble. It returns false if there is no leader. */
-  constructor(
-    term: number,
-    given: { readonly submit: (bytes: Uint8Array) => boolean; readonly notLeader: () => TopicsError },
-  ) {
+  constructor(term: number, given: LeaderChangesOptions) {
     this.term = term;
     this.#submit = given.submit;
     this.#notLeader = given.notLeader;
+    this.#serverCount = 1 + given.followerIds.length;
+    this.inSync = new InSyncMembers(given.followerIds, given.clock);
   }
 
   #send(change: Change, batch: Uint8Array = nothing): Promise<unknown> {
@@ -51,6 +61,7 @@ export class LeaderChanges implements Changes {
   /** Ends the term. Changes in progress may still be applied, so their callers must try again. */
   end(): void {
     this.#hasEnded = true;
+    this.inSync.end(this.#notLeader());
     for (const { reject } of this.#waiting.values()) reject(this.#notLeader());
     this.#waiting.clear();
   }
@@ -59,8 +70,13 @@ export class LeaderChanges implements Changes {
     if (entries.length > 0) await this.#send({ kind: "put", entries });
   }
 
-  append(partition: Partition, batch: Uint8Array, nowMs: number): Promise<Appended> {
-    return this.#send({ kind: "append", place: placeOf(partition), nowMs }, batch) as Promise<Appended>;
+  append(partition: Partition, batch: Uint8Array, nowMs: number, copyCount: number): Promise<Appended> {
+    const waitsForReports = exceedsQuorum(copyCount, this.#serverCount) && !this.#hasEnded;
+    const refusal = waitsForReports ? this.inSync.check(copyCount) : undefined;
+    if (refusal !== undefined) return Promise.reject(refusal);
+    const stored = this.#send({ kind: "append", place: placeOf(partition), nowMs }, batch) as Promise<Appended>;
+    if (!waitsForReports) return stored;
+    return Promise.all([stored, this.inSync.untilCopied(this.#serial, copyCount)]).then(([appended]) => appended);
   }
 
   async endTransaction(partition: Partition, marker: Marker, nowMs: number): Promise<void> {

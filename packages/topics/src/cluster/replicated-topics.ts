@@ -16,6 +16,9 @@ export interface ReplicatedTopicsOptions {
   readonly store: LogStore;
   readonly warn: (message: string) => void;
   readonly read: ReadFromOthers;
+  readonly serverCount: number;
+  /** Receives the reports of other members, while this one leads. */
+  readonly onReport: (from: number, bytes: Uint8Array) => void;
   /** Receives the outcome of each change, which the leader waits for. */
   readonly onChange: (sent: SentChange, outcome: Promise<unknown>) => void;
   /** This member cannot store what the others have stored. It must end. */
@@ -56,9 +59,9 @@ export class ReplicatedTopics implements Machine {
   #loads = 0;
 
   constructor(options: ReplicatedTopicsOptions) {
-    const { store, warn } = options;
+    const { store, warn, serverCount } = options;
     this.#options = options;
-    this.table = new TopicTable({ store, warn, isSynced: false, isReplica: true }, () =>
+    this.table = new TopicTable({ store, warn, serverCount, isSynced: false, isReplica: true }, () =>
       String(this.journal.get(["cluster"])),
     );
     this.#changes = new LocalChanges(this.journal, this.table);
@@ -67,6 +70,10 @@ export class ReplicatedTopics implements Machine {
   /** Refuses changes of earlier leaders. Otherwise a transaction could get records after its end. */
   prepare(request: Uint8Array, { epoch }: PrepareContext): PrepareResult {
     return termOf(request) === epoch ? { txn: request } : { reject: nothing };
+  }
+
+  reported(from: number, bytes: Uint8Array): void {
+    this.#options.onReport(from, bytes);
   }
 
   apply(_position: bigint, txn: Uint8Array): Uint8Array {

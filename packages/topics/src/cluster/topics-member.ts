@@ -11,10 +11,13 @@ import {
 } from "@tutti/consensus";
 import { Broker } from "../broker/broker.ts";
 import type { TopicTable } from "../broker/topic-table.ts";
+import type { SentChange } from "../core/change.ts";
 import type { LogStore } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { ReadFromOthers } from "./copy-records.ts";
+import { reportEveryMs } from "./in-sync-members.ts";
 import { LeaderChanges } from "./leader-changes.ts";
+import { decodeProgress, encodeProgress, isAwaited, type Progress } from "./progress-reports.ts";
 import { ReplicatedTopics } from "./replicated-topics.ts";
 
 export interface TopicsMemberOptions {
@@ -63,6 +66,9 @@ export class TopicsMember {
   #isCurrent = false;
   #term: OwnTerm | undefined;
   #closing: Promise<void> | undefined;
+  #progress: Progress = { term: 0, serial: 0 };
+  /** Ends the regular reports to the leader. */
+  #stopReports: (() => void) | undefined;
   readonly #stopped = Promise.withResolvers<TopicsError | undefined>();
   /** Callers that wait for a leader. */
   readonly #waiting = new Set<() => void>();
@@ -72,7 +78,12 @@ export class TopicsMember {
     const { store, warn, read } = options;
     this.#machine = new ReplicatedTopics({
       ...{ store, warn, read },
-      onChange: (sent, outcome) => this.#term?.changes.settle(sent, outcome),
+      serverCount: options.members.voters.length,
+      onChange: (sent, outcome) => this.#onChange(sent, outcome),
+      onReport: (from, bytes) => {
+        const { term, serial } = decodeProgress(bytes);
+        this.#term?.changes.inSync.report(from, term === this.#term.changes.term ? serial : 0);
+      },
       onFailure: (error) => void this.#end(error),
     });
   }
@@ -146,6 +157,16 @@ export class TopicsMember {
     return new TopicsError("not-leader", `this member is not the leader: ${leader}`);
   };
 
+  #onChange(sent: SentChange, outcome: Promise<unknown>): void {
+    this.#term?.changes.settle(sent, outcome);
+    this.#progress = { term: sent.term, serial: sent.serial };
+    if (isAwaited(sent, this.table, this.#options.members.voters.length)) this.#report();
+  }
+
+  #report(): void {
+    if (this.#term === undefined) this.#replica?.toLeader(encodeProgress(this.#progress));
+  }
+
   #follow(id: number | undefined, term: number): void {
     this.#endTerm();
     this.#isCurrent = false;
@@ -165,13 +186,16 @@ export class TopicsMember {
     if (this.#leader === leader && leader.id === this.#options.id) await this.#lead(leader);
     if (this.#leader !== leader) return;
     this.#isCurrent = true;
+    this.#report();
+    if (this.#closing === undefined) this.#stopReports = this.#options.clock.every(reportEveryMs, () => this.#report());
     for (const wake of this.#waiting) wake();
   }
 
   async #lead({ term }: Leader): Promise<void> {
-    const { clock, cleanEveryMs } = this.#options;
+    const { id, members, clock, cleanEveryMs } = this.#options;
     const submit = (bytes: Uint8Array): boolean => this.#replica?.submit(bytes) ?? false;
-    const changes = new LeaderChanges(term, { submit, notLeader: this.#notLeader });
+    const followerIds = members.voters.filter((other) => other !== id);
+    const changes = new LeaderChanges(term, { submit, notLeader: this.#notLeader, followerIds, clock });
     const own: OwnTerm = { changes, broker: undefined };
     this.#term = own;
     if (this.clusterId === undefined) {
@@ -185,6 +209,7 @@ export class TopicsMember {
   }
 
   #endTerm(): void {
+    this.#stopReports?.();
     const own = this.#term;
     if (own === undefined) return;
     this.#term = undefined;

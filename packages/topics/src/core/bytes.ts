@@ -38,6 +38,8 @@ export function writeInt32(bytes: Uint8Array, at: number, value: number): void {
 }
 
 export function writeInt64(bytes: Uint8Array, at: number, value: number): void {
+  // `readInt64` rounds the greatest number up to 2^63, which would become negative.
+  if (value >= 2 ** 63) return void bytes.fill(0xff, at, at + 8).fill(0x7f, at, at + 1);
   writeInt32(bytes, at, Math.floor(value / 0x1_0000_0000));
   writeInt32(bytes, at + 4, value);
 }

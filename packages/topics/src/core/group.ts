@@ -11,6 +11,8 @@ export interface JoinRequest {
   readonly newMemberId: string;
   /** True if a new member must join again with its id, so that a lost answer leaves no member behind. */
   readonly needsKnownId: boolean;
+  /** True if the client can be told that it leads without assigning partitions. */
+  readonly canSkipAssignment?: boolean;
   readonly instanceId: string | null;
   readonly clientId: string;
   readonly clientHost: string;
@@ -28,6 +30,7 @@ export interface JoinAnswer {
   readonly protocolType: string;
   readonly protocol: string;
   readonly leaderId: string;
+  readonly skipsAssignment: boolean;
   /** For the leader only, which assigns the partitions. */
   readonly members: readonly {
     readonly memberId: string;
@@ -40,6 +43,9 @@ export interface SyncRequest {
   readonly memberId: string;
   readonly generation: number;
   readonly instanceId: string | null;
+  /** The protocol that the member believes to use. Absent or null: it does not say. */
+  readonly protocolType?: string | null;
+  readonly protocol?: string | null;
   /** From the leader; empty from the others. */
   readonly assignments: readonly { readonly memberId: string; readonly assignment: Uint8Array }[];
 }
@@ -105,7 +111,11 @@ export class Group {
   join(request: JoinRequest, ticket: Ticket, nowMs: number): void {
     const { protocolType, protocols, newMemberId, instanceId } = request;
     const others = [...this.members.values()].filter(({ id }) => id !== request.memberId);
-    if (protocols.length === 0 || (others.length > 0 && !this.#fits(protocolType, protocols, others))) {
+    if (
+      protocols.length === 0 ||
+      protocolType === "" ||
+      (others.length > 0 && !this.#fits(protocolType, protocols, others))
+    ) {
       this.#refuseJoin(ticket, "inconsistent-protocol", request.memberId);
       return;
     }
@@ -131,7 +141,7 @@ export class Group {
     return protocols.some(({ name }) => others.every((member) => member.protocols.some((one) => one.name === name)));
   }
 
-  #add(id: string, request: JoinRequest, ticket: Ticket, nowMs: number): void {
+  #add(id: string, request: JoinRequest & { readonly assignment?: Uint8Array }, ticket: Ticket, nowMs: number): void {
     const { instanceId, clientId, clientHost, sessionTimeoutMs, rebalanceTimeoutMs, protocols, protocolType } = request;
     if (this.members.size === 0) this.protocolType = protocolType;
     this.members.set(id, {
@@ -142,7 +152,7 @@ export class Group {
       sessionTimeoutMs,
       rebalanceTimeoutMs,
       protocols,
-      assignment: noBytes,
+      assignment: request.assignment ?? noBytes,
       joinTicket: ticket,
       syncTicket: undefined,
       deadlineMs: nowMs + sessionTimeoutMs,
@@ -177,7 +187,7 @@ export class Group {
     this.members.delete(old.id);
     const isUnchanged = this.state === "stable" && wantsSame(old.protocols, request.protocols, this.protocolType);
     if (!isUnchanged) {
-      this.#add(request.newMemberId, request, ticket, nowMs);
+      this.#add(request.newMemberId, { ...request, assignment: old.assignment }, ticket, nowMs);
       return;
     }
     const { sessionTimeoutMs, rebalanceTimeoutMs, clientId, clientHost } = request;
@@ -193,9 +203,12 @@ export class Group {
       deadlineMs: nowMs + sessionTimeoutMs,
     };
     this.members.set(member.id, member);
-    // The answer still names the old leader, so that the new process does not assign partitions.
-    this.#answerJoin(member, ticket);
-    if (this.leaderId === old.id) this.leaderId = member.id;
+    // The new process must not assign partitions. An older client gets the id of the old leader for that.
+    const isLeader = this.leaderId === old.id;
+    const skipsAssignment = isLeader && request.canSkipAssignment === true;
+    if (skipsAssignment) this.leaderId = member.id;
+    this.#answerJoin(member, ticket, skipsAssignment);
+    if (isLeader) this.leaderId = member.id;
   }
 
   #staticMember(instanceId: string): GroupMember | undefined {
@@ -206,15 +219,18 @@ export class Group {
   #identify(memberId: string, instanceId: string | null): TopicsErrorCode | undefined {
     if (instanceId !== null) {
       const owner = this.#staticMember(instanceId);
-      if (owner !== undefined && owner.id !== memberId) return "fenced-member";
+      if (owner === undefined) return "unknown-member";
+      if (owner.id !== memberId) return "fenced-member";
     }
     return this.members.has(memberId) ? undefined : "unknown-member";
   }
 
   #rebalance(nowMs: number): void {
     if (this.state !== "joining") {
+      const wasSyncing = this.state === "syncing";
       this.state = "joining";
       for (const member of this.members.values()) {
+        if (wasSyncing) member.assignment = noBytes;
         if (member.syncTicket !== undefined) member.deadlineMs = nowMs + member.sessionTimeoutMs;
         this.#endSync(member, "rebalance-in-progress");
       }
@@ -246,13 +262,12 @@ export class Group {
     for (const member of members) {
       const ticket = member.joinTicket as Ticket;
       member.joinTicket = undefined;
-      member.assignment = noBytes;
       member.deadlineMs = nowMs + member.sessionTimeoutMs;
       this.#answerJoin(member, ticket);
     }
   }
 
-  #answerJoin(member: GroupMember, ticket: Ticket): void {
+  #answerJoin(member: GroupMember, ticket: Ticket, skipsAssignment: boolean = false): void {
     const { generation, protocolType, protocol, leaderId } = this;
     const isLeader = member.id === leaderId;
     const members = [...(isLeader ? this.members.values() : [])].map(({ id, instanceId, protocols }) => ({
@@ -260,12 +275,19 @@ export class Group {
       instanceId,
       metadata: protocols.find(({ name }) => name === protocol)?.metadata ?? noBytes,
     }));
-    const found = { generation, protocolType, protocol, leaderId, members };
+    const found = { generation, protocolType, protocol, leaderId, skipsAssignment, members };
     this.#effects.push({ ticket, answer: { kind: "join", error: undefined, memberId: member.id, ...found } });
   }
 
   #refuseJoin(ticket: Ticket, error: TopicsErrorCode, memberId: string): void {
-    const nothing = { generation: -1, protocolType: "", protocol: "", leaderId: "", members: [] };
+    const nothing = {
+      generation: -1,
+      protocolType: "",
+      protocol: "",
+      leaderId: "",
+      skipsAssignment: false,
+      members: [],
+    };
     this.#effects.push({ ticket, answer: { kind: "join", error, memberId, ...nothing } });
   }
 
@@ -275,7 +297,11 @@ export class Group {
   }
 
   sync(request: SyncRequest, ticket: Ticket, nowMs: number): void {
-    const error = this.check(request) ?? (this.state === "joining" ? "rebalance-in-progress" : undefined);
+    const isConsistent =
+      (request.protocolType ?? this.protocolType) === this.protocolType &&
+      (request.protocol ?? this.protocol) === this.protocol;
+    const stateError = this.state === "joining" ? "rebalance-in-progress" : undefined;
+    const error = this.check(request) ?? (isConsistent ? stateError : "inconsistent-protocol");
     const member = this.members.get(request.memberId);
     if (error !== undefined || member === undefined) {
       this.#answerSync(ticket, error ?? "unknown-member", noBytes);
@@ -289,6 +315,7 @@ export class Group {
     this.#endSync(member, "rebalance-in-progress");
     member.syncTicket = ticket;
     if (member.id !== this.leaderId) return;
+    for (const one of this.members.values()) one.assignment = noBytes;
     for (const { memberId, assignment } of request.assignments) {
       const assigned = this.members.get(memberId);
       if (assigned !== undefined) assigned.assignment = assignment;

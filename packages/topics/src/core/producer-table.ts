@@ -46,6 +46,11 @@ export class ProducerTable {
     return this.#producers.size;
   }
 
+  /** undefined: the producer is unknown. */
+  epochOf(producerId: number): number | undefined {
+    return this.#producers.get(producerId)?.epoch;
+  }
+
   check({ producerId, producerEpoch, baseSequence, recordCount }: BatchHeader): SequenceCheck {
     const producer = this.#producers.get(producerId);
     if (producer === undefined) return { kind: "next" };

@@ -25,6 +25,7 @@ export type TopicSettingName =
   | "message.timestamp.type"
   | "min.cleanable.dirty.ratio"
   | "min.compaction.lag.ms"
+  | "min.insync.replicas"
   | "retention.bytes"
   | "retention.ms"
   | "segment.bytes"
@@ -47,6 +48,7 @@ export const effectiveRows: Readonly<Record<TopicSettingName, SettingRow>> = {
   "message.timestamp.type": { kind: "string", standard: "CreateTime", choices: ["CreateTime", "LogAppendTime"] },
   "min.cleanable.dirty.ratio": { kind: "double", standard: "0.5", min: 0 },
   "min.compaction.lag.ms": { kind: "long", standard: "0", min: 0 },
+  "min.insync.replicas": { kind: "int", standard: "1", min: 1 },
   "retention.bytes": { kind: "long", standard: "-1", min: -1 },
   "retention.ms": { kind: "long", standard: String(7 * day), min: -1 },
   "segment.bytes": { kind: "int", standard: String(2 ** 30), min: 1024 },
@@ -58,14 +60,17 @@ export const ineffectiveRows: Readonly<Record<string, SettingRow>> = {
   "compression.gzip.level": { kind: "int", standard: "-1", min: -1, max: 9 },
   "compression.lz4.level": { kind: "int", standard: "9", min: 1, max: 17 },
   "compression.zstd.level": { kind: "int", standard: "3", min: -131_072, max: 22 },
+  "errors.deadletterqueue.group.enable": { kind: "boolean", standard: "false" },
   "file.delete.delay.ms": { kind: "long", standard: "60000", min: 0 },
   "follower.replication.throttled.replicas": { kind: "list", standard: "" },
   "index.interval.bytes": { kind: "int", standard: "4096", min: 0 },
   "leader.replication.throttled.replicas": { kind: "list", standard: "" },
   "local.retention.bytes": { kind: "long", standard: "-2", min: -2 },
   "local.retention.ms": { kind: "long", standard: "-2", min: -2 },
-  "min.insync.replicas": { kind: "int", standard: "1", min: 1 },
+  "max.decompressed.message.bytes": { kind: "int", standard: "2147483639", min: 1 },
   preallocate: { kind: "boolean", standard: "false" },
+  "remote.copy.lag.bytes": { kind: "long", standard: "-1", min: -1 },
+  "remote.copy.lag.ms": { kind: "long", standard: "0", min: -1 },
   "remote.log.copy.disable": { kind: "boolean", standard: "false" },
   "remote.log.delete.on.disable": { kind: "boolean", standard: "false" },
   "remote.storage.enable": { kind: "boolean", standard: "false" },

@@ -1,6 +1,7 @@
 import { tooLarge } from "./too-large.ts";
 import { TopicsError } from "../topics-error.ts";
-import { concatBytes, readInt32 } from "./bytes.ts";
+import { concatBytes, readInt32, writeInt32 } from "./bytes.ts";
+import { blocksOf, findMatches } from "./find-matches.ts";
 
 /** Begins the framed form of snappy-java, which Java clients send. */
 const framedMagic = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00];
@@ -76,4 +77,42 @@ function littleEndian(bytes: Uint8Array, at: number, width: number): number {
   let value = 0;
   for (let index = width - 1; index >= 0; index -= 1) value = value * 256 + (bytes[at + index] ?? 0);
   return value;
+}
+
+/** Compresses bytes in the framed form, as Kafka's brokers do. */
+export function compressSnappy(bytes: Uint8Array): Uint8Array {
+  const header = Uint8Array.of(...framedMagic, 0, 0, 0, 1, 0, 0, 0, 1);
+  return concatBytes([header, ...blocksOf(bytes).map(compressBlock)]);
+}
+
+/** Returns a block, preceded by its compressed size. */
+function compressBlock(block: Uint8Array): Uint8Array {
+  // At worst, 61 literals and a copy of 4 bytes take 67 bytes.
+  const output = new Uint8Array(16 + block.length + (block.length >> 4));
+  let end = 4;
+  const put = (byte: number): void => void (output[end++] = byte);
+  const putLiterals = (literals: Uint8Array): void => {
+    const stored = literals.length - 1;
+    if (stored < 0) return;
+    if (stored < 60) put(stored << 2);
+    else for (const byte of [61 << 2, stored, stored >> 8]) put(byte);
+    output.set(literals, end);
+    end += literals.length;
+  };
+  let size = block.length;
+  for (; size > 0x7f; size >>= 7) put(size | 0x80);
+  put(size);
+  let at = 0;
+  for (const { start, distance, length } of findMatches(block)) {
+    putLiterals(block.subarray(at, start));
+    for (let rest = length; rest > 0; rest -= 64) {
+      put(((Math.min(rest, 64) - 1) << 2) | 2);
+      put(distance);
+      put(distance >> 8);
+    }
+    at = start + length;
+  }
+  putLiterals(block.subarray(at));
+  writeInt32(output, 0, end - 4);
+  return output.subarray(0, end);
 }

@@ -30,13 +30,15 @@ export interface LogSettings {
   readonly compactionLagMs: number;
   readonly compactionLagMsMax: number;
   /** undefined: batches keep the compression of their producer. */
-  readonly compression: "none" | "gzip" | "zstd" | undefined;
+  readonly compression: "none" | "gzip" | "snappy" | "lz4" | "zstd" | undefined;
   /** A sync is due after so many records, or this long after a record. */
   readonly flushRecordCount: number;
   readonly flushMs: number;
   /** Limits for the distance of a record's timestamp from the server's time. undefined: the topic does not set it. */
   readonly futureMsMax: number | undefined;
   readonly pastMsMax: number;
+  /** Servers that must have a batch before a producer with `acks=all` gets its response. */
+  readonly copyCountMin: number;
   /** -1: no limit. */
   readonly retentionBytes: number;
   /** -1: no limit. */
@@ -58,7 +60,8 @@ function expectationOf(
   if (kind === "string")
     return choices === undefined || choices.includes(value) ? undefined : `one of ${choices.join(", ")}`;
   if (kind === "list") {
-    const isValid = choices === undefined || value.split(",").every((element) => choices.includes(element));
+    const isValid =
+      choices === undefined || value === "" || value.split(",").every((element) => choices.includes(element));
     return isValid ? undefined : `a list of ${choices.join(" and ")}`;
   }
   const number = value === "" ? Number.NaN : Number(value);
@@ -90,12 +93,34 @@ export function parseSettings(given: GivenSettings): StoredSettings {
   return stored;
 }
 
-/** Rejects integers that Kafka's parser rejects, such as `1e3`. The API in this process accepts them. */
-export function checkDigits(given: GivenSettings): void {
-  for (const [name, value] of Object.entries(parseSettings(given))) {
-    if (!["int", "long"].includes(rows.get(name)?.kind ?? "") || /^[+-]?\d+$/.test(value)) continue;
-    throw new TopicsError("invalid-settings", `${name} must be an integer in digits, got ${JSON.stringify(value)}`);
+/**
+ * Rejects changes that Kafka rejects, although the API in this process accepts them: integers such as `1e3` or beyond their type,
+ * and the values that `describeOddities` reports.
+ */
+export function checkAsKafka(stored: StoredSettings, changes: GivenSettings): void {
+  for (const [name, value] of Object.entries(parseSettings(changes))) {
+    const kind = rows.get(name)?.kind;
+    if (kind !== "int" && kind !== "long") continue;
+    const bits = kind === "int" ? 32 : 64;
+    if (/^[+-]?\d+$/.test(value) && BigInt.asIntN(bits, BigInt(value)) === BigInt(value)) continue;
+    throw new TopicsError(
+      "invalid-settings",
+      `${name} must be a ${bits}-bit integer in digits, got ${JSON.stringify(value)}`,
+    );
   }
+  const before = describeOddities(stored);
+  const oddity = describeOddities(changeSettings(stored, changes)).find((one) => !before.includes(one));
+  if (oddity !== undefined) throw new TopicsError("invalid-settings", oddity);
+}
+
+/** Describes valid values that do not do what their author expects. */
+function describeOddities(stored: StoredSettings): readonly string[] {
+  const { dirtyRatioMin, compactionLagMs, compactionLagMsMax } = logSettingsOf(stored);
+  const lagRule = `min.compaction.lag.ms must be at most max.compaction.lag.ms=${compactionLagMsMax}`;
+  return [
+    ...(dirtyRatioMin > 1 ? [`min.cleanable.dirty.ratio must be at most 1, got ${dirtyRatioMin}`] : []),
+    ...(compactionLagMs > compactionLagMsMax ? [`${lagRule}, got ${compactionLagMs}`] : []),
+  ];
 }
 
 /** Applies changes to stored settings. Checks only the changes, because older releases stored some values unchecked. */
@@ -125,23 +150,30 @@ export function listSettings(stored: StoredSettings): readonly ListedSetting[] {
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 
+/** Returns the warnings about the settings of a topic. */
+export function describeProblems(stored: StoredSettings, serverCount: number = 1): readonly string[] {
+  const { copyCountMin } = logSettingsOf(stored);
+  const capped = `min.insync.replicas=${copyCountMin} counts as ${serverCount}, the number of servers`;
+  return [...describeIgnored(stored), ...describeOddities(stored), ...(copyCountMin > serverCount ? [capped] : [])];
+}
+
 /** Describes each stored setting that has no effect, unless it has its default. */
-export function describeIgnored(stored: StoredSettings): readonly string[] {
+function describeIgnored(stored: StoredSettings): readonly string[] {
   return Object.entries(stored).flatMap(([name, value]) => {
     const row = rows.get(name);
     if (value === row?.standard) return [];
     const expected = row && expectationOf(row, value);
     if (expected !== undefined) return [`${name}=${value} has no effect, because it must be ${expected}`];
-    const isEffective =
-      Object.hasOwn(effectiveRows, name) && (name !== "compression.type" || Object.hasOwn(compressions, value));
-    return isEffective ? [] : [`${name}=${value} has no effect`];
+    return Object.hasOwn(effectiveRows, name) ? [] : [`${name}=${value} has no effect`];
   });
 }
 
-/** The values of `compression.type` that the log can write. */
+/** The values of `compression.type`, except `producer`. */
 const compressions: Readonly<Record<string, LogSettings["compression"]>> = {
   uncompressed: "none",
   gzip: "gzip",
+  snappy: "snappy",
+  lz4: "lz4",
   zstd: "zstd",
 };
 
@@ -166,6 +198,7 @@ export function logSettingsOf(stored: StoredSettings): LogSettings {
     flushMs: numberOf("flush.ms"),
     futureMsMax: isSet("message.timestamp.after.max.ms") ? numberOf("message.timestamp.after.max.ms") : undefined,
     pastMsMax: numberOf("message.timestamp.before.max.ms"),
+    copyCountMin: numberOf("min.insync.replicas"),
     retentionBytes: numberOf("retention.bytes"),
     retentionMs: numberOf("retention.ms"),
     segmentBytes: numberOf("segment.bytes"),

@@ -34,6 +34,8 @@ export interface TransactionState {
   readonly offsets: readonly PendingOffset[];
   /** Start of the open transaction, or else the end of the last one. */
   readonly startedAtMs: number;
+  /** Start of the last transaction of this epoch. Absent: unknown, or there was none. */
+  readonly lastStartedAtMs?: number;
   /** True if the last transaction of this epoch was committed, false if it was aborted. Absent: there was none. */
   readonly wasCommitted?: boolean;
   /**
@@ -94,12 +96,12 @@ export function fence(state: TransactionState): TransactionState {
   return { ...rest, producerEpoch: state.producerEpoch + 1, phase: "aborting" };
 }
 
-function isSame(one: TopicPartition, other: TopicPartition): boolean {
+export function isSamePartition(one: TopicPartition, other: TopicPartition): boolean {
   return one.topic === other.topic && one.partition === other.partition;
 }
 
 export function includesPartition(state: TransactionState, place: TopicPartition): boolean {
-  return state.phase === "open" && state.partitions.some((one) => isSame(one, place));
+  return state.phase === "open" && state.partitions.some((one) => isSamePartition(one, place));
 }
 
 /** Opens the transaction if needed, and adds what it changes. */
@@ -112,10 +114,10 @@ export function extend(
     return { kind: "refused", code: "concurrent-transactions" };
   }
   const { partitions = [], offsets = [] } = added;
-  const fresh = partitions.filter((place) => !state.partitions.some((one) => isSame(one, place)));
+  const fresh = partitions.filter((place) => !state.partitions.some((one) => isSamePartition(one, place)));
   if (state.phase === "open" && fresh.length === 0 && offsets.length === 0) return { kind: "done" };
   const replaced = state.offsets.filter(
-    (old) => !offsets.some((offset) => offset.group === old.group && isSame(offset, old)),
+    (old) => !offsets.some((offset) => offset.group === old.group && isSamePartition(offset, old)),
   );
   return {
     kind: "next",
@@ -139,6 +141,14 @@ export function decide(state: TransactionState, isCommit: boolean): Decision {
   return { kind: "refused", code: "invalid-transaction-state" };
 }
 
+/** Decides how a transaction ends, and starts the next epoch. A producer may always abort, because it may not know its state. */
+export function decideWithEpoch(state: TransactionState, isCommit: boolean): Decision {
+  if (isCommit && state.phase !== "open") return { kind: "refused", code: "invalid-transaction-state" };
+  const { producerId, producerEpoch } = state;
+  const phase = isCommit ? "committing" : "aborting";
+  return { kind: "next", state: { ...fence(state), phase, previous: { producerId, producerEpoch } } };
+}
+
 /** State after all partitions have their marker. */
 export function complete(state: TransactionState, nowMs: number): TransactionState {
   return {
@@ -147,6 +157,7 @@ export function complete(state: TransactionState, nowMs: number): TransactionSta
     partitions: [],
     offsets: [],
     startedAtMs: nowMs,
+    lastStartedAtMs: state.startedAtMs,
     wasCommitted: state.phase === "committing",
   };
 }

@@ -1,7 +1,7 @@
 import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { tooLarge } from "../core/too-large.ts";
-import { decompressLz4 } from "../core/lz4.ts";
-import { decompressSnappy } from "../core/snappy.ts";
+import { compressLz4, decompressLz4 } from "../core/lz4.ts";
+import { compressSnappy, decompressSnappy } from "../core/snappy.ts";
 import { TopicsError } from "../topics-error.ts";
 
 /** Kafka's numbers for compressions. */
@@ -33,15 +33,10 @@ export function decompress(bytes: Uint8Array, compression: number): Uint8Array {
   }
 }
 
-/**
- * Compresses records. Returns the number of the compression, too, because only some are written:
- * snappy and lz4 become uncompressed.
- */
-export function compress(
-  bytes: Uint8Array,
-  compression: number,
-): { readonly bytes: Uint8Array; readonly compression: number } {
-  if (compression === compressions.gzip) return { bytes: gzipSync(bytes), compression };
-  if (compression === compressions.zstd) return { bytes: zstdCompressSync(bytes), compression };
-  return { bytes, compression: compressions.none };
+/** Compresses the records of a batch. */
+export function compress(bytes: Uint8Array, compression: number): Uint8Array {
+  if (compression === compressions.gzip) return gzipSync(bytes);
+  if (compression === compressions.snappy) return compressSnappy(bytes);
+  if (compression === compressions.lz4) return compressLz4(bytes);
+  return compression === compressions.zstd ? zstdCompressSync(bytes) : bytes;
 }

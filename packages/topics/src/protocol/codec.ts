@@ -144,10 +144,25 @@ export function record<T extends object>(fields: { readonly [K in keyof T]-?: Co
 
 /** Rows by topic and partition, as most requests have them. `P` is the row of a partition. */
 export interface ByTopic<P> {
+  /** The name, or the id in the versions that `topicIdsFrom` lists. */
   readonly topic: string;
   readonly partitions: readonly P[];
 }
 
-export function byTopic<P>(partition: Codec<P>): Codec<readonly ByTopic<P>[]> {
-  return list(record<ByTopic<P>>({ topic: text, partitions: list(partition) }));
+export function byTopic<P>(partition: Codec<P>, topic: Codec<string> = text): Codec<readonly ByTopic<P>[]> {
+  return list(record<ByTopic<P>>({ topic, partitions: list(partition) }));
 }
+
+/** A topic's name, which its id replaces from a version on. */
+export function nameOrId(idsFrom: number): Codec<string> {
+  return changedIn(idsFrom, { before: text, after: uuid });
+}
+
+/** The first version of each request that has ids instead of the names of topics. */
+export const topicIdsFrom = {
+  produce: 13,
+  fetch: 13,
+  offsetCommit: 10,
+  offsetFetch: 10,
+  commitInTransaction: 6,
+} as const;

@@ -13,6 +13,8 @@ const numbers: Readonly<Record<TopicsErrorCode, number>> = {
   // Clients look for the leader again.
   "not-leader": 6,
   closed: 6,
+  "too-few-replicas": 19,
+  "too-few-copies": 20,
   aborted: -1,
   "malformed-record": 87,
   "corrupt-batch": 2,
@@ -65,9 +67,16 @@ export const errorNumbers = {
   /** Older versions of some requests know this number instead of that for fenced producers. */
   invalidProducerEpoch: 47,
   securityDisabled: 54,
+  operationNotAttempted: 55,
+  fetchSessionIdNotFound: 70,
   groupSubscribedToTopic: 86,
   unknownTopicId: 100,
   transactionalIdNotFound: 105,
+  mismatchedEndpointType: 114,
+  unsupportedEndpointType: 115,
+  transactionAbortable: 120,
+  invalidRegularExpression: 128,
+  rebootstrapRequired: 129,
 } as const;
 
 export function errorNumberOf(code: TopicsErrorCode | undefined): number {

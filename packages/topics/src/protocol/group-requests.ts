@@ -1,4 +1,4 @@
-import { between, bool, byTopic, type ByTopic, type Codec, data, int16, int32, int8, list } from "./codec.ts";
+import { between, bool, type ByTopic, type Codec, data, int16, int32, int8, list } from "./codec.ts";
 import { optionalText, record, since, text } from "./codec.ts";
 
 /** An error for each partition. */
@@ -7,14 +7,9 @@ export interface PartitionErrors {
   readonly topics: readonly ByTopic<{ readonly partition: number; readonly error: number }>[];
 }
 
-export const partitionErrors: Codec<PartitionErrors> = record<PartitionErrors>({
-  throttleMs: int32,
-  topics: byTopic(record({ partition: int32, error: int16 })),
-});
-
 export interface FindCoordinatorRequest {
   readonly key: string;
-  /** 0: a group, 1: a transactional id. */
+  /** 0: a group, 1: a transactional id, 2: a partition of a share group. */
   readonly kind: number;
   /** Replaces `key` from version 4 on. */
   readonly keys: readonly string[];
@@ -89,6 +84,8 @@ export interface JoinGroupAnswer {
   readonly protocolType: string | null;
   readonly protocol: string | null;
   readonly leaderId: string;
+  /** True for a static leader that has restarted: the group keeps its assignment. */
+  readonly skipsAssignment: boolean;
   readonly memberId: string;
   readonly members: readonly JoinedMember[];
 }
@@ -100,6 +97,7 @@ export const joinGroupAnswer: Codec<JoinGroupAnswer> = record<JoinGroupAnswer>({
   protocolType: since(7, optionalText, null),
   protocol: optionalText,
   leaderId: text,
+  skipsAssignment: since(9, bool, false),
   memberId: text,
   members: list(record<JoinedMember>({ memberId: text, instanceId: since(5, optionalText, null), metadata: data })),
 });
@@ -221,6 +219,7 @@ interface DescribedMember {
 
 export interface DescribedGroup {
   readonly error: number;
+  readonly message: string | null;
   readonly group: string;
   readonly state: string;
   readonly protocolType: string;
@@ -239,6 +238,7 @@ export const describeGroupsAnswer: Codec<DescribeGroupsAnswer> = record<Describe
   groups: list(
     record<DescribedGroup>({
       error: int16,
+      message: since(6, optionalText, null),
       group: text,
       state: text,
       protocolType: text,
@@ -295,10 +295,10 @@ export const deleteGroupsRequest: Codec<DeleteGroupsRequest> = record<DeleteGrou
 
 export interface DeleteGroupsAnswer {
   readonly throttleMs: number;
-  readonly groups: readonly { readonly group: string; readonly error: number }[];
+  readonly groups: readonly { readonly group: string; readonly error: number; readonly message: string | null }[];
 }
 
 export const deleteGroupsAnswer: Codec<DeleteGroupsAnswer> = record<DeleteGroupsAnswer>({
   throttleMs: int32,
-  groups: list(record({ group: text, error: int16 })),
+  groups: list(record({ group: text, error: int16, message: since(3, optionalText, null) })),
 });

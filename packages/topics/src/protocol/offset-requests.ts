@@ -12,8 +12,11 @@ import {
   type ByTopic,
   type Codec,
 } from "./codec.ts";
-import { optionalText, record, since, text } from "./codec.ts";
+import { nameOrId, optionalText, record, since, text, topicIdsFrom } from "./codec.ts";
 import type { PartitionErrors } from "./group-requests.ts";
+
+const committedTopic = nameOrId(topicIdsFrom.offsetCommit);
+const fetchedTopic = nameOrId(topicIdsFrom.offsetFetch);
 
 export interface OffsetCommitRequest {
   readonly group: string;
@@ -39,12 +42,13 @@ export const offsetCommitRequest: Codec<OffsetCommitRequest> = record<OffsetComm
   retentionMs: between([2, 4], int64, -1),
   topics: byTopic(
     record<CommitPartition>({ partition: int32, offset: int64, leaderEpoch: since(6, int32, -1), metadata: text }),
+    committedTopic,
   ),
 });
 
 export const offsetCommitAnswer: Codec<PartitionErrors> = record<PartitionErrors>({
   throttleMs: since(3, int32, 0),
-  topics: byTopic(record({ partition: int32, error: int16 })),
+  topics: byTopic(record({ partition: int32, error: int16 }), committedTopic),
 });
 
 /** The offsets that a client wants of one group. */
@@ -61,7 +65,16 @@ export interface OffsetFetchRequest {
   readonly isStable: boolean;
 }
 
-const wantedTopics = optionalList(record<ByTopic<number>>({ topic: text, partitions: list(int32) }));
+const wantedTopics = optionalList(record<ByTopic<number>>({ topic: fetchedTopic, partitions: list(int32) }));
+
+/** Only groups of the new consumer protocol check the member, so it is not read. */
+const wantedOffsets = converted(
+  record({ group: text, memberId: since(9, optionalText, null), epoch: since(9, int32, -1), topics: wantedTopics }),
+  {
+    from: ({ group, topics }): WantedOffsets => ({ group, topics }),
+    to: (wanted) => ({ ...wanted, memberId: null, epoch: -1 }),
+  },
+);
 
 export const offsetFetchRequest: Codec<OffsetFetchRequest> = changedIn<OffsetFetchRequest>(8, {
   before: converted(record({ group: text, topics: wantedTopics, isStable: since(7, bool, false) }), {
@@ -69,7 +82,7 @@ export const offsetFetchRequest: Codec<OffsetFetchRequest> = changedIn<OffsetFet
     to: ({ groups, isStable }) => ({ ...(groups[0] as WantedOffsets), isStable }),
   }),
   after: record<OffsetFetchRequest>({
-    groups: list(record<WantedOffsets>({ group: text, topics: wantedTopics })),
+    groups: list(wantedOffsets),
     isStable: bool,
   }),
 });
@@ -102,6 +115,7 @@ const fetchedTopics = byTopic(
     metadata: optionalText,
     error: int16,
   }),
+  fetchedTopic,
 );
 
 export const offsetFetchAnswer: Codec<OffsetFetchAnswer> = changedIn<OffsetFetchAnswer>(8, {

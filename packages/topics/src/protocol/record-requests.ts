@@ -1,5 +1,8 @@
 import { byTopic, type ByTopic, type Codec, data, int16, int32, int64, int8, list, optionalList } from "./codec.ts";
-import { optionalText, record, since, text } from "./codec.ts";
+import { between, nameOrId, optionalText, record, since, text, topicIdsFrom } from "./codec.ts";
+
+const producedTopic = nameOrId(topicIdsFrom.produce);
+const fetchedTopic = nameOrId(topicIdsFrom.fetch);
 
 export interface ProduceRequest {
   readonly transactionalId: string | null;
@@ -13,7 +16,7 @@ export const produceRequest: Codec<ProduceRequest> = record<ProduceRequest>({
   transactionalId: optionalText,
   acks: int16,
   timeoutMs: int32,
-  topics: byTopic(record({ partition: int32, records: data })),
+  topics: byTopic(record({ partition: int32, records: data }), producedTopic),
 });
 
 export interface ProducedPartition {
@@ -43,6 +46,7 @@ export const produceAnswer: Codec<ProduceAnswer> = record<ProduceAnswer>({
       recordErrors: since(8, list(record({ index: int32, message: optionalText })), []),
       errorMessage: since(8, optionalText, null),
     }),
+    producedTopic,
   ),
   throttleMs: int32,
 });
@@ -71,7 +75,8 @@ export interface FetchRequest {
 }
 
 export const fetchRequest: Codec<FetchRequest> = record<FetchRequest>({
-  replicaId: int32,
+  // Later versions have it in a tagged field. Members of an ensemble send an older version.
+  replicaId: between([0, 14], int32, -1),
   waitMsMax: int32,
   bytesMin: int32,
   bytesMax: int32,
@@ -87,8 +92,9 @@ export const fetchRequest: Codec<FetchRequest> = record<FetchRequest>({
       logStartOffset: since(5, int64, -1),
       bytesMax: int32,
     }),
+    fetchedTopic,
   ),
-  forgotten: since(7, byTopic(int32), []),
+  forgotten: since(7, byTopic(int32, fetchedTopic), []),
   rack: since(11, text, ""),
 });
 
@@ -125,6 +131,7 @@ export const fetchAnswer: Codec<FetchAnswer> = record<FetchAnswer>({
       preferredReplica: since(11, int32, -1),
       records: data,
     }),
+    fetchedTopic,
   ),
 });
 
@@ -134,15 +141,17 @@ export interface ListOffsetsRequest {
   readonly topics: readonly ByTopic<{
     readonly partition: number;
     readonly leaderEpoch: number;
-    /** -1: the end, -2: the start, -3: the record with the greatest timestamp. */
+    /** -1: the end, -2: the start, -3: the record with the greatest timestamp; -4 to -6: tiered storage. */
     readonly timestampMs: number;
   }>[];
+  readonly timeoutMs: number;
 }
 
 export const listOffsetsRequest: Codec<ListOffsetsRequest> = record<ListOffsetsRequest>({
   replicaId: int32,
   isolation: since(2, int8, 0),
   topics: byTopic(record({ partition: int32, leaderEpoch: since(4, int32, -1), timestampMs: int64 })),
+  timeoutMs: since(10, int32, 0),
 });
 
 export interface ListedOffset {

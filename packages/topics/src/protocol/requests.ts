@@ -38,9 +38,9 @@ export interface Requests {
   deleteRecords: [records.DeleteRecordsRequest, records.DeleteRecordsAnswer];
   initProducer: [transaction.InitProducerRequest, transaction.InitProducerAnswer];
   epochEnd: [records.EpochEndRequest, records.EpochEndAnswer];
-  addPartitions: [transaction.AddPartitionsRequest, group.PartitionErrors];
+  addPartitions: [transaction.AddPartitionsRequest, transaction.AddPartitionsAnswer];
   addOffsets: [transaction.AddOffsetsRequest, group.ErrorAnswer];
-  endTransaction: [transaction.EndTransactionRequest, group.ErrorAnswer];
+  endTransaction: [transaction.EndTransactionRequest, transaction.EndTransactionAnswer];
   commitInTransaction: [transaction.CommitInTransactionRequest, group.PartitionErrors];
   describeConfigs: [setting.DescribeConfigsRequest, setting.DescribeConfigsAnswer];
   replaceConfigs: [setting.AlterConfigsRequest, setting.AlterConfigsAnswer];
@@ -53,9 +53,9 @@ export interface Requests {
   describeProducers: [tool.DescribeProducersRequest, tool.DescribeProducersAnswer];
   describeTransactions: [tool.DescribeTransactionsRequest, tool.DescribeTransactionsAnswer];
   listTransactions: [tool.ListTransactionsRequest, tool.ListTransactionsAnswer];
-  listReassignments: [null, tool.EmptyListAnswer];
-  describeQuotas: [null, tool.EmptyListAnswer];
-  describeAcls: [null, tool.EmptyListAnswer];
+  listReassignments: [tool.ListReassignmentsRequest, tool.EmptyListAnswer];
+  describeQuotas: [tool.DescribeQuotasRequest, tool.EmptyListAnswer];
+  describeAcls: [object, tool.EmptyListAnswer];
   createAcls: [tool.ChangeAclsRequest, tool.CreateAclsAnswer];
   deleteAcls: [tool.ChangeAclsRequest, tool.DeleteAclsAnswer];
 }
@@ -71,45 +71,50 @@ function row<Q, A>(
   return { key, versions: [first, last], flexibleFrom, request, answer };
 }
 
-/** Versions as in the message definitions of Kafka: first and last that the server offers, and first flexible one. */
+/** Versions: the first, the last and the first flexible one. They include all that Kafka 4.4 offers, and some older ones. */
 export const requests: { readonly [N in RequestName]: RequestRow<Requests[N][0], Requests[N][1]> } = {
-  produce: row(0, [3, 9, 9], records.produceRequest, records.produceAnswer),
-  fetch: row(1, [4, 12, 12], records.fetchRequest, records.fetchAnswer),
-  listOffsets: row(2, [1, 8, 6], records.listOffsetsRequest, records.listOffsetsAnswer),
-  metadata: row(3, [1, 12, 9], topic.metadataRequest, topic.metadataAnswer),
-  offsetCommit: row(8, [2, 8, 8], offset.offsetCommitRequest, offset.offsetCommitAnswer),
-  offsetFetch: row(9, [1, 8, 6], offset.offsetFetchRequest, offset.offsetFetchAnswer),
-  findCoordinator: row(10, [0, 4, 3], group.findCoordinatorRequest, group.findCoordinatorAnswer),
-  joinGroup: row(11, [0, 8, 6], group.joinGroupRequest, group.joinGroupAnswer),
+  produce: row(0, [3, 13, 9], records.produceRequest, records.produceAnswer),
+  fetch: row(1, [4, 18, 12], records.fetchRequest, records.fetchAnswer),
+  listOffsets: row(2, [1, 11, 6], records.listOffsetsRequest, records.listOffsetsAnswer),
+  metadata: row(3, [0, 13, 9], topic.metadataRequest, topic.metadataAnswer),
+  offsetCommit: row(8, [2, 10, 8], offset.offsetCommitRequest, offset.offsetCommitAnswer),
+  offsetFetch: row(9, [1, 10, 6], offset.offsetFetchRequest, offset.offsetFetchAnswer),
+  findCoordinator: row(10, [0, 6, 3], group.findCoordinatorRequest, group.findCoordinatorAnswer),
+  joinGroup: row(11, [0, 9, 6], group.joinGroupRequest, group.joinGroupAnswer),
   heartbeat: row(12, [0, 4, 4], group.heartbeatRequest, group.errorAnswerSince1),
   leaveGroup: row(13, [0, 5, 4], group.leaveGroupRequest, group.leaveGroupAnswer),
   syncGroup: row(14, [0, 5, 4], group.syncGroupRequest, group.syncGroupAnswer),
-  describeGroups: row(15, [0, 5, 5], group.describeGroupsRequest, group.describeGroupsAnswer),
+  describeGroups: row(15, [0, 6, 5], group.describeGroupsRequest, group.describeGroupsAnswer),
   listGroups: row(16, [0, 5, 3], group.listGroupsRequest, group.listGroupsAnswer),
-  apiVersions: row(18, [0, 4, 3], topic.apiVersionsRequest, topic.apiVersionsAnswer),
+  apiVersions: row(18, [0, 5, 3], topic.apiVersionsRequest, topic.apiVersionsAnswer),
   createTopics: row(19, [0, 7, 5], topic.createTopicsRequest, topic.createTopicsAnswer),
   deleteTopics: row(20, [0, 6, 4], topic.deleteTopicsRequest, topic.deleteTopicsAnswer),
   deleteRecords: row(21, [0, 2, 2], records.deleteRecordsRequest, records.deleteRecordsAnswer),
-  initProducer: row(22, [0, 4, 2], transaction.initProducerRequest, transaction.initProducerAnswer),
+  initProducer: row(22, [0, 5, 2], transaction.initProducerRequest, transaction.initProducerAnswer),
   epochEnd: row(23, [2, 4, 4], records.epochEndRequest, records.epochEndAnswer),
-  addPartitions: row(24, [0, 3, 3], transaction.addPartitionsRequest, group.partitionErrors),
-  addOffsets: row(25, [0, 3, 3], transaction.addOffsetsRequest, group.errorAnswer),
-  endTransaction: row(26, [0, 3, 3], transaction.endTransactionRequest, group.errorAnswer),
-  commitInTransaction: row(28, [0, 3, 3], transaction.commitInTransactionRequest, group.partitionErrors),
+  addPartitions: row(24, [0, 5, 3], transaction.addPartitionsRequest, transaction.addPartitionsAnswer),
+  addOffsets: row(25, [0, 4, 3], transaction.addOffsetsRequest, group.errorAnswer),
+  endTransaction: row(26, [0, 5, 3], transaction.endTransactionRequest, transaction.endTransactionAnswer),
+  commitInTransaction: row(
+    28,
+    [0, 6, 3],
+    transaction.commitInTransactionRequest,
+    transaction.commitInTransactionAnswer,
+  ),
   describeConfigs: row(32, [0, 4, 4], setting.describeConfigsRequest, setting.describeConfigsAnswer),
   replaceConfigs: row(33, [0, 2, 2], setting.replaceConfigsRequest, setting.alterConfigsAnswer),
   createPartitions: row(37, [0, 3, 2], topic.createPartitionsRequest, topic.createPartitionsAnswer),
-  deleteGroups: row(42, [0, 2, 2], group.deleteGroupsRequest, group.deleteGroupsAnswer),
+  deleteGroups: row(42, [0, 3, 2], group.deleteGroupsRequest, group.deleteGroupsAnswer),
   alterConfigs: row(44, [0, 1, 1], setting.alterConfigsRequest, setting.alterConfigsAnswer),
   offsetDelete: row(47, [0, 0, 1], offset.offsetDeleteRequest, offset.offsetDeleteAnswer),
-  describeCluster: row(60, [0, 0, 0], topic.describeClusterRequest, topic.describeClusterAnswer),
-  describeLogDirs: row(35, [0, 4, 2], tool.describeLogDirsRequest, tool.describeLogDirsAnswer),
+  describeCluster: row(60, [0, 2, 0], topic.describeClusterRequest, topic.describeClusterAnswer),
+  describeLogDirs: row(35, [0, 5, 2], tool.describeLogDirsRequest, tool.describeLogDirsAnswer),
   describeProducers: row(61, [0, 0, 0], tool.describeProducersRequest, tool.describeProducersAnswer),
   describeTransactions: row(65, [0, 0, 0], tool.describeTransactionsRequest, tool.describeTransactionsAnswer),
-  listTransactions: row(66, [0, 1, 0], tool.listTransactionsRequest, tool.listTransactionsAnswer),
-  listReassignments: row(46, [0, 0, 0], tool.unreadRequest, tool.emptyListAnswer),
-  describeQuotas: row(48, [0, 1, 1], tool.unreadRequest, tool.emptyListAnswer),
-  describeAcls: row(29, [0, 3, 2], tool.unreadRequest, tool.emptyListAnswer),
+  listTransactions: row(66, [0, 2, 0], tool.listTransactionsRequest, tool.listTransactionsAnswer),
+  listReassignments: row(46, [0, 0, 0], tool.listReassignmentsRequest, tool.emptyListAnswer),
+  describeQuotas: row(48, [0, 1, 1], tool.describeQuotasRequest, tool.emptyListAnswer),
+  describeAcls: row(29, [0, 3, 2], tool.acl, tool.emptyListAnswer),
   createAcls: row(30, [0, 3, 2], tool.changeAclsRequest, tool.createAclsAnswer),
   deleteAcls: row(31, [0, 3, 2], tool.changeAclsRequest, tool.deleteAclsAnswer),
 };

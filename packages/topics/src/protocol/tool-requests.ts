@@ -41,6 +41,7 @@ interface LogDir {
   /** -1: unknown. */
   readonly totalBytes: number;
   readonly usableBytes: number;
+  readonly isCordoned: boolean;
 }
 
 export interface DescribeLogDirsAnswer {
@@ -59,6 +60,7 @@ export const describeLogDirsAnswer: Codec<DescribeLogDirsAnswer> = record<Descri
       topics: byTopic(record<PartitionSize>({ partition: int32, byteCount: int64, offsetLag: int64, isFuture: bool })),
       totalBytes: since(4, int64, -1),
       usableBytes: since(4, int64, -1),
+      isCordoned: since(5, bool, false),
     }),
   ),
 });
@@ -157,12 +159,15 @@ export interface ListTransactionsRequest {
   readonly producerIds: readonly number[];
   /** Only transactions that have been open for longer. Negative: all. */
   readonly durationMs: number;
+  /** A regular expression for the whole transactional id. null or empty: all. */
+  readonly pattern: string | null;
 }
 
 export const listTransactionsRequest: Codec<ListTransactionsRequest> = record<ListTransactionsRequest>({
   states: list(text),
   producerIds: list(int64),
   durationMs: since(1, int64, -1),
+  pattern: since(2, optionalText, null),
 });
 
 export interface ListTransactionsAnswer {
@@ -179,8 +184,24 @@ export const listTransactionsAnswer: Codec<ListTransactionsAnswer> = record<List
   transactions: list(record({ name: text, producerId: int64, state: text })),
 });
 
-/** A request whose fields do not matter, because the response is always the same. */
-export const unreadRequest: Codec<null> = { read: () => null, write: () => undefined };
+export interface ListReassignmentsRequest extends DescribeLogDirsRequest {
+  readonly timeoutMs: number;
+}
+
+export const listReassignmentsRequest: Codec<ListReassignmentsRequest> = record<ListReassignmentsRequest>({
+  timeoutMs: int32,
+  topics: optionalList(partitionsByTopic),
+});
+
+export interface DescribeQuotasRequest {
+  readonly components: readonly object[];
+  readonly isStrict: boolean;
+}
+
+export const describeQuotasRequest: Codec<DescribeQuotasRequest> = record<DescribeQuotasRequest>({
+  components: list<object>(record({ entityType: text, matchType: int8, match: optionalText })),
+  isStrict: bool,
+});
 
 /** The response of ListPartitionReassignments, DescribeClientQuotas and DescribeAcls. Its list is always empty here. */
 export interface EmptyListAnswer {
@@ -202,19 +223,18 @@ export interface ChangeAclsRequest {
   readonly acls: readonly object[];
 }
 
-export const changeAclsRequest: Codec<ChangeAclsRequest> = record<ChangeAclsRequest>({
-  acls: list<object>(
-    record({
-      resourceType: int8,
-      resourceName: optionalText,
-      patternType: since(1, int8, 3),
-      principal: optionalText,
-      host: optionalText,
-      operation: int8,
-      permission: int8,
-    }),
-  ),
+/** An ACL or a filter for ACLs. */
+export const acl: Codec<object> = record({
+  resourceType: int8,
+  resourceName: optionalText,
+  patternType: since(1, int8, 3),
+  principal: optionalText,
+  host: optionalText,
+  operation: int8,
+  permission: int8,
 });
+
+export const changeAclsRequest: Codec<ChangeAclsRequest> = record<ChangeAclsRequest>({ acls: list(acl) });
 
 interface AclOutcome {
   readonly error: number;

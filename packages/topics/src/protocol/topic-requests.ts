@@ -19,11 +19,16 @@ import { since, text } from "./codec.ts";
 export interface ApiVersionsRequest {
   readonly software: string;
   readonly softwareVersion: string;
+  /** The cluster and the node that the client expects. null and -1: any. */
+  readonly clusterId: string | null;
+  readonly nodeId: number;
 }
 
 export const apiVersionsRequest: Codec<ApiVersionsRequest> = record<ApiVersionsRequest>({
   software: since(3, text, ""),
   softwareVersion: since(3, text, ""),
+  clusterId: since(5, optionalText, null),
+  nodeId: since(5, int32, -1),
 });
 
 interface VersionRange {
@@ -51,7 +56,7 @@ export interface TopicReference {
 }
 
 export interface MetadataRequest {
-  /** null: all topics. */
+  /** null, and in version 0 an empty list: all topics. */
   readonly topics: readonly TopicReference[] | null;
   readonly createsTopics: boolean;
   readonly includesClusterOperations: boolean;
@@ -72,7 +77,7 @@ export interface Node {
   readonly rack: string | null;
 }
 
-const node: Codec<Node> = record<Node>({ nodeId: int32, host: text, port: int32, rack: optionalText });
+const node: Codec<Node> = record<Node>({ nodeId: int32, host: text, port: int32, rack: since(1, optionalText, null) });
 
 interface PartitionMetadata {
   readonly error: number;
@@ -101,19 +106,20 @@ export interface MetadataAnswer {
   readonly controllerId: number;
   readonly topics: readonly TopicMetadata[];
   readonly operations: number;
+  readonly error: number;
 }
 
 export const metadataAnswer: Codec<MetadataAnswer> = record<MetadataAnswer>({
   throttleMs: since(3, int32, 0),
   nodes: list(node),
   clusterId: since(2, optionalText, null),
-  controllerId: int32,
+  controllerId: since(1, int32, -1),
   topics: list(
     record<TopicMetadata>({
       error: int16,
       name: optionalText,
       id: since(10, uuid, noUuid),
-      isInternal: bool,
+      isInternal: since(1, bool, false),
       partitions: list(
         record<PartitionMetadata>({
           error: int16,
@@ -129,6 +135,7 @@ export const metadataAnswer: Codec<MetadataAnswer> = record<MetadataAnswer>({
     }),
   ),
   operations: between([8, 10], int32, 0),
+  error: since(13, int16, 0),
 });
 
 interface NewTopic {
@@ -265,19 +272,25 @@ export const createPartitionsAnswer: Codec<CreatePartitionsAnswer> = record<Crea
 
 export interface DescribeClusterRequest {
   readonly includesOperations: boolean;
+  /** 1: brokers, 2: controllers. */
+  readonly endpointType: number;
+  readonly includesFenced: boolean;
 }
 
 export const describeClusterRequest: Codec<DescribeClusterRequest> = record<DescribeClusterRequest>({
   includesOperations: bool,
+  endpointType: since(1, int8, 1),
+  includesFenced: since(2, bool, false),
 });
 
 export interface DescribeClusterAnswer {
   readonly throttleMs: number;
   readonly error: number;
   readonly message: string | null;
+  readonly endpointType: number;
   readonly clusterId: string;
   readonly controllerId: number;
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly (Node & { readonly isFenced: boolean })[];
   readonly operations: number;
 }
 
@@ -285,8 +298,9 @@ export const describeClusterAnswer: Codec<DescribeClusterAnswer> = record<Descri
   throttleMs: int32,
   error: int16,
   message: optionalText,
+  endpointType: since(1, int8, 1),
   clusterId: text,
   controllerId: int32,
-  nodes: list(node),
+  nodes: list(record({ nodeId: int32, host: text, port: int32, rack: optionalText, isFenced: since(2, bool, false) })),
   operations: int32,
 });

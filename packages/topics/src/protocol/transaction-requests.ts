@@ -3,6 +3,11 @@ import {
   byTopic,
   type ByTopic,
   type Codec,
+  changedIn,
+  converted,
+  list,
+  nameOrId,
+  topicIdsFrom,
   int16,
   int32,
   int64,
@@ -11,6 +16,7 @@ import {
   since,
   text,
 } from "./codec.ts";
+import type { ErrorAnswer, PartitionErrors } from "./group-requests.ts";
 
 export interface InitProducerRequest {
   /** null: an idempotent producer without transactions. */
@@ -49,15 +55,49 @@ interface TransactionRequest {
   readonly producerEpoch: number;
 }
 
-export interface AddPartitionsRequest extends TransactionRequest {
+export interface AddedPartitions extends TransactionRequest {
+  /** True: only check that the transaction has these partitions. */
+  readonly isCheck: boolean;
   readonly topics: readonly ByTopic<number>[];
 }
 
-export const addPartitionsRequest: Codec<AddPartitionsRequest> = record<AddPartitionsRequest>({
+export interface AddPartitionsRequest {
+  /** Exactly one before version 4. */
+  readonly transactions: readonly AddedPartitions[];
+}
+
+const addedPartitions = record<AddedPartitions>({
   transactionalId: text,
   producerId: int64,
   producerEpoch: int16,
+  isCheck: since(4, bool, false),
   topics: byTopic(int32),
+});
+
+export const addPartitionsRequest: Codec<AddPartitionsRequest> = changedIn<AddPartitionsRequest>(4, {
+  before: converted(addedPartitions, {
+    from: (added) => ({ transactions: [added] }),
+    to: ({ transactions }) => transactions[0] as AddedPartitions,
+  }),
+  after: record({ transactions: list(addedPartitions) }),
+});
+
+export interface AddPartitionsAnswer extends ErrorAnswer {
+  readonly transactions: readonly { readonly transactionalId: string; readonly topics: PartitionErrors["topics"] }[];
+}
+
+const partitionError = record({ partition: int32, error: int16 });
+
+export const addPartitionsAnswer: Codec<AddPartitionsAnswer> = changedIn<AddPartitionsAnswer>(4, {
+  before: converted(record({ throttleMs: int32, topics: byTopic(partitionError) }), {
+    from: ({ throttleMs, topics }) => ({ throttleMs, error: 0, transactions: [{ transactionalId: "", topics }] }),
+    to: ({ throttleMs, transactions }) => ({ throttleMs, topics: transactions[0]?.topics ?? [] }),
+  }),
+  after: record({
+    throttleMs: int32,
+    error: int16,
+    transactions: list(record({ transactionalId: text, topics: byTopic(partitionError) })),
+  }),
 });
 
 export interface AddOffsetsRequest extends TransactionRequest {
@@ -81,6 +121,21 @@ export const endTransactionRequest: Codec<EndTransactionRequest> = record<EndTra
   producerEpoch: int16,
   isCommit: bool,
 });
+
+export interface EndTransactionAnswer extends ErrorAnswer {
+  /** The identity for the next transaction. */
+  readonly producerId: number;
+  readonly producerEpoch: number;
+}
+
+export const endTransactionAnswer: Codec<EndTransactionAnswer> = record<EndTransactionAnswer>({
+  throttleMs: int32,
+  error: int16,
+  producerId: since(5, int64, -1),
+  producerEpoch: since(5, int16, -1),
+});
+
+const committedTopic = nameOrId(topicIdsFrom.commitInTransaction);
 
 interface PendingPartition {
   readonly partition: number;
@@ -107,5 +162,11 @@ export const commitInTransactionRequest: Codec<CommitInTransactionRequest> = rec
   instanceId: since(3, optionalText, null),
   topics: byTopic(
     record<PendingPartition>({ partition: int32, offset: int64, leaderEpoch: since(2, int32, -1), metadata: text }),
+    committedTopic,
   ),
+});
+
+export const commitInTransactionAnswer: Codec<PartitionErrors> = record<PartitionErrors>({
+  throttleMs: int32,
+  topics: byTopic(partitionError, committedTopic),
 });

@@ -1,15 +1,12 @@
 import { refusedTransaction } from "./handlers/tool-handlers.ts";
-import { noUuid, type ByTopic } from "../protocol/codec.ts";
+import { perPartition } from "./handlers/map-partitions.ts";
+import { noUuid } from "../protocol/codec.ts";
 import { errorNumberOf, errorNumbers } from "../protocol/error-numbers.ts";
 import type { RequestName, Requests } from "../protocol/requests.ts";
 
 const notLeader = errorNumberOf("not-leader");
 const { notCoordinator, notController } = errorNumbers;
 const throttleMs = 0;
-
-function perPartition<P, R>(topics: readonly ByTopic<P>[], rowOf: (partition: P) => R): readonly ByTopic<R>[] {
-  return topics.map(({ topic, partitions }) => ({ topic, partitions: partitions.map(rowOf) }));
-}
 
 function refuseConfigs({ resources }: Requests["alterConfigs"][0]): Requests["alterConfigs"][1] {
   return {
@@ -75,7 +72,7 @@ const refusals: Refusals = {
   offsetDelete: () => ({ throttleMs, error: notCoordinator, topics: [] }),
   joinGroup: ({ memberId }) => ({
     ...{ throttleMs, error: notCoordinator, memberId, generation: -1 },
-    ...{ protocolType: null, protocol: "", leaderId: "", members: [] },
+    ...{ protocolType: null, protocol: "", leaderId: "", skipsAssignment: false, members: [] },
   }),
   syncGroup: () => ({
     ...{ throttleMs, error: notCoordinator, protocolType: null, protocol: null, assignment: new Uint8Array(0) },
@@ -85,20 +82,27 @@ const refusals: Refusals = {
   describeGroups: ({ groups }) => ({
     throttleMs,
     groups: groups.map((group) => ({
-      ...{ error: notCoordinator, group, state: "", protocolType: "", protocol: "", members: [] },
+      ...{ error: notCoordinator, message: null, group, state: "", protocolType: "", protocol: "", members: [] },
       operations: -2_147_483_648,
     })),
   }),
   // Clients ask all nodes, and each one names the groups that it coordinates.
   listGroups: () => ({ throttleMs, error: 0, groups: [] }),
-  deleteGroups: ({ groups }) => ({ throttleMs, groups: groups.map((group) => ({ group, error: notCoordinator })) }),
-  initProducer: () => ({ throttleMs, error: notCoordinator, producerId: -1, producerEpoch: 0 }),
-  addPartitions: ({ topics }) => ({
+  deleteGroups: ({ groups }) => ({
     throttleMs,
-    topics: perPartition(topics, (partition) => ({ partition, error: notCoordinator })),
+    groups: groups.map((group) => ({ group, error: notCoordinator, message: null })),
+  }),
+  initProducer: () => ({ throttleMs, error: notCoordinator, producerId: -1, producerEpoch: 0 }),
+  addPartitions: ({ transactions }) => ({
+    throttleMs,
+    error: 0,
+    transactions: transactions.map(({ transactionalId, topics }) => ({
+      transactionalId,
+      topics: perPartition(topics, (partition) => ({ partition, error: notCoordinator })),
+    })),
   }),
   addOffsets: () => ({ throttleMs, error: notCoordinator }),
-  endTransaction: () => ({ throttleMs, error: notCoordinator }),
+  endTransaction: () => ({ throttleMs, error: notCoordinator, producerId: -1, producerEpoch: -1 }),
   commitInTransaction: ({ topics }) => ({
     throttleMs,
     topics: perPartition(topics, ({ partition }) => ({ partition, error: notCoordinator })),

@@ -60,6 +60,16 @@ export interface Refusal {
   readonly message: string | null;
 }
 
+/** Rejects a part of a request with one of Kafka's errors that has no code of ours. */
+export class RefusedRequest extends Error implements Refusal {
+  readonly error: number;
+
+  constructor(error: number, message: string) {
+    super(message);
+    this.error = error;
+  }
+}
+
 const accepted: Refusal = { error: 0, message: null };
 
 export function isNotLeader(thrown: unknown): boolean {
@@ -74,6 +84,7 @@ export function refusalOf(thrown: unknown): Refusal {
 
 /** Returns the error of a single partition in a request about records. */
 export function recordRefusalOf(thrown: unknown): Refusal {
+  if (thrown instanceof RefusedRequest) return { error: thrown.error, message: thrown.message };
   if (!(thrown instanceof TopicsError)) throw thrown;
   return { error: errorNumberOf(thrown.code), message: thrown.message };
 }

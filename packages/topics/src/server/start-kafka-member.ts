@@ -1,7 +1,7 @@
 import type { LinkProblem, MemberAddress } from "@tutti/consensus";
 import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
 import { TopicsError } from "../topics-error.ts";
-import { invalidOptions } from "../client/option-checks.ts";
+import { checkPresent, invalidOptions } from "../client/option-checks.ts";
 
 /** Addresses of a server of an ensemble. */
 export interface KafkaMemberServer extends MemberAddress {
@@ -104,6 +104,7 @@ function ownServer({ id, servers, partitionsOfNewTopics = 1, directory }: KafkaM
  * ```
  */
 export async function startKafkaMember(options: KafkaMemberOptions): Promise<KafkaMember> {
+  checkPresent("startKafkaMember", options, "id, servers and directory");
   checkOptions("startKafkaMember", options, optionNames, optionRules);
   const own = ownServer(options);
   for (const server of options.servers.values())

@@ -13,7 +13,7 @@ import { TopicsError } from "../topics-error.ts";
 import type { ConnectionOptions } from "./connection.ts";
 import { type ClientListener, listenForClients } from "./listen-for-clients.ts";
 import type { ServedNode } from "./served-node.ts";
-import { invalidOptions, topicsOptionNames } from "../client/option-checks.ts";
+import { invalidOptions, orNone, topicsOptionNames } from "../client/option-checks.ts";
 
 /** Options of `startKafkaServer`. */
 export interface KafkaServerOptions extends TopicsOptions {
@@ -98,7 +98,7 @@ function checkValues({ port = 0, partitionsOfNewTopics = 1, topics, directory }:
  */
 export async function startKafkaServer(options: KafkaServerOptions = {}): Promise<KafkaServer> {
   checkOptions("startKafkaServer", options, serverOptionNames, optionRules);
-  return startInterceptedServer(options, undefined);
+  return startInterceptedServer(orNone(options), undefined);
 }
 
 /** Starts a server whose requests pass through a function first. */

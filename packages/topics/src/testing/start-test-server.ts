@@ -1,5 +1,6 @@
 import { checkOptions, warnOnce } from "@tutti/stdx";
 import { brokerOf, openTopicsIn } from "../client/open-topics.ts";
+import { orNone } from "../client/option-checks.ts";
 import { createMemoryStore } from "../log/memory-store.ts";
 import type { RequestName } from "../protocol/requests.ts";
 import type { RequestFate } from "../server/connection.ts";
@@ -54,18 +55,19 @@ export async function startTestServer(
   options: Omit<KafkaServerOptions, "topics" | "directory"> = {},
 ): Promise<TestServer> {
   checkOptions("startTestServer", options, optionNames);
-  const durability: string = options.durability ?? "process";
+  const given = orNone(options);
+  const durability: string = given.durability ?? "process";
   if (durability !== "process" && durability !== "disk") {
     warnOnce(`startTestServer: durability must be "process" or "disk", got "${durability}"; using "process"`);
   }
   const store = new FaultyStore(createMemoryStore());
-  const topics = await openTopicsIn(store, options);
+  const topics = await openTopicsIn(store, given);
   const fates = new Map<RequestName, RequestFate[]>();
   const delays = new Map<RequestName, number>();
   const add = (request: RequestName, fate: RequestFate): void => {
     fates.set(request, [...(fates.get(request) ?? []), fate]);
   };
-  const server = await startInterceptedServer({ ...options, topics }, async (request) => {
+  const server = await startInterceptedServer({ ...given, topics }, async (request) => {
     const delayMs = delays.get(request) ?? 0;
     if (delayMs > 0) await new Promise((resolve) => setTimeout(resolve, delayMs));
     return fates.get(request)?.shift() ?? "answer";

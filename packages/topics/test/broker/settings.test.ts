@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { brokerOf, openTopicsIn } from "../../src/client/open-topics.ts";
 import { readHeader } from "../../src/core/record-batch.ts";
-import { changeSettings, describeIgnored, logSettingsOf } from "../../src/core/topic-settings.ts";
+import { changeSettings, describeProblems, logSettingsOf } from "../../src/core/topic-settings.ts";
 import { openTopics } from "../../src/index.ts";
 import { createPrng } from "@tutti/stdx";
 import { produce, rawBatch, recordsOf } from "../raw-batch.ts";
@@ -24,6 +24,8 @@ test("max.compaction.lag.ms removes an overwritten value from an idle topic", as
 test.each([
   ["uncompressed", 0],
   ["producer", 1],
+  ["snappy", 2],
+  ["lz4", 3],
   ["zstd", 4],
 ])("compression.type=%s stores a gzip batch with compression %i", async (type, compression) => {
   await using topics = await openTopics();
@@ -72,10 +74,10 @@ test("a setting without an effect causes one warning, and a wrong value an error
   await topics.openTopic("t", {
     settings: { "local.retention.ms": 5, "min.insync.replicas": 1, "retention.ms": 1e30 },
   });
-  await topics.alterTopic("t", { settings: { "compression.type": "lz4" } });
+  await topics.alterTopic("t", { settings: { "min.cleanable.dirty.ratio": 2 } });
   expect(warnings).toEqual([
     "topic t: local.retention.ms=5 has no effect",
-    "topic t: compression.type=lz4 has no effect",
+    "topic t: min.cleanable.dirty.ratio must be at most 1, got 2",
   ]);
   for (const settings of [
     { "compression.type": "zip" },
@@ -89,7 +91,7 @@ test("a setting without an effect causes one warning, and a wrong value an error
 test("a wrong value that an older release has stored counts as the default, and does not prevent other changes", () => {
   const stored = { "flush.ms": "soon", "retention.ms": "1e3" };
   expect(logSettingsOf(stored)).toEqual(logSettingsOf({ "retention.ms": "1000" }));
-  expect(describeIgnored(stored)).toEqual(["flush.ms=soon has no effect, because it must be a number"]);
+  expect(describeProblems(stored)).toEqual(["flush.ms=soon has no effect, because it must be a number"]);
   expect(changeSettings(stored, { "retention.ms": null, "segment.ms": 5 })).toEqual({
     "flush.ms": "soon",
     "segment.ms": "5",

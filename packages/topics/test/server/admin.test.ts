@@ -59,6 +59,8 @@ test.each([
   [{ replicaCount: 0 }, 38],
   [{ assignments: [{ partition: 0, nodes: [77] }] }, 39],
   [{ settings: [{ name: "retention.ms", value: "1e3" }] }, 40],
+  [{ settings: [{ name: "min.cleanable.dirty.ratio", value: "1.5" }] }, 40],
+  [{ settings: ["min", "max"].map((side, at) => ({ name: `${side}.compaction.lag.ms`, value: `${9 - at}` })) }, 40],
   [{}, 0],
 ])("a dry run of CreateTopics with %j has the error %i", async (fields, error) => {
   await using server = await startKafkaServer();
@@ -97,7 +99,8 @@ test("the requests of kafka-transactions show an open transaction and its first 
   await using server = await startKafkaServer();
   const topic = await server.topics.openTopic("t");
   await topic.send({ value: "plain" });
-  const list = (states: string[]) => call(server, "listTransactions", { states, producerIds: [], durationMs: -1 });
+  const list = (states: string[]) =>
+    call(server, "listTransactions", { states, producerIds: [], durationMs: -1, pattern: null });
   await (
     await server.topics.openProducer("p")
   ).transact(async (transaction) => {

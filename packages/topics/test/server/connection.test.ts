@@ -43,7 +43,7 @@ test.each([
   [
     "an unknown version",
     frameOf(requests.fetch.key, 99, 1),
-    "unsupported version 99 of fetch from client test (supported versions: 4 to 12)",
+    "unsupported version 99 of fetch from client test (supported versions: 4 to 18)",
   ],
   ["an end in the middle", frameOf(requests.fetch.key, 4, 1), "ends at byte"],
   ["an impossible length", Buffer.from([0x7f, 0xff, 0xff, 0xff]), "request size must be from 0 to"],

@@ -92,7 +92,7 @@ async function sendNumbers(ensemble: Ensemble, witness: Witness, isOver: () => b
     const sequence = witness.offsets.length;
     try {
       const { baseOffset } = await ask(ensemble, chance, (broker) =>
-        broker.append({ topic: "numbers", partition: 0 }, numberedBatch(sequence, 1_700_000_000_000), kafkaClient),
+        broker.append({ topic: "numbers", partition: 0 }, numberedBatch(sequence, broker.nowMs), kafkaClient),
       );
       witness.offsets.push(baseOffset);
     } catch (thrown) {
@@ -135,7 +135,7 @@ async function changeOthers(ensemble: Ensemble, witness: Witness, isOver: () => 
         await ask(ensemble, chance, (broker) => broker.createTopic("brief", { partitions: 2, settings }));
       }
       const place = { topic: "brief", partition: round % 2 };
-      await ask(ensemble, chance, (broker) => broker.append(place, numberedBatch(-1, 1_700_000_000_000), kafkaClient));
+      await ask(ensemble, chance, (broker) => broker.append(place, numberedBatch(-1, broker.nowMs), kafkaClient));
       if (round % 3 === 2) await ask(ensemble, chance, (broker) => broker.deleteTopic("brief"));
     } catch (thrown) {
       judgeRefusal(thrown);

@@ -1,7 +1,7 @@
 import type { Broker } from "../../broker/broker.ts";
 import type { Isolation } from "../../broker/partition.ts";
 import { type FetchTarget, waitForRecords } from "../../broker/wait-for-records.ts";
-import { errorNumberOf } from "../../protocol/error-numbers.ts";
+import { errorNumberOf, errorNumbers } from "../../protocol/error-numbers.ts";
 import type { FetchAnswer, FetchRequest } from "../../protocol/record-requests.ts";
 import type { Handler, RequestContext } from "../request-context.ts";
 import { FetchAttempt } from "./fetch-attempt.ts";
@@ -40,6 +40,9 @@ function findTargets({ topics }: FetchRequest, broker: Broker): readonly FetchTa
 
 export const fetch: Handler<"fetch"> = async (request, context) => {
   if (request.replicaId >= 0) return fetchForMember(request, context);
+  // The server starts no fetch sessions, so it cannot continue one.
+  if (request.sessionEpoch > 0)
+    return { throttleMs: 0, error: errorNumbers.fetchSessionIdNotFound, sessionId: 0, topics: [] };
   const isolation: Isolation = request.isolation === 1 ? "committed" : "uncommitted";
   const wait = { isolation, deadlineMs: performance.now() + request.waitMsMax, signal: context.signal };
   let targets = request.bytesMin > 0 ? findTargets(request, context.broker) : undefined;

@@ -29,3 +29,16 @@ export function groupByTopic(places: readonly TopicPartition[]): readonly ByTopi
   }
   return [...topics].map(([topic, partitions]) => ({ topic, partitions }));
 }
+
+/** Returns a row for each partition of a request. */
+export function perPartition<P, R>(
+  topics: readonly ByTopic<P>[],
+  rowOf: (partition: P, topic: string) => R,
+): readonly ByTopic<R>[] {
+  return topics.map(({ topic, partitions }) => ({ topic, partitions: partitions.map((row) => rowOf(row, topic)) }));
+}
+
+/** Reverses `groupByTopic`. */
+export function placesOf(topics: readonly ByTopic<number>[]): readonly TopicPartition[] {
+  return topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
+}

@@ -1,10 +1,11 @@
 import type { Broker } from "../../broker/broker.ts";
+import { checkTopicName } from "../../broker/topic.ts";
 import type { SettingRow } from "../../core/setting-rows.ts";
 import {
   type GivenSettings,
   type ListedSetting,
   listSettings,
-  checkDigits,
+  checkAsKafka,
   type StoredSettings,
 } from "../../core/topic-settings.ts";
 import type { AlterConfigsAnswer, AlterConfigsRequest, DescribedSetting } from "../../protocol/setting-requests.ts";
@@ -37,6 +38,7 @@ function describeTopic(
   names: readonly string[] | null,
   { node }: RequestContext,
 ): readonly DescribedSetting[] {
+  checkTopicName(name);
   const topic = node.table.find(name);
   if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
   return listSettings(topic.settings)
@@ -121,10 +123,11 @@ async function alter(
     const refusal = await attempt(async () => {
       const topic = broker.findTopic(name);
       if (kind !== topicResource) throw new TopicsError("invalid-options", "only topic configs can be altered");
+      const stored = topic?.settings ?? {};
+      const defaults = replacesAll ? Object.keys(stored).map((setting) => [setting, null] as const) : [];
+      const changes = { ...Object.fromEntries(defaults), ...changesOf(settings, stored) };
+      checkAsKafka(stored, changes);
       if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
-      const defaults = replacesAll ? Object.keys(topic.settings).map((setting) => [setting, null] as const) : [];
-      const changes = { ...Object.fromEntries(defaults), ...changesOf(settings, topic.settings) };
-      checkDigits(changes);
       if (!isDryRun) await broker.alterTopic(name, { changes });
     });
     return { ...refusal, kind, name };

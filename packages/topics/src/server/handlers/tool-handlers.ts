@@ -1,3 +1,4 @@
+import { runInNewContext } from "node:vm";
 import type { TransactionState } from "../../core/transaction.ts";
 import { errorNumberOf, errorNumbers } from "../../protocol/error-numbers.ts";
 import type { DescribedTransaction, EmptyListAnswer } from "../../protocol/tool-requests.ts";
@@ -15,7 +16,14 @@ export const describeLogDirs: Handler<"describeLogDirs"> = ({ topics }, { node }
     }),
   }));
   // Clients are not authenticated, so they do not learn the real path.
-  const directory = { error: 0, path: "topics", topics: sizes, totalBytes: -1, usableBytes: -1 };
+  const directory = {
+    error: 0,
+    path: "topics",
+    topics: sizes.filter(({ partitions }) => partitions.length > 0),
+    totalBytes: -1,
+    usableBytes: -1,
+    isCordoned: false,
+  };
   return { throttleMs: 0, error: 0, directories: [directory] };
 };
 
@@ -48,7 +56,9 @@ function describeTransaction(name: string, state: TransactionState): DescribedTr
   const ended = wasCommitted === undefined ? "Empty" : wasCommitted ? "CompleteCommit" : "CompleteAbort";
   return {
     ...{ error: 0, name, timeoutMs, producerId, producerEpoch, topics: groupByTopic(partitions) },
-    ...(phase === "empty" ? { state: ended, startedAtMs: -1 } : { state: stateNames[phase], startedAtMs }),
+    ...(phase === "empty"
+      ? { state: ended, startedAtMs: wasCommitted === undefined ? -1 : (state.lastStartedAtMs ?? -1) }
+      : { state: stateNames[phase], startedAtMs }),
   };
 }
 
@@ -67,17 +77,36 @@ export const describeTransactions: Handler<"describeTransactions"> = ({ names },
   }),
 });
 
-export const listTransactions: Handler<"listTransactions"> = ({ states, producerIds, durationMs }, { broker }) => ({
-  throttleMs: 0,
-  error: 0,
-  unknownStates: states.filter((state) => !knownStates.has(state)),
-  transactions: Array.from(broker.transactions.states, ([name, state]) => describeTransaction(name, state)).filter(
-    ({ state, producerId, startedAtMs }) =>
-      (states.length === 0 || states.includes(state)) &&
-      (producerIds.length === 0 || producerIds.includes(producerId)) &&
-      (durationMs < 0 || (startedAtMs >= 0 && broker.nowMs - startedAtMs > durationMs)),
-  ),
-});
+const matchMsMax = 100;
+
+/** Returns the names that match a pattern as a whole. undefined: the pattern is invalid, or backtracks for too long. */
+function namesMatching(names: readonly string[], pattern: string): readonly string[] | undefined {
+  try {
+    const expression = new RegExp(`^(?:${new RegExp(pattern).source})$`);
+    const program = "names.filter((name) => expression.test(name))";
+    return runInNewContext(program, { names, expression }, { timeout: matchMsMax }) as readonly string[];
+  } catch {
+    return undefined;
+  }
+}
+
+export const listTransactions: Handler<"listTransactions"> = (request, { broker }) => {
+  const { states, producerIds, durationMs, pattern } = request;
+  const all = [...broker.transactions.states.keys()];
+  const names = pattern ? namesMatching(all, pattern) : all;
+  if (names === undefined) {
+    return { throttleMs: 0, error: errorNumbers.invalidRegularExpression, unknownStates: [], transactions: [] };
+  }
+  const transactions = names
+    .map((name) => describeTransaction(name, broker.transactions.states.get(name) as TransactionState))
+    .filter(
+      ({ state, producerId, startedAtMs }) =>
+        (states.length === 0 || states.includes(state)) &&
+        (producerIds.length === 0 || producerIds.includes(producerId)) &&
+        (durationMs < 0 || broker.nowMs - startedAtMs > durationMs),
+    );
+  return { throttleMs: 0, error: 0, unknownStates: states.filter((state) => !knownStates.has(state)), transactions };
+};
 
 /** There are no reassignments and no quotas. */
 export const listNothing = (): EmptyListAnswer => ({ throttleMs: 0, error: 0, message: null, entries: [] });
