@@ -91,6 +91,23 @@ export class SimDisk implements LogStore {
     this.#callsLeft = calls;
   }
 
+  /** Flips one bit of a random file that is not empty, and returns its place. */
+  flipBit(): string {
+    const files = [...this.#directories].flatMap(([directory, { entries }]) =>
+      [...entries]
+        .filter(([, { content }]) => content.length > 0)
+        .map(([name, file]) => ({ path: `${directory}/${name}`, file })),
+    );
+    const { path, file } = files[this.#random.nextBelow(files.length)] as (typeof files)[number];
+    const position = this.#random.nextBelow(file.content.length);
+    file.change({
+      position,
+      bytes: Uint8Array.of((file.content[position] as number) ^ (1 << this.#random.nextBelow(8))),
+    });
+    file.sync();
+    return `${path} at byte ${position}`;
+  }
+
   /** Replaces the disk by an empty one. */
   wipe(): void {
     this.#directories.clear();

@@ -1,10 +1,11 @@
 import { strict as assert } from "node:assert";
 import { createPrng, type Prng } from "@tutti/stdx";
-import { kafkaClient } from "../raw-batch.ts";
+import { kafkaClient, produce } from "../raw-batch.ts";
 import { brokerOf, openTopicsIn } from "../../src/client/open-topics.ts";
 import type { Topics } from "../../src/index.ts";
 import { createManualClock, type ManualClock } from "../manual-clock.ts";
 import { readAll, valuesOf } from "../read-all.ts";
+import { lyingBatch } from "./lying-batch.ts";
 import { numberedBatch } from "./numbered-batch.ts";
 import { SimDisk } from "./sim-disk.ts";
 
@@ -12,10 +13,13 @@ import { SimDisk } from "./sim-disk.ts";
 type Outcome = "stored" | "refused" | "unknown";
 
 const settings = { "segment.bytes": 1500 };
+const startMs = 1_800_000_000_000;
 
 /** What all clients have written, in their order. */
 class Witness {
   readonly plain = new Map<string, Outcome>();
+  /** Batches whose headers lie. */
+  readonly lies = new Map<string, Outcome>();
   readonly transactions = new Map<string, Outcome>();
   /** Last number of the idempotent producer that was acknowledged, and the next one that it sends. */
   confirmed = -1;
@@ -60,6 +64,16 @@ async function write({ isPowered }: World, outcomes: Map<string, Outcome>, name:
   );
 }
 
+async function sendLies(world: World, round: number): Promise<void> {
+  const { topics, witness, random, clock } = world;
+  for (let index = 0; index < 3; index += 1) {
+    const value = `${round}-${index}`;
+    const { batch, isAcceptable } = lyingBatch(random, value, clock.nowMs());
+    if (isAcceptable) await write(world, witness.lies, value, () => produce(topics, "lies", batch));
+    else await assert.rejects(produce(topics, "lies", batch), { code: /^(invalid-record|unsupported-compression)$/ });
+  }
+}
+
 async function runClients(world: World, round: number): Promise<void> {
   const { topics, witness, random } = world;
   const [plain, left, right] = await Promise.all(
@@ -97,6 +111,7 @@ async function runClients(world: World, round: number): Promise<void> {
     sendPlain(),
     sendTransactions(),
     sendNumbers(world, 12),
+    sendLies(world, round),
     brokerOf(topics)
       .clean()
       .catch(() => undefined),
@@ -118,6 +133,14 @@ async function judge(topics: Topics, witness: Witness): Promise<void> {
     );
   };
   check("plain", await valuesIn("plain"), witness.plain);
+  // Retention would delete records whose header makes them look old, and a search by time would miss them.
+  await brokerOf(topics).clean();
+  const recent = await readAll(await topics.openTopic("lies"), { from: new Date(startMs) });
+  check(
+    "lies",
+    recent.map(({ value }) => value),
+    witness.lies,
+  );
   check("transactions", await valuesIn("left"), witness.transactions);
   assert.deepEqual(await valuesIn("right"), await valuesIn("left"), "a transaction is half there");
   const numbers = await readAll(await topics.openTopic("numbers"));
@@ -142,13 +165,13 @@ export async function simulateTopics(seed: number, rounds: number = 5): Promise<
   const random = createPrng(seed);
   const disk = new SimDisk(random);
   const witness = new Witness();
-  let clock = createManualClock();
+  let clock = createManualClock(startMs);
   const open = (): Promise<Topics> => {
     clock = createManualClock(clock.nowMs() + 1000);
     return openTopicsIn(disk, { durability: "disk", onWarning: () => undefined }, clock);
   };
   let topics = await open();
-  for (const name of ["plain", "left", "right", "numbers"]) await topics.openTopic(name, { settings });
+  for (const name of ["plain", "left", "right", "numbers", "lies"]) await topics.openTopic(name, { settings });
   for (let round = 0; round < rounds; round += 1) {
     disk.fullEvery = random.nextBelow(2) * 15;
     disk.cutPowerAfter(random.nextBelow(500));
