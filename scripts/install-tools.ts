@@ -5,6 +5,7 @@ const tools = {
   "c++": { probe: ["c++", "--version"], debian: "build-essential" },
   chromium: { probe: ["chromium", "--version"], debian: "chromium" },
   cmake: { probe: ["cmake", "--version"], debian: "cmake" },
+  go: { probe: ["go", "version"], debian: "golang-go" },
   javac: { probe: ["javac", "-version"], debian: "default-jdk-headless" },
   kazoo: { probe: ["/usr/bin/python3", "-c", "import kazoo"], debian: "python3-kazoo" },
   mvn: { probe: ["mvn", "-version"], debian: "maven" },

@@ -1,5 +1,8 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import path from "node:path";
-import { fetchFromMaven, fetchFromPypi, type Fetched } from "@tutti/testkit";
+import { pathToFileURL } from "node:url";
+import { cachedDirectory, fetchFromMaven, fetchFromPypi, type Fetched, runTool } from "@tutti/testkit";
 
 /** A program that uses a server with a client of others. The server and a prefix for names follow its arguments. */
 export interface ForeignClient {
@@ -8,7 +11,19 @@ export interface ForeignClient {
   readonly args: readonly string[];
 }
 
-export const clientNames = ["kafkajs", "platformatic", "librdkafka", "kafka-python", "java", "spark"] as const;
+export const clientNames = [
+  "kafkajs",
+  "platformatic",
+  "librdkafka",
+  "kafka-python",
+  "java",
+  "spark",
+  // Older clients, which use other versions of requests.
+  "platformatic-2.7",
+  "librdkafka-2.6",
+  "sarama-2.8",
+  "sarama-3.6",
+] as const;
 
 /** Returns the class path of Apache's Java client. Fetches it from Maven if needed. */
 export function findJavaClient(): Fetched {
@@ -43,6 +58,31 @@ function findPython(): string {
   return fetchFromPypi("kafka-for-python", ["confluent-kafka==2.16.2", "kafka-python==3.0.13"]);
 }
 
+const installMsMax = 600_000;
+
+/** Returns the URL of a package's module. Installs the package beside the workspace's version if needed. */
+function fetchFromNpm(name: string, version: string): string {
+  const contents = JSON.stringify({ private: true, dependencies: { [name]: version } });
+  const fill = (cwd: string): void => {
+    writeFileSync(path.join(cwd, "package.json"), contents);
+    runTool(["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd, timeout: installMsMax });
+  };
+  const directory = cachedDirectory(`${name.replaceAll(/\W+/g, "")}-${version}`, { contents, fill });
+  return pathToFileURL(createRequire(path.join(directory, "package.json")).resolve(name)).href;
+}
+
+/** Returns the executable of a Go program that uses Sarama 1.43. Builds it if needed. */
+function buildWithSarama(source: string): string {
+  const module = "module client\n\ngo 1.19\n\nrequire github.com/IBM/sarama v1.43.3\n";
+  const program = readFileSync(source, "utf8");
+  const fill = (cwd: string): void => {
+    writeFileSync(path.join(cwd, "go.mod"), module);
+    writeFileSync(path.join(cwd, "main.go"), program);
+    runTool(["go", "build", "-mod=mod", "-buildvcs=false", "-o", "client"], { cwd, timeout: installMsMax });
+  };
+  return path.join(cachedDirectory("sarama", { contents: module + program, fill }), "client");
+}
+
 /** Returns the program of a client. Installs the client if needed. */
 export function findClient(name: (typeof clientNames)[number]): ForeignClient {
   const program = (file: string): string => path.join(import.meta.dirname, file);
@@ -53,6 +93,17 @@ export function findClient(name: (typeof clientNames)[number]): ForeignClient {
     case "librdkafka":
     case "kafka-python":
       return { name, command: findPython(), args: [program(`${name}.py`)] };
+    case "platformatic-2.7":
+      return {
+        name,
+        command: process.execPath,
+        args: [program("platformatic.ts"), fetchFromNpm("@platformatic/kafka", "2.7.0")],
+      };
+    case "librdkafka-2.6":
+      return { name, command: fetchFromPypi(name, ["confluent-kafka==2.6.1"]), args: [program("librdkafka.py")] };
+    case "sarama-2.8":
+    case "sarama-3.6":
+      return { name, command: buildWithSarama(program("sarama.go")), args: [`${name.slice("sarama-".length)}.0`] };
     case "java": {
       const options = ["-XX:TieredStopAtLevel=1", "-cp", findJavaClient().classPath];
       return { name, command: "java", args: [...options, program("Client.java")] };

@@ -51,6 +51,20 @@ for compression in ("none", "gzip", "snappy", "lz4", "zstd"):
     for index in range(20):
         sender.produce(topic, f"{compression}{index}", f"k{index}")
     sender.flush(wait_s)
+
+# The large value fits into these topics only if the client compresses it, and again if the server converts it.
+large = "".join(f"{index % 1000} bottles " for index in range(15_000))
+for sent, stored in (("gzip", "snappy"), ("snappy", "lz4"), ("lz4", "producer")):
+    name, errors = f"{topic}-{sent}", []
+    limited = NewTopic(name, 1, 1, config={"compression.type": stored, "max.message.bytes": "60000"})
+    admin.create_topics([limited])[name].result()
+    sender = producer(compression_type=sent)
+    sender.produce(name, large, on_delivery=lambda error, _: errors.append(error))
+    sender.flush(wait_s)
+    reader = consumer(name, name)
+    print(f"{sent} stored as {stored}:", errors, read(reader, 1) == [large])
+    reader.close()
+
 all_records = consumer(topic + "-all")
 print("read:", *sorted(read(all_records, 100)))
 print("committed:", sum(one.offset for one in all_records.commit(asynchronous=False)))

@@ -1,14 +1,20 @@
 /**
- * Runs programs with five Kafka clients on our server and on Apache Kafka, and compares what they print:
+ * Compares our server with Apache Kafka: by the output of programs with old and new Kafka clients, and by the responses to
+ * random requests.
  *
- *     npm run test:interop -- kafka [--only kafkajs,java] [--spark]
+ *     npm run test:interop -- kafka [--only kafkajs,java,requests] [--spark] [--requests 20000] [--seed 1] [--trace]
  *
- * `--spark` adds Apache Spark with its own Kafka connector, which Maven fetches first.
+ * - `--spark` adds Apache Spark with its own Kafka connector, which Maven fetches first.
+ * - `--requests` is the number of random requests, default 2000. From 20000 on, each version of each request must occur.
+ * - `--seed` is the first sequence. `--requests 1 --seed N --trace` replays one, and prints its requests and Kafka's responses.
+ *
+ * The Sarama program needs Go.
  */
 import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
 import { startKafka } from "@tutti/testkit/kafka";
 import { startKafkaServer } from "../../src/server/index.ts";
+import { comparableSettings, compareRequests } from "../differential/compare-requests.ts";
 import { compareClient } from "./compare-client.ts";
 import { clientNames, findClient } from "./find-clients.ts";
 
@@ -19,22 +25,46 @@ const settings = {
   "auto.create.topics.enable": "true",
 };
 
-const { values } = parseArgs({ options: { only: { type: "string" }, spark: { type: "boolean", default: false } } });
-const offered = clientNames.filter((name) => values.spark || name !== "spark");
-const clients = chooseNames(offered, values.only).map(findClient);
-const kafka = await startKafka(1, { settings });
+const { values } = parseArgs({
+  options: {
+    only: { type: "string" },
+    spark: { type: "boolean", default: false },
+    requests: { type: "string", default: "2000" },
+    seed: { type: "string", default: "1" },
+    trace: { type: "boolean", default: false },
+  },
+});
+const chosen = chooseNames(
+  [...clientNames.filter((name) => values.spark || name !== "spark"), "requests" as const],
+  values.only,
+);
+const clients = chosen.flatMap((name) => (name === "requests" ? [] : [findClient(name)]));
 const tally = createTally();
-try {
-  const server = await startKafkaServer();
+
+async function withKafka(
+  given: Readonly<Record<string, string>>,
+  run: (address: string) => Promise<void>,
+): Promise<void> {
+  const kafka = await startKafka(1, { settings: given });
   try {
+    await run(kafka.servers);
+  } finally {
+    await kafka.stop();
+  }
+}
+
+if (clients.length > 0) {
+  await withKafka(settings, async (apache) => {
+    await using server = await startKafkaServer();
     for (const client of clients) {
       console.log(client.name);
-      await compareClient(client, { ours: server.address, apache: kafka.servers, tally });
+      await compareClient(client, { ours: server.address, apache, tally });
     }
-  } finally {
-    await server.close();
-  }
-} finally {
-  await kafka.stop();
+  });
+}
+if (chosen.includes("requests")) {
+  const [requestCount, firstSeed] = [Number(values.requests), Number(values.seed)];
+  const trace = values.trace ? console.log : undefined;
+  await withKafka(comparableSettings, (apache) => compareRequests({ apache, requestCount, firstSeed, tally, trace }));
 }
 process.exitCode = tally.finish();

@@ -1,8 +1,12 @@
-// Uses a server with @platformatic/kafka, and prints what it sees. Arguments: server and prefix of names.
-import { Admin, Consumer, Producer, stringDeserializers, stringSerializers } from "@platformatic/kafka";
+// Uses a server with @platformatic/kafka, and prints what it sees. Arguments: the URL of another version of the client
+// (optional), server and prefix of names.
+import type * as Platformatic from "@platformatic/kafka";
 import { until } from "./until.ts";
 
-const [, , server = "", topic = ""] = process.argv;
+const [topic = "", server = "", client = "@platformatic/kafka"] = process.argv.slice(2).toReversed();
+const { Admin, Consumer, Producer, stringDeserializers, stringSerializers } = (await import(
+  client
+)) as typeof Platformatic;
 const out = `${topic}-out`;
 const options = { clientId: "test", bootstrapBrokers: [server], retries: 5, retryDelay: 100 };
 /** Without them, the client asks to continue as producer 0. */
