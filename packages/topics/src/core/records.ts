@@ -164,26 +164,69 @@ export interface RecordsSummary {
   readonly hasNullKey: boolean;
 }
 
-/**
- * Checks that `bytes` are exactly `count` well-formed records whose offset deltas ascend within 0 to `offsetDeltaMax`.
- * Every produced batch passes here, so this creates no objects for the records.
- */
-export function checkRecords(bytes: Uint8Array, count: number, offsetDeltaMax: number): RecordsSummary {
-  const reader = new RecordReader(bytes);
-  let timestampDeltaMin = Number.POSITIVE_INFINITY;
-  let timestampDeltaMax = Number.NEGATIVE_INFINITY;
-  let hasNullKey = false;
-  let lastDelta = -1;
-  for (let index = 0; index < count; index += 1) {
-    if (reader.at >= bytes.length) throw invalid(`the header announces ${count} records, got ${index}`);
+/** Reads a varint of at most three bytes. Returns its zigzag form times 4, plus its width. Negative: it is longer, or cut off. */
+function shortVarintAt(bytes: Uint8Array, at: number): number {
+  const first = bytes[at] as number;
+  if (first < 0x80) return (first << 2) | 1;
+  const second = bytes[at + 1] as number;
+  if (second < 0x80) return ((first & 0x7f) << 2) | (second << 9) | 2;
+  const third = bytes[at + 2] as number;
+  return third < 0x80 ? ((first & 0x7f) << 2) | ((second & 0x7f) << 9) | (third << 16) | 3 : -1;
+}
+
+/** The sign in a result of `shortVarintAt`. */
+const signBit = 4;
+
+/** Checks the records of a batch in order, and collects their summary. */
+class RecordChecker implements RecordsSummary {
+  timestampDeltaMin = Number.POSITIVE_INFINITY;
+  timestampDeltaMax = Number.NEGATIVE_INFINITY;
+  hasNullKey = false;
+  checkedCount = 0;
+  lastDelta = -1;
+
+  /** Passes the first valid records with small numbers and without headers, which most are. Returns the position of the first other one. */
+  passPlain(bytes: Uint8Array, count: number): number {
+    let checkedCount = 0;
+    let recordStart = 0;
+    let timeMin = 1 << 29;
+    let timeMax = -1;
+    let keySigns = 0;
+    for (; checkedCount < count; checkedCount += 1) {
+      const size = shortVarintAt(bytes, recordStart);
+      let at = recordStart + (size & 3);
+      const end = at + (size >> 3);
+      const time = shortVarintAt(bytes, at + 1);
+      at += 1 + (time & 3);
+      const delta = shortVarintAt(bytes, at);
+      at += delta & 3;
+      const key = shortVarintAt(bytes, at);
+      at += (key & 3) + ((key & signBit) === 0 ? key >> 3 : 0);
+      const value = shortVarintAt(bytes, at);
+      at += (value & 3) + ((value & signBit) === 0 ? value >> 3 : 0);
+      // A longer varint has the sign bit, too.
+      if (((size | time | delta) & signBit) !== 0 || (key | value) < 0) break;
+      if (at + 1 !== end || bytes[at] !== 0 || delta >> 3 !== checkedCount) break;
+      if (time >> 3 < timeMin) timeMin = time >> 3;
+      if (time >> 3 > timeMax) timeMax = time >> 3;
+      keySigns |= key;
+      recordStart = end;
+    }
+    if (timeMax >= 0) this.#note(timeMin, timeMax, (keySigns & signBit) !== 0);
+    this.checkedCount = checkedCount;
+    this.lastDelta = checkedCount - 1;
+    return recordStart;
+  }
+
+  /** Checks any record. Throws if it is malformed. */
+  checkNext(reader: RecordReader, byteCount: number): void {
+    const index = this.checkedCount;
     const size = reader.varint();
     const end = reader.at + size;
     reader.at += 1;
     const timestampDelta = reader.varint();
-    timestampDeltaMin = Math.min(timestampDeltaMin, timestampDelta);
-    timestampDeltaMax = Math.max(timestampDeltaMax, timestampDelta);
     const offsetDelta = reader.varint();
-    if (!reader.skipBytes()) hasNullKey = true;
+    this.#note(timestampDelta, timestampDelta, !reader.skipBytes());
     reader.skipBytes();
     const headerCount = reader.varint();
     if (headerCount < 0) throw invalid(`record ${index} has a negative number of headers`);
@@ -191,14 +234,39 @@ export function checkRecords(bytes: Uint8Array, count: number, offsetDeltaMax: n
       if (!reader.skipBytes()) throw invalid(`record ${index} has a header without a key`);
       reader.skipBytes();
     }
-    if (reader.at !== end || end > bytes.length) throw damaged();
-    if (offsetDelta <= lastDelta || offsetDelta > offsetDeltaMax) {
-      throw invalid(`record ${index} has the offset delta ${offsetDelta}, which is out of order`);
-    }
-    lastDelta = offsetDelta;
+    if (reader.at !== end || end > byteCount) throw damaged();
+    if (offsetDelta <= this.lastDelta) throw outOfOrder(index, offsetDelta);
+    this.lastDelta = offsetDelta;
+    this.checkedCount += 1;
   }
+
+  #note(deltaMin: number, deltaMax: number, hasNullKey: boolean): void {
+    this.timestampDeltaMin = Math.min(this.timestampDeltaMin, deltaMin);
+    this.timestampDeltaMax = Math.max(this.timestampDeltaMax, deltaMax);
+    this.hasNullKey ||= hasNullKey;
+  }
+}
+
+/**
+ * Checks that `bytes` are exactly `count` well-formed records whose offset deltas ascend within 0 to `offsetDeltaMax`.
+ * Every produced batch passes here, so this creates no objects for the records.
+ */
+export function checkRecords(bytes: Uint8Array, count: number, offsetDeltaMax: number): RecordsSummary {
+  const checker = new RecordChecker();
+  const reader = new RecordReader(bytes);
+  reader.at = checker.passPlain(bytes, count);
+  // The records of a batch are alike, so the quick way is not tried again.
+  while (checker.checkedCount < count) {
+    if (reader.at >= bytes.length) throw invalid(`the header announces ${count} records, got ${checker.checkedCount}`);
+    checker.checkNext(reader, bytes.length);
+  }
+  if (count > 0 && checker.lastDelta > offsetDeltaMax) throw outOfOrder(count - 1, checker.lastDelta);
   if (reader.at !== bytes.length) throw invalid(`the header announces ${count} records, but more data follows them`);
-  return { timestampDeltaMin, timestampDeltaMax, hasNullKey };
+  return checker;
+}
+
+function outOfOrder(index: number, offsetDelta: number): TopicsError {
+  return invalid(`record ${index} has the offset delta ${offsetDelta}, which is out of order`);
 }
 
 function invalid(message: string): TopicsError {
