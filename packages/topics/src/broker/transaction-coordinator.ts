@@ -149,7 +149,7 @@ export class TransactionCoordinator {
     return this.#inTurn(name, async () => {
       const state = this.#states.get(name);
       // The transaction has timed out. Its producer aborts it, too, and then asks for the new epoch.
-      if (!isCommit && state !== undefined && state.wasCommitted !== true && isPrevious(state, producer)) return;
+      if (!isCommit && state?.wasCommitted === false && isPrevious(state, producer)) return;
       const next = this.#decided(name, decide(this.#require(name, producer), isCommit));
       if (next === undefined) return;
       await this.#store(name, next);

@@ -119,10 +119,12 @@ export function extend(
   const replaced = state.offsets.filter(
     (old) => !offsets.some((offset) => offset.group === old.group && isSamePartition(offset, old)),
   );
+  // The producer uses its present epoch, so requests with the previous one are stale.
+  const { previous: _, ...present } = state;
   return {
     kind: "next",
     state: {
-      ...state,
+      ...present,
       phase: "open",
       partitions: [...state.partitions, ...fresh],
       offsets: [...replaced, ...offsets],

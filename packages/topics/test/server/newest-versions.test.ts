@@ -94,3 +94,11 @@ test("the committed end of a partition is not before its start when an open tran
     expect(topic.offsets()).toEqual([{ partition: 0, start: 1n, end: 1n }]);
   });
 });
+
+test("a producer's earlier epoch is fenced once it has used the next one", async () => {
+  await using server = await startKafkaServer();
+  const first = await initProducer(server);
+  const { producerEpoch } = await call(server, "initProducer", { ...first, timeoutMs: 60_000 });
+  await call(server, "addOffsets", { ...first, producerEpoch, group: "g" });
+  expect(await call(server, "initProducer", { ...first, timeoutMs: 60_000 })).toMatchObject({ error: 90 });
+});
