@@ -1,11 +1,12 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { analyzeExpression } from "./analyze-expression.ts";
+import { analyzeGenerator, singleColumnOf } from "./analyze-generator.ts";
 import type { PlanAnalysis } from "./analyze-plan.ts";
 import { checkDistinct, nameOf } from "../column-names.ts";
 import { implicitCast } from "../coercion.ts";
 import { booleanType, type Field, type Schema } from "../data-type.ts";
 import { literalText } from "../expression-text.ts";
-import type { Expression, LiteralValue } from "../expression.ts";
+import type { LiteralValue } from "../expression.ts";
 import { functionOf } from "../functions/catalogue.ts";
 import { sessionOfRow } from "../functions/date-functions.ts";
 import type { AggregateNode } from "../plan-node.ts";
@@ -14,14 +15,19 @@ import { columnAt } from "./scope.ts";
 import { mapExpression, someExpression } from "../walk-expression.ts";
 
 export function analyzeAggregate(plan: AggregateNode, analysis: PlanAnalysis): ResolvedPlan {
-  const input = analysis.analyze(plan.input);
-  const context = analysis.contextOf(input.schema);
-  const keys = plan.keys.map((key) => analyzeExpression(key, context));
+  const rows = analysis.analyze(plan.input);
+  const context = analysis.contextOf(rows.schema);
+  const generated = analyzeGenerator(rows, { method: "groupBy", expressions: plan.keys }, analysis);
+  const input = generated?.plan ?? rows;
+  const namedKeys = plan.keys.map((one) => {
+    if (one === generated?.expression) return singleColumnOf(generated, "groupBy");
+    const key = analyzeExpression(one, context);
+    return [key, nameOf(one, key)] as const;
+  });
+  const keys = namedKeys.map(([key]) => key);
+  const keyNames = namedKeys.map(([, name]) => name);
   const aggregates = plan.aggregates.map((one) => analyzeExpression(one, context));
-  const nameAt = (expressions: readonly Expression[], resolved: readonly Resolved[]): string[] =>
-    expressions.map((one, index) => nameOf(one, resolved[index] as Resolved));
-  const keyNames = nameAt(plan.keys, keys);
-  const aggregateNames = nameAt(plan.aggregates, aggregates);
+  const aggregateNames = plan.aggregates.map((one, index) => nameOf(one, aggregates[index] as Resolved));
   const session = keys.findIndex(isSession);
   if (session !== -1) checkSession(plan, keys);
   if (plan.pivot === undefined) {

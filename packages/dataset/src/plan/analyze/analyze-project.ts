@@ -2,13 +2,14 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { PlanAnalysis } from "./analyze-plan.ts";
 import { aggregateOf } from "./analyze-aggregate.ts";
 import { analyzeExpression } from "./analyze-expression.ts";
-import { intType, type Field, type Schema } from "../data-type.ts";
+import { analyzeGenerator, singleColumnOf } from "./analyze-generator.ts";
+import type { Field, Schema } from "../data-type.ts";
 import type { Expression } from "../expression.ts";
 import { functionOf } from "../functions/catalogue.ts";
 import type { NamedExpression, PlanNode } from "../plan-node.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { checkDistinct, nameOf } from "../column-names.ts";
-import { columnAt, fieldOf, indexOfName } from "./scope.ts";
+import { columnAt, indexOfName } from "./scope.ts";
 
 type ProjectNode = Extract<PlanNode, { kind: "project" | "withColumns" | "rename" | "renameAll" | "drop" }>;
 
@@ -49,10 +50,15 @@ function withColumns(input: ResolvedPlan, added: readonly NamedExpression[], ana
   const context = analysis.contextOf(input.schema);
   const columns = input.schema.map((_, index) => columnAt(input.schema, index));
   const names = input.schema.map(({ name }) => name);
+  const expressions = added.map(({ expression }) => expression);
+  const generated = analyzeGenerator(input, { method: "withColumns", expressions }, analysis);
   for (const { name, expression } of added) {
     const present = names.findIndex((one) => one.toLowerCase() === name.toLowerCase());
     const at = present === -1 ? names.length : present;
-    columns[at] = analyzeExpression(expression, context);
+    columns[at] =
+      expression === generated?.expression
+        ? singleColumnOf(generated, "withColumn")[0]
+        : analyzeExpression(expression, context);
     names[at] = name;
   }
   if (columns.some(holdsAggregate)) {
@@ -61,24 +67,25 @@ function withColumns(input: ResolvedPlan, added: readonly NamedExpression[], ana
       "withColumn does not allow aggregate functions; use agg, or an aggregate over a window",
     );
   }
-  return projection(input, columns, names);
+  return projection(generated?.plan ?? input, columns, names);
 }
 
 function select(input: ResolvedPlan, expressions: readonly Expression[], analysis: PlanAnalysis): ResolvedPlan {
   const all = expressions.flatMap((one): Expression[] =>
     one.kind === "star" ? input.schema.map(({ name }) => ({ kind: "column", path: [name] })) : [one],
   );
-  const generators = all.filter((one) => generatorOf(one) !== undefined);
-  if (generators.length > 1)
-    throw new DatasetError("invalid-plan", "only one generator such as explode is allowed in a select");
-  const [generator] = generators;
-  if (generator !== undefined) return generate(input, { columns: all, generator }, analysis);
+  const generated = analyzeGenerator(input, { method: "select", expressions: all }, analysis);
   const context = analysis.contextOf(input.schema);
-  const columns = all.map((one) => analyzeExpression(one, context));
-  const names = all.map((one, index) => nameOf(one, columns[index] as Resolved));
-  if (columns.some(holdsAggregate))
+  const named = all.flatMap((one) => {
+    if (one === generated?.expression) return generated.columns;
+    const column = analyzeExpression(one, context);
+    return [[column, nameOf(one, column)] as const];
+  });
+  const columns = named.map(([column]) => column);
+  const names = named.map(([, name]) => name);
+  if (generated === undefined && columns.some(holdsAggregate))
     return aggregateOf(input, { keys: [], aggregates: columns, names, groupingSets: [[]] });
-  return projection(input, columns, names);
+  return projection(generated?.plan ?? input, columns, names);
 }
 
 /** Makes a projection. Refuses duplicate names. */
@@ -122,78 +129,4 @@ function holdsAggregate(expression: Resolved): boolean {
     default:
       return false;
   }
-}
-
-function generatorOf(expression: Expression): Extract<Expression, { kind: "call" }> | undefined {
-  const inner = expression.kind === "alias" ? expression.input : expression;
-  return inner.kind === "call" && functionOf(inner.name)?.kind === "generator" ? inner : undefined;
-}
-
-interface GenerateParts {
-  readonly columns: readonly Expression[];
-  readonly generator: Expression;
-}
-
-/** Joins the rows of a generator with the other columns of the select. */
-function generate(input: ResolvedPlan, { columns, generator }: GenerateParts, analysis: PlanAnalysis): ResolvedPlan {
-  const call = generatorOf(generator);
-  if (call === undefined) throw new DatasetError("invalid-plan", "a generator must be a function call");
-  const context = analysis.contextOf(input.schema);
-  const analyzed = analyzeExpression(call, context);
-  const collection = analyzed.kind === "call" ? analyzed.args[0] : undefined;
-  if (collection === undefined) throw new DatasetError("invalid-plan", `${call.name} requires an array or a map`);
-  const isOuter = call.name.endsWith("_outer");
-  const withPosition = call.name.startsWith("posexplode");
-  const made = generatedFields(collection, { isOuter, withPosition });
-  const plan: ResolvedPlan = {
-    kind: "generate",
-    input,
-    generator: collection,
-    isOuter,
-    withPosition,
-    schema: [...input.schema, ...made],
-  };
-  const generated = made.map((_, index) => columnAt(plan.schema, input.schema.length + index));
-  const flat = call.name.startsWith("inline") && generated[0] !== undefined ? fieldsOf(generated[0]) : undefined;
-  const alias = generator.kind === "alias" ? generator.name : undefined;
-  const pieces = columns.flatMap((one): (readonly [Resolved, string])[] => {
-    if (one !== generator) {
-      const column = analyzeExpression(one, context);
-      return [[column, nameOf(one, column)]];
-    }
-    if (flat !== undefined) return flat;
-    return generated.map((column, index) => {
-      const isLast = index === generated.length - 1;
-      return [column, isLast && alias !== undefined ? alias : (made[index]?.name ?? "")];
-    });
-  });
-  return projection(
-    plan,
-    pieces.map(([column]) => column),
-    pieces.map(([, name]) => name),
-  );
-}
-
-function fieldsOf(struct: Resolved): (readonly [Resolved, string])[] {
-  if (struct.type.kind !== "struct") throw new DatasetError("type-mismatch", "inline requires an array of structs");
-  return struct.type.fields.map(({ name }) => [fieldOf(struct, name), name]);
-}
-
-function generatedFields(
-  collection: Resolved,
-  { isOuter, withPosition }: { readonly isOuter: boolean; readonly withPosition: boolean },
-): Schema {
-  const { type } = collection;
-  const position: Schema = withPosition ? [{ name: "pos", type: intType, nullable: isOuter }] : [];
-  if (type.kind === "array") {
-    return [...position, { name: "col", type: type.element, nullable: isOuter || type.containsNull }];
-  }
-  if (type.kind === "map") {
-    return [
-      ...position,
-      { name: "key", type: type.key, nullable: isOuter },
-      { name: "value", type: type.value, nullable: isOuter || type.valueContainsNull },
-    ];
-  }
-  throw new DatasetError("type-mismatch", "explode requires an array or a map");
 }

@@ -69,7 +69,7 @@ export const basicFunctions: readonly FunctionRow[] = [
   ),
   defineFunction("create_map", ["any*", mapType, createMap], { nulls: "never" }),
   ...["explode", "explode_outer", "posexplode", "posexplode_outer", "inline", "inline_outer"].map((name) =>
-    defineFunction(name, ["array|map", "first", "$1"], { kind: "generator" }),
+    defineFunction(name, ["array|map", "first", () => rejectNested(name)], { kind: "generator" }),
   ),
 ];
 
@@ -112,4 +112,12 @@ function createMap(args: readonly SqlArgument[], type: DataType): string {
   const keys = args.filter((_, index) => index % 2 === 0).map(({ sql }) => sql);
   const values = args.filter((_, index) => index % 2 === 1).map(({ sql }) => sql);
   return `map([${keys.join(", ")}], [${values.join(", ")}])::${sqlType(type)}`;
+}
+
+/** The analyzer replaces each generator that is in a valid place, so any other one is nested. */
+function rejectNested(generator: string): never {
+  throw new DatasetError(
+    "invalid-plan",
+    `${generator} must be a whole column of select, withColumn or groupBy; to use its result in an expression, add it with withColumn first`,
+  );
 }
