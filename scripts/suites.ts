@@ -134,6 +134,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "stress",
+    name: "random-streams",
+    about: "compares random queries on streams, with restarts, with one run over all rows",
+    program: "packages/dataset/test/streaming/random/main.ts",
+    nightly: "--seeds 2000",
+    short: "--seeds 100",
+  },
+  {
+    kind: "stress",
     name: "streams",
     about: "kills and pauses queries on streams at each point of a batch",
     program: "packages/dataset/test/streaming/kills/main.ts",

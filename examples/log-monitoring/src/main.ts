@@ -1,6 +1,6 @@
 // Watches the log of a web server while it is written, and reports minutes in which many requests fail. The log has the
 // combined format of Apache httpd and nginx.
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { avg, count, countIf, createContext, regexpExtract, t, timeWindow, toTimestamp } from "@tutti/dataset";
@@ -8,12 +8,13 @@ import { stream } from "@tutti/dataset/streaming";
 import { writeLogs } from "./write-logs.ts";
 
 const folder = await mkdtemp(path.join(tmpdir(), "access-log-"));
-await writeLogs(folder, { fileCount: 5, lineCount: 10_000 });
+const log = path.join(folder, "access.log");
+await writeFile(log, "");
 
 const tutti = createContext();
 const access = '\\[([^\\]]+)\\] "[A-Z]+ (\\S+) HTTP/[0-9.]+" ([0-9]{3}) .* ([0-9]+)$';
 const minutes = stream(tutti)
-  .text(folder, { filesPerBatch: 1 })
+  .tail(log)
   .filter((c) => c.value.rlike(access)) // logs have other lines, too
   .select(
     (c) => toTimestamp(regexpExtract(c.value, access, 1), "dd/MMM/yyyy:HH:mm:ss Z").as("at"),
@@ -37,9 +38,13 @@ const query = await minutes.writeTo(
       console.log(String(window?.start).slice(11, 16), " ", ...columns, share > 10 ? " ALARM" : "");
     }
   },
-  { trigger: "available-now" }, // a service leaves this out, and waits for more
+  { checkpoint: path.join(folder, "checkpoint") },
 );
-await query.finished;
+
+// A service awaits query.finished instead.
+await writeLogs(log, { fileCount: 5, lineCount: 10_000 });
+await query.processAllAvailable();
+await query.stop();
 
 await tutti.close();
 await rm(folder, { recursive: true });

@@ -1,5 +1,5 @@
-import { writeFile } from "node:fs/promises";
-import path from "node:path";
+import { appendFile, rename } from "node:fs/promises";
+import { setTimeout as delay } from "node:timers/promises";
 
 const pages = ["/", "/search", "/cart", "/pay", "/help"];
 const agents = ["Mozilla/5.0 (X11; Linux x86_64)", "curl/8.9.1"];
@@ -10,8 +10,8 @@ export interface LogOptions {
   readonly lineCount: number;
 }
 
-/** Writes the log of ten minutes, in files as after a log rotation. It is the same every time. Payments often fail from 12:06. */
-export async function writeLogs(folder: string, { fileCount, lineCount }: LogOptions): Promise<void> {
+/** Plays a web server: writes the log of ten minutes within a second, and rotates it. It is the same every time. Payments often fail from 12:06. */
+export async function writeLogs(log: string, { fileCount, lineCount }: LogOptions): Promise<void> {
   const random = numbersFrom(2026);
   const below = (limit: number): number => Math.floor(random() * limit);
   const two = (value: number): string => String(value).padStart(2, "0");
@@ -32,7 +32,11 @@ export async function writeLogs(folder: string, { fileCount, lineCount }: LogOpt
       // Real logs have such lines, too.
       if (below(5000) === 0) lines.push("=== log rotated ===");
     }
-    await writeFile(path.join(folder, `access-${file}.log`), `${lines.join("\n")}\n`);
+    if (file > 0) await rename(log, `${log}-2026112${file}`);
+    for (let first = 0; first < lines.length; first += 2_000) {
+      await appendFile(log, `${lines.slice(first, first + 2_000).join("\n")}\n`);
+      await delay(40);
+    }
   }
 }
 

@@ -232,6 +232,7 @@ export function createContext(options: ContextOptions = {}): Context {
     newKey: () => `tutti_${randomUUID().replaceAll("-", "")}`,
     createRdd: (lineage) => createRdd(host, lineage),
     slotCount: () => executor.slotCount,
+    timeZone: settings.timeZone,
     startStream: async (...call) => (await import("./streaming/start-query.ts")).startQuery(...call),
     reportStream: (report) => executor.reportStream?.(report),
     toRdd: (rows) => createRdd(host, { kind: "rows", partitions: cutEvenly(rows, executor.slotCount) }),

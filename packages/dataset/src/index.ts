@@ -367,3 +367,4 @@ export {
   transformValues,
   zipWith,
 } from "./frame/functions/special-functions.ts";
+export type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./frame/map-async.ts";

@@ -3,8 +3,11 @@ import { showValue } from "@tutti/stdx";
 import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import type { AnyFrame } from "../frame/column-types.ts";
+import type { AnyFrame, Row, RowOf, Shape } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
+import type { Struct } from "../frame/schema.ts";
+import { instanceOf } from "../streaming/per-query.ts";
+import { reportUnreceived } from "../streaming/unreceived-error.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import { fileSource } from "../streaming/sources/file-source.ts";
 import { iterableSource } from "../streaming/sources/iterable-source.ts";
@@ -56,6 +59,9 @@ export class StreamingContext {
   readonly #outputs: ((batch: BatchNumber) => Promise<void>)[] = [];
   readonly #stopping: AbortController = new AbortController();
   readonly #graph: StreamGraph;
+  /** The offsets that the current batch has read. */
+  readonly #read: Map<StreamSource, unknown> = new Map();
+  #receiveError: () => void = () => undefined;
   #keptCount = 1;
   #running: Promise<void> | undefined;
 
@@ -83,7 +89,7 @@ export class StreamingContext {
   /** Reads the lines of new files in a directory. Files must be complete when they appear. */
   textFileStream(directory: string): DStream<string> {
     const read = (files: readonly string[]): AnyFrame => this.#tutti.read.text(files);
-    return this.#linesOf(fileSource({ path: directory, filesPerBatch: Infinity, read }));
+    return this.#linesOf(fileSource({ path: directory, read }));
   }
 
   /** Processes one list of elements in each batch. */
@@ -95,8 +101,22 @@ export class StreamingContext {
     });
   }
 
-  /** Processes the elements of an async iterable as they arrive. */
-  receiverStream<T>(elements: AsyncIterable<T>): DStream<T> {
+  /** Processes the elements of an async iterable as they arrive, or the rows of a source such as `znodeSource` or `kafkaSource`. */
+  receiverStream<T>(elements: AsyncIterable<T>): DStream<T>;
+  receiverStream<R extends Shape = Row>(source: StreamSource & { readonly columns?: Struct<R> }): DStream<RowOf<R>>;
+  receiverStream<T>(given: AsyncIterable<T> | StreamSource): DStream<T> {
+    if (typeof (given as Partial<StreamSource> | null)?.latest === "function")
+      return this.#rowsOf(instanceOf(given as StreamSource), (row) => row as T);
+    const elements = given as AsyncIterable<T>;
+    if (
+      typeof elements !== "object" ||
+      elements === null ||
+      !(Symbol.asyncIterator in elements || Symbol.iterator in elements)
+    )
+      throw new DatasetError(
+        "invalid-argument",
+        `receiverStream: expected an async iterable or a source, got ${showValue(given)}`,
+      );
     async function* wrapped(): AsyncGenerator<{ readonly element: T }> {
       for await (const element of elements) yield { element };
     }
@@ -107,15 +127,15 @@ export class StreamingContext {
     return this.#rowsOf(source, (row) => (row as { readonly value: string }).value);
   }
 
-  #rowsOf<T>(source: StreamSource<number>, elementOf: (row: object) => T): DStream<T> {
-    this.#sources.push(source as StreamSource);
-    let after: number | undefined;
+  #rowsOf<T>(source: StreamSource, elementOf: (row: object) => T): DStream<T> {
+    this.#sources.push(source);
+    let after: unknown;
     return this.#streamOf(async () => {
       const upTo = await source.latest(after);
       if (upTo === undefined) return this.#tutti.emptyRdd<T>();
       const read = await source.read(after, upTo);
       const rows = Array.isArray(read) ? (read as readonly object[]) : await (read as unknown as DataFrame).collect();
-      if (after !== undefined) await source.forget?.(after);
+      this.#read.set(source, upTo);
       after = upTo;
       return this.#tutti.parallelize(rows.map(elementOf));
     });
@@ -132,8 +152,9 @@ export class StreamingContext {
         "invalid-plan",
         "no output operation is registered; call print, foreachRDD or saveAsTextFiles before start()",
       );
-    this.#running ??= this.#run();
-    this.#running.catch(() => undefined);
+    if (this.#running !== undefined) return;
+    this.#running = this.#run();
+    this.#receiveError = reportUnreceived(this.#running, "a StreamingContext");
   }
 
   async #run(): Promise<void> {
@@ -143,6 +164,8 @@ export class StreamingContext {
       for (let batch = 0; !signal.aborted; batch += 1) {
         const startedMs = performance.now();
         for (const output of this.#outputs) await output(batch);
+        for (const [source, offset] of this.#read) await source.forget?.(offset);
+        this.#read.clear();
         const restMs = this.#everyMs - (performance.now() - startedMs);
         await delay(Math.max(0, restMs), undefined, { signal }).catch(() => undefined);
       }
@@ -153,6 +176,7 @@ export class StreamingContext {
 
   /** Resolves when the streams have stopped. Rejects if a batch failed. */
   get finished(): Promise<void> {
+    this.#receiveError();
     return this.#running ?? Promise.resolve();
   }
 

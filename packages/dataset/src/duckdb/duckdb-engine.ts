@@ -36,6 +36,8 @@ import { createRemoteCopies } from "../files/remote-copies.ts";
 import { attemptName } from "../files/attempt-name.ts";
 import { copyTo, filesOfQuery, type CopiedFile, type CopyTarget, type WrittenFiles } from "./write/copy-files.ts";
 import { stableParts } from "./connection/stable-dialect.ts";
+import { createFileRelease } from "./scan/file-release.ts";
+import { flowOfText } from "./connection/text-flow.ts";
 import { checkSqlText } from "./connection/sql-text.ts";
 import { jsFunctionIds, registerJsFunctions } from "./connection/js-plan-functions.ts";
 import { withRoom } from "./sql/with-room.ts";
@@ -52,11 +54,12 @@ export function createFrameEngine({
   const remoteCopies = createRemoteCopies();
   const scans = createScanFinder({ copies, remoteCopies });
   const { find } = scans;
+  const { track, releaseFiles } = createFileRelease(scans, { copies, remoteCopies });
 
   let isBounded = memoryBytesMax === undefined && spillDirectory === undefined;
 
   const connect = async (): Promise<EngineConnection> => {
-    const connection = await connectEngine();
+    const connection = track(await connectEngine());
     await connection.run(`SET TimeZone = ${sqlText(timeZone)}`);
     if (isBounded) return connection;
     isBounded = true;
@@ -216,6 +219,7 @@ export function createFrameEngine({
       ),
     forgetFiles: scans.forgetListing,
     partsOf: (text) => withConnection((connection) => stableParts(text, connection)),
+    flowOf: (text, streams) => withConnection((connection) => flowOfText(text, streams, connection)),
     async *run(whole, options) {
       const plan = await scans.pin(whole, options.signal);
       yield* (await rowsFromStart(plan, options, host)) ?? run(plan, options);
@@ -250,6 +254,7 @@ export function createFrameEngine({
       return written?.rowCount ?? 0;
     },
     explain,
+    releaseFiles,
     split: async (whole, count, options) => {
       const plan = await scans.pin(whole, options.signal);
       await checkFiles(plan, options);

@@ -43,6 +43,8 @@ export interface TransferOptions {
 export interface RemoteCopies {
   /** Returns the copy of a file in its present version. undefined: the file is on this machine. */
   copyOf(file: RemoteFile): Promise<RemoteCopy | undefined>;
+  /** Stops using the copies of some files. Returns the directories of these copies, for the caller to remove. */
+  detach(names: ReadonlySet<string>): Promise<readonly string[]>;
   /** Removes all copies. */
   close(): Promise<void>;
 }
@@ -81,6 +83,11 @@ export function createRemoteCopies(): RemoteCopies {
       const made = { version, copy: make(file) };
       copies.set(file.path, made);
       return await made.copy;
+    },
+    async detach(names) {
+      const detached = [...names].flatMap((name) => copies.get(name)?.copy.catch(() => undefined) ?? []);
+      for (const name of names) copies.delete(name);
+      return (await Promise.all(detached)).flatMap((copy) => (copy === undefined ? [] : [path.dirname(copy.path)]));
     },
     async close() {
       copies.clear();

@@ -39,3 +39,14 @@ export function computedPlan(plan: PlanNode, computed: ComputedRows): PlanNode {
 export function computedRowsOf(attachment: Attachment): ComputedRows | undefined {
   return known.get(attachment);
 }
+
+const streamLeaves = new WeakSet<Attachment>();
+
+/** Notes that an attachment stands for all rows of a stream. */
+export function markStreamLeaf(attachment: Attachment): void {
+  streamLeaves.add(attachment);
+}
+
+export function isStreamLeaf(attachment: Attachment): boolean {
+  return streamLeaves.has(attachment);
+}

@@ -19,6 +19,14 @@ import { createFrameWriter } from "./frame-writer-handle.ts";
 import type { FrameSession } from "./frame-host.ts";
 import { planOf } from "./frame-plan.ts";
 import { createGaps } from "./gaps-handle.ts";
+import {
+  batchStep,
+  rowStep,
+  runAsyncStep,
+  type AsyncStep,
+  type MapAsyncOptions,
+  type MapBatchesAsyncOptions,
+} from "./map-async.ts";
 import { computedPlan } from "./computed-rows.ts";
 import { createGroupedFrame, type GroupedHandle } from "./grouped-frame-handle.ts";
 import { layoutOf, withLayout } from "./row-layout.ts";
@@ -317,6 +325,38 @@ class FrameHandle extends FrameActions implements Methods {
     return made;
   }
 
+  mapAsync(fn: AnyFunction, struct: Struct<unknown>, options?: MapAsyncOptions): FrameHandle {
+    checkFunction("mapAsync", fn, { mayBeAsync: true });
+    return this.#withAsyncStep(rowStep(fn as () => unknown, options), struct);
+  }
+
+  mapBatchesAsync(fn: AnyFunction, struct: Struct<unknown>, options?: MapBatchesAsyncOptions): FrameHandle {
+    checkFunction("mapBatchesAsync", fn, { mayBeAsync: true });
+    return this.#withAsyncStep(batchStep(fn as () => unknown, options), struct);
+  }
+
+  #withAsyncStep(step: AsyncStep, struct: Struct<unknown>): FrameHandle {
+    if (!Array.isArray(struct?.schema))
+      throw new DatasetError(
+        "invalid-argument",
+        `${step.method}: the schema must be a struct({ … }), got ${shorten(struct)}`,
+      );
+    let running: Promise<RowsInMemory> | undefined;
+    const run = async (signal: AbortSignal | undefined): Promise<RowsInMemory> => {
+      try {
+        const rows = await this.collect({ ...(signal && { signal }) });
+        return rowsInMemory(await runAsyncStep(rows, step, signal), struct.schema);
+      } finally {
+        running = undefined;
+      }
+    };
+    // Queries that run at the same time share the calls.
+    const plan = this.session.later(struct.schema, (signal) => (running ??= run(signal)));
+    const compute = (input: PlanNode): PlanNode =>
+      new FrameHandle(this.session, input).#withAsyncStep(step, struct).plan;
+    return new FrameHandle(this.session, computedPlan(plan, { kind: "batches", input: this.plan, compute }));
+  }
+
   get write(): unknown {
     return createFrameWriter(this.session, this.plan);
   }
@@ -353,11 +393,12 @@ class FrameHandle extends FrameActions implements Methods {
   withWatermark(name: string, delay: string): FrameHandle {
     checkTexts("withWatermark", [name, delay]);
     const { months, days, micros } = parseDuration(delay);
-    const delayMs = days * dayMs + Number(micros / 1000n);
-    if (months !== 0 || delayMs < 0)
+    // A month has 31 days, as in Spark.
+    const delayMs = (months * 31 + days) * dayMs + Number(micros / 1000n);
+    if (delayMs < 0)
       throw new DatasetError(
         "invalid-argument",
-        `withWatermark: the delay must be a non-negative duration without months or years, such as "10 seconds", got ${shorten(delay)}`,
+        `withWatermark: the delay must be a non-negative duration, such as "10 seconds", got ${shorten(delay)}`,
       );
     return this.derive({ kind: "watermark", input: this.plan, name, delayMs });
   }
@@ -393,6 +434,8 @@ warnOfSurplusArguments("frame", FrameHandle.prototype, {
     randomSplit: 2,
     join: 3,
     writeTo: 2,
+    mapAsync: 3,
+    mapBatchesAsync: 3,
   },
   hints: {
     distinct: "to compare only some columns, use dropDuplicates(...names)",

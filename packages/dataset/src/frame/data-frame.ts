@@ -7,6 +7,7 @@ import type { Column } from "./column.ts";
 import type { AnyFrame, Flat, Named, Plain, Row, RowOf, Shape, Valued, ValueIn } from "./column-types.ts";
 import type { FrameSource } from "./frame-source.ts";
 import type { FrameWriter } from "./frame-writer.ts";
+import type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./map-async.ts";
 import type { Gaps } from "./gaps.ts";
 import type { GroupedFrame } from "./grouped-frame.ts";
 import type { Struct } from "./schema.ts";
@@ -375,6 +376,22 @@ export interface DataFrame<S extends Shape = Row> extends AnyFrame, AsyncIterabl
    * in memory.
    */
   mapBatches<R extends Shape>(fn: (rows: readonly RowOf<S>[]) => Iterable<RowOf<R>>, schema: Struct<R>): DataFrame<R>;
+  /**
+   * Converts each row with an asynchronous function, such as a lookup in a database. The calls run in this process and overlap, and the
+   * results keep the order of the rows. They are checked against the schema, computed when a query first needs them, and kept in memory. A
+   * stream calls the function for the rows of each batch, and again if the batch is repeated.
+   */
+  mapAsync<R extends Shape>(
+    fn: (row: RowOf<S>, call: AsyncCall) => Promise<RowOf<NoInfer<R>>> | RowOf<NoInfer<R>>,
+    schema: Struct<R>,
+    options?: MapAsyncOptions,
+  ): DataFrame<R>;
+  /** Like `mapAsync`, with several rows in each call. The function can return any number of rows. */
+  mapBatchesAsync<R extends Shape>(
+    fn: (rows: readonly RowOf<S>[], call: AsyncCall) => Promise<Iterable<RowOf<NoInfer<R>>>>,
+    schema: Struct<R>,
+    options?: MapBatchesAsyncOptions,
+  ): DataFrame<R>;
   /** Runs the query and returns its rows as an RDD. The rows are in memory. */
   toRdd(options?: QueryOptions): Promise<Rdd<RowOf<S>>>;
   /**

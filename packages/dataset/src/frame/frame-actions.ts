@@ -16,7 +16,9 @@ import type { FrameSource } from "./frame-source.ts";
 import { registerFrame } from "./frame-plan.ts";
 import { jsonText } from "./rows/json-rows.ts";
 import { signalOf, untilAborted } from "./query-signal.ts";
+import { readsStream, streamBatches } from "./stream-batches.ts";
 import type { Struct } from "./schema.ts";
+import { throwIfAborted } from "../base/aborted.ts";
 import { shorten } from "../base/shorten.ts";
 import {
   checkArrowOptions,
@@ -142,15 +144,27 @@ export abstract class FrameActions {
   }
 
   toLocalIterator(options?: QueryOptions): AsyncIterableIterator<AnyRow> {
-    return oneByOne(this.batches(checkQueryOptions("toLocalIterator", options)));
+    return oneByOne(this.#batchesAsTheyCome(checkQueryOptions("toLocalIterator", options)));
   }
 
   [Symbol.asyncIterator](): AsyncIterator<AnyRow> {
-    return oneByOne(this.batches());
+    return oneByOne(this.#batchesAsTheyCome({}));
   }
 
   batches(options?: QueryOptions): AsyncGenerator<AnyRow[]> {
     return this.#batches(checkQueryOptions("batches", options));
+  }
+
+  /** Like `batches`, and also for a stream. */
+  async *#batchesAsTheyCome(options: QueryOptions): AsyncGenerator<AnyRow[]> {
+    const { session, plan } = this;
+    const signal = signalOf(options);
+    if (!(await readsStream(session, plan, signal)))
+      return yield* this.#batches({ ...options, ...(signal && { signal }) });
+    yield* streamBatches<AnyRow>((target) =>
+      session.host.startStream(session, plan, { target, options: { ...(signal && { signal }) } }),
+    );
+    throwIfAborted(signal);
   }
 
   async *#batches(options: QueryOptions): AsyncGenerator<AnyRow[]> {

@@ -2,7 +2,7 @@ import type { ColumnBatch } from "../plan/column-batch.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { Expression } from "../plan/expression.ts";
 import type { FileFormat, RowLayout, ScanNode } from "../plan/plan-node.ts";
-import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
+import type { ResolvedPlan, TextFlow, TextPlan } from "../plan/resolved-plan.ts";
 import type { FrameSplit } from "../rdd/frame-split.ts";
 import type { QueryOptions } from "./data-frame.ts";
 import type { WriteOptions } from "./frame-writer.ts";
@@ -64,6 +64,8 @@ export interface FrameEngine {
   readonly forgetFiles?: (scan: ScanNode) => void;
   /** Returns the parts of a text as the engine must run them. Default: unchanged. */
   readonly partsOf?: (text: TextPlan) => Promise<readonly string[]>;
+  /** Parses a text, and finds out how it uses the inputs that are streams. undefined: the engine does not run streams. */
+  readonly flowOf?: (text: TextPlan, streams: readonly number[]) => Promise<TextFlow>;
   readonly run: (plan: ResolvedPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;
   /** Computes a result once and keeps it. Nodes of the kind `kept` read it by this id. */
   readonly keep: (plan: ResolvedPlan, id: string, run: QueryRun) => Promise<void>;
@@ -79,6 +81,8 @@ export interface FrameEngine {
   readonly textTitle?: string;
   /** Cuts a result into about `count` parts for the tasks of an RDD. */
   readonly split: (plan: ResolvedPlan, count: number, run: QueryRun) => Promise<readonly FrameSplit[]>;
+  /** Removes the local copies of files that will not be read again. */
+  readonly releaseFiles?: (names: readonly string[]) => Promise<void>;
   /** Removes temporary files. Called when the context closes. */
   readonly close?: () => Promise<void>;
 }

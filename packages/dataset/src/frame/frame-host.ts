@@ -40,6 +40,8 @@ export interface FrameHost {
   readonly createRdd: (lineage: Lineage) => Rdd<unknown>;
   /** Number of tasks that run at once. */
   readonly slotCount: () => number;
+  /** The zone of dates and local times. undefined: the engine has its own setting. */
+  readonly timeZone?: string;
   /** Starts a query on a stream. Loads the code for it at the first call. */
   readonly startStream: StartStream;
   /** Shows the progress of a query on a stream to those who watch the executor. */

@@ -201,6 +201,8 @@ const peerNames: Readonly<Record<string, string>> = {
   charset: "encoding",
   na_values: "nullValue",
   maxFilesPerTrigger: "filesPerBatch",
+  maxBytesPerTrigger: "bytesPerBatch",
+  ignoreMissingFiles: "missingFiles",
 };
 
 interface ReadOptionParts {

@@ -60,7 +60,7 @@ export interface FrameSource {
 
 interface SourceParts extends Pick<
   FrameHost,
-  "checkOpen" | "newKey" | "toRdd" | "createRdd" | "slotCount" | "startStream" | "reportStream"
+  "checkOpen" | "newKey" | "toRdd" | "createRdd" | "slotCount" | "startStream" | "reportStream" | "timeZone"
 > {
   /** Called once, when a frame first needs the engine. */
   readonly openEngine: () => Promise<FrameEngine>;

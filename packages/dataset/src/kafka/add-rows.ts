@@ -1,7 +1,7 @@
 import type { AnyFrame } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { recordOfRow, type RecordTarget } from "./record-of-row.ts";
-import type { AddRecords, NewRecord } from "./topic-log.ts";
+import { bytesOf, type AddRecords, type NewRecord } from "./topic-log.ts";
 
 /** Limits of a request. By default, brokers accept up to 1 MB for a partition. */
 const requestMax = { records: 5_000, bytes: 500_000 } as const;
@@ -12,7 +12,7 @@ export async function addRows(add: AddRecords, rows: AnyFrame, target: RecordTar
   let bytes = 0;
   for await (const row of rows as DataFrame) {
     const record = recordOfRow(row, target);
-    const size = (record.key?.length ?? 0) + (record.value?.length ?? 0);
+    const size = bytesOf(record);
     if (waiting.length === requestMax.records || (waiting.length > 0 && bytes + size > requestMax.bytes)) {
       await add(waiting);
       waiting = [];

@@ -20,6 +20,8 @@ export function firstLeft(
   );
 }
 
+export const recreatedRemedy = 'to read the new topic from its start, set deletedRecords: "skip"';
+
 /** The error for a partition that ends before the records that the query has read. */
 export function createdAgain(
   { topic, partition, from }: Pick<RecordRange, "topic" | "partition" | "from">,
@@ -28,6 +30,6 @@ export function createdAgain(
   return new DatasetError(
     "not-found",
     `topic ${topic}, partition ${partition}, ends at offset ${end}, but the query has read up to offset ${from}; ` +
-      "the topic was recreated, so start a new query",
+      `the topic was recreated; ${recreatedRemedy}`,
   );
 }

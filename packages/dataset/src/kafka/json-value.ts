@@ -1,6 +1,7 @@
 import { DatasetError } from "../base/dataset-error.ts";
-import { decimal, timestamp } from "../frame/rows/values.ts";
+import { decimal } from "../frame/rows/values.ts";
 import { fitsType } from "../frame/rows/rows-in-memory.ts";
+import { timestampOf } from "./json-timestamp.ts";
 import { typeText, type DataType, type Schema } from "../plan/data-type.ts";
 import { shorten } from "../base/shorten.ts";
 
@@ -8,8 +9,8 @@ import { shorten } from "../base/shorten.ts";
 type Convert = (json: unknown, at: string) => unknown;
 
 /** Returns a function that converts a JSON text to a value with these fields. Ignores other fields. Throws `invalid-value`. */
-export function jsonReader(fields: Schema): (text: string) => unknown {
-  const convert = structOf(fields);
+export function jsonReader(fields: Schema, timeZone: string): (text: string) => unknown {
+  const convert = structOf(fields, timeZone);
   return (text) => convert(parseJson(text), "");
 }
 
@@ -29,9 +30,9 @@ function parseJson(text: string): unknown {
   }
 }
 
-function converterOf(type: DataType): Convert {
+function converterOf(type: DataType, timeZone: string): Convert {
   const fits = fitsType(type);
-  const convert = conversionTo(type);
+  const convert = conversionTo(type, timeZone);
   return (json, at) => {
     let value: unknown;
     try {
@@ -40,15 +41,23 @@ function converterOf(type: DataType): Convert {
       if (thrown instanceof DatasetError && thrown.code === "invalid-value") throw thrown;
     }
     if (value !== undefined && fits(value)) return value;
-    throw new DatasetError("invalid-value", `field ${at} must have the type ${typeText(type)}, got ${shorten(json)}`);
+    const remedy =
+      type.kind === "timestamp" && typeof json === "number"
+        ? "; declare it as long, and convert it with timestampMillis or timestampSeconds"
+        : "";
+    throw new DatasetError(
+      "invalid-value",
+      `field ${at} must have the type ${typeText(type)}, got ${shorten(json)}${remedy}`,
+    );
   };
 }
 
 /** Converts what JSON has no values for. Other values stay, and are checked afterwards. */
-function conversionTo(type: DataType): Convert {
+function conversionTo(type: DataType, timeZone: string): Convert {
   switch (type.kind) {
     case "long":
-      return (json) => (typeof json === "string" || typeof json === "number" ? BigInt(json) : undefined);
+      return (json) =>
+        typeof json === "number" || (typeof json === "string" && /^[+-]?\d+$/.test(json)) ? BigInt(json) : undefined;
     case "float":
     case "double":
       return (json) => (typeof json === "string" ? numberOf(json) : json);
@@ -60,33 +69,35 @@ function conversionTo(type: DataType): Convert {
           ? json
           : new Date(`${json}T00:00:00Z`);
     case "timestamp":
-      return (json) => timestamp(String(json));
+      return (json) => timestampOf(json, timeZone);
     case "timestampNtz":
-      return (json) => timestamp(`${String(json)}Z`);
+      return (json) => timestampOf(`${String(json)}Z`, "UTC");
     case "binary":
       return (json) => (typeof json === "string" ? Buffer.from(json, "base64") : undefined);
     case "array": {
-      const element = orNull(converterOf(type.element), type.containsNull);
+      const element = orNull(converterOf(type.element, timeZone), type.containsNull);
       return (json, at) =>
         Array.isArray(json) ? json.map((one: unknown, index) => element(one, `${at}[${index}]`)) : undefined;
     }
     case "map": {
-      const key = converterOf(type.key);
-      const value = orNull(converterOf(type.value), type.valueContainsNull);
+      const key = converterOf(type.key, timeZone);
+      const value = orNull(converterOf(type.value, timeZone), type.valueContainsNull);
       return (json, at) =>
         isObject(json)
           ? new Map(Object.entries(json).map(([name, one]) => [key(name, at), value(one, `${at}.${name}`)]))
           : undefined;
     }
     case "struct":
-      return structOf(type.fields);
+      return structOf(type.fields, timeZone);
     default:
       return (json) => json;
   }
 }
 
-function structOf(fields: Schema): Convert {
-  const converters = fields.map(({ name, type, nullable }) => [name, orNull(converterOf(type), nullable)] as const);
+function structOf(fields: Schema, timeZone: string): Convert {
+  const converters = fields.map(
+    ({ name, type, nullable }) => [name, orNull(converterOf(type, timeZone), nullable)] as const,
+  );
   return (json, at) => {
     if (!isObject(json)) {
       const what = at === "" ? "it" : `field ${at}`;

@@ -1,6 +1,7 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
+import { perQuery } from "../streaming/per-query.ts";
 import { lastMarked, markOf } from "./batch-marks.ts";
 import { isTransient } from "./client/broker-retries.ts";
 import { writerOptionsIn } from "./compression.ts";
@@ -41,7 +42,8 @@ const batchRetries: RetryPolicy = { attemptsMax: 5, firstDelayMs: 250, delayMsMa
  */
 export function kafkaSink(options: KafkaSinkOptions): KafkaSink {
   checkSinkOptions("kafkaSink", options);
-  return topicSink(openLog(options), options);
+  const log = openLog(options);
+  return perQuery(() => topicSink(log, options));
 }
 
 /** Returns a sink for any log of topics. */

@@ -4,16 +4,20 @@ import type { Struct } from "../frame/schema.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { StreamSource } from "../streaming/stream-source.ts";
-import { createdAgain } from "./deleted-records.ts";
+import { perQuery } from "../streaming/per-query.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";
 import { recordRows, type RecordFormat, type RecordShape } from "./record-format.ts";
-import { offsetsAt, topicsIn, type TopicOffset } from "./record-places.ts";
-import type { RecordRange, RecordReader } from "./topic-log.ts";
+import { offsetsAt, topicsIn, type FindOffsets, type TopicOffset } from "./record-places.ts";
+import type { RecordRange, RecordReader, StoredRecord, TopicLog } from "./topic-log.ts";
+import { BatchCutter, countOf, newRanges, recreationOf, type TopicPosition } from "./topic-ranges.ts";
 import { checkDeletedRecords, connectionNames, readAliases } from "./check-kafka-options.ts";
 
 /** The records of a batch: for each partition of a topic the first offset, and the one after the last. */
-type KafkaOffset = Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
+type KafkaOffset = Readonly<Record<string, readonly (readonly [from: number, to: number])[]>> & {
+  /** The ids of the topics. No topic has this name. */
+  readonly "/ids"?: Readonly<Record<string, string | undefined>>;
+};
 
 /** Options of a stream from topics. */
 export interface KafkaSourceOptions<K = "text", V = "text"> extends KafkaOptions, RecordFormat<K, V> {
@@ -23,8 +27,11 @@ export interface KafkaSourceOptions<K = "text", V = "text"> extends KafkaOptions
   readonly start?: TopicOffset;
   /** Maximum number of records in one batch. Default: 200,000. Spark: `maxOffsetsPerTrigger`. */
   readonly recordsPerBatch?: number;
+  /** Maximum size of the records in one batch, which has at least one record of each partition. Default: 64 MiB. */
+  readonly bytesPerBatch?: number;
   /**
-   * Decides about records that were deleted before the query has read them: `fail` ends it with `not-found`, `skip` continues with later records.
+   * Decides about records that were deleted before the query has read them, and about topics that were recreated: `fail` ends the query with
+   * `not-found`, `skip` continues with the first record that exists.
    * Default: `fail`. Spark: `failOnDataLoss`.
    */
   readonly deletedRecords?: "fail" | "skip";
@@ -38,10 +45,17 @@ export interface KafkaSource<K, V> extends StreamSource {
 /** How often the source asks for new records. */
 const lookMs = 100;
 
-type Ends = Readonly<Record<string, readonly number[]>>;
-
 const checkNames: OptionChecker<Partial<KafkaSourceOptions>> = optionChecker<Partial<KafkaSourceOptions>>(
-  { ...connectionNames, topic: true, start: true, recordsPerBatch: true, deletedRecords: true, key: true, value: true },
+  {
+    ...connectionNames,
+    topic: true,
+    start: true,
+    recordsPerBatch: true,
+    bytesPerBatch: true,
+    deletedRecords: true,
+    key: true,
+    value: true,
+  },
   { aliases: { ...readAliases, maxOffsetsPerTrigger: "recordsPerBatch" } },
 );
 
@@ -50,6 +64,7 @@ export function kafkaSource<K = "text", V = "text">({
   topic,
   start = "latest",
   recordsPerBatch = 200_000,
+  bytesPerBatch = 64 * 1024 * 1024,
   deletedRecords = "fail",
   key,
   value,
@@ -58,84 +73,144 @@ export function kafkaSource<K = "text", V = "text">({
   const log = openLog(checkNames("kafkaSource", options));
   checkDeletedRecords("kafkaSource", deletedRecords);
   const topics = topicsIn(topic);
-  if (!Number.isSafeInteger(recordsPerBatch) || recordsPerBatch < 1)
-    throw new DatasetError(
-      "invalid-argument",
-      `kafkaSource: recordsPerBatch must be a positive integer, got ${shorten(recordsPerBatch)}`,
-    );
+  for (const [name, limit] of Object.entries({ recordsPerBatch, bytesPerBatch })) {
+    if (!Number.isSafeInteger(limit) || limit < 1)
+      throw new DatasetError(
+        "invalid-argument",
+        `kafkaSource: ${name} must be a positive integer, got ${shorten(limit)}`,
+      );
+  }
   const format: RecordFormat<K, V> = { ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
   const { columns, rowsOf } = recordRows(format);
-  const startOf = offsetsAt("start", start);
-  let reader: RecordReader | undefined;
-  const opened = async (): Promise<RecordReader> =>
-    (reader ??= await log.openReader({ skipsDeleted: deletedRecords === "skip" }));
-  let frozen: Ends | undefined;
-  const endsOf = async (name: string): Promise<readonly number[]> =>
-    frozen?.[name] ?? (await (await opened()).offsets(name, "latest"));
-
-  /** Returns all new records of a topic. */
-  const newsOf = async (name: string, after: KafkaOffset | undefined): Promise<readonly RecordRange[]> => {
-    const ends = await endsOf(name);
-    const known = after?.[name] ?? [];
-    const firstsOf = async (source: RecordReader): Promise<readonly number[]> => {
-      if (known.length >= ends.length) return [];
-      // Partitions that are added later are read from their first record.
-      return await (after === undefined ? startOf(source, name) : source.offsets(name, "earliest"));
-    };
-    const firsts = await firstsOf(await opened());
-    // A broker that lags behind does not name new partitions. The query must not forget them.
-    const count = Math.max(ends.length, known.length);
-    return Array.from({ length: count }, (_, partition) => {
-      const read = known[partition]?.[1];
-      const from = read ?? firsts[partition] ?? 0;
-      const end = ends[partition] ?? from;
-      if (read !== undefined && read > end) throw createdAgain({ topic: name, partition, from }, end);
-      // The start can be after the end, which was looked up earlier.
-      return { topic: name, partition, from, to: Math.max(from, end) };
-    });
+  const parts: SourceParts = {
+    log,
+    topics,
+    rowsOf,
+    startOf: offsetsAt("start", start),
+    skipsDeleted: deletedRecords === "skip",
+    limits: { records: recordsPerBatch, bytes: bytesPerBatch },
   };
-  const source: StreamSource<KafkaOffset> & Pick<KafkaSource<K, V>, "columns"> = {
-    isReplayable: true,
-    columns,
-    location: topics.map((name) => `${log.name}/${name}`),
-    async open() {
-      await opened();
-    },
-    async latest(after) {
-      const other = Object.keys(after ?? {}).find((name) => !topics.includes(name));
-      if (other !== undefined) {
-        throw new DatasetError(
-          "schema-mismatch",
-          `the checkpoint belongs to a query on topic ${other}; use another checkpoint directory for ${topics.join(", ")}`,
-        );
-      }
-      const ranges = (await Promise.all(topics.map((name) => newsOf(name, after)))).flat();
-      const count = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
-      // The first offset is stored even without records, so that the start does not move.
-      if (count === 0 && after !== undefined) return undefined;
-      const share = Math.min(1, recordsPerBatch / count);
-      const offset: Record<string, (readonly [number, number])[]> = {};
-      for (const { topic: name, from, to } of ranges)
-        (offset[name] ??= []).push([from, count === 0 ? to : from + Math.ceil((to - from) * share)]);
-      return offset;
-    },
-    async read(_after, upTo) {
-      const ranges = Object.entries(upTo).flatMap(([name, partitions]) =>
-        partitions.map(([from, to], partition): RecordRange => ({ topic: name, partition, from, to })),
+  return perQuery(() => ({ ...sourceOfQuery(parts), columns }));
+}
+
+interface SourceParts extends Pick<ReturnType<typeof recordRows>, "rowsOf"> {
+  readonly log: TopicLog;
+  readonly topics: readonly string[];
+  readonly startOf: FindOffsets;
+  readonly skipsDeleted: boolean;
+  readonly limits: { readonly records: number; readonly bytes: number };
+}
+
+function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: SourceParts): StreamSource<KafkaOffset> {
+  let reader: RecordReader | undefined;
+  const opened = async (): Promise<RecordReader> => (reader ??= await log.openReader({ skipsDeleted }));
+  const cutter = new BatchCutter(limits);
+  /** Returns a position in each topic. */
+  const positions = async (find: FindOffsets): Promise<ReadonlyMap<string, TopicPosition>> => {
+    const source = await opened();
+    const of = async (name: string) =>
+      [name, { offsets: await find(source, name), id: await source.topicId(name) }] as const;
+    return new Map(await Promise.all(topics.map(of)));
+  };
+  let starts: ReadonlyMap<string, TopicPosition> | undefined;
+  let frozen: ReadonlyMap<string, TopicPosition> | undefined;
+  let ends: ReadonlyMap<string, TopicPosition> | undefined;
+  const findEnds = async (): Promise<ReadonlyMap<string, TopicPosition>> =>
+    (ends = frozen ?? (await positions((source, name) => source.offsets(name, "latest"))));
+  /** The records that were read to find the size of the next batch. */
+  let fetched: { readonly offset: KafkaOffset; readonly records: readonly StoredRecord[] } | undefined;
+
+  /** Reads a batch that an earlier run has started. */
+  const readAgain = async (upTo: KafkaOffset): Promise<readonly StoredRecord[]> => {
+    const now = await findEnds();
+    const ranges = rangesOf(upTo).filter(({ topic }) => {
+      const recreated = recreationOf(
+        topic,
+        { offsets: [], id: upTo["/ids"]?.[topic] },
+        { ends: [], id: now.get(topic)?.id },
       );
-      const rows: object[] = [];
-      for await (const records of (await opened()).read(ranges)) for (const row of rowsOf(records)) rows.push(row);
-      return rows;
+      if (recreated !== undefined && !skipsDeleted) throw recreated;
+      return recreated === undefined;
+    });
+    const chunks: (readonly StoredRecord[])[] = [];
+    for await (const records of (await opened()).read(ranges)) chunks.push(records);
+    return chunks.flat();
+  };
+  return {
+    isReplayable: true,
+    location: topics.map((name) => `${log.name}/${name}`),
+    prepare: async () => void (starts = await positions(startOf)),
+    open: async () => void (await opened()),
+    async latest(after) {
+      checkTopics(after, topics);
+      if (after === undefined) starts ??= await positions(startOf);
+      const found = [...(await findEnds())];
+      const source = await opened();
+      const newsOf = ([name, { offsets, id }]: (typeof found)[number]): Promise<readonly RecordRange[]> => {
+        const known = after === undefined ? starts?.get(name) : positionIn(after, name);
+        // The start can be after the end, which was looked up earlier.
+        const last =
+          after === undefined ? offsets.map((end, index) => Math.max(end, known?.offsets[index] ?? 0)) : offsets;
+        return newRanges(name, known ?? { offsets: [], id }, { reader: source, ends: last, id, skipsDeleted });
+      };
+      const news = (await Promise.all(found.map(newsOf))).flat();
+      // The first offset is stored even without records, so that the start does not move.
+      if (countOf(news) === 0 && after !== undefined) return undefined;
+      const { ranges, records } = await cutter.fetch(source, news);
+      const partitions = topics.map((name) => [
+        name,
+        ranges.flatMap(({ topic, from, to }) => (topic === name ? [[from, to]] : [])),
+      ]);
+      const ids = Object.fromEntries(found.map(([name, { id }]) => [name, id]));
+      fetched = { offset: { ...Object.fromEntries(partitions), "/ids": ids } as KafkaOffset, records };
+      return fetched.offset;
+    },
+    async read(_after, upTo, batch) {
+      const records = fetched?.offset === upTo ? fetched.records : await readAgain(upTo);
+      fetched = undefined;
+      return rowsOf(records, batch);
+    },
+    backlog(after) {
+      const ranges = rangesOf(after);
+      const lag = ranges.reduce(
+        (sum, { topic, partition, to }) => sum + Math.max(0, (ends?.get(topic)?.offsets[partition] ?? 0) - to),
+        0,
+      );
+      const offset = Object.fromEntries(topics.map((name) => [name, { ...positionIn(after, name).offsets }]));
+      return { lag, offset, order: ranges.length > 1 ? "by-partition" : undefined };
     },
     async changed(signal) {
       await delay(lookMs, undefined, { signal }).catch(() => undefined);
     },
-    async freeze() {
-      frozen = Object.fromEntries(await Promise.all(topics.map(async (name) => [name, await endsOf(name)] as const)));
-    },
+    freeze: async () => void (frozen = await findEnds()),
     async close() {
       await reader?.close();
     },
   };
-  return source;
+}
+
+function topicsOf(offset: KafkaOffset): readonly string[] {
+  return Object.keys(offset).filter((name) => name !== "/ids");
+}
+
+function rangesOf(offset: KafkaOffset): readonly RecordRange[] {
+  return topicsOf(offset).flatMap((topic) =>
+    (offset[topic] ?? []).map(([from, to], partition) => ({ topic, partition, from, to })),
+  );
+}
+
+function positionIn(offset: KafkaOffset, topic: string): TopicPosition {
+  return {
+    offsets: Object.hasOwn(offset, topic) ? (offset[topic] ?? []).map(([, to]) => to) : [],
+    id: offset["/ids"]?.[topic],
+  };
+}
+
+function checkTopics(offset: KafkaOffset | undefined, topics: readonly string[]): void {
+  const other = topicsOf(offset ?? {}).find((name) => !topics.includes(name));
+  if (other === undefined) return;
+  throw new DatasetError(
+    "schema-mismatch",
+    `the checkpoint belongs to a query on topic ${other}; use another checkpoint directory for ${topics.join(", ")}`,
+  );
 }

@@ -57,7 +57,7 @@ export function readKafka<K = "text", V = "text">(
       const rows: Readonly<Record<string, unknown>>[] = [];
       for await (const records of reader.read(ranges)) {
         throwIfAborted(signal);
-        for (const row of rowsOf(records)) rows.push(row);
+        for (const row of rowsOf(records, { timeZone: session.host.timeZone ?? "UTC" })) rows.push(row);
       }
       return rowsInMemory(rows, columns.schema);
     } finally {

@@ -13,6 +13,7 @@ import {
   type Schema,
 } from "../plan/data-type.ts";
 import { shorten } from "../base/shorten.ts";
+import type { SourceBatch } from "../streaming/stream-source.ts";
 import { jsonReader } from "./json-value.ts";
 import type { StoredRecord } from "./topic-log.ts";
 
@@ -42,13 +43,19 @@ export interface RecordFormat<K, V> {
   readonly value?: V;
 }
 
+/** The zone of timestamps without one, and the function that takes malformed records. Without it, they are errors. */
+export type RecordReading = Pick<SourceBatch, "timeZone"> & Partial<Pick<SourceBatch, "reject">>;
+
 /** Returns the columns of records, and the function that converts records to rows. */
 export function recordRows<K, V>({
   key = "text" as K,
   value = "text" as V,
 }: RecordFormat<K, V>): {
   readonly columns: Struct<RecordShape<K, V>>;
-  readonly rowsOf: (records: readonly StoredRecord[]) => readonly Readonly<Record<string, unknown>>[];
+  readonly rowsOf: (
+    records: readonly StoredRecord[],
+    reading?: RecordReading,
+  ) => readonly Readonly<Record<string, unknown>>[];
 } {
   const header: Schema = [field("key", stringType), field("value", binaryType, true)];
   const columns: Schema = [
@@ -60,19 +67,37 @@ export function recordRows<K, V>({
     field("timestamp", timestampType),
     field("headers", arrayOf({ kind: "struct", fields: header }, false)),
   ];
-  const [readKey, readValue] = [readerOf("key", key), readerOf("value", value)];
-  const rowOf = (record: StoredRecord): Readonly<Record<string, unknown>> => ({
-    key: readKey(record),
-    value: readValue(record),
-    topic: record.topic,
-    partition: record.partition,
-    offset: BigInt(record.offset),
-    timestamp: timestamp(BigInt(record.timestampMs) * 1000n),
-    headers: record.headers,
-  });
+  const rowsOf = (
+    records: readonly StoredRecord[],
+    { timeZone, reject }: RecordReading = { timeZone: "UTC" },
+  ): readonly Readonly<Record<string, unknown>>[] => {
+    const [readKey, readValue] = [readerOf("key", key, timeZone), readerOf("value", value, timeZone)];
+    const rows: Readonly<Record<string, unknown>>[] = [];
+    for (const record of records) {
+      try {
+        rows.push({
+          key: readKey(record),
+          value: readValue(record),
+          topic: record.topic,
+          partition: record.partition,
+          offset: BigInt(record.offset),
+          timestamp: timestamp(BigInt(record.timestampMs) * 1000n),
+          headers: record.headers,
+        });
+      } catch (error) {
+        if (reject === undefined || !(error instanceof DatasetError)) throw error;
+        reject({
+          place: `topic ${record.topic}, partition ${record.partition}, offset ${record.offset}`,
+          content: record.value,
+          error,
+        });
+      }
+    }
+    return rows;
+  };
   return {
     columns: { schema: columns } as unknown as Struct<RecordShape<K, V>>,
-    rowsOf: (records) => records.map(rowOf),
+    rowsOf,
   };
 }
 
@@ -94,9 +119,9 @@ function typeOfForm(part: string, form: unknown): DataType {
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /** Returns a function that reads a part of records. Its errors name the record. */
-function readerOf(part: "key" | "value", form: unknown): (record: StoredRecord) => unknown {
+function readerOf(part: "key" | "value", form: unknown, timeZone: string): (record: StoredRecord) => unknown {
   if (form === "bytes") return (record) => record[part];
-  const ofText = form === "text" ? (text: string) => text : jsonReader((form as Struct<unknown>).schema);
+  const ofText = form === "text" ? (text: string) => text : jsonReader((form as Struct<unknown>).schema, timeZone);
   return (record) => {
     const bytes = record[part];
     if (bytes === null) return null;

@@ -35,6 +35,12 @@ export interface NewRecord {
   readonly headers?: readonly RecordHeader[] | undefined;
 }
 
+/** Returns about the size of a record in a request. */
+export function bytesOf({ key, value, headers = [] }: Pick<NewRecord, "key" | "value" | "headers">): number {
+  const headerBytes = headers.reduce((sum, one) => sum + 4 + Buffer.byteLength(one.key) + (one.value?.length ?? 0), 0);
+  return 16 + (key?.length ?? 0) + (value?.length ?? 0) + headerBytes;
+}
+
 /**
  * A position in each partition of a topic.
  *
@@ -49,6 +55,8 @@ export type RecordPlace = "earliest" | "latest" | "written" | { readonly sinceMs
 export interface RecordReader {
   /** Returns an offset for each partition of a topic. */
   offsets(topic: string, place: RecordPlace): Promise<readonly number[]>;
+  /** Returns the id that tells a topic from an earlier one of the same name, as of the last call of `offsets`. undefined: it has none. */
+  topicId(topic: string): Promise<string | undefined>;
   /** Reads ranges to their ends. The records of a partition are in order. Waits for transactions that are still open. */
   read(ranges: readonly RecordRange[]): AsyncIterable<readonly StoredRecord[]>;
   close(): Promise<void>;

@@ -65,6 +65,8 @@ export type ResolvedPlanShape =
       readonly parts: readonly string[];
       readonly holes: readonly ResolvedHole[];
       readonly views: readonly ResolvedView[];
+      /** Set for texts on streams. The engine and the optimizer ignore it. */
+      readonly flow?: TextFlow;
     }
   | { readonly kind: "kept"; readonly attachment: string; readonly input: ResolvedPlan }
   /** The output of another stage, by the name that a fragment uses for it. */
@@ -123,6 +125,18 @@ export type ResolvedPlanShape =
 
 /** An SQL text of the engine with frames in it. */
 export type TextPlan = Extract<ResolvedPlan, { kind: "sql" }>;
+
+/** How an SQL text uses the rows of its streams. Inputs are numbered as by `inputsOf`: frames first, then views. */
+export interface TextFlow {
+  /** The inputs that are streams and that the text reads. */
+  readonly streams: readonly number[];
+  /** The clause that makes a result row depend on other rows of a stream. undefined: the text works row by row. */
+  readonly combining: string | undefined;
+  /** True if the text sorts rows of a stream. */
+  readonly isSorting: boolean;
+  /** For each column of the result, the column of a stream that it copies. undefined: it is computed. */
+  readonly copies: readonly ({ readonly input: number; readonly column: number } | undefined)[];
+}
 
 export type ResolvedHole =
   | { readonly kind: "frame"; readonly plan: ResolvedPlan }

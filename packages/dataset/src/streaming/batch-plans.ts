@@ -7,6 +7,7 @@ import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
+import { walkPlan } from "../plan/walk-plan.ts";
 
 export type KeptPlan = Extract<ResolvedPlan, { kind: "kept" }>;
 
@@ -15,6 +16,7 @@ export class BatchPlans {
   readonly #session: FrameSession;
   /** Results that the engine keeps only for the current batch. */
   readonly #kept: Set<string> = new Set();
+  readonly #files: Set<string> = new Set();
 
   constructor(session: FrameSession) {
     this.#session = session;
@@ -55,9 +57,18 @@ export class BatchPlans {
     this.#kept.add(attachment);
   }
 
+  /** Makes the engine forget the files of a plan at the end of the batch. */
+  releaseFiles(plan: ResolvedPlan): void {
+    walkPlan(plan, (one) => {
+      if (one.kind === "scan") for (const name of one.scan.paths) this.#files.add(name);
+    });
+  }
+
   async endBatch(): Promise<void> {
     for (const id of this.#kept) await this.#session.release(id);
     this.#kept.clear();
+    if (this.#files.size > 0) await (await this.#session.host.loadedEngine())?.releaseFiles?.([...this.#files]);
+    this.#files.clear();
   }
 
   inMemory(rows: readonly object[], schema: Schema): ResolvedPlan {

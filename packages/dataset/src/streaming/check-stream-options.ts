@@ -1,13 +1,24 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { shorten } from "../base/shorten.ts";
-import type { StreamOptions } from "./stream-query.ts";
+import type { CloseWindows, StreamOptions } from "./stream-query.ts";
 import type { OutputMode } from "./stream-sink.ts";
 
 export const outputModes: readonly OutputMode[] = ["append", "update", "complete"];
 
 const checkNames: OptionChecker<StreamOptions> = optionChecker<StreamOptions>(
-  { mode: true, trigger: true, checkpoint: true, watermark: true, signal: true, onProgress: true },
+  {
+    mode: true,
+    trigger: true,
+    checkpoint: true,
+    watermark: true,
+    closeWindows: true,
+    eventTimeAheadMsMax: true,
+    badRecords: true,
+    stopTimeoutMs: true,
+    signal: true,
+    onProgress: true,
+  },
   {
     bare: (value) => (typeof value === "string" && /[/\\]/.test(value) ? "checkpoint" : "mode"),
     foreign: {
@@ -35,6 +46,10 @@ export function checkStreamOptions(options: StreamOptions): void {
   if (!outputModes.includes(mode)) throw invalid(`mode must be one of ${outputModes.join(", ")}`, mode);
   if (!["smallest", "largest"].includes(watermark ?? "smallest"))
     throw invalid('watermark must be "smallest" or "largest"', watermark);
+  checkDuration("eventTimeAheadMsMax", options.eventTimeAheadMsMax);
+  checkDuration("stopTimeoutMs", options.stopTimeoutMs);
+  checkBadRecords(options.badRecords);
+  checkCloseWindows(options);
   if (trigger === undefined || trigger === "available-now") return;
   if (!isTriggerObject(trigger)) {
     const rule = 'trigger must be "available-now", { everyMs: milliseconds } or { on: function }';
@@ -42,6 +57,43 @@ export function checkStreamOptions(options: StreamOptions): void {
     throw invalid(rule, trigger, isInterval ? "; use { everyMs } for processingTime, such as { everyMs: 1000 }" : "");
   }
   checkTriggerNames("the trigger of writeTo", trigger);
+}
+
+function checkDuration(name: string, ms: unknown): void {
+  if (ms !== undefined && !(typeof ms === "number" && ms >= 0))
+    throw invalid(`${name} must be a non-negative number`, ms);
+}
+
+const checkPolicyNames: OptionChecker<{ readonly deadLetters: unknown }> = optionChecker<{
+  readonly deadLetters: unknown;
+}>({ deadLetters: true }, { isStrict: true });
+
+function checkBadRecords(policy: StreamOptions["badRecords"]): void {
+  if (policy === undefined || policy === "fail" || policy === "skip") return;
+  if (typeof policy !== "object" || policy?.deadLetters === undefined)
+    throw invalid('badRecords must be "fail", "skip" or { deadLetters: target }', policy);
+  checkPolicyNames("badRecords of writeTo", policy);
+}
+
+const checkCloseNames: OptionChecker<CloseWindows> = optionChecker<CloseWindows>(
+  { idleMs: true, atEnd: true },
+  { isStrict: true },
+);
+
+function checkCloseWindows({ closeWindows, trigger, checkpoint }: StreamOptions): void {
+  if (closeWindows === undefined) return;
+  if (typeof closeWindows !== "object" || closeWindows === null)
+    throw invalid("closeWindows must be { idleMs } or { atEnd: true }", closeWindows);
+  const { idleMs = Infinity, atEnd = false } = checkCloseNames("closeWindows of writeTo", closeWindows);
+  if (!(typeof idleMs === "number" && idleMs > 0))
+    throw invalid("closeWindows.idleMs must be a positive number", idleMs);
+  if (typeof atEnd !== "boolean") throw invalid("closeWindows.atEnd must be a boolean", atEnd);
+  if (atEnd && trigger === "available-now" && checkpoint !== undefined) {
+    throw new DatasetError(
+      "invalid-argument",
+      'writeTo: closeWindows.atEnd cannot be used with "available-now" and a checkpoint, because all rows of later runs would be late',
+    );
+  }
 }
 
 function isTriggerObject(trigger: unknown): boolean {

@@ -1,5 +1,6 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { Resolved, ResolvedPlan } from "../plan/resolved-plan.ts";
+import type { Resolved, ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import { someExpression } from "../plan/walk-expression.ts";
 import { expressionsOf, inputsOf, subqueriesOf } from "../plan/walk-plan.ts";
 import type { EventTime } from "./state/event-time.ts";
@@ -20,23 +21,30 @@ interface StreamFacts {
   /** True if all aggregates are grouped by event time, so that their groups end some time. */
   readonly isTimed: boolean;
   readonly eventTimes: readonly EventTime[];
+  /** True if each batch has the whole result so far, which an aggregate gives in complete mode. */
+  readonly isWhole: boolean;
 }
 
-const noStream: StreamFacts = { isStream: false, steps: [], isTimed: true, eventTimes: [] };
+const noStream: StreamFacts = { isStream: false, steps: [], isTimed: true, eventTimes: [], isWhole: false };
+
+/** A stream and the mode of its query. */
+interface CheckedPlan extends StreamPlan {
+  readonly mode: OutputMode;
+}
 
 /** Refuses plans that have no defined result on a stream, with the same rules as Spark. */
 export function checkStream(plan: StreamPlan, mode: OutputMode): void {
-  const { isStream, steps, isTimed } = factsOf(plan.root, plan);
+  const { isStream, steps, isTimed, isWhole } = factsOf(plan.root, { ...plan, mode });
   if (!isStream)
     refuse("writeTo requires a streaming frame; create one with stream(tutti), or use frame.write for a batch query");
   const aggregateCount = steps.filter((one) => one === "aggregate").length;
   if (steps.includes("sort") && !(mode === "complete" && aggregateCount > 0))
-    refuse("sorting a stream is only supported after an aggregation in complete mode");
+    refuse(`sorting a stream is only supported after an aggregation in complete mode; ${topRemedy}`);
   switch (mode) {
     case "complete": {
       const others: readonly Step[] = ["distinct", "limit", "join", "outer join", "state"];
       if (aggregateCount === 0) refuse("complete mode requires an aggregation; use append or update mode");
-      if (aggregateCount > 1 || steps.some((one) => others.includes(one)))
+      if (aggregateCount > 1 || !isWhole || steps.some((one) => others.includes(one)))
         refuse("complete mode supports only one aggregation and no other stateful operator; use append mode");
       return;
     }
@@ -52,40 +60,51 @@ export function checkStream(plan: StreamPlan, mode: OutputMode): void {
     case "append":
       if (aggregateCount > 0 && !isTimed) {
         refuse(
-          "an aggregation in append mode requires a watermark: call withWatermark and group by timeWindow or by the event " +
-            "time, or use update mode",
+          "an aggregation in append mode requires a watermark: call withWatermark and group by the event time, or by a " +
+            "timeWindow of it, which may be shifted by an interval or a zone; or use update mode",
         );
       }
   }
 }
 
+const topRemedy = "for the top rows of each window, sort or rank the rows of a batch in the function of writeTo";
+
 function refuse(reason: string): never {
   throw new DatasetError("invalid-plan", reason);
 }
 
-function factsOf(plan: ResolvedPlan, stream: StreamPlan): StreamFacts {
+function factsOf(plan: ResolvedPlan, stream: CheckedPlan): StreamFacts {
   const facts = withoutWatermark(plan, stream);
   if (plan.watermark === undefined || !facts.isStream) return facts;
   return { ...facts, eventTimes: [{ ...plan.watermark, isWindow: false, lagMs: 0 }] };
 }
 
-function withoutWatermark(plan: ResolvedPlan, stream: StreamPlan): StreamFacts {
+function withoutWatermark(plan: ResolvedPlan, stream: CheckedPlan): StreamFacts {
   if (plan.kind === "local") return factsOfLeaf(plan, stream);
+  if (plan.kind === "kept" && factsOf(plan.input, stream).isStream) refuse("a stream cannot be cached");
   const inputs = inputsOf(plan).map((input) => factsOf(input, stream));
   if (subqueriesOf(plan).some((one) => factsOf(one, stream).isStream))
     refuse("a subquery cannot read a stream; use a join instead");
   const streams = inputs.filter((one) => one.isStream);
   if (streams.length === 0) return noStream;
+  const isWhole = streams.every((one) => one.isWhole);
+  if (isWhole && worksOnWholeResult(plan)) return { ...noStream, ...streams[0], eventTimes: [] };
   checkStep(plan, inputs);
   return {
     isStream: true,
     steps: [...streams.flatMap(({ steps }) => steps), ...stepsOf(plan, inputs)],
     isTimed: streams.every((one) => one.isTimed) && (plan.kind !== "aggregate" || isTimed(plan, inputs)),
     eventTimes: eventTimesOf(plan, inputs),
+    isWhole: isWhole || (plan.kind === "aggregate" && stream.mode === "complete"),
   };
 }
 
-function factsOfLeaf({ attachment }: Extract<ResolvedPlan, { kind: "local" }>, stream: StreamPlan): StreamFacts {
+/** True for operators that combine rows, and need no state if each batch has all rows. */
+function worksOnWholeResult(plan: ResolvedPlan): boolean {
+  return plan.kind === "limit" || (plan.kind === "sql" && plan.flow?.streams.length === 1);
+}
+
+function factsOfLeaf({ attachment }: Extract<ResolvedPlan, { kind: "local" }>, stream: CheckedPlan): StreamFacts {
   if (streamLeafOf(attachment) !== undefined) return { ...noStream, isStream: true };
   const found = stream.computed.get(attachment);
   if (found === undefined) return noStream;
@@ -120,7 +139,7 @@ function isTimed(plan: Extract<ResolvedPlan, { kind: "aggregate" }>, inputs: rea
 
 function checkStep(plan: ResolvedPlan, inputs: readonly StreamFacts[]): void {
   if (expressionsOf(plan).some((one) => someExpression(one, ({ kind }) => kind === "window")))
-    refuse("window functions are not supported on a stream; group by timeWindow instead");
+    refuse(`window functions are not supported on a stream; group by timeWindow instead, and ${topRemedy}`);
   switch (plan.kind) {
     case "aggregate":
       if (plan.aggregates.some((one) => someExpression(one, isDistinctCall)))
@@ -140,11 +159,22 @@ function checkStep(plan: ResolvedPlan, inputs: readonly StreamFacts[]): void {
         refuse(`${plan.operation} is not supported on a stream; use a join instead`);
       if (inputs.some((one) => !one.isStream)) refuse("a union of a stream and a static frame is not supported");
       return;
+    case "sql":
+      checkText(plan);
+      return;
     case "join":
       checkJoin(plan, inputs);
       return;
     default:
   }
+}
+
+function checkText({ flow }: TextPlan): void {
+  if (flow === undefined || flow.combining !== undefined) {
+    const got = flow === undefined ? "" : `, got ${flow.combining}`;
+    refuse(`SQL on a stream supports only filters and row-level expressions${got}; use the frame methods instead`);
+  }
+  if (flow.isSorting) warnOnce("ORDER BY in SQL on a stream sorts the rows of each batch, not the whole stream");
 }
 
 function checkJoin(plan: Extract<ResolvedPlan, { kind: "join" }>, [left, right]: readonly StreamFacts[]): void {

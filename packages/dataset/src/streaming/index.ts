@@ -5,10 +5,13 @@
  */
 export { stream, type FileStreamOptions, type StreamQueue, type StreamReader } from "./stream-reader.ts";
 export { showStreamProgress } from "./show-stream-progress.ts";
-export type { StreamPhases, StreamProgress } from "./stream-progress.ts";
-export type { StreamOptions, StreamQuery, StreamTrigger } from "./stream-query.ts";
-export type { OutputMode, StreamBatch, StreamSink } from "./stream-sink.ts";
-export type { StreamSource } from "./stream-source.ts";
+export { streamRows } from "./stream-rows.ts";
+export type { DeadLetterShape } from "./bad-records.ts";
+export type { TailOptions } from "./sources/tail-source.ts";
+export type { SourceProgress, StreamPhases, StreamProgress } from "./stream-progress.ts";
+export type { CloseWindows, StreamOptions, StreamQuery, StreamTrigger, TriggerFunction } from "./stream-query.ts";
+export type { OutputMode, SinkQuery, StreamBatch, StreamSink } from "./stream-sink.ts";
+export type { BadRecord, SourceBacklog, SourceBatch, StreamSource } from "./stream-source.ts";
 export type { BatchWriter, RowWriter, StreamTarget } from "./sinks/sink-of.ts";
 export type { DirectoryTarget } from "./sinks/directory-sink.ts";
 export { memorySink, type MemorySink } from "./sinks/memory-sink.ts";

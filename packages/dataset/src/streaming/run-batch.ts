@@ -1,40 +1,41 @@
 import type { ComputedRows } from "../frame/computed-rows.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
-import { findPlan } from "../frame/frame-plan.ts";
 import { Groups, updateGroups } from "../frame/update-groups.ts";
+import { columnAt } from "../plan/analyze/scope.ts";
+import type { Schema } from "../plan/data-type.ts";
 import { fixTime } from "../plan/physical/fix-time.ts";
 import type { Attachment } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
-import type { BatchEnd, BatchStart } from "./batch-log.ts";
+import { someExpression } from "../plan/walk-expression.ts";
+import { expressionsOf } from "../plan/walk-plan.ts";
+import { BadRecords, deadLetterColumns } from "./bad-records.ts";
 import { BatchPlans } from "./batch-plans.ts";
+import type { BatchEnd, BatchStart } from "./checkpoint/batch-log.ts";
 import { measure, type Measure } from "./measure.ts";
-import type { ComputedInput, TimedRows } from "./state/batch-inputs.ts";
+import type { QueryStop } from "./query-stop.ts";
+import { readSource, type QuerySource } from "./read-source.ts";
+import type { BatchInputs } from "./state/batch-inputs.ts";
+import { isUpTo } from "./state/event-time.ts";
 import type { GroupUpdate, GroupUpdateInput } from "./state/group-step.ts";
-import { planBatch } from "./state/plan-batch.ts";
+import { planBatch, type BatchPlan } from "./state/plan-batch.ts";
+import { filtered, literalFalse } from "./state/plan-parts.ts";
+import { matchLayouts, storedLayoutOf, type StateLayout, type StoredLayouts } from "./state/state-layout.ts";
 import { StateStore } from "./state/state-store.ts";
-import type { StreamLeaf } from "./stream-leaves.ts";
-import type { OutputMode, StreamSink } from "./stream-sink.ts";
-
-/** A stream of the query. Its position in the list of sources is that of its offset. */
-export interface QuerySource extends StreamLeaf {
-  readonly attachment: Attachment;
-  /** Directory for notes of the source; undefined: the query has no checkpoint. */
-  readonly records: string | undefined;
-}
+import { walkStream, type StreamPlan } from "./stream-plan.ts";
+import type { SourceProgress, StreamPhases } from "./stream-progress.ts";
+import type { StreamOptions } from "./stream-query.ts";
+import type { StreamSink } from "./stream-sink.ts";
+import type { SourceBacklog } from "./stream-source.ts";
+import { nextWatermarks, type SeenTimes } from "./watermarks.ts";
 
 export interface BatchRunnerParts {
   readonly session: FrameSession;
-  /** The analyzed plan of the whole stream. */
-  readonly plan: ResolvedPlan;
-  /** Inputs of the functions of the program in the plan. */
-  readonly computed: ReadonlyMap<Attachment, ComputedInput>;
-  readonly mode: OutputMode;
+  readonly plan: StreamPlan;
+  readonly options: StreamOptions;
   readonly sources: readonly QuerySource[];
   readonly sink: StreamSink;
-  readonly checkpoint: string | undefined;
-  /** The last finished batch, and its result. */
-  readonly finished: number;
-  readonly end: BatchEnd | undefined;
+  /** undefined: malformed records are not kept. */
+  readonly deadLetters: StreamSink | undefined;
   readonly wholeRowsMax: number | undefined;
 }
 
@@ -44,22 +45,25 @@ export interface Batch {
   readonly start: BatchStart;
   readonly previous: BatchStart | undefined;
   readonly previousEnd: BatchEnd | undefined;
+  readonly stop: QueryStop;
 }
 
-export interface BatchResult extends BatchEnd {
-  readonly inputRows: number;
+export interface BatchResult {
+  readonly end: BatchEnd;
+  readonly sources: readonly SourceProgress[];
   readonly lateRows: number;
-  readonly phasesMs: BatchPhases;
+  /** For each watermark, true if the batch had event times. */
+  readonly hasTimes: readonly boolean[];
+  /** True if a source has a backlog in no order. */
+  readonly isUnordered: boolean;
+  readonly phasesMs: Omit<StreamPhases, "log">;
 }
 
-/** Duration of the phases of a batch. */
-export interface BatchPhases {
-  /** Reads the rows of the sources. */
-  readonly read: number;
-  /** Computes the output and writes it. */
-  readonly write: number;
-  /** Stores the state. */
-  readonly state: number;
+/** The new rows of a source. */
+interface SourceRows {
+  readonly rows: ResolvedPlan;
+  readonly bad: BadRecords;
+  readonly backlog: SourceBacklog | undefined;
 }
 
 /** Runs single batches, and keeps the state between them. */
@@ -67,64 +71,85 @@ export class BatchRunner {
   readonly #parts: BatchRunnerParts;
   readonly #plans: BatchPlans;
   readonly #states: StateStore;
+  readonly #steps: Map<string, { readonly schema: Schema; readonly layout: StateLayout }> = new Map();
+  readonly #layouts: StoredLayouts;
+  #namesFiles = false;
+  #finished = -1;
+  /** The offsets that the last batch has reported. */
+  readonly #shownOffsets: unknown[] = [];
 
   constructor(parts: BatchRunnerParts) {
+    const { session, plan, options, sources, wholeRowsMax } = parts;
     this.#parts = parts;
-    this.#plans = new BatchPlans(parts.session);
-    this.#states = new StateStore({
-      plans: this.#plans,
-      checkpoint: parts.checkpoint,
-      stored: parts.end?.state ?? {},
-      wholeRowsMax: parts.wholeRowsMax,
+    this.#plans = new BatchPlans(session);
+    this.#states = new StateStore({ plans: this.#plans, checkpoint: options.checkpoint, wholeRowsMax });
+    walkStream(plan, (node) => {
+      this.#namesFiles ||= expressionsOf(node).some((expression) =>
+        someExpression(expression, (one) => one.kind === "call" && one.name === "input_file_name"),
+      );
     });
+    // Planning a batch that never runs finds the states.
+    const none = new Map(sources.map(({ attachment, schema }) => [attachment, this.#plans.inMemory([], schema)]));
+    this.#plan(none, { batch: 0, timestampMs: 0, lateMs: undefined, closedMs: undefined }, (step, schema, describe) => {
+      this.#steps.set(step, { schema, layout: describe() });
+      return this.#plans.inMemory([], schema);
+    });
+    this.#layouts = Object.fromEntries(
+      Array.from(this.#steps, ([step, { layout, schema }]) => [step, storedLayoutOf(layout, schema)]),
+    );
+  }
+
+  /** Continues after a finished batch. Throws `schema-mismatch` if its state has another meaning than the query needs. */
+  restore(checkpoint: string, finished: number, { state, layouts }: BatchEnd): void {
+    this.#finished = finished;
+    const positions = layouts && matchLayouts(checkpoint, layouts, this.#layouts);
+    for (const [step, { schema, layout }] of this.#steps)
+      this.#states.restore(step, state[step] ?? [], { schema, legacy: layout.legacy, positions: positions?.get(step) });
   }
 
   async open(): Promise<void> {
-    await this.#states.clean(this.#parts.finished);
+    await this.#states.clean(this.#finished);
   }
 
-  async run({ number, start, previous, previousEnd }: Batch): Promise<BatchResult> {
-    const { plan, computed, mode, sources, sink } = this.#parts;
+  async run(batch: Batch): Promise<BatchResult> {
+    const { number, start, previous, previousEnd, stop } = batch;
+    const { sources, sink, deadLetters } = this.#parts;
     const plans = this.#plans;
     const startedMs = performance.now();
-    const news = new Map<Attachment, ResolvedPlan>();
-    for (const [index, one] of sources.entries()) {
-      const rows = await this.#read(one, previous?.offsets[index], start.offsets[index]);
-      news.set(one.attachment, plans.once(rows));
-    }
+    const news = new Map<QuerySource, SourceRows>();
+    for (const [index, one] of sources.entries())
+      news.set(one, await this.#read(one, previous?.offsets[index], start.offsets[index]));
     const readMs = performance.now();
-    const atTime = (one: ResolvedPlan): ResolvedPlan => fixTime(one, BigInt(start.timestampMs) * 1000n);
-    const planned = planBatch(atTime(plan), {
-      batch: number,
-      mode,
-      rowsOf: (attachment) => news.get(attachment),
-      inputOf: (attachment) => {
-        const found = computed.get(attachment);
-        return found && { ...found, plan: atTime(found.plan) };
-      },
-      storedRows: (step, schema) => this.#states.rowsOf(step, schema),
-      once: (one) => plans.once(one),
-      compute: (one, input) => this.#compute(one, input),
-      updateGroups: (input) => this.#updateGroups(input),
-      timestampMs: start.timestampMs,
-      lateMs: start.lateMs,
-      closedMs: start.watermarkMs,
-    });
-    await sink.write({ batch: number, rows: plans.frame(planned.rows) });
+    const write = (target: StreamSink, rows: ResolvedPlan): Promise<void> =>
+      stop.writing(() => target.write({ batch: number, rows: plans.frame(rows), signal: stop.signal }));
+    const rejected = [...news.values()].flatMap(({ bad }) => bad.deadLetters);
+    stop.signal.throwIfAborted();
+    if (deadLetters !== undefined && rejected.length > 0)
+      await write(deadLetters, plans.inMemory(rejected, deadLetterColumns.schema));
+    const rows = new Map(Array.from(news, ([{ attachment }, one]) => [attachment, one.rows]));
+    const planned = this.#plan(rows, { ...start, batch: number, closedMs: start.watermarkMs });
+    await write(sink, planned.rows);
+    stop.signal.throwIfAborted();
     const writtenMs = performance.now();
-    const timeouts = planned.timeouts.map((one): Measure => ({ ...one, kind: "earliest" }));
-    const counts = [...news.values()].map((rows): Measure => ({ kind: "count", rows }));
-    const late = planned.late.map((rows): Measure => ({ kind: "count", rows }));
-    const times = planned.times.map((one): Measure => ({ ...one, kind: "latest" }));
-    const found = await measure([...timeouts, ...counts, ...late, ...times], (one) => plans.frame(one));
-    const wakeAtMs = leastOf(found.splice(0, timeouts.length));
-    const inputRows = sumOf(found.splice(0, counts.length));
-    const lateRows = sumOf(found.splice(0, late.length));
-    const watermarksMs = newWatermarks(planned.times, found, previousEnd?.watermarksMs ?? []);
+    const { counts, lateRows, wakeAtMs, seen } = await this.#measure(planned, [...news.values()], start);
     const state = await this.#states.store(number, planned.changes);
     await plans.endBatch();
-    const phasesMs = { read: readMs - startedMs, write: writtenMs - readMs, state: performance.now() - writtenMs };
-    return { inputRows, lateRows, state, watermarksMs, wakeAtMs, phasesMs };
+    const reports = Array.from(news, ([{ name }, { bad, backlog }], index): SourceProgress => {
+      const endOffset = backlog?.offset ?? start.offsets[index] ?? null;
+      const startOffset =
+        this.#shownOffsets[index] ?? (backlog?.offset === undefined ? previous?.offsets[index] : null);
+      this.#shownOffsets[index] = endOffset;
+      const amounts = { lag: backlog?.lag, badRecords: bad.recordCount, missingFiles: bad.missingFileCount };
+      return { name, inputRows: counts[index] ?? 0, startOffset: startOffset ?? null, endOffset, ...amounts };
+    });
+    return {
+      end: { ...nextWatermarks(seen, previousEnd), state, layouts: this.#layouts, wakeAtMs },
+      sources: reports,
+      lateRows,
+      hasTimes: seen.map(({ latestMs }) => latestMs !== undefined),
+      isUnordered: ordersOf([...news.values()]).includes("none"),
+      phasesMs: { read: readMs - startedMs, write: writtenMs - readMs, state: performance.now() - writtenMs },
+    };
   }
 
   async close(): Promise<void> {
@@ -132,13 +157,81 @@ export class BatchRunner {
     await this.#plans.endBatch();
   }
 
-  async #read({ source, schema }: QuerySource, after: unknown, upTo: unknown): Promise<ResolvedPlan> {
-    const isEmpty = upTo === null || upTo === undefined || JSON.stringify(after) === JSON.stringify(upTo);
-    const read = isEmpty ? [] : await source.read(after ?? undefined, upTo);
-    const { session } = this.#parts;
-    const plan = findPlan(read);
-    if (plan !== undefined) return await session.analyze(session.node({ kind: "conform", input: plan, schema }));
-    return this.#plans.inMemory(read as readonly object[], schema);
+  async #read(one: QuerySource, after: unknown, upTo: unknown): Promise<SourceRows> {
+    const { session, options } = this.#parts;
+    const policy = typeof options.badRecords === "object" ? "keep-dead-letters" : options.badRecords;
+    const bad = new BadRecords(policy, one.name);
+    const rows = await readSource(one, { session, plans: this.#plans, after, upTo, bad, namesFiles: this.#namesFiles });
+    return { rows, bad, backlog: upTo === null ? undefined : await one.source.backlog?.(upTo) };
+  }
+
+  /** `describing` replaces the stored rows, and keeps the calls of the current time. */
+  #plan(
+    news: ReadonlyMap<Attachment, ResolvedPlan>,
+    times: Pick<BatchInputs, "batch" | "timestampMs" | "lateMs" | "closedMs">,
+    describing?: BatchInputs["storedRows"],
+  ): BatchPlan {
+    const { plan, options } = this.#parts;
+    const atTime = (one: ResolvedPlan): ResolvedPlan =>
+      describing === undefined ? fixTime(one, BigInt(times.timestampMs) * 1000n) : one;
+    return planBatch(atTime(plan.root), {
+      ...times,
+      mode: options.mode ?? "append",
+      rowsOf: (attachment) => news.get(attachment),
+      inputOf: (attachment) => {
+        const found = plan.computed.get(attachment);
+        return found && { ...found, plan: atTime(found.plan) };
+      },
+      storedRows: describing ?? ((step, schema) => this.#states.rowsOf(step, schema)),
+      once: (one) => this.#plans.once(one),
+      compute: (one, input) => this.#compute(one, input),
+      updateGroups: (input) => this.#updateGroups(input),
+    });
+  }
+
+  async #measure(
+    planned: BatchPlan,
+    news: readonly SourceRows[],
+    { timestampMs }: BatchStart,
+  ): Promise<{
+    counts: readonly number[];
+    lateRows: number;
+    wakeAtMs: number | undefined;
+    seen: readonly SeenTimes[];
+  }> {
+    const { eventTimeAheadMsMax = Infinity } = this.#parts.options;
+    const orders = ordersOf(news);
+    const bound = { ms: timestampMs + eventTimeAheadMsMax, ifNull: literalFalse };
+    const times = planned.times.map(({ rows, column }) => ({
+      rows: bound.ms > timeMsMax ? rows : filtered(rows, isUpTo(columnAt(rows.schema, column), bound)),
+      column,
+    }));
+    const groups = [
+      planned.timeouts.map((one): Measure => ({ ...one, kind: "earliest" })),
+      news.map(({ rows }): Measure => ({ kind: "count", rows })),
+      planned.late.map((rows): Measure => ({ kind: "count", rows })),
+      times.map((one): Measure => ({ ...one, kind: "latest" })),
+      // Each partition that is behind has rows in the batch, and its later rows are not older than those.
+      orders.length === 0 || orders.includes("none") ? [] : times.map((one): Measure => ({ ...one, kind: "earliest" })),
+    ];
+    const found = await measure(groups.flat(), (one) => this.#plans.frame(one));
+    const [timeouts = [], counts = [], late = [], latest = [], earliest = []] = groups.map(({ length }) =>
+      found.splice(0, length),
+    );
+    const less = (ms: number | undefined, delayMs: number): number | undefined =>
+      ms === undefined ? ms : ms - delayMs;
+    const wakeAtMs = Math.min(...timeouts.filter((one) => one !== undefined));
+    return {
+      counts: counts.map((count) => count ?? 0),
+      lateRows: late.reduce<number>((sum, count) => sum + (count ?? 0), 0),
+      wakeAtMs: wakeAtMs === Infinity ? undefined : wakeAtMs,
+      seen: planned.times.map(({ delayMs }, index) => ({
+        latestMs: less(latest[index], delayMs),
+        // A later row can have the same time as the earliest one, and a row at the watermark is late.
+        safeMs: less(earliest[index], delayMs + 1),
+        isBehind: orders.length > 0,
+      })),
+    };
   }
 
   #compute(computed: ComputedRows, input: ResolvedPlan): ResolvedPlan {
@@ -173,25 +266,10 @@ export class BatchRunner {
   }
 }
 
-function sumOf(counts: readonly (number | undefined)[]): number {
-  return counts.reduce<number>((sum, one) => sum + (one ?? 0), 0);
-}
+/** The latest time of a `Date`. */
+const timeMsMax = 8.64e15;
 
-function leastOf(times: readonly (number | undefined)[]): number | undefined {
-  const known = times.filter((one) => one !== undefined);
-  return known.length === 0 ? undefined : Math.min(...known);
-}
-
-/** Returns the new watermarks, in the order of their steps. They never decrease. */
-function newWatermarks(
-  times: readonly TimedRows[],
-  latestMs: readonly (number | undefined)[],
-  before: BatchEnd["watermarksMs"],
-): BatchEnd["watermarksMs"] {
-  return times.map(({ delayMs }, index) => {
-    const latest = latestMs[index];
-    const known = before[index] ?? null;
-    if (latest === undefined) return known;
-    return known === null ? latest - delayMs : Math.max(latest - delayMs, known);
-  });
+/** Returns the orders of the backlogs that may be older than the batch. */
+function ordersOf(news: readonly SourceRows[]): readonly NonNullable<SourceBacklog["order"]>[] {
+  return news.flatMap(({ backlog }) => (backlog?.order === undefined || backlog.lag === 0 ? [] : [backlog.order]));
 }

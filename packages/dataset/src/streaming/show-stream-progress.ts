@@ -1,5 +1,5 @@
 import type { ProgressStream } from "@tutti/runtime";
-import type { StreamProgress } from "./stream-progress.ts";
+import { ProgressFeed, type SourceProgress, type StreamProgress } from "./stream-progress.ts";
 import type { StreamQuery } from "./stream-query.ts";
 
 /**
@@ -22,7 +22,7 @@ import type { StreamQuery } from "./stream-query.ts";
 export async function showStreamProgress(query: StreamQuery, output: ProgressStream): Promise<void> {
   const isTerminal = output.isTTY === true;
   try {
-    for await (const report of query.progress) {
+    for await (const report of query.progress instanceof ProgressFeed ? query.progress.reports() : query.progress) {
       const line = progressLine(report);
       output.write(isTerminal ? `\r\u001b[K${line.slice(0, (output.columns ?? 80) - 1)}` : `${line}\n`);
     }
@@ -35,11 +35,16 @@ export async function showStreamProgress(query: StreamQuery, output: ProgressStr
 
 function progressLine(report: StreamProgress): string {
   const { batch, inputRows, stateRows, lateRows, watermark, processedRowsPerSecond, durationMs } = report;
+  const sumOf = (count: (source: SourceProgress) => number): number =>
+    report.sources.reduce((sum, one) => sum + count(one), 0);
   const stored = Object.values(stateRows).reduce((sum, count) => sum + count, 0);
+  const [lag, bad] = [sumOf(({ lag: amount = 0 }) => amount), sumOf((one) => one.badRecords)];
   return [
     `batch ${batch}: ${inputRows} rows`,
     ...(stored === 0 ? [] : [`${stored} in the state`]),
     ...(lateRows === 0 ? [] : [`${lateRows} late`]),
+    ...(bad === 0 ? [] : [`${bad} malformed`]),
+    ...(lag === 0 ? [] : [`lag ${lag}`]),
     ...(watermark === undefined ? [] : [`watermark ${watermark.toISOString()}`]),
     `${Math.round(processedRowsPerSecond)} rows/s`,
     `${durationMs} ms`,

@@ -1,24 +1,30 @@
 import { randomUUID } from "node:crypto";
+import path from "node:path";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { entryName } from "../files/location.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
-import { typeText, type Schema } from "../plan/data-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { memoryBatchLog, openBatchLog, type BatchLog } from "./batch-log.ts";
+import type { SequenceParts } from "./batch-sequence.ts";
 import { checkStream } from "./check-stream.ts";
-import { checkTexts } from "./check-texts.ts";
-import { BatchRunner, type QuerySource } from "./run-batch.ts";
-import { runQuery, type QueryParts } from "./run-query.ts";
+import { checkStreamOptions, outputModes } from "./check-stream-options.ts";
+import { memoryBatchLog, openBatchLog, type BatchLog } from "./checkpoint/batch-log.ts";
+import { checkLegacyState, checkSources } from "./checkpoint/check-query.ts";
+import { takeLease } from "./checkpoint/checkpoint-lease.ts";
+import { fileLocation, isWithin } from "./file-location.ts";
+import { instanceOf } from "./per-query.ts";
+import type { QuerySource } from "./read-source.ts";
+import { BatchRunner } from "./run-batch.ts";
+import { runQuery } from "./run-query.ts";
+import { sinkOf } from "./sinks/sink-of.ts";
 import { streamLeafOf } from "./stream-leaves.ts";
 import { analyzeStream, walkStream, type StreamPlan } from "./stream-plan.ts";
 import type { StreamOptions, StreamQuery } from "./stream-query.ts";
 import type { OutputMode, StreamSink } from "./stream-sink.ts";
-import { sinkOf } from "./sinks/sink-of.ts";
-import { checkStreamOptions, outputModes } from "./check-stream-options.ts";
 
 /** Parts of a query that tests replace. */
 export interface TestHooks {
-  readonly reached?: QueryParts["reached"];
+  readonly reached?: SequenceParts["reached"];
   /** See `StateStoreParts`. */
   readonly wholeRowsMax?: number;
 }
@@ -31,45 +37,60 @@ export async function startQuery(
   { reached, wholeRowsMax }: TestHooks = {},
 ): Promise<StreamQuery> {
   checkStreamOptions(options);
-  const { mode = "append", checkpoint } = options;
+  const { mode = "append", checkpoint, badRecords } = options;
   const plan = await analyzeStream(session, node);
   checkStream(plan, mode);
-  await checkTexts(session, plan);
+  warnOfUnusedOptions(plan, options);
   const sources = sourcesOf(plan, checkpoint);
   const sink = sinkOf(target);
-  checkSink(sink, mode);
-  checkLoop(sink, sources);
-  const log = checkpoint === undefined ? memoryBatchLog() : await openLog(checkpoint, plan, sources);
-  const id = "id" in log ? String(log.id) : randomUUID();
-  const { finished, end } = log;
-  const { root, computed } = plan;
-  const parts = { session, plan: root, computed, mode, sources, sink, checkpoint, finished, end, wholeRowsMax };
-  const runner = new BatchRunner(parts);
-  return runQuery({ id, log, runner, sources, sink, report: session.host.reportStream, reached }, options);
+  const deadLetters = typeof badRecords === "object" ? sinkOf(badRecords.deadLetters) : undefined;
+  checkSink(sink, { mode, sources });
+  if (deadLetters !== undefined) checkSink(deadLetters, { mode: "append", sources });
+  const runner = new BatchRunner({ session, plan, options, sources, sink, deadLetters, wholeRowsMax });
+  const { id, log } =
+    checkpoint === undefined
+      ? { id: randomUUID(), log: memoryBatchLog() }
+      : await openCheckpoint(checkpoint, { session, plan, sources, runner });
+  const sinks = new Map([[id, sink]]);
+  if (deadLetters !== undefined) sinks.set(`${id}-dead-letters`, deadLetters);
+  const outputs = [sink.location, deadLetters?.location, checkpoint && fileLocation(checkpoint)].flatMap(
+    (one) => one ?? [],
+  );
+  return await runQuery(
+    { id, log, runner, sources, sinks, outputs, report: session.host.reportStream, reached },
+    options,
+  );
 }
 
 function sourcesOf(plan: StreamPlan, checkpoint: string | undefined): readonly QuerySource[] {
   const sources = new Map<string, QuerySource>();
   walkStream(plan, (one) => {
-    const leaf = one.kind === "local" ? streamLeafOf(one.attachment) : undefined;
-    if (one.kind === "local" && leaf !== undefined) {
-      const records =
-        checkpoint === undefined ? undefined : entryName(entryName(checkpoint, "sources"), String(sources.size));
-      if (!sources.has(one.attachment.id)) {
-        sources.set(one.attachment.id, { ...leaf, attachment: one.attachment, records });
-      }
-    }
+    const leaf = one.kind === "local" && !sources.has(one.attachment.id) ? streamLeafOf(one.attachment) : undefined;
+    if (one.kind !== "local" || leaf === undefined) return;
+    const records = checkpoint && entryName(entryName(checkpoint, "sources"), String(sources.size));
+    sources.set(one.attachment.id, { ...leaf, source: instanceOf(leaf.source), attachment: one.attachment, records });
   });
   return [...sources.values()];
 }
 
-function checkSink({ modes: supported = outputModes }: StreamSink, mode: OutputMode): void {
-  if (supported.includes(mode)) return;
-  throw new DatasetError("invalid-plan", `this sink supports only ${supported.join(" or ")} mode, got ${mode}`);
+function warnOfUnusedOptions(plan: StreamPlan, options: StreamOptions): void {
+  let hasWatermark = false;
+  walkStream(plan, (one) => void (hasWatermark ||= one.watermark !== undefined));
+  for (const name of ["closeWindows", "eventTimeAheadMsMax"] as const) {
+    if (options[name] !== undefined && !hasWatermark) warnOnce(`writeTo: ${name} has no effect without withWatermark`);
+  }
 }
 
-function checkLoop({ location }: StreamSink, sources: readonly QuerySource[]): void {
-  const read = sources.flatMap(({ source }) => source.location ?? []).find((one) => isWithin(one, location));
+function checkSink(
+  { modes = outputModes, location, sampleLocation }: StreamSink,
+  { mode, sources }: { readonly mode: OutputMode; readonly sources: readonly QuerySource[] },
+): void {
+  if (!modes.includes(mode))
+    throw new DatasetError("invalid-plan", `this sink supports only ${modes.join(" or ")} mode, got ${mode}`);
+  if (location === undefined) return;
+  const covers = (place: string): boolean =>
+    isWithin(place, location) || (sampleLocation !== undefined && path.posix.matchesGlob(sampleLocation, place));
+  const read = sources.flatMap(({ source }) => source.location ?? []).find(covers);
   if (read === undefined) return;
   throw new DatasetError(
     "invalid-argument",
@@ -77,11 +98,18 @@ function checkLoop({ location }: StreamSink, sources: readonly QuerySource[]): v
   );
 }
 
-function isWithin(place: string, location: string | undefined): boolean {
-  return location === place || location?.startsWith(place.endsWith("/") ? place : `${place}/`) === true;
+interface CheckpointUser {
+  readonly session: FrameSession;
+  readonly plan: StreamPlan;
+  readonly sources: readonly QuerySource[];
+  readonly runner: BatchRunner;
 }
 
-async function openLog(checkpoint: string, plan: StreamPlan, sources: readonly QuerySource[]): Promise<BatchLog> {
+/** Takes a checkpoint, checks that the query can continue it, and gives its state to the runner. */
+async function openCheckpoint(
+  checkpoint: string,
+  { session, plan, sources, runner }: CheckpointUser,
+): Promise<{ readonly id: string; readonly log: BatchLog }> {
   const unreplayable = sources.find(({ source }) => !source.isReplayable);
   if (unreplayable !== undefined) {
     throw new DatasetError(
@@ -89,33 +117,27 @@ async function openLog(checkpoint: string, plan: StreamPlan, sources: readonly Q
       `a checkpoint requires replayable sources, but ${unreplayable.name} cannot be replayed`,
     );
   }
-  return await openBatchLog(checkpoint, { id: randomUUID(), state: stateOf(plan, sources) });
+  const lease = await takeLease(checkpoint, () => isOpen(session));
+  try {
+    const log = await openBatchLog(checkpoint, { id: randomUUID(), sources: sources.map(({ name }) => name) }, lease);
+    const { owner, end, finished } = log;
+    checkSources(checkpoint, owner, sources);
+    const hasLegacyState = end !== undefined && end.layouts === undefined && Object.keys(end.state).length > 0;
+    if (hasLegacyState) checkLegacyState(checkpoint, owner, { plan, sources });
+    if (end !== undefined)
+      runner.restore(checkpoint, finished, hasLegacyState ? end : { ...end, layouts: end.layouts ?? {} });
+    return { id: owner.id, log };
+  } catch (thrown) {
+    await lease.release();
+    throw thrown;
+  }
 }
 
-/** Describes everything that the state depends on. Checkpoints have this text, so later releases must give the same one. */
-function stateOf(plan: StreamPlan, sources: readonly QuerySource[]): string {
-  const steps: string[] = [];
-  walkStream(plan, (one) => {
-    if (one.kind === "aggregate") {
-      const sessions = one.session === undefined ? "" : " by sessions";
-      steps.push(`aggregate${sessions} ${columnsOf(one.input.schema)} to ${columnsOf(one.schema)}`);
-    }
-    if (one.kind === "distinct") {
-      const within = one.isWithinWatermark === true ? " within the watermark" : "";
-      steps.push(`distinct${within} ${(one.on ?? []).join(" ")} of ${columnsOf(one.schema)}`);
-    }
-    if (one.kind === "limit") steps.push(`limit ${one.count ?? ""}`);
-    if (one.kind === "join") steps.push(`${one.how} join ${columnsOf(one.schema)}`);
-    const found = one.kind === "local" ? plan.computed.get(one.attachment)?.computed : undefined;
-    if (found?.kind === "groups") steps.push(`state (${fieldTypes(found.state)}) of ${found.keyCount} keys`);
-  });
-  return [...sources.map(({ name, schema }) => `${name} ${columnsOf(schema)}`), ...steps].join("; ");
-}
-
-function columnsOf(schema: Schema): string {
-  return `(${schema.map(({ name, type }) => `${name} ${type.kind}`).join(", ")})`;
-}
-
-function fieldTypes(schema: Schema): string {
-  return schema.map(({ name, type }) => `${name} ${typeText(type)}`).join(", ");
+function isOpen({ host }: FrameSession): boolean {
+  try {
+    host.checkOpen();
+    return true;
+  } catch {
+    return false;
+  }
 }

@@ -1,4 +1,5 @@
 import { DatasetError } from "../base/dataset-error.ts";
+import { markStreamLeaf } from "../frame/computed-rows.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { Attachment, PlanNode } from "../plan/plan-node.ts";
@@ -17,9 +18,12 @@ const leaves = new WeakMap<Attachment, StreamLeaf>();
 /** Creates a plan that stands for all rows of a source. Only queries with `writeTo` can run it. */
 export function streamPlan(session: FrameSession, leaf: StreamLeaf): PlanNode {
   const plan = session.later(leaf.schema, () => {
-    throw new DatasetError("invalid-plan", "a query on a stream must be started with writeTo");
+    throw new DatasetError("invalid-plan", "a query on a stream must be started with writeTo, or read with for await");
   });
-  if (plan.kind === "local") leaves.set(plan.attachment, leaf);
+  if (plan.kind === "local") {
+    leaves.set(plan.attachment, leaf);
+    markStreamLeaf(plan.attachment);
+  }
   return plan;
 }
 

@@ -1,11 +1,11 @@
-import { computedRowsOf } from "../frame/computed-rows.ts";
+import { computedRowsOf, isStreamLeaf } from "../frame/computed-rows.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
 import type { Attachment, PlanNode } from "../plan/plan-node.ts";
-import type { ResolvedPlan } from "../plan/resolved-plan.ts";
-import { walkPlan } from "../plan/walk-plan.ts";
+import type { ResolvedPlan, TextFlow, TextPlan } from "../plan/resolved-plan.ts";
+import { foldPlan, inputsOf, mapPlan, walkPlan } from "../plan/walk-plan.ts";
 import type { ComputedInput } from "./state/batch-inputs.ts";
 
-/** The analyzed plan of a stream. */
+/** The analyzed plan of a stream. Each SQL text that reads a stream has its `flow`. */
 export interface StreamPlan {
   readonly root: ResolvedPlan;
   /** Inputs of the functions of the program that compute rows, by the attachment of these rows. */
@@ -14,22 +14,19 @@ export interface StreamPlan {
 
 export async function analyzeStream(session: FrameSession, node: PlanNode): Promise<StreamPlan> {
   const computed = new Map<Attachment, ComputedInput>();
-  const root = await session.analyze(node);
-  const pending = [root];
-  for (let plan = pending.pop(); plan !== undefined; plan = pending.pop()) {
-    const found: Attachment[] = [];
-    walkPlan(plan, (one) => {
-      if (one.kind === "local" && !computed.has(one.attachment)) found.push(one.attachment);
+  const analyze = async (one: PlanNode): Promise<ResolvedPlan> => {
+    const plan = await session.analyze(one);
+    const found = new Set<Attachment>();
+    walkPlan(plan, (leaf) => {
+      if (leaf.kind === "local") found.add(leaf.attachment);
     });
     for (const attachment of found) {
-      const rows = computedRowsOf(attachment);
-      if (rows === undefined) continue;
-      const input = await session.analyze(rows.input);
-      computed.set(attachment, { computed: rows, plan: input });
-      pending.push(input);
+      const rows = computed.has(attachment) ? undefined : computedRowsOf(attachment);
+      if (rows !== undefined) computed.set(attachment, { computed: rows, plan: await analyze(rows.input) });
     }
-  }
-  return { root, computed };
+    return await withFlows(session, { root: plan, computed });
+  };
+  return { root: await analyze(node), computed };
 }
 
 /** Visits a plan and all its inputs, including those of functions of the program. */
@@ -39,4 +36,47 @@ export function walkStream({ root, computed }: StreamPlan, visit: (node: Resolve
     const input = one.kind === "local" ? computed.get(one.attachment) : undefined;
     if (input !== undefined) walkStream({ root: input.plan, computed }, visit);
   });
+}
+
+/** Adds the flow to each SQL text, and empties the views of streams that it only seems to name. */
+async function withFlows(session: FrameSession, stream: StreamPlan): Promise<ResolvedPlan> {
+  const texts = new Set<TextPlan>();
+  walkPlan(stream.root, (one) => {
+    if (one.kind === "sql") texts.add(one);
+  });
+  const streamsOf = (text: TextPlan): readonly number[] =>
+    inputsOf(text).flatMap((root, index) => (readsStream({ ...stream, root }) ? [index] : []));
+  const flows = new Map<ResolvedPlan, TextFlow | undefined>();
+  for (const text of texts) {
+    const streams = streamsOf(text);
+    if (streams.length > 0) flows.set(text, await (await session.host.engine()).flowOf?.(text, streams));
+  }
+  if (flows.size === 0) return stream.root;
+  return foldPlan<ResolvedPlan>(stream.root, (node, madeOf) => {
+    const [made, flow] = [mapPlan(node, madeOf), flows.get(node)];
+    if (made.kind !== "sql" || flow === undefined) return made;
+    const first = inputsOf(made).length - made.views.length;
+    const views = made.views.map((view, index) =>
+      flow.streams.includes(first + index) || !streamsOf(made).includes(first + index)
+        ? view
+        : { ...view, plan: unusedView },
+    );
+    return { ...made, views, flow };
+  });
+}
+
+const unusedView: ResolvedPlan = {
+  kind: "range",
+  start: "0",
+  end: "0",
+  step: "1",
+  schema: [{ name: "id", type: { kind: "long" }, nullable: false }],
+};
+
+function readsStream(stream: StreamPlan): boolean {
+  let isFound = false;
+  walkStream(stream, (one) => {
+    isFound ||= one.kind === "local" && isStreamLeaf(one.attachment);
+  });
+  return isFound;
 }

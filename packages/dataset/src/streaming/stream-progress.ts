@@ -7,8 +7,10 @@ export interface StreamProgress {
   readonly inputRowsPerSecond: number | undefined;
   /** New rows per second of the batch. The query keeps up while this is the higher rate. */
   readonly processedRowsPerSecond: number;
-  /** Number of rows that were ignored because the watermark had passed them. */
+  /** Number of rows that were ignored because the watermark had passed them, or because their time is NULL and in no window. */
   readonly lateRows: number;
+  /** The sources, in the order in which the query names them. */
+  readonly sources: readonly SourceProgress[];
   /** Event time up to which windows are closed. */
   readonly watermark: Date | undefined;
   /**
@@ -18,6 +20,25 @@ export interface StreamProgress {
   readonly stateRows: Readonly<Record<string, number>>;
   readonly durationMs: number;
   readonly phasesMs: StreamPhases;
+}
+
+/** A report about one source in a batch. */
+export interface SourceProgress {
+  /** Describes the source, such as `json files of /data/in`. */
+  readonly name: string;
+  readonly inputRows: number;
+  /** The position of the source before and after the batch. null: before its first row. */
+  readonly startOffset: unknown;
+  readonly endOffset: unknown;
+  /**
+   * The amount that was left when the batch was read: records of topics, files of a directory, bytes of a log, or rows in memory.
+   * undefined: the source does not report it.
+   */
+  readonly lag: number | undefined;
+  /** Number of malformed records that were skipped, or sent to the dead-letter target. */
+  readonly badRecords: number;
+  /** Number of files that were removed before they were read. */
+  readonly missingFiles: number;
 }
 
 /** Duration of the phases of a batch. */
@@ -39,11 +60,18 @@ const waitingMax = 100;
 export class ProgressFeed implements AsyncIterable<StreamProgress> {
   readonly #readers: Set<(report: StreamProgress) => void> = new Set();
   readonly #finished: Promise<void>;
+  #onError: () => void = () => undefined;
   last: StreamProgress | undefined;
 
   /** `finished` resolves or rejects after the last report. */
   constructor(finished: Promise<void>) {
     this.#finished = finished;
+  }
+
+  /** Sets the function to call when a reader gets the error of the query. */
+  onError(listener: () => void): this {
+    this.#onError = listener;
+    return this;
   }
 
   add(report: StreamProgress): void {
@@ -53,6 +81,16 @@ export class ProgressFeed implements AsyncIterable<StreamProgress> {
 
   /** Returns the reports from now on. Ends with the query, and throws its error. */
   async *[Symbol.asyncIterator](): AsyncGenerator<StreamProgress, void, void> {
+    try {
+      yield* this.reports();
+    } catch (thrown) {
+      this.#onError();
+      throw thrown;
+    }
+  }
+
+  /** The same for a reader that does not pass the error on to the program. */
+  async *reports(): AsyncGenerator<StreamProgress, void, void> {
     const waiting: StreamProgress[] = [];
     let news = Promise.withResolvers<void>();
     let isFinished = false;

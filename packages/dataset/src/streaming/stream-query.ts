@@ -1,3 +1,5 @@
+import type { DeadLetterShape } from "./bad-records.ts";
+import type { StreamTarget } from "./sinks/sink-of.ts";
 import type { StreamProgress } from "./stream-progress.ts";
 import type { OutputMode } from "./stream-sink.ts";
 
@@ -8,10 +10,26 @@ import type { OutputMode } from "./stream-sink.ts";
  * - `everyMs`: at most one batch in this time.
  * - `on`: after each call of this function has resolved, such as after a change in another system.
  */
-export type StreamTrigger =
-  | "available-now"
-  | { readonly everyMs: number }
-  | { readonly on: (signal: AbortSignal) => Promise<void> };
+export type StreamTrigger = "available-now" | { readonly everyMs: number } | { readonly on: TriggerFunction };
+
+/** Resolves when the next batch is due, or when the signal aborts. */
+export interface TriggerFunction {
+  (signal: AbortSignal): Promise<void>;
+  /** Called before the first batch, so that no change during it is missed. */
+  readonly open?: () => Promise<void>;
+  readonly close?: () => Promise<void>;
+}
+
+/** Closes windows for which no newer row arrives. */
+export interface CloseWindows {
+  /**
+   * If a stream has had no rows for this time, its watermark advances with the clock. Rows that arrive later than that are late.
+   * Default: the watermark waits for rows.
+   */
+  readonly idleMs?: number;
+  /** True to close all windows when the sources have ended, or at the end of `available-now` without a checkpoint. Default: false. */
+  readonly atEnd?: boolean;
+}
 
 /** Options of a query on a stream. */
 export interface StreamOptions {
@@ -28,6 +46,23 @@ export interface StreamOptions {
    * lags behind loses its late rows. Default: `smallest`.
    */
   readonly watermark?: "smallest" | "largest";
+  /** Default: a window closes only when a newer row arrives. */
+  readonly closeWindows?: CloseWindows;
+  /**
+   * Event times that are more than this ahead of the clock do not advance the watermark, so that one wrong timestamp cannot make all
+   * later rows late. Default: no limit.
+   */
+  readonly eventTimeAheadMsMax?: number;
+  /**
+   * Decides about records that are not valid rows: `fail` ends the query, `skip` counts them in the progress, and `deadLetters` also
+   * writes them to a target. A query can continue its checkpoint with another policy. Default: `fail`.
+   */
+  readonly badRecords?: "fail" | "skip" | { readonly deadLetters: StreamTarget<DeadLetterShape> };
+  /**
+   * Maximum time that a stopping query waits for its batch. Then it warns and ends without committing the batch. Default: 30,000 after
+   * `stop()`, and 5,000 after an abort.
+   */
+  readonly stopTimeoutMs?: number;
   /** Aborting the signal stops the query after its current batch, like `stop()`. */
   readonly signal?: AbortSignal;
   /** Called after each batch. */
@@ -41,10 +76,10 @@ export interface StreamQuery extends AsyncDisposable {
   readonly lastProgress: StreamProgress | undefined;
   /** The reports about all batches from now on. A slow reader gets the last 100. Ends with the query, and throws its error. */
   readonly progress: AsyncIterable<StreamProgress>;
-  /** Resolves when the query has stopped. Rejects if it failed. */
+  /** Resolves when the query has stopped. Rejects if it failed. If the program never asks for the error, it is printed, and the exit code is 1. */
   readonly finished: Promise<void>;
   /** Resolves when all rows that exist now are processed. Rejects if the query fails. */
   processAllAvailable(): Promise<void>;
-  /** Finishes the current batch and stops. Rejects if the query failed. */
+  /** Finishes the current batch, processes the rows that wait in memory, and stops. Rejects if the query failed. */
   stop(): Promise<void>;
 }

@@ -17,9 +17,14 @@ import type { Timestamp } from "../frame/rows/values.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
+import { isRemote, plainName } from "../files/location.ts";
+import { perQuery } from "./per-query.ts";
 import { fileSource } from "./sources/file-source.ts";
 import { iterableSource } from "./sources/iterable-source.ts";
-import { queueSource } from "./sources/queue-source.ts";
+import { RowQueue } from "./sources/queue-source.ts";
+import { salvageFile } from "./sources/salvage-file.ts";
+import { tailSource, type TailOptions } from "./sources/tail-source.ts";
+import type { FileReading } from "./sources/read-files.ts";
 import { rateSource } from "./sources/rate-source.ts";
 import { socketLines, type SocketAddress } from "./sources/socket-lines.ts";
 import { streamPlan } from "./stream-leaves.ts";
@@ -27,8 +32,18 @@ import type { StreamSource } from "./stream-source.ts";
 
 /** Options of streams from files. */
 export interface FileStreamOptions {
-  /** Maximum number of files in one batch. Default: no limit. Spark: `maxFilesPerTrigger`. */
+  /**
+   * Maximum number of files in one batch. Spark: `maxFilesPerTrigger`. Default: 1,000. Without this option and `bytesPerBatch`, the
+   * watermark waits until all files that were found together are read.
+   */
   readonly filesPerBatch?: number;
+  /** Maximum size of the files in one batch, which has at least one file. Default: 256 MiB. Spark: `maxBytesPerTrigger`. */
+  readonly bytesPerBatch?: number;
+  /**
+   * Decides about files that are removed before they are read: `skip` warns and counts them in the progress, `fail` ends the query with
+   * `not-found`. Default: `skip`. Spark: `ignoreMissingFiles`.
+   */
+  readonly missingFiles?: "skip" | "fail";
 }
 
 /** Creates frames whose rows arrive over time. They have the methods of other frames, and `writeTo` runs them. */
@@ -40,6 +55,8 @@ export interface StreamReader<S extends Shape = Row> {
   csv(directory: string, options?: CsvReadOptions & FileStreamOptions): DataFrame<S>;
   parquet(directory: string, options?: ParquetReadOptions & FileStreamOptions): DataFrame<S>;
   text(directory: string, options?: FileStreamOptions): DataFrame<{ readonly value: string }>;
+  /** Follows a local log file, or those that match a glob, line by line and across rotations. */
+  tail(file: string, options?: TailOptions): DataFrame<{ readonly value: string }>;
   /** Reads lines from a TCP server. Lines cannot be read again, so the query cannot have a checkpoint. */
   socket(address: SocketAddress): DataFrame<{ readonly value: string }>;
   /** Creates rows at a constant rate, for tests. */
@@ -69,6 +86,21 @@ const checkAddress: OptionChecker<SocketAddress> = optionChecker<SocketAddress>(
   { host: true, port: true },
   { aliases: { hostname: "host" } },
 );
+
+const checkTailOptions: OptionChecker<TailOptions> = optionChecker<TailOptions>(
+  { start: true, bytesPerBatch: true },
+  { isStrict: true, bare: "start" },
+);
+
+function checkLimit(name: string, limit: number | undefined): void {
+  if (limit === undefined || limit === Infinity || (Number.isInteger(limit) && limit > 0)) return;
+  throw new DatasetError("invalid-argument", `${name} must be a positive integer, got ${shorten(limit)}`);
+}
+
+function checkChoice(name: string, value: unknown, choices: readonly [string, string]): void {
+  if (value === undefined || choices.includes(value as string)) return;
+  throw new DatasetError("invalid-argument", `${name} must be "${choices.join('" or "')}", got ${shorten(value)}`);
+}
 
 interface RateOptions {
   readonly rowsPerSecond: number;
@@ -124,24 +156,34 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       const options = checkReadOptions(`stream(…).${format}`, {
         format,
         options: given,
-        otherNames: { filesPerBatch: true },
+        otherNames: { filesPerBatch: true, bytesPerBatch: true, missingFiles: true },
       });
-      const { filesPerBatch = Infinity } = given;
+      const { filesPerBatch, bytesPerBatch, missingFiles } = given ?? {};
       const columns = format === "text" ? lines.schema : declared(format);
-      if (filesPerBatch !== Infinity && (!Number.isInteger(filesPerBatch) || filesPerBatch < 1))
-        throw new DatasetError(
-          "invalid-argument",
-          `filesPerBatch must be a positive integer, got ${shorten(filesPerBatch)}`,
-        );
+      checkLimit("filesPerBatch", filesPerBatch);
+      checkLimit("bytesPerBatch", bytesPerBatch);
+      checkChoice("missingFiles", missingFiles, ["skip", "fail"]);
       const read = (paths: readonly string[], basePath?: string): AnyFrame => {
         const reader = createFrameReader(session, columns, basePath) as FrameReader<Shape>;
         const open: (paths: readonly string[], own: object) => AnyFrame = reader[format];
         return open(paths, options);
       };
+      const salvage: FileReading["salvage"] =
+        format === "parquet" ? undefined : (file) => salvageFile(file, { session, format, schema: columns, options });
       // An invalid path fails here, not in the first batch.
       read([directory]);
       return frameOf(
-        fileSource({ path: directory, filesPerBatch, isRaw: options["rawFiles"] === true, read }),
+        perQuery(() =>
+          fileSource({
+            path: directory,
+            filesPerBatch,
+            bytesPerBatch,
+            missingFiles,
+            isRaw: options["rawFiles"] === true,
+            read,
+            salvage,
+          }),
+        ),
         `${format} files of ${directory}`,
         columns,
       );
@@ -152,10 +194,34 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
     csv: files("csv"),
     parquet: files("parquet"),
     text: files("text"),
-    socket: (address: SocketAddress) =>
-      frameOf(socketLines(checkAddress("socket", address)), `lines of ${address.host}:${address.port}`, lines.schema),
-    rate: (options: RateOptions) =>
-      frameOf(rateSource(checkRateOptions("rate", options).rowsPerSecond), "rate", ticks.schema),
+    tail(file: string, given?: TailOptions) {
+      const options = checkTailOptions("stream(…).tail", given);
+      checkChoice("start", options.start, ["earliest", "latest"]);
+      checkLimit("bytesPerBatch", options.bytesPerBatch);
+      if (isRemote(file))
+        throw new DatasetError("invalid-argument", `tail: the file must be local, got ${shorten(file)}`);
+      return frameOf(
+        perQuery(() => tailSource(plainName(file), options)),
+        `lines of ${file}`,
+        lines.schema,
+      );
+    },
+    socket(given: SocketAddress) {
+      const address = checkAddress("socket", given);
+      return frameOf(
+        perQuery(() => socketLines(address)),
+        `lines of ${address.host}:${address.port}`,
+        lines.schema,
+      );
+    },
+    rate(options: RateOptions) {
+      const { rowsPerSecond } = checkRateOptions("rate", options);
+      return frameOf(
+        perQuery(() => rateSource(rowsPerSecond)),
+        "rate",
+        ticks.schema,
+      );
+    },
     from(rows: AsyncIterable<object> | StreamSource) {
       const own = "columns" in rows ? (rows.columns as Struct<unknown> | undefined) : undefined;
       const columns = schema ?? own?.schema ?? declared("from");
@@ -163,9 +229,13 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       return frameOf(rows, "a source of the program", columns);
     },
     queue() {
-      const queue = queueSource();
+      const queue = new RowQueue();
       return {
-        frame: frameOf(queue, "a queue", declared("queue")),
+        frame: frameOf(
+          perQuery(() => queue.source()),
+          "a queue",
+          declared("queue"),
+        ),
         add: (...rows: readonly object[]) => queue.add(rows),
         end: () => queue.end(),
       };

@@ -15,6 +15,16 @@ export interface StreamBatch<S extends Shape> {
   /** Consecutive number of the batch. If a batch is repeated after a failure, it has the same number and rows. */
   readonly batch: number;
   readonly rows: DataFrame<S>;
+  /** Aborts when a stopping query gives the batch up. See `stopTimeoutMs`. */
+  readonly signal?: AbortSignal;
+}
+
+/** Describes the query that opens a sink. */
+export interface SinkQuery {
+  /** The last batch that an earlier run has started, and may have written. -1: none. */
+  readonly startedBatch: number;
+  /** True if all sources can deliver their rows again. */
+  readonly isReplayable: boolean;
 }
 
 /** A destination for the output of a stream. */
@@ -23,8 +33,10 @@ export interface StreamSink<S extends Shape = Shape> {
   readonly modes?: readonly OutputMode[];
   /** Name of the place that the sink writes to. See `StreamSource.location`. */
   readonly location?: string;
+  /** The location of a typical file of the sink. A query whose glob matches it would read its own output. */
+  readonly sampleLocation?: string;
   /** Called once, before the first batch. */
-  open?(queryId: string): Promise<void>;
+  open?(queryId: string, query?: SinkQuery): Promise<void>;
   /** Writes a batch. To write it exactly once, ignore a number that has already been written. */
   write(output: StreamBatch<S>): Promise<void>;
   close?(): Promise<void>;

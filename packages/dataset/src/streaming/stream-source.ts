@@ -14,15 +14,24 @@ export interface StreamSource<Offset = unknown> {
   readonly location?: string | readonly string[];
   /** True if no more rows will follow. A query ends when all its sources have ended. Default: false. */
   readonly isEnded?: boolean;
-  /** Called once, before the first batch. `records` is a directory in the checkpoint, for notes of the source. */
-  open?(records: string | undefined): Promise<void>;
+  /** True if rows wait in memory, so that a query runs a last batch for them when it is stopped. Default: false. */
+  readonly drainsOnStop?: boolean;
+  /** Fixes where a new query starts. `writeTo` waits for it, so that the query gets all rows that arrive afterwards. */
+  prepare?(): Promise<void>;
+  /**
+   * Called once, before the first batch. `records` is a directory in the checkpoint, for notes of the source. `outputs` are the locations
+   * that the query writes to.
+   */
+  open?(records: string | undefined, outputs?: readonly string[]): Promise<void>;
   /**
    * Returns the end of the next batch. The batch starts after the given offset; undefined: at the beginning. If there
    * are no new rows, returns undefined.
    */
   latest(after: Offset | undefined): Promise<Offset | undefined>;
   /** Returns the rows after one offset, up to and including another, as a frame or as objects. */
-  read(after: Offset | undefined, upTo: Offset): Promise<AnyFrame | readonly object[]>;
+  read(after: Offset | undefined, upTo: Offset, batch?: SourceBatch): Promise<AnyFrame | readonly object[]>;
+  /** Describes what is left after an offset. Called after each batch. */
+  backlog?(after: Offset): SourceBacklog | Promise<SourceBacklog>;
   /** Resolves when there may be new rows, or when the signal aborts. Default: the query asks ten times a second. */
   changed?(signal: AbortSignal): Promise<void>;
   /** Fixes the end of the source for the trigger `available-now`. Later rows belong to the next query. */
@@ -30,4 +39,45 @@ export interface StreamSource<Offset = unknown> {
   /** Called when rows up to this offset will never be read again. */
   forget?(upTo: Offset): Promise<void>;
   close?(): Promise<void>;
+}
+
+/** The input that a source has not delivered yet. */
+export interface SourceBacklog {
+  /** The amount, in the unit of the source: records, files or bytes. */
+  readonly lag: number;
+  /**
+   * Says if the rest can be older than the rows so far, so that the watermark waits for it. `by-partition`: each partition is in order, and
+   * each batch has rows of all partitions that are behind. `none`: the rest is in no order. Default: the rest is newer.
+   */
+  readonly order?: "by-partition" | "none" | undefined;
+  /** The offset for progress reports, if the real one is large. */
+  readonly offset?: unknown;
+}
+
+/** The services of a query for a source that reads a batch. */
+export interface SourceBatch {
+  /** True if the query continues after malformed records. */
+  readonly skipsBadRecords: boolean;
+  /** The zone of timestamps that have none. */
+  readonly timeZone: string;
+  /** Reports a record that is left out. Throws its error if the query does not skip malformed records. */
+  reject(record: BadRecord): void;
+  /**
+   * Reports a record that can be read with a loss, such as invalid UTF-8. Returns true to keep it, with a warning, if the query has no
+   * policy for malformed records. Otherwise like `reject`.
+   */
+  tolerates(record: BadRecord): boolean;
+  /** Counts a file that has vanished, and warns of it. */
+  skipFile(name: string): void;
+  /** Reads a frame now, so that the source can handle its errors. `fileName` replaces the result of `inputFileName()`. */
+  load(rows: AnyFrame, fileName?: string): Promise<AnyFrame>;
+}
+
+/** A record that is not a valid row. */
+export interface BadRecord {
+  /** The position of the record, such as a file and a line. */
+  readonly place: string;
+  /** The record as the source has it. null: it is not available, or too large. */
+  readonly content: string | Uint8Array | null;
+  readonly error: Error;
 }

@@ -3,41 +3,55 @@
  *
  * @module
  */
-import { struct, t, type Int, type Struct } from "../frame/schema.ts";
-import type { Timestamp } from "../frame/rows/values.ts";
+import type { TriggerFunction } from "../streaming/stream-query.ts";
+import { News } from "../streaming/sources/news.ts";
 import type { ZnodeClient } from "./znode-client.ts";
 
 export type { ZnodeChange, ZnodeClient, ZnodeData, ZnodeTransaction, ZnodeWatchOptions } from "./znode-client.ts";
-export { znodeSource, type ZnodeSourceOptions } from "./znode-source.ts";
+export { znodeColumns, znodeSource, type ZnodeShape, type ZnodeSourceOptions } from "./znode-source.ts";
 export { znodeSink, type ZnodeSink, type ZnodeSinkOptions } from "./znode-sink.ts";
 
-/** The columns of {@link znodeSource}. `value` is the data of a child as text. */
-export type ZnodeShape = {
-  readonly name: string;
-  readonly value: string;
-  readonly version: Int;
-  readonly changedAt: Timestamp;
-};
-
-/** Declares the columns of {@link znodeSource}. */
-export const znodeColumns: Struct<ZnodeShape> = struct({
-  name: t.string,
-  value: t.string,
-  version: t.int,
-  changedAt: t.timestamp,
-});
-
 /** Returns a trigger that starts a batch after each change at or below a node. */
-export function onChange(client: ZnodeClient, path: string): (signal: AbortSignal) => Promise<void> {
-  const closing = new AbortController();
-  let changes: AsyncIterator<unknown> | undefined;
-  let next: Promise<unknown> | undefined;
-  return async (signal) => {
-    changes ??= client.watch(path, { initial: false, recursive: true, signal: closing.signal })[Symbol.asyncIterator]();
-    next ??= changes.next();
-    const aborted = new Promise<"aborted">((resolve) =>
-      signal.addEventListener("abort", () => resolve("aborted"), { once: true }),
-    );
-    if ((await Promise.race([next, aborted])) !== "aborted") next = undefined;
+export function onChange(client: ZnodeClient, path: string): TriggerFunction {
+  let watch: { readonly closing: AbortController; readonly news: News; readonly ready: Promise<void> } | undefined;
+  let failure: { readonly error: unknown } | undefined;
+  let queryCount = 0;
+  const start = (): NonNullable<typeof watch> => {
+    const [closing, news, ready] = [new AbortController(), new News(), Promise.withResolvers<void>()];
+    const follow = async (): Promise<void> => {
+      let isSet = false;
+      // The first change says that the watch is set.
+      for await (const _change of client.watch(path, { initial: true, recursive: true, signal: closing.signal })) {
+        if (isSet) news.notify();
+        isSet = true;
+        ready.resolve();
+      }
+    };
+    failure = undefined;
+    void follow()
+      .catch((error: unknown) => {
+        if (!closing.signal.aborted) failure = { error };
+        news.notify();
+      })
+      .finally(ready.resolve);
+    return { closing, news, ready: ready.promise };
   };
+  const next = async (signal: AbortSignal): Promise<void> => {
+    const { news } = (watch ??= start());
+    await news.changed(signal);
+    if (failure !== undefined) throw failure.error;
+    if (!signal.aborted) news.clear();
+  };
+  return Object.assign(next, {
+    async open() {
+      queryCount += 1;
+      await (watch ??= start()).ready;
+    },
+    async close() {
+      queryCount = Math.max(0, queryCount - 1);
+      if (queryCount > 0) return;
+      watch?.closing.abort();
+      watch = undefined;
+    },
+  });
 }

@@ -35,6 +35,9 @@ export interface ZnodeTransaction {
   commit(): Promise<unknown>;
 }
 
+/** The child in which a sink keeps its query and the number of its last batch. */
+export const markerName = "_batch";
+
 /** True for an error of the client with this code. */
 export function hasCode(thrown: unknown, code: string): boolean {
   return thrown instanceof Error && (thrown as { readonly code?: unknown }).code === code;

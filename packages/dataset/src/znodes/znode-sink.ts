@@ -3,7 +3,8 @@ import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { jsonText } from "../frame/rows/json-rows.ts";
-import { hasCode, repeated, type ZnodeClient, type ZnodeTransaction } from "./znode-client.ts";
+import { perQuery } from "../streaming/per-query.ts";
+import { hasCode, markerName, repeated, type ZnodeClient, type ZnodeTransaction } from "./znode-client.ts";
 
 /** Options of a sink that writes rows to znodes. */
 export interface ZnodeSinkOptions<R> {
@@ -32,7 +33,8 @@ const checkSinkOptions: OptionChecker<ZnodeSinkOptions<never>> = optionChecker<Z
 
 /**
  * Writes each batch exactly once, in a single transaction. The child `_batch` has the number of the last batch, so a repeated batch
- * is ignored, and a process that was replaced cannot write any more.
+ * is ignored, and a process that was replaced cannot write any more. A batch that exceeds one request takes several transactions; if it
+ * is repeated, some of its nodes get the same data again.
  */
 export function znodeSink<R extends object = Record<string, unknown>>(
   client: ZnodeClient,
@@ -44,8 +46,13 @@ export function znodeSink<R extends object>(
   path: string,
   options: ZnodeSinkOptions<R>,
 ): ZnodeSink {
-  const { name, value = jsonText, requestBytesMax = 1_000_000 } = checkSinkOptions("znodeSink", options);
-  const marker = `${path}/_batch`;
+  checkSinkOptions("znodeSink", options);
+  return perQuery(() => sinkOfQuery(client, path, options));
+}
+
+function sinkOfQuery<R extends object>(client: ZnodeClient, path: string, options: ZnodeSinkOptions<R>): ZnodeSink {
+  const { name, value = jsonText, requestBytesMax = 1_000_000 } = options;
+  const marker = `${path}/${markerName}`;
   let version = -1;
   let last = -1;
   /** Reads the number of the last batch. Returns the query that wrote it. */
@@ -92,24 +99,58 @@ export function znodeSink<R extends object>(
       const values = new Map<string, string>();
       for (const row of (await (rows as DataFrame).collect()) as unknown as readonly R[])
         values.set(name(row), value(row));
-      const bytes = [...values].reduce(
-        (sum, [child, data]) => sum + nodeBytes + path.length + child.length + Buffer.byteLength(data),
-        0,
-      );
-      if (bytes > requestBytesMax) {
-        throw new DatasetError(
-          "write-failed",
-          `batch ${batch} has ${values.size} znodes with ${bytes} bytes, which exceeds requestBytesMax (${requestBytesMax}); ` +
-            "reduce the batch size, for example with filesPerBatch",
-        );
+      const requests = requestsOf(values, { path, requestBytesMax });
+      for (const [index, nodes] of requests.entries()) {
+        const done = index === requests.length - 1 ? batch : last;
+        const exists = await Promise.all(nodes.map(([child]) => isNode(client, `${path}/${child}`)));
+        let transaction = client.transaction().set(marker, `${owner} ${done}`, { version });
+        for (const [position, [child, data]] of nodes.entries()) {
+          const node = `${path}/${child}`;
+          transaction = exists[position] === true ? transaction.set(node, data) : transaction.create(node, data);
+        }
+        await commit(done, transaction);
       }
-      const existing = new Set(await client.children(path));
-      let transaction = client.transaction().set(marker, `${owner} ${batch}`, { version });
-      for (const [child, data] of values) {
-        const node = `${path}/${child}`;
-        transaction = existing.has(child) ? transaction.set(node, data) : transaction.create(node, data);
-      }
-      await commit(batch, transaction);
     },
   };
+}
+
+async function isNode(client: ZnodeClient, path: string): Promise<boolean> {
+  try {
+    await client.get(path);
+    return true;
+  } catch (thrown) {
+    if (hasCode(thrown, "no-node")) return false;
+    throw thrown;
+  }
+}
+
+type Nodes = (readonly [child: string, data: string])[];
+
+/** Maximum number of nodes in a request, whose response has some 80 bytes for each. */
+const requestNodesMax = 10_000;
+
+/** Cuts the nodes of a batch into requests. Returns at least one. */
+function requestsOf(
+  values: ReadonlyMap<string, string>,
+  { path, requestBytesMax }: { readonly path: string; readonly requestBytesMax: number },
+): readonly Nodes[] {
+  const requests: Nodes[] = [];
+  let nodes: Nodes = [];
+  let total = 0;
+  for (const [child, data] of values) {
+    const bytes = nodeBytes + Buffer.byteLength(`${path}${child}`) + Buffer.byteLength(data);
+    if (bytes > requestBytesMax) {
+      throw new DatasetError(
+        "write-failed",
+        `the znode ${path}/${child} needs ${bytes} bytes, which exceeds requestBytesMax (${requestBytesMax})`,
+      );
+    }
+    if (total + bytes > requestBytesMax || nodes.length === requestNodesMax) {
+      requests.push(nodes);
+      [nodes, total] = [[], 0];
+    }
+    nodes.push([child, data]);
+    total += bytes;
+  }
+  return [...requests, nodes];
 }

@@ -193,12 +193,13 @@ test("a checkpoint has one query and one owner", async () => {
   const options = { checkpoint: path.join(directory, "owned"), mode: "update" } as const;
   const first = await numbers().distinct().writeTo(memorySink(), options);
   await first.processAllAvailable();
+  await expect(numbers().distinct().writeTo(memorySink(), options)).rejects.toThrow(/\[output-exists\]/);
+  await first.stop();
   await expect(
     numbers()
       .agg((c) => ({ all: collectList(c.id) }))
       .writeTo(memorySink(), options),
   ).rejects.toThrow(/\[schema-mismatch\].*another checkpoint directory/);
-  await first.stop();
   await expect(stream(tutti).socket({ host: "127.0.0.1", port: 1 }).writeTo("console", options)).rejects.toThrow(
     /\[invalid-argument\].*requires replayable sources/,
   );

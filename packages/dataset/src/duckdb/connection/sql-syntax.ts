@@ -21,7 +21,12 @@ export async function parseSql(text: string, connection: EngineConnection): Prom
   }
   if (syntax.statements?.length !== 1)
     throw new DatasetError("invalid-argument", "the SQL text must be a single query");
-  const nodes = [...syntax.statements];
+  return nodesBelow(syntax.statements);
+}
+
+/** Returns the roots, followed by all nodes below them. */
+export function nodesBelow(roots: readonly SyntaxNode[]): readonly SyntaxNode[] {
+  const nodes = [...roots];
   for (const node of nodes) {
     for (const child of Object.values(node))
       if (typeof child === "object" && child !== null) nodes.push(child as SyntaxNode);

@@ -14,6 +14,7 @@ import {
 import * as decimals from "./long-decimals.ts";
 import * as regex from "./java-regex-functions.ts";
 import * as text from "./java-text.ts";
+import { mergeSketches, quantilesOf, sketchOf } from "./quantile-sketch.ts";
 import { scalarFunction } from "./js-scalar.ts";
 
 interface BuiltIn {
@@ -23,6 +24,8 @@ interface BuiltIn {
   /** True if the last argument is the deadline of the query. */
   readonly canRunAway?: true;
 }
+
+const doubles = arrayOf(doubleType, false);
 
 const onText = (result: DataType, fn: BuiltIn["fn"], ...others: readonly DataType[]): BuiltIn => ({
   params: [stringType, ...others],
@@ -61,6 +64,9 @@ const builtIns: Readonly<Record<string, BuiltIn>> = {
   tutti_js_is_zone: onText(booleanType, text.isTimeZone),
   tutti_js_encode: onText(binaryType, text.encode, stringType),
   tutti_js_decode: { params: [binaryType, stringType], result: stringType, fn: text.decode },
+  tutti_js_sketch_of: { params: [doubles], result: binaryType, fn: sketchOf },
+  tutti_js_merge_sketches: { params: [arrayOf(binaryType, false)], result: binaryType, fn: mergeSketches },
+  tutti_js_quantiles: { params: [binaryType, doubles], result: doubles, fn: quantilesOf },
   tutti_js_matches: onRegex(booleanType, regex.matches),
   tutti_js_position: onRegex(intType, regex.position),
   tutti_js_extract: onRegex(stringType, regex.extract, intType),

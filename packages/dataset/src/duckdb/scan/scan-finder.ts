@@ -38,6 +38,8 @@ export interface ScanFinder {
   readonly pin: (plan: ResolvedPlan, signal: AbortSignal | undefined) => Promise<ResolvedPlan>;
   /** Forgets the forms of all files. */
   readonly clear: () => void;
+  /** Forgets the scans that read one of these files. */
+  readonly forget: (names: ReadonlySet<string>) => void;
 }
 
 /** Maximum number of scans whose files are remembered. */
@@ -64,7 +66,10 @@ interface Opening extends Access {
 }
 
 export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies">): ScanFinder {
-  const scans = new Map<string, { readonly version: string; readonly found: FoundScan }>();
+  const scans = new Map<
+    string,
+    { readonly version: string; readonly found: FoundScan; readonly files: readonly FoundFile[] }
+  >();
   const listings = new WeakMap<ScanNode, readonly FoundFile[]>();
   const pinned = new WeakMap<ScanNode, PinnedScan>();
   let clearCount = 0;
@@ -81,7 +86,7 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
       partitions: only && prunableColumns(scan, files),
     });
     if (scans.size >= scansMax) scans.clear();
-    scans.set(key, { version, found });
+    scans.set(key, { version, found, files });
     return found;
   };
 
@@ -130,6 +135,10 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
           return mapPlan(node, (part) => (part === node.input ? copyOf(node.input, node) : madeOf(part)));
         return node.kind === "scan" ? copyOf(node) : mapPlan(node, madeOf);
       });
+    },
+    forget(names) {
+      for (const [key, { files }] of scans) if (files.some(({ path }) => names.has(path))) scans.delete(key);
+      clearCount += 1;
     },
     clear() {
       scans.clear();

@@ -14,6 +14,8 @@ export interface TextCopies {
   /** Remembers a trait that an error reveals. True if the file can then be read. */
   learnFrom(error: unknown): boolean;
   traitsOf(file: FoundFile): ReadonlySet<FileTrait>;
+  /** Stops using the copies of some files. Returns the directories of these copies, for the caller to remove. */
+  detach(isOf: (name: string) => boolean): Promise<readonly string[]>;
   close(): Promise<void>;
 }
 
@@ -21,6 +23,7 @@ export interface TextCopies {
 export type FileTrait = "mixedLineEnds" | "longLines" | "linesOfSpaces" | "truncated";
 
 interface Copy {
+  readonly original: string;
   readonly version: string;
   readonly path: Promise<string>;
 }
@@ -62,10 +65,18 @@ export function createTextCopies(): TextCopies {
       const version = versionKey(file);
       const known = copies.get(key);
       if (known?.version === version) return await known.path;
-      const made = { version, path: write(file, options, known) };
+      const made = { original: file.path, version, path: write(file, options, known) };
       copies.set(key, made);
       made.path.catch(() => copies.delete(key));
       return await made.path;
+    },
+    async detach(isOf) {
+      for (const name of traits.keys()) if (isOf(name)) traits.delete(name);
+      const detached = [...copies].filter(([, { original }]) => isOf(original));
+      for (const [key] of detached) copies.delete(key);
+      const targets = await Promise.all(detached.map(([, copy]) => copy.path.catch(() => [])));
+      for (const target of targets.flat()) originals.delete(target);
+      return targets.flat().map((target) => path.dirname(target));
     },
     async close() {
       copies.clear();

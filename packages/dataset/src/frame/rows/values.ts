@@ -177,7 +177,7 @@ export function timestamp(moment: Date | bigint | string): Timestamp {
 }
 
 function timestampOfText(text: string): Timestamp {
-  const match = /^(.*?)(?:\.(\d{1,6}))?(Z|[+-]\d\d:?\d\d)$/.exec(text);
+  const match = /^(.*?)(?:\.(\d{1,6})\d*)?(Z|[+-]\d\d:?\d\d)$/.exec(text);
   const seconds = Date.parse(`${match?.[1] ?? ""}${match?.[3] ?? ""}`);
   if (match === null || Number.isNaN(seconds)) {
     throw new DatasetError(

@@ -62,6 +62,18 @@ export class KafkaReader implements RecordReader {
     });
   }
 
+  async topicId(topic: string): Promise<string | undefined> {
+    return await withBrokerRetries(async () => {
+      try {
+        const id = (await this.#metadata([topic])).topics.get(topic)?.id;
+        // Old brokers have no ids. The client then reports the name, or zeros.
+        return id === topic || /^[0-]*$/.test(id ?? "") ? undefined : id;
+      } catch (thrown) {
+        throw this.#explain(thrown, [topic]);
+      }
+    });
+  }
+
   async #offsets(topic: string, place: RecordPlace): Promise<readonly number[]> {
     const ask = async (timestamp: bigint, isolationLevel: number = isolation.committed): Promise<readonly number[]> => {
       const found = await this.#consumer.listOffsets({ topics: [topic], timestamp, isolationLevel });

@@ -37,7 +37,10 @@ export function embeddedLog(topics: EmbeddedTopics): TopicLog {
   };
   return {
     name: `topics:${number}`,
-    openReader: async (options = {}) => embeddedReader(find, options),
+    openReader: async (options = {}) => ({
+      ...embeddedReader(find, options),
+      topicId: async (name) => topics.listTopics().find((one) => one.name === name)?.id,
+    }),
     openWriter: async (id) => await embeddedWriter(topics, find, id),
     async ensureCompacted(topic) {
       await explained(() => topics.openTopic(topic, { ...codecs, settings: { "cleanup.policy": "compact" } }));
@@ -47,7 +50,7 @@ export function embeddedLog(topics: EmbeddedTopics): TopicLog {
 
 type FindTopic = (name: string) => Promise<EmbeddedTopic>;
 
-function embeddedReader(find: FindTopic, options: RecordReaderOptions): RecordReader {
+function embeddedReader(find: FindTopic, options: RecordReaderOptions): Omit<RecordReader, "topicId"> {
   async function* readRange(range: RecordRange): AsyncGenerator<readonly StoredRecord[], void, void> {
     const { topic: name, partition, to } = range;
     const topic = await find(name);

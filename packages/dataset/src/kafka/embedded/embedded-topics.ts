@@ -3,7 +3,7 @@ import type { RecordHeader } from "../topic-log.ts";
 /** Topics in this process. `openTopics` of `@tutti/topics` returns them. These are the calls that this module needs. */
 export interface EmbeddedTopics {
   openTopic(name: string, options: EmbeddedTopicOptions): Promise<EmbeddedTopic>;
-  listTopics(): readonly { readonly name: string }[];
+  listTopics(): readonly { readonly name: string; readonly id?: string }[];
   openProducer(transactionalId: string, options: { readonly timeoutMs: number }): Promise<EmbeddedProducer>;
 }
 

@@ -9,6 +9,7 @@ import { mathFunctions } from "./math-functions.ts";
 import { operators } from "./operators.ts";
 import { averageOfParts } from "./partial-aggregates.ts";
 import { regexFunctions } from "./regex-functions.ts";
+import { streamStates } from "./stream-states.ts";
 import { stringFunctions } from "./string-functions.ts";
 import { windowFunctions } from "./window-functions.ts";
 
@@ -30,7 +31,7 @@ const rows: readonly FunctionRow[] = groups.flat();
 
 /** All functions by name, including those that only the planner calls. */
 const byName: ReadonlyMap<string, FunctionRow> = new Map(
-  [...rows, averageOfParts, sessionOfRow].map((row) => [row.name, row]),
+  [...rows, averageOfParts, sessionOfRow, ...streamStates].map((row) => [row.name, row]),
 );
 
 /** Returns the function of a name, in Spark's spelling. */

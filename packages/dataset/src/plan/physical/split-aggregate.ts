@@ -12,10 +12,10 @@ import { functionOf } from "../functions/catalogue.ts";
 import { averageOfParts } from "../functions/partial-aggregates.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { columnAt } from "../analyze/scope.ts";
-import { mapChildren, someExpression } from "../walk-expression.ts";
+import { childrenOf, mapChildren, someExpression } from "../walk-expression.ts";
 
 type AggregatePlan = Extract<ResolvedPlan, { kind: "aggregate" }>;
-type Call = Extract<Resolved, { kind: "call" }>;
+export type AggregateCall = Extract<Resolved, { kind: "call" }>;
 
 /** An aggregate in two steps: a partial one in each task, and a final one over the partial results. */
 export interface SplitAggregate {
@@ -27,59 +27,86 @@ export interface SplitAggregate {
   readonly unreduced: (input: ResolvedPlan) => ResolvedPlan;
   /** Columns of partial results. */
   readonly schema: Schema;
+  /** The calls that compute the columns after the keys. */
+  readonly parts: readonly AggregateCall[];
 }
 
-/** undefined: an aggregate needs all rows of a group at once, such as distinct aggregates, quantiles and lists. */
-export function splitAggregate(plan: AggregatePlan): SplitAggregate | undefined {
-  const calls = new Map<string, Call>();
-  for (const one of plan.aggregates) collectCalls(one, calls);
+/**
+ * undefined: an aggregate needs all rows of a group at once, such as distinct aggregates, quantiles and lists. `splitOther` splits
+ * further aggregates, for which `unreduced` does not work.
+ */
+export function splitAggregate(
+  plan: AggregatePlan,
+  splitOther?: (call: AggregateCall) => SplitCall | undefined,
+): SplitAggregate | undefined {
   const keyFields = plan.keys.map((key, index): Field => ({
     name: plan.schema[index]?.name ?? "",
     type: key.type,
     nullable: key.nullable,
   }));
-  const parts: Call[] = [];
-  const merged = new Map<string, (schema: Schema) => Resolved>();
-  for (const [text, call] of calls) {
-    const split = splitCall(call);
+  const splits = new Map<string, SplitCall>();
+  for (const call of aggregateCallsOf(plan)) {
+    const split = splitCall(call) ?? splitOther?.(call);
     if (split === undefined) return undefined;
-    const first = keyFields.length + parts.length;
-    parts.push(...split.parts);
-    merged.set(text, (schema) =>
-      split.merge(
-        split.parts.map((_, index) => columnAt(schema, first + index)),
-        call,
-      ),
-    );
+    splits.set(JSON.stringify(call), split);
   }
+  const parts = [...splits.values()].flatMap((split) => split.parts);
   const schema: Schema = [
     ...keyFields,
     ...parts.map(({ type }, index): Field => ({ name: `part_${index}`, type, nullable: true })),
   ];
+  const columnsOf = (split: SplitCall): readonly Resolved[] =>
+    split.parts.map((part) => columnAt(schema, keyFields.length + parts.indexOf(part)));
+  const combine = (split: SplitCall): readonly Resolved[] =>
+    split.combine?.(columnsOf(split)) ??
+    split.parts.map((part, index) =>
+      merge(merging[part.name] ?? "sum", columnsOf(split).slice(index, index + 1), part),
+    );
   const everyKey = plan.keys.map((_, index) => index);
   const keyColumns = plan.keys.map((_, index) => columnAt(schema, index));
-  const keyTexts = plan.keys.map((key) => JSON.stringify(key));
-  const atEnd = (expression: Resolved): Resolved => {
-    const key = keyTexts.indexOf(JSON.stringify(expression));
-    if (key !== -1) return columnAt(schema, key);
-    return merged.get(JSON.stringify(expression))?.(schema) ?? mapChildren(expression, atEnd);
+  const resultOf = (call: AggregateCall): Resolved => {
+    const split = splits.get(JSON.stringify(call));
+    return split?.merge(columnsOf(split), call) ?? call;
   };
   return {
     schema,
+    parts,
     unreduced: (input) => ({ kind: "project", input, columns: [...plan.keys, ...parts.map(ofOneRow)], schema }),
     partial: (input) => ({ ...plan, input, groupingSets: [everyKey], aggregates: parts, schema }),
-    final: (input) => ({ ...plan, input, keys: keyColumns, aggregates: plan.aggregates.map(atEnd) }),
+    final: (input) => ({ ...withCalls(plan, keyColumns, resultOf), input }),
     combined: (input) => ({
       kind: "aggregate",
       input,
       keys: keyColumns,
       groupingSets: [everyKey],
-      aggregates: parts.map((part, index) => {
-        return merge(merging[part.name] ?? "sum", [columnAt(schema, keyFields.length + index)], part);
-      }),
+      aggregates: [...splits.values()].flatMap(combine),
       schema,
     }),
   };
+}
+
+/** Returns the different calls of aggregate functions in a plan. */
+export function aggregateCallsOf({ aggregates }: AggregatePlan): readonly AggregateCall[] {
+  const calls = new Map<string, AggregateCall>();
+  const collect = (expression: Resolved): void => {
+    if (isAggregateCall(expression)) calls.set(JSON.stringify(expression), expression);
+    else childrenOf(expression).forEach(collect);
+  };
+  aggregates.forEach(collect);
+  return [...calls.values()];
+}
+
+/** Replaces the keys and the aggregate calls of a plan, and keeps the expressions around them. */
+export function withCalls(
+  plan: AggregatePlan,
+  keys: readonly Resolved[],
+  change: (call: AggregateCall) => Resolved,
+): AggregatePlan {
+  const keyTexts = plan.keys.map((key) => JSON.stringify(key));
+  const replace = (expression: Resolved): Resolved =>
+    keys[keyTexts.indexOf(JSON.stringify(expression))] ??
+    (isAggregateCall(expression) ? change(expression) : mapChildren(expression, replace));
+  return { ...plan, keys, aggregates: plan.aggregates.map(replace) };
 }
 
 /** True if the aggregates can be separated from the expressions around them, which subqueries prevent. */
@@ -89,20 +116,17 @@ export function isSplittable({ aggregates, keys }: AggregatePlan): boolean {
   );
 }
 
-function collectCalls(expression: Resolved, calls: Map<string, Call>): void {
-  const isAggregate = expression.kind === "call" && functionOf(expression.name)?.kind === "aggregate";
-  if (isAggregate && !expression.name.startsWith("grouping")) calls.set(JSON.stringify(expression), expression);
-  else if (!isAggregate) {
-    mapChildren(expression, (child) => {
-      collectCalls(child, calls);
-      return child;
-    });
-  }
+function isAggregateCall(expression: Resolved): expression is AggregateCall {
+  if (expression.kind !== "call" || expression.name.startsWith("grouping")) return false;
+  return functionOf(expression.name)?.kind === "aggregate";
 }
 
-interface SplitCall {
-  readonly parts: readonly Call[];
-  readonly merge: (parts: readonly Resolved[], call: Call) => Resolved;
+/** One aggregate in two steps. The functions get the columns with the results of `parts`. */
+export interface SplitCall {
+  readonly parts: readonly AggregateCall[];
+  /** Combines partial results into one. Default: each part with the function that merges it. */
+  readonly combine?: (parts: readonly Resolved[]) => readonly Resolved[];
+  readonly merge: (parts: readonly Resolved[], call: AggregateCall) => Resolved;
 }
 
 /** Functions that merge partial results, by the name of the aggregate. */
@@ -120,7 +144,7 @@ const merging: Readonly<Record<string, string>> = {
   bit_xor: "bit_xor",
 };
 
-function splitCall(call: Call): SplitCall | undefined {
+function splitCall(call: AggregateCall): SplitCall | undefined {
   if (call.isDistinct) return undefined;
   if (call.name === "sum") return splitSum(call);
   if (call.name === "avg") return splitAverage(call);
@@ -129,14 +153,14 @@ function splitCall(call: Call): SplitCall | undefined {
   return { parts: [call], merge: (parts) => merge(name, parts, call) };
 }
 
-function merge(name: string, args: readonly Resolved[], { type, nullable }: Call): Resolved {
+function merge(name: string, args: readonly Resolved[], { type, nullable }: AggregateCall): Resolved {
   return { kind: "call", name, args, isDistinct: false, type, nullable };
 }
 
 /** Partial sums are wider than the sum, because one may exceed 64 bits although the total does not. */
-function splitSum(call: Call): SplitCall {
+function splitSum(call: AggregateCall): SplitCall {
   const type: DataType = call.type.kind === "long" ? boundedDecimal(38, 0) : call.type;
-  const part: Call = { ...call, type: widened(type), nullable: true };
+  const part: AggregateCall = { ...call, type: widened(type), nullable: true };
   return { parts: [part], merge: (parts) => merge("sum", parts, call) };
 }
 
@@ -144,7 +168,7 @@ function widened(type: DataType): DataType {
   return type.kind === "decimal" ? boundedDecimal(38, type.scale) : type;
 }
 
-function splitAverage(call: Call): SplitCall | undefined {
+function splitAverage(call: AggregateCall): SplitCall | undefined {
   const [arg] = call.args;
   if (arg === undefined) return undefined;
   const isExact = call.type.kind === "decimal";
@@ -153,19 +177,19 @@ function splitAverage(call: Call): SplitCall | undefined {
       ? arg
       : { kind: "cast", input: arg, isTry: false, type: doubleType, nullable: arg.nullable };
   const scale = arg.type.kind === "decimal" ? arg.type.scale : 0;
-  const sum: Call = {
+  const sum: AggregateCall = {
     ...call,
     name: "sum",
     args: [summand],
     type: isExact ? boundedDecimal(38, scale) : doubleType,
     nullable: true,
   };
-  const count: Call = { ...call, name: "count", type: longType, nullable: false };
+  const count: AggregateCall = { ...call, name: "count", type: longType, nullable: false };
   return { parts: [sum, count], merge: (parts) => merge(averageOfParts.name, parts, call) };
 }
 
 /** Returns the partial result of one row. */
-function ofOneRow({ name, args, filter, type, nullable }: Call): Resolved {
+function ofOneRow({ name, args, filter, type, nullable }: AggregateCall): Resolved {
   const [arg] = args;
   const isCount = name === "count" || name === "count_if";
   const conditions = [

@@ -1,10 +1,15 @@
-import { resolve } from "node:path";
+import { randomUUID } from "node:crypto";
+import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { entryName } from "../../files/location.ts";
+import { entryName, isRemote, locate } from "../../files/location.ts";
+import { syncDirectory, syncTree } from "../../files/sync-files.ts";
+import type { Shape } from "../../frame/column-types.ts";
 import type { WriteOptions } from "../../frame/frame-writer.ts";
 import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
-import type { StreamSink } from "../stream-sink.ts";
+import { fileLocation } from "../file-location.ts";
+import type { StreamBatch, StreamSink } from "../stream-sink.ts";
+import { ownOutput, stagingPrefix, type OutputOwner } from "./output-owner.ts";
 import { checkWriteValues, writeOptionValues } from "../../frame/frame-writer-handle.ts";
 
 /** A directory for the output of a stream. Each batch is a directory `batch=N` in it. */
@@ -45,12 +50,36 @@ export function directorySink(target: DirectoryTarget): StreamSink {
       `writeTo: format must be one of ${formats.join(", ")}, got ${shorten(format)}`,
     );
   checkWriteValues("writeTo", format, options);
+  const { files, path: root } = locate(directory);
+  const location = fileLocation(directory);
+  let owner: OutputOwner | undefined;
+
+  /** Stages the files two levels deep, so that a glob for the files of all batches does not find them. */
+  const writeLocal = async (rows: StreamBatch<Shape>["rows"], name: string): Promise<void> => {
+    const staging = path.join(root, `${stagingPrefix}-${randomUUID()}`);
+    try {
+      await rows.write[format](path.join(staging, "rows"), options);
+      await syncTree(path.join(staging, "rows"));
+      await files.rename(path.join(staging, "rows"), path.join(root, name));
+      await syncDirectory(root);
+    } finally {
+      await files.remove(staging);
+    }
+  };
   return {
     modes: ["append"],
-    location: `file:${resolve(directory)}`,
+    location,
+    sampleLocation: `${location}/batch=0/part-00000.${format === "text" ? "txt" : format}`,
+    async open(queryId, query) {
+      owner = await ownOutput(directory, queryId, query);
+    },
     async write({ batch, rows }) {
+      if (owner === undefined) throw new TypeError("the sink is not open");
       if (await rows.isEmpty()) return;
-      await rows.write.mode("ignore")[format](entryName(directory, `batch=${batch}`), options);
+      const { name, isRepeated } = await owner.claim(batch, await rows.schema());
+      if (isRemote(directory))
+        await rows.write.mode(isRepeated ? "ignore" : "errorIfExists")[format](entryName(directory, name), options);
+      else if (!isRepeated || (await files.look(path.join(root, name))) === undefined) await writeLocal(rows, name);
     },
   };
 }

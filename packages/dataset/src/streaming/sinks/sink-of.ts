@@ -1,7 +1,10 @@
+import type { Writable } from "node:stream";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { RowOf, Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
+import { jsonText } from "../../frame/rows/json-rows.ts";
 import { shorten } from "../../base/shorten.ts";
+import { instanceOf } from "../per-query.ts";
 import type { StreamSink } from "../stream-sink.ts";
 import { directorySink, type DirectoryTarget } from "./directory-sink.ts";
 
@@ -17,8 +20,17 @@ export interface RowWriter<S extends Shape> {
 /** Processes each batch as a frame. After a failure, a batch may be repeated with the same number and rows. */
 export type BatchWriter<S extends Shape> = (rows: DataFrame<S>, batch: number) => void | Promise<void>;
 
-/** Destinations of `writeTo`. `console` prints each batch as a table. */
-export type StreamTarget<S extends Shape> = DirectoryTarget | BatchWriter<S> | RowWriter<S> | StreamSink<S> | "console";
+/**
+ * Destinations of `writeTo`. `console` prints each batch as a table. A `Writable` gets rows in object mode, and JSON lines otherwise; the
+ * query does not end it.
+ */
+export type StreamTarget<S extends Shape> =
+  | DirectoryTarget
+  | BatchWriter<S>
+  | RowWriter<S>
+  | StreamSink<S>
+  | Writable
+  | "console";
 
 export function sinkOf(target: unknown): StreamSink {
   if (target === "console") return { write: ({ batch, rows }) => printBatch(batch, rows) };
@@ -31,19 +43,44 @@ export function sinkOf(target: unknown): StreamSink {
     };
   }
   if (typeof target === "object" && target !== null) {
+    if (isWritable(target)) return writableSink(target);
     if ("directory" in target) return directorySink(target as DirectoryTarget);
-    if ("write" in target) return target as StreamSink;
+    if ("write" in target) return instanceOf(target as StreamSink);
     if ("process" in target) return rowSink(target as RowWriter<Shape>);
   }
   throw new DatasetError(
     "invalid-argument",
-    `writeTo: the target must be { directory }, a batch function, { process }, a sink or "console", got ${shorten(target)}`,
+    `writeTo: the target must be { directory }, a batch function, { process }, a sink, a Writable or "console", got ${shorten(target)}`,
   );
 }
 
 async function printBatch(batch: number, rows: DataFrame<Shape>): Promise<void> {
   console.log(`batch ${batch}`);
   await rows.show();
+}
+
+/** An HTTP response is not a `Writable`, but has its methods. */
+function isWritable(target: object): target is Writable {
+  return ["write", "end", "cork", "on"].every(
+    (name) => typeof (target as Record<string, unknown>)[name] === "function",
+  );
+}
+
+function writableSink(writable: Writable): StreamSink {
+  const write = (chunk: unknown): Promise<void> =>
+    new Promise((resolve, reject) => writable.write(chunk, (error) => (error ? reject(error) : resolve())));
+  // The callback of a write gets the same error.
+  const ignore = (): void => undefined;
+  return {
+    open: async () => void writable.on("error", ignore),
+    async write({ rows }) {
+      for await (const batch of rows.batches()) {
+        if (writable.writableObjectMode) for (const row of batch) await write(row);
+        else await write(batch.map((row) => `${jsonText(row)}\n`).join(""));
+      }
+    },
+    close: async () => void (writable.destroyed || writable.off("error", ignore)),
+  };
 }
 
 function rowSink(writer: RowWriter<Shape>): StreamSink {

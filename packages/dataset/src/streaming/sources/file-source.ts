@@ -1,101 +1,119 @@
-import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { entryName, locate } from "../../files/location.ts";
-import { readWhole } from "../../files/read-file.ts";
-import type { AnyFrame } from "../../frame/column-types.ts";
-import { findFiles, findRoot } from "../../files/find-files.ts";
+import { warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { findFiles, findRoot, type FoundFile } from "../../files/find-files.ts";
+import { isRemote, locate } from "../../files/location.ts";
+import { fileLocation, isWithin } from "../file-location.ts";
 import type { StreamSource } from "../stream-source.ts";
+import { FoundFiles } from "./found-files.ts";
+import { readFiles, type FileReading } from "./read-files.ts";
 
 /** The number of files that have been read. Files have positions in the order in which they were found. */
 type FileOffset = number;
 
-export interface FileSourceParts {
+export interface FileSourceParts extends FileReading {
   /** A directory or a glob. */
   readonly path: string;
-  readonly filesPerBatch: number;
+  /** undefined: the default limit, under which the watermark waits for all files that were found together. */
+  readonly filesPerBatch?: number | undefined;
+  readonly bytesPerBatch?: number | undefined;
   /** True if the logs of tables are ignored. Default: false. */
   readonly isRaw?: boolean;
-  /** `basePath`: the directory below which `name=value` directories are columns. undefined: the files are in no such directory. */
-  readonly read: (files: readonly string[], basePath: string | undefined) => AnyFrame;
 }
 
-/** How often the source looks for new files. */
+const defaultLimits = { files: 1_000, bytes: 256 * 1024 * 1024 } as const;
+
+/** How often the source looks for new files. It waits longer if listing them takes more than a fifth of the time. */
 const lookMs = 500;
-
-/** Files that were found together, and the position of the first one. */
-interface FoundFiles {
-  readonly first: number;
-  readonly files: readonly string[];
-}
 
 /**
  * Reads new files of a directory. A file must be complete when it appears, so move it there after writing. Changes of a known
- * file are ignored. The source remembers a file until it is deleted.
+ * file are ignored. The source remembers a file until it finds it removed.
  */
-export function fileSource({ path, filesPerBatch, isRaw = false, read }: FileSourceParts): StreamSource<FileOffset> {
-  const seen = new Set<string>();
-  let found: readonly FoundFiles[] = [];
-  let count = 0;
+export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
+  const { path, filesPerBatch, bytesPerBatch, isRaw = false } = parts;
+  const found = new FoundFiles();
+  /** The sizes and times of the last listing. */
+  let versions = new Map<string, Pick<FoundFile, "bytes" | "modifiedMs">>();
+  let ownOutputs: readonly string[] = [];
   /** Files before this position are never read again. */
   let forgotten = 0;
-  let records: string | undefined;
+  let hasLooked = false;
+  let listingMs = 0;
   let isFrozen = false;
-  const add = (first: number, files: readonly string[]): void => {
-    for (const file of files) seen.add(file);
-    found = [...found, { first, files }];
-    count = first + files.length;
-  };
-  const removeDeleted = async (present: ReadonlySet<string>): Promise<void> => {
-    const isOver = ({ first, files }: FoundFiles): boolean =>
-      first + files.length < Math.min(forgotten, count) && !files.some((file) => present.has(file));
-    const over = found.filter(isOver);
-    if (over.length === 0) return;
-    found = found.filter((one) => !over.includes(one));
-    for (const { first, files } of over) {
-      for (const file of files) seen.delete(file);
-      if (records === undefined) continue;
-      const name = locate(entryName(records, String(first)));
-      await name.files.remove(name.path);
+  let isCutByDefault = false;
+
+  /** undefined: the directory is missing, which says nothing about its files. */
+  const list = async (): Promise<readonly FoundFile[] | undefined> => {
+    // A partition can be removed while it is listed.
+    for (let attempt = 0; attempt < 2; attempt += 1) {
+      try {
+        return await findFiles(path, { isRaw });
+      } catch (thrown) {
+        if (!(thrown instanceof DatasetError) || thrown.code !== "not-found") throw thrown;
+        // A directory of an object store exists only while it has files.
+        if (isRemote(path)) return [];
+        if (!isGlob(path) && !hasLooked) throw thrown;
+      }
     }
+    const { files, path: base } = locate(path.replace(/[^/\\]*[*?[{].*$/s, "") || ".");
+    if (isGlob(path) && (await files.look(base)) !== undefined) return [];
+    warnOnce(`the stream waits for files in ${path}, but the directory ${base} does not exist`);
+    return undefined;
   };
   const look = async (): Promise<void> => {
-    const present = await findFiles(path, { isRaw });
-    await removeDeleted(new Set(present.map((file) => file.path)));
-    const news = present.filter((file) => !seen.has(file.path));
-    const files = news.sort((left, right) => left.modifiedMs - right.modifiedMs).map((file) => file.path);
-    if (files.length === 0) return;
-    // The list is stored before its files are read, so that positions stay the same after a restart.
-    if (records !== undefined) {
-      const name = locate(entryName(records, String(count)));
-      await name.files.create(name.path, JSON.stringify(files));
-    }
-    add(count, files);
+    const startedMs = performance.now();
+    const listed = await list();
+    hasLooked = true;
+    if (listed === undefined) return;
+    const near = ownOutputs.filter((output) =>
+      isWithin(fileLocation(path.replace(/[^/\\]*[*?[{].*$/s, "") || "."), output),
+    );
+    const present = listed.filter((file) => !near.some((output) => isWithin(output, fileLocation(file.path))));
+    const before = versions;
+    versions = new Map(present.map(({ path: name, bytes, modifiedMs }) => [name, { bytes, modifiedMs }]));
+    const changed = present.find(({ path: name, bytes, modifiedMs }) => {
+      const old = before.get(name);
+      return old !== undefined && (old.bytes !== bytes || old.modifiedMs !== modifiedMs);
+    });
+    if (changed !== undefined)
+      warnOnce(
+        `${changed.path} has changed, but a stream reads each name once; use a new name, or tail() for a growing file`,
+      );
+    await found.forgetRemoved(forgotten, (name) => versions.has(name));
+    const news = present.filter((file) => !found.has(file.path));
+    await found.add(news.sort((left, right) => left.modifiedMs - right.modifiedMs).map((file) => file.path));
+    listingMs = performance.now() - startedMs;
+  };
+  /** Returns the number of files in the next batch. It has at least one. */
+  const batchSize = (after: number): number => {
+    const names = found.slice(after, after + (filesPerBatch ?? defaultLimits.files));
+    let bytes = 0;
+    const tooMany = names.findIndex(
+      (name) => (bytes += versions.get(name)?.bytes ?? 0) > (bytesPerBatch ?? defaultLimits.bytes),
+    );
+    isCutByDefault = filesPerBatch === undefined && bytesPerBatch === undefined;
+    return Math.max(1, tooMany === -1 ? names.length : tooMany);
   };
   return {
     isReplayable: true,
-    location: `file:${resolve(path)}`,
-    async open(directory) {
-      records = directory;
-      if (directory === undefined) return;
-      const place = locate(directory);
-      await place.files.makeDirectory(place.path);
-      const names = (await place.files.list(place.path)).filter(({ name }) => /^\d+$/.test(name));
-      for (const { name } of names.sort((left, right) => Number(left.name) - Number(right.name))) {
-        add(Number(name), JSON.parse(String(await readWhole(entryName(directory, name)))) as string[]);
-      }
+    location: fileLocation(path),
+    async open(records, outputs = []) {
+      ownOutputs = outputs;
+      await found.open(records);
     },
     async latest(after = 0) {
-      if (!isFrozen && count <= after) await look();
-      return count > after ? Math.min(count, after + filesPerBatch) : undefined;
+      if (!isFrozen && (found.count <= after || !hasLooked)) await look();
+      return found.count > after ? after + batchSize(after) : undefined;
     },
-    async read(after = 0, upTo) {
-      const names = found.flatMap(({ first, files }) =>
-        files.slice(Math.max(0, after - first), Math.max(0, upTo - first)),
-      );
-      return read(names, names.some((name) => name.includes("=")) ? await findRoot(path) : undefined);
+    async read(after = 0, upTo, batch) {
+      const names = found.slice(after, upTo);
+      const basePath = names.some((name) => name.includes("=")) ? await findRoot(path) : undefined;
+      return batch === undefined ? parts.read(names, basePath) : await readFiles(names, { ...parts, basePath, batch });
     },
+    backlog: (after) => ({ lag: found.count - after, order: isCutByDefault ? "none" : undefined }),
     async changed(signal) {
-      await delay(lookMs, undefined, { signal }).catch(() => undefined);
+      await delay(Math.max(lookMs, 4 * listingMs), undefined, { signal }).catch(() => undefined);
     },
     async freeze() {
       await look();
@@ -105,4 +123,8 @@ export function fileSource({ path, filesPerBatch, isRaw = false, read }: FileSou
       forgotten = upTo;
     },
   };
+}
+
+function isGlob(path: string): boolean {
+  return /[*?[{]/.test(path);
 }

@@ -1,29 +1,33 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { perQuery } from "../per-query.ts";
 import type { StreamSource } from "../stream-source.ts";
-import { queueSource } from "./queue-source.ts";
+import { RowQueue } from "./queue-source.ts";
 
-/** Reads rows from an async iterable when the query starts. The query ends with the iterable. */
+/** An iterable that never waits gives other work a turn after this number of rows. */
+const turnRows = 10_000;
+
+/** Reads rows from an async iterable while queries run. They end with the iterable. */
 export function iterableSource(rows: AsyncIterable<object>): StreamSource<number> {
-  const queue = queueSource();
+  const queue = new RowQueue();
   let iterator: AsyncIterator<object> | undefined;
   const pump = async (from: AsyncIterator<object>): Promise<void> => {
-    for (let next = await from.next(); next.done !== true; next = await from.next()) {
+    for (let count = 1; iterator === from; count += 1) {
+      const next = await from.next();
+      if (next.done === true) return queue.end();
       queue.add([next.value]);
-      await queue.untilRoom();
+      if (queue.isFull) await queue.untilRoom();
+      else if (count % turnRows === 0) await nextTurn();
     }
-    queue.end();
   };
-  return {
-    ...queue,
-    get isEnded() {
-      return queue.isEnded === true;
-    },
-    async open() {
-      iterator = rows[Symbol.asyncIterator]();
-      pump(iterator).catch((thrown: unknown) => queue.fail(thrown));
-    },
-    async close() {
-      // An iterator that waits for its next value answers only afterwards.
-      void iterator?.return?.()?.catch(() => undefined);
-    },
+  const start = (): void => {
+    if (iterator !== undefined) return;
+    iterator = rows[Symbol.asyncIterator]();
+    pump(iterator).catch((thrown: unknown) => queue.fail(thrown));
   };
+  const stop = (): void => {
+    // An iterator that waits for its next value answers only afterwards.
+    void iterator?.return?.()?.catch(() => undefined);
+    iterator = undefined;
+  };
+  return perQuery(() => queue.source({ start, stop }));
 }

@@ -1,62 +1,122 @@
-import type { StreamSource } from "../stream-source.ts";
+import type { BadRecord, StreamSource } from "../stream-source.ts";
 import { News } from "./news.ts";
 
-/** A source whose rows the program adds. */
-export interface QueueSource extends StreamSource<number> {
-  readonly add: (rows: Iterable<object>) => void;
-  /** Declares that no more rows will follow. */
-  readonly end: () => void;
-  /** Declares that the source has failed. */
-  readonly fail: (error: unknown) => void;
-  /** Resolves when fewer rows are waiting than the limit. */
-  readonly untilRoom: () => Promise<void>;
-}
-
-/** Maximum number of rows that wait for a batch, for sources that can be slowed down. */
+/** Maximum number of rows that wait for a batch, for producers that can be slowed down. */
 const waitingMax = 100_000;
 
-/** Keeps rows until the batch after theirs has started. An offset is the number of rows before it. */
-export function queueSource(): QueueSource {
-  let rows: object[] = [];
-  let first = 0;
-  let isEnded = false;
-  let failure: { readonly error: unknown } | undefined;
-  const news = new News();
-  let room = Promise.withResolvers<void>();
-  return {
-    isReplayable: false,
-    get isEnded() {
-      return isEnded;
-    },
-    async latest(after = 0) {
-      news.clear();
-      const end = first + rows.length;
-      if (end > after) return end;
-      if (failure !== undefined) throw failure.error;
-      return undefined;
-    },
-    read: async (after = 0, upTo) => rows.slice(after - first, upTo - first),
-    changed: (signal) => news.changed(signal),
-    async forget(upTo) {
-      rows = rows.slice(upTo - first);
-      first = upTo;
-      room.resolve();
-      room = Promise.withResolvers();
-    },
-    add(more) {
-      for (const row of more) rows.push(row);
-      news.notify();
-    },
-    end() {
-      isEnded = true;
-      news.notify();
-    },
-    fail(error) {
-      failure = { error };
-      news.notify();
-    },
-    async untilRoom() {
-      while (rows.length >= waitingMax) await room.promise;
-    },
-  };
+/** A row that lost something when it was decoded. */
+export class DamagedRow {
+  readonly row: object;
+  readonly record: BadRecord;
+
+  constructor(row: object, record: BadRecord) {
+    this.row = row;
+    this.record = record;
+  }
+}
+
+/** A query that reads a queue. */
+interface QueueReader {
+  /** The number of rows that it will never read again. */
+  position: number;
+  readonly news: News;
+}
+
+/** The work that fills a queue while queries read it. */
+export interface QueueProducer {
+  readonly start: () => void;
+  readonly stop: () => void;
+}
+
+/** Keeps rows in memory until all running queries have processed them. An offset is the number of rows before it. */
+export class RowQueue {
+  #rows: object[] = [];
+  #first = 0;
+  #isEnded = false;
+  #failure: { readonly error: unknown } | undefined;
+  readonly #readers: Set<QueueReader> = new Set();
+  #room: PromiseWithResolvers<void> = Promise.withResolvers();
+
+  add(rows: Iterable<object>): void {
+    for (const row of rows) this.#rows.push(row);
+    this.#notify();
+  }
+
+  /** Declares that no more rows will follow. */
+  end(): void {
+    this.#isEnded = true;
+    this.#notify();
+  }
+
+  fail(error: unknown): void {
+    this.#failure = { error };
+    this.#notify();
+  }
+
+  get isFull(): boolean {
+    return this.#rows.length >= waitingMax;
+  }
+
+  async untilRoom(): Promise<void> {
+    while (this.isFull) await this.#room.promise;
+  }
+
+  /** Creates the source for one query. The producer runs while any query does. */
+  source(producer?: QueueProducer): StreamSource<number> {
+    const reader: QueueReader = { position: 0, news: new News() };
+    const isEnded = (): boolean => this.#isEnded;
+    const count = (): number => this.#first + this.#rows.length;
+    const join = async (): Promise<void> => {
+      if (this.#readers.has(reader)) return;
+      reader.position = this.#first;
+      this.#readers.add(reader);
+    };
+    return {
+      isReplayable: false,
+      drainsOnStop: true,
+      get isEnded() {
+        return isEnded();
+      },
+      prepare: join,
+      open: async () => {
+        await join();
+        producer?.start();
+      },
+      latest: async (after = reader.position) => {
+        reader.news.clear();
+        if (count() > after) return count();
+        if (this.#failure !== undefined) throw this.#failure.error;
+        return undefined;
+      },
+      read: async (after = reader.position, upTo, batch) =>
+        this.#rows.slice(after - this.#first, upTo - this.#first).flatMap((one) => {
+          if (!(one instanceof DamagedRow)) return [one];
+          return batch?.tolerates(one.record) === false ? [] : [one.row];
+        }),
+      backlog: (after) => ({ lag: count() - after }),
+      changed: (signal) => reader.news.changed(signal),
+      forget: async (upTo) => {
+        reader.position = upTo;
+        this.#dropRead();
+      },
+      close: async () => {
+        if (!this.#readers.delete(reader)) return;
+        if (this.#readers.size === 0) producer?.stop();
+        else this.#dropRead();
+      },
+    };
+  }
+
+  #dropRead(): void {
+    const first = Math.min(...Array.from(this.#readers, ({ position }) => position));
+    if (first === Infinity) return;
+    this.#rows = this.#rows.slice(first - this.#first);
+    this.#first = first;
+    this.#room.resolve();
+    this.#room = Promise.withResolvers();
+  }
+
+  #notify(): void {
+    for (const { news } of this.#readers) news.notify();
+  }
 }

@@ -6,6 +6,9 @@ interface RateOffset {
   readonly count: number;
 }
 
+/** A query that continues after a long time has many rows to catch up with. */
+const batchRowsMax = 1_000_000;
+
 /** Creates rows at a constant rate, for tests and measurements. */
 export function rateSource(rowsPerSecond: number): StreamSource<RateOffset> {
   let isFrozen = false;
@@ -14,7 +17,8 @@ export function rateSource(rowsPerSecond: number): StreamSource<RateOffset> {
     async latest(after) {
       const startMs = after?.startMs ?? Date.now();
       const count = Math.floor(((Date.now() - startMs) * rowsPerSecond) / 1000);
-      return isFrozen || (after !== undefined && count <= after.count) ? undefined : { startMs, count };
+      if (isFrozen || (after !== undefined && count <= after.count)) return undefined;
+      return { startMs, count: Math.min(count, (after?.count ?? 0) + batchRowsMax) };
     },
     async read(after, { startMs, count }) {
       const first = after?.count ?? 0;

@@ -1,6 +1,7 @@
 import { connect, type Socket } from "node:net";
 import type { StreamSource } from "../stream-source.ts";
-import { queueSource } from "./queue-source.ts";
+import { decodeLines } from "./decode-lines.ts";
+import { RowQueue } from "./queue-source.ts";
 
 /** The address of a TCP server. */
 export interface SocketAddress {
@@ -16,20 +17,26 @@ const againMs = 1_000;
  * Fails if the first connection fails.
  */
 export function socketLines({ host, port }: SocketAddress): StreamSource<number> {
-  const queue = queueSource();
+  const queue = new RowQueue();
+  const place = `${host}:${port}`;
   let socket: Socket | undefined;
   let timer: NodeJS.Timeout | undefined;
   let isClosed = false;
   const dial = (isFirst: boolean): void => {
-    let rest = "";
+    /** The start of the next line. */
+    let rest: Buffer[] = [];
     let isConnected = false;
-    const own = connect({ host, port }).setEncoding("utf8");
+    const own = connect({ host, port });
     socket = own;
     own.on("connect", () => (isConnected = true));
-    own.on("data", (text: string) => {
-      const lines = `${rest}${text}`.split(/\r?\n/);
-      rest = lines.pop() ?? "";
-      queue.add(lines.map((value) => ({ value })));
+    own.on("data", (bytes: Buffer) => {
+      const end = bytes.lastIndexOf("\n") + 1;
+      if (end > 0) {
+        queue.add(decodeLines(Buffer.concat([...rest, bytes.subarray(0, end)]), place));
+        rest = [];
+      }
+      rest.push(bytes.subarray(end));
+      if (!queue.isFull) return;
       own.pause();
       void queue.untilRoom().then(() => own.resume());
     });
@@ -37,19 +44,14 @@ export function socketLines({ host, port }: SocketAddress): StreamSource<number>
       if (isFirst && !isConnected) queue.fail(error);
     });
     own.on("close", () => {
-      if (rest !== "") queue.add([{ value: rest }]);
+      queue.add(decodeLines(Buffer.concat(rest), place));
       if (!isClosed && (isConnected || !isFirst)) timer = setTimeout(() => dial(false), againMs);
     });
   };
-  return {
-    ...queue,
-    async open() {
-      dial(true);
-    },
-    async close() {
-      isClosed = true;
-      clearTimeout(timer);
-      socket?.destroy();
-    },
+  const stop = (): void => {
+    isClosed = true;
+    clearTimeout(timer);
+    socket?.destroy();
   };
+  return queue.source({ start: () => dial(true), stop });
 }

@@ -3,6 +3,7 @@ import type { Schema } from "../../plan/data-type.ts";
 import type { Attachment } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type { OutputMode } from "../stream-sink.ts";
+import type { StateLayout } from "./state-layout.ts";
 import type { GroupUpdate, GroupUpdateInput } from "./group-step.ts";
 
 /** The inputs of a batch. */
@@ -19,7 +20,7 @@ export interface BatchInputs {
    * Returns the rows that a step has stored. Rows that {@link StateChange.merged} drops can still be among them, so the step filters
    * them out itself.
    */
-  readonly storedRows: (step: string, schema: Schema) => ResolvedPlan;
+  readonly storedRows: (step: string, schema: Schema, describe: () => StateLayout) => ResolvedPlan;
   /** Makes a plan whose rows are computed once, although several others read them. */
   readonly once: (plan: ResolvedPlan) => ResolvedPlan;
   /** Calls a function of the program for groups of rows, when a plan first reads the result. */

@@ -3,7 +3,9 @@ import { timestampType } from "../../plan/data-type.ts";
 import { callWith } from "../../plan/analyze/resolve-call.ts";
 import { columnAt, fieldOf } from "../../plan/analyze/scope.ts";
 import type { EventTime } from "./event-time.ts";
+import { meaningOf, meaningsOf } from "./meanings.ts";
 import { matched } from "./plan-parts.ts";
+import type { StateLayout } from "./state-layout.ts";
 import { inTime, storedTime, type Part, type Plan, type StepPlanner } from "./step-planner.ts";
 
 /** Plans the removal of duplicates. The state has the keys of rows that were emitted. */
@@ -22,7 +24,16 @@ export function planDistinct(node: Plan<"distinct">, input: Part, planner: StepP
     expiry !== undefined
       ? storedTime(planner, columnAt(schema, keys.length), { ...expiry.eventTime, isWindow: false })
       : storedTime(planner, place && columnAt(schema, on.indexOf(place.column)), place);
-  const seen = time.live(storedRows(step, schema));
+  const describe = (): StateLayout => {
+    const meanings = meaningsOf(node.input);
+    const names = keys.map((key) => meaningOf(key, meanings).exact);
+    return {
+      meaning: `distinct ${names.toSorted().join(", ")}${expiry === undefined ? "" : " within the watermark"}`,
+      columns: [...names, ...(expiry === undefined ? [] : [expiryField.name])].map((exact) => ({ exact })),
+      expires: time.expires,
+    };
+  };
+  const seen = time.live(storedRows(step, schema, describe));
   const unique: ResolvedPlan = { ...node, input: inTime(planner, input.plan, eventTime) };
   const news = once(matched("anti", { plan: unique, keys }, { plan: seen, keys: stateKeys }));
   const columns = expiry === undefined ? keys : [...keys, expiry.at];

@@ -1,5 +1,5 @@
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { eventTimesAmong, onTheRight, type EventTime } from "./event-time.ts";
+import { eventTimesAmong, eventTimesOfElements, onTheRight, type EventTime } from "./event-time.ts";
 import { eventTimesOfJoin, joinTimes } from "./join-times.ts";
 
 /** An input of a step. `isStream`: its rows arrive over time. */
@@ -9,7 +9,8 @@ export interface TimedInput {
 }
 
 /** Returns the event times after a step. */
-export function eventTimesOf(node: ResolvedPlan, [first, second]: readonly TimedInput[]): readonly EventTime[] {
+export function eventTimesOf(node: ResolvedPlan, inputs: readonly TimedInput[]): readonly EventTime[] {
+  const [first, second] = inputs;
   const before = first?.eventTimes ?? [];
   switch (node.kind) {
     case "project":
@@ -17,7 +18,14 @@ export function eventTimesOf(node: ResolvedPlan, [first, second]: readonly Timed
     case "aggregate":
       return eventTimesAmong(node.keys, before);
     case "generate":
-      return [...generatedWindows(node, before), ...before];
+      return [...eventTimesOfElements(node.generator, node.schema.length - 1, before), ...before];
+    case "sql": {
+      const times = (node.flow?.copies ?? []).flatMap((copy, column) => {
+        const time = copy && inputs[copy.input]?.eventTimes.find((one) => one.column === copy.column);
+        return time === undefined ? [] : [{ ...time, column }];
+      });
+      return times.toSorted((left, right) => Number(right.isWindow) - Number(left.isWindow));
+    }
     case "setOperation":
       return inBoth(before, second?.eventTimes ?? []);
     case "join": {
@@ -31,22 +39,13 @@ export function eventTimesOf(node: ResolvedPlan, [first, second]: readonly Timed
   }
 }
 
-/** A row for each window of a list: the last column is the window. */
-function generatedWindows(
-  { schema, generator }: Extract<ResolvedPlan, { kind: "generate" }>,
-  before: readonly EventTime[],
-): readonly EventTime[] {
-  const column = schema.length - 1;
-  const type = schema[column]?.type ?? generator.type;
-  return eventTimesAmong([{ ...generator, type }], before)
-    .filter((one) => one.isWindow)
-    .map((one) => ({ ...one, column }));
-}
-
 /** Returns the columns that have an event time on both sides of a union. */
 function inBoth(left: readonly EventTime[], right: readonly EventTime[]): readonly EventTime[] {
   return left.flatMap((one) => {
     const other = right.find(({ column }) => column === one.column);
-    return other === undefined ? [] : [{ ...one, lagMs: Math.max(one.lagMs, other.lagMs) }];
+    if (other === undefined) return [];
+    const isSame = one.widthMicros === other.widthMicros && one.originMicros === other.originMicros;
+    const windows = isSame ? {} : { widthMicros: undefined, originMicros: undefined };
+    return [{ ...one, ...windows, lagMs: Math.max(one.lagMs, other.lagMs) }];
   });
 }

@@ -1,9 +1,11 @@
 import type { GroupedRows } from "../../frame/computed-rows.ts";
 import { timestampType, type Schema } from "../../plan/data-type.ts";
-import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
 import { isUpTo } from "./event-time.ts";
 import { latestOf } from "./latest-rows.ts";
+import { meaningsOf } from "./meanings.ts";
+import { batchColumn } from "./state-layout.ts";
 import { callOf, filtered, literalFalse, matched, not, numbered, unionOf } from "./plan-parts.ts";
 import { inTime, type Part, type StepPlanner } from "./step-planner.ts";
 
@@ -38,7 +40,11 @@ function stateSchema(keys: Schema, state: Schema): Schema {
 
 /** Plans a step whose function keeps a state for each key. A batch stores only the states that it has changed. */
 export function planGroups(
-  { computed, schema: output }: { readonly computed: GroupedRows; readonly schema: Schema },
+  {
+    computed,
+    plan,
+    schema: output,
+  }: { readonly computed: GroupedRows; readonly plan: ResolvedPlan; readonly schema: Schema },
   input: Part,
   planner: StepPlanner,
 ): Part {
@@ -49,9 +55,19 @@ export function planGroups(
   const rows = once(inTime(planner, input.plan, eventTime));
   const firstKey = rows.schema.length - keyCount;
   const schema = stateSchema(rows.schema.slice(firstKey), computed.state);
-  const keysOf = (plan: ResolvedPlan, first: number) =>
-    Array.from({ length: keyCount }, (_, index) => columnAt(plan.schema, first + index));
-  const stored = storedRows(step, numbered({ ...rows, schema }, batch).schema);
+  const keysOf = ({ schema: columns }: ResolvedPlan, first: number): readonly Resolved[] =>
+    Array.from({ length: keyCount }, (_, index) => columnAt(columns, first + index));
+  const stored = storedRows(step, numbered({ ...rows, schema }, batch).schema, () => {
+    const names = meaningsOf(plan)
+      .slice(firstKey)
+      .map(({ exact }) => exact);
+    const clock = eventTime === undefined ? "the clock" : "event time";
+    return {
+      meaning: `states by ${names.toSorted().join(", ")} with timeouts by ${clock}`,
+      columns: [...[...names, "timeout of the state", "own state"].map((exact) => ({ exact })), batchColumn],
+      expires: false,
+    };
+  });
   const keys = keysOf(stored, 0);
   const timeout = columnAt(stored.schema, keyCount);
   const nowMs = eventTime === undefined ? timestampMs : closedMs;

@@ -3,6 +3,8 @@ import { columnAt, fieldOf } from "../../plan/analyze/scope.ts";
 import { isUpTo, type EventTime } from "./event-time.ts";
 import { eventTimesOfJoin, joinTimes } from "./join-times.ts";
 import { filtered, literalFalse, literalTrue, matched, not, nullOf, unionOf, type KeyedRows } from "./plan-parts.ts";
+import { meaningOf, meaningsOf } from "./meanings.ts";
+import { columnsOfRows, type StateLayout } from "./state-layout.ts";
 import { inTime, type Part, type Plan, type StepPlanner } from "./step-planner.ts";
 
 /** Plans a join of two streams. New rows of each side meet all rows of the other one. */
@@ -10,13 +12,32 @@ export function planJoin(node: Plan<"join">, left: Part, right: Part, planner: S
   const step = planner.nextStep("join");
   const times = joinTimes(node, left.eventTimes, right.eventTimes);
   const { leftMs, rightMs } = times;
+  const layoutOf = (side: ResolvedPlan, waitMs: number | undefined) => (): StateLayout => {
+    const both = [...meaningsOf(node.left), ...meaningsOf(node.right)];
+    const condition = node.condition === undefined ? "" : ` on ${meaningOf(node.condition, both).exact}`;
+    return { meaning: `${node.how} join${condition}`, columns: columnsOfRows(side), expires: waitMs !== undefined };
+  };
   const sides = {
     left: planSide(
-      { name: `${step}-left`, rows: left.plan, time: times.left, other: times.right, waitMs: leftMs },
+      {
+        name: `${step}-left`,
+        rows: left.plan,
+        time: times.left,
+        other: times.right,
+        waitMs: leftMs,
+        describe: layoutOf(node.left, leftMs),
+      },
       planner,
     ),
     right: planSide(
-      { name: `${step}-right`, rows: right.plan, time: times.right, other: times.left, waitMs: rightMs },
+      {
+        name: `${step}-right`,
+        rows: right.plan,
+        time: times.right,
+        other: times.left,
+        waitMs: rightMs,
+        describe: layoutOf(node.right, rightMs),
+      },
       planner,
     ),
   };
@@ -34,6 +55,7 @@ interface Side {
   readonly old: ResolvedPlan;
   /** True for rows that find no match after this batch. */
   readonly isOver: Resolved;
+  readonly describe: () => StateLayout;
 }
 
 type Sides = Readonly<Record<"left" | "right", Side>>;
@@ -45,9 +67,10 @@ interface SideParts {
   readonly time: EventTime | undefined;
   readonly other: EventTime | undefined;
   readonly waitMs: number | undefined;
+  readonly describe: () => StateLayout;
 }
 
-function planSide({ name, rows, time, other, waitMs }: SideParts, planner: StepPlanner): Side {
+function planSide({ name, rows, time, other, waitMs, describe }: SideParts, planner: StepPlanner): Side {
   const isOverAt = (watermarkMs: number | undefined): Resolved => {
     if (time === undefined || other === undefined || waitMs === undefined || watermarkMs === undefined)
       return literalFalse;
@@ -58,9 +81,9 @@ function planSide({ name, rows, time, other, waitMs }: SideParts, planner: StepP
   };
   const isOver = isOverAt(planner.closedMs);
   const news = planner.once(inTime(planner, rows, time));
-  const old = filtered(planner.storedRows(name, rows.schema), not(isOverAt(planner.lateMs)));
+  const old = filtered(planner.storedRows(name, rows.schema, describe), not(isOverAt(planner.lateMs)));
   planner.change({ step: name, added: news, merged: (stored) => filtered(stored, not(isOver)) });
-  return { name, news, old, isOver };
+  return { name, news, old, isOver, describe };
 }
 
 /** Joins rows in pairs. Rows without a match follow when no match can come any more. */
@@ -102,7 +125,7 @@ function halfJoin(node: Plan<"join">, { left, right }: Sides, planner: StepPlann
   const ofNews = matching(left.news, unionOf(right.old, right.news));
   if (node.how === "anti") return unmatched(left, unionOf(ofNews, matching(left.old, right.news)), planner);
   const name = `${left.name}-matched`;
-  const before = planner.storedRows(name, left.news.schema);
+  const before = planner.storedRows(name, left.news.schema, left.describe);
   const waiting = matched("anti", everyColumn(left.old), everyColumn(before));
   const found = planner.once(unionOf(ofNews, matching(waiting, right.news)));
   planner.change({ step: name, added: found, merged: (rows) => distinct(filtered(rows, not(left.isOver))) });
@@ -116,7 +139,7 @@ function halfJoin(node: Plan<"join">, { left, right }: Sides, planner: StepPlann
 function unmatched(side: Side, found: ResolvedPlan, planner: StepPlanner): ResolvedPlan {
   const name = `${side.name}-matched`;
   const news = planner.once(distinct(found));
-  const all = unionOf(planner.storedRows(name, side.news.schema), news);
+  const all = unionOf(planner.storedRows(name, side.news.schema, side.describe), news);
   planner.change({ step: name, added: news, merged: (rows) => distinct(filtered(rows, not(side.isOver))) });
   const over = filtered(unionOf(side.old, side.news), side.isOver);
   return matched("anti", everyColumn(over), everyColumn(all));

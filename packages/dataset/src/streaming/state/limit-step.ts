@@ -1,13 +1,20 @@
-import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
-import { callOf, filtered, firstColumns, intLiteral, numbered, unionOf } from "./plan-parts.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { callOf, filtered, firstColumns, intLiteral, nullOf, numbered, projected, unionOf } from "./plan-parts.ts";
 import type { Part, Plan, StepPlanner } from "./step-planner.ts";
 
-/** Plans the first rows of the stream. The state has those that are already emitted. */
+/** Plans the first rows of the stream. The state has a constant row for each one that was emitted. */
 export function planLimit(node: Plan<"limit">, input: Part, planner: StepPlanner): Part {
   const step = planner.nextStep("limit");
   const { schema } = node;
-  const old = numbered(planner.storedRows(step, schema), 0);
+  const marks = (rows: ResolvedPlan): ResolvedPlan => projected(rows, [intLiteral(0)]);
+  const stored = planner.storedRows(step, marks(node).schema, () => ({
+    meaning: `limit ${node.count}`,
+    columns: [{ exact: "emitted row" }],
+    expires: false,
+    legacy: { schema, convert: marks },
+  }));
+  const old = projected(stored, [...schema.map(({ type }) => nullOf(type)), intLiteral(0)]);
   const both = unionOf(old, numbered(input.plan, 1));
   const order = columnAt(both.schema, schema.length);
   const sorted: ResolvedPlan = {
@@ -18,6 +25,6 @@ export function planLimit(node: Plan<"limit">, input: Part, planner: StepPlanner
   };
   const all: ResolvedPlan = { ...node, input: sorted, schema: both.schema };
   const news = planner.once(firstColumns(filtered(all, callOf("eq", [order, intLiteral(1)])), schema));
-  planner.change({ step, added: news, merged: (rows) => rows });
+  planner.change({ step, added: marks(news), merged: (rows) => rows });
   return { plan: news, isStream: true, eventTimes: input.eventTimes };
 }

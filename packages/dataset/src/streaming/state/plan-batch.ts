@@ -4,6 +4,7 @@ import { planAggregate } from "./aggregate-step.ts";
 import type { BatchInputs, StateChange, TimedRows } from "./batch-inputs.ts";
 import { planDistinct } from "./distinct-step.ts";
 import { eventTimesOf } from "./event-times-of.ts";
+import { fixRandom } from "./fix-random.ts";
 import { planGroups } from "./group-step.ts";
 import { planJoin } from "./join-step.ts";
 import { planLimit } from "./limit-step.ts";
@@ -32,11 +33,13 @@ export function planBatch(root: ResolvedPlan, inputs: BatchInputs): BatchPlan {
   const late: ResolvedPlan[] = [];
   const timeouts: Omit<TimedRows, "delayMs">[] = [];
   let stepCount = 0;
+  let seedCount = 0;
   const planner: StepPlanner = {
     ...inputs,
     nextStep: (kind) => `${(stepCount += 1)}-${kind}`,
     change: (change) => void changes.push(change),
     late: (rows) => void late.push(rows),
+    nextSeed: () => BigInt(inputs.timestampMs) * 1024n + BigInt(inputs.batch) * 2n ** 20n + BigInt((seedCount += 1)),
     timeouts: (rows, column) => void timeouts.push({ rows, column }),
   };
   const partOf = (node: ResolvedPlan): Part => {
@@ -53,23 +56,29 @@ function planNode(node: ResolvedPlan, partOf: (node: ResolvedPlan) => Part, plan
   if (node.kind === "local") return planLeaf(node, partOf, planner);
   const inputs = inputsOf(node);
   const parts = new Map(inputs.map((input) => [input, partOf(input)]));
-  const [first, second] = inputs.map((input) => parts.get(input));
-  if (first === undefined || ![...parts.values()].some(({ isStream }) => isStream))
-    return { plan: node, isStream: false, eventTimes: [] };
+  const inputParts = inputs.flatMap((input) => parts.get(input) ?? []);
+  const [first, second] = inputParts;
+  const streams = inputParts.filter(({ isStream }) => isStream);
+  if (first === undefined || streams.length === 0) return { plan: node, isStream: false, eventTimes: [] };
+  const isWhole = streams.every((one) => one.isWhole === true);
   switch (node.kind) {
     case "aggregate":
       return node.session === undefined ? planAggregate(node, first, planner) : planSessions(node, first, planner);
     case "distinct":
       return planDistinct(node, first, planner);
     case "limit":
-      return planLimit(node, first, planner);
+      if (!isWhole) return planLimit(node, first, planner);
+      break;
     case "join":
       if (first.isStream && second?.isStream === true) return planJoin(node, first, second, planner);
       break;
     default:
   }
-  const plan = mapPlan(node, (input) => parts.get(input)?.plan ?? input);
-  return { plan, isStream: true, eventTimes: eventTimesOf(node, second === undefined ? [first] : [first, second]) };
+  const plan = fixRandom(
+    mapPlan(node, (input) => parts.get(input)?.plan ?? input),
+    planner,
+  );
+  return { plan, isStream: true, eventTimes: eventTimesOf(node, inputParts), isWhole };
 }
 
 /** Plans the rows of a source, or of a function of the program. */
@@ -81,6 +90,6 @@ function planLeaf(node: Plan<"local">, partOf: (node: ResolvedPlan) => Part, pla
   if (found === undefined || input === undefined || !input.isStream)
     return { plan: node, isStream: false, eventTimes: [] };
   const { computed } = found;
-  if (computed.kind === "groups") return planGroups({ computed, schema: node.schema }, input, planner);
-  return { plan: planner.compute(computed, input.plan), isStream: true, eventTimes: [] };
+  if (computed.kind === "groups") return planGroups({ ...found, computed, schema: node.schema }, input, planner);
+  return { ...input, plan: planner.compute(computed, input.plan), eventTimes: [] };
 }

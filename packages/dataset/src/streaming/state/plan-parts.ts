@@ -1,5 +1,14 @@
-import { booleanType, intType, nullType, type DataType, type Schema } from "../../plan/data-type.ts";
+import {
+  booleanType,
+  doubleType,
+  intType,
+  longType,
+  nullType,
+  type DataType,
+  type Schema,
+} from "../../plan/data-type.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { callWith } from "../../plan/analyze/resolve-call.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
 import { mapExpression } from "../../plan/walk-expression.ts";
 
@@ -10,6 +19,19 @@ export const literalFalse: Resolved = literalOf(false);
 
 export function intLiteral(value: number): Resolved {
   return { kind: "literal", value, type: intType, nullable: false };
+}
+
+export function longLiteral(value: bigint): Resolved {
+  return { kind: "literal", value: { tag: "bigint", text: String(value) }, type: longType, nullable: false };
+}
+
+export function doubleLiteral(value: number): Resolved {
+  return { kind: "literal", value, type: doubleType, nullable: false };
+}
+
+/** Numbers the rows of a batch in their order, after those of all earlier batches. */
+export function rowNumberIn(batch: number): Resolved {
+  return callWith("add", [callWith("monotonically_increasing_id", []), longLiteral(BigInt(batch) << 32n)]);
 }
 
 export function nullOf(type: DataType): Resolved {
@@ -38,6 +60,17 @@ export function unionOf(left: ResolvedPlan, right: ResolvedPlan): ResolvedPlan {
 export function numbered(input: ResolvedPlan, value: number): ResolvedPlan {
   const columns = [...input.schema.map((_, index) => columnAt(input.schema, index)), intLiteral(value)];
   return { kind: "project", input, columns, schema: [...input.schema, { name: "n", type: intType, nullable: false }] };
+}
+
+/** Computes columns whose names do not matter. */
+export function projected(input: ResolvedPlan, columns: readonly Resolved[]): ResolvedPlan {
+  const schema = columns.map(({ type, nullable }, index) => ({ name: `c${index}`, type, nullable }));
+  return { kind: "project", input, columns, schema };
+}
+
+/** Adds columns after those of the input. */
+export function withColumns(input: ResolvedPlan, added: readonly Resolved[]): ResolvedPlan {
+  return projected(input, [...input.schema.map((_, index) => columnAt(input.schema, index)), ...added]);
 }
 
 /** Keeps only as many columns as the schema has. */

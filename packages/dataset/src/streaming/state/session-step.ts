@@ -1,11 +1,12 @@
 import { mergeSessions } from "../../plan/analyze/merge-sessions.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { timeOfInput } from "./aggregate-step.ts";
+import { rowsInWindows } from "./aggregate-step.ts";
 import { stateFormOf } from "./aggregate-state.ts";
 import { eventTimesAmong } from "./event-time.ts";
 import { latestOf } from "./latest-rows.ts";
 import { filtered, firstColumns, matched, numbered, unionOf } from "./plan-parts.ts";
-import { inTime, storedTime, type Part, type Plan, type StepPlanner } from "./step-planner.ts";
+import { batchColumn, type StateLayout } from "./state-layout.ts";
+import { storedTime, type Part, type Plan, type StepPlanner } from "./step-planner.ts";
 
 /**
  * Plans an aggregate by sessions. New rows can extend and connect sessions, so a batch stores all sessions of the keys that it
@@ -21,13 +22,26 @@ export function planSessions({ session = 0, ...node }: Plan<"aggregate">, input:
   const others = form.keys.filter((_, index) => index !== session);
   const grouped = (rows: ResolvedPlan): ResolvedPlan =>
     form.combined(window?.kind === "column" ? mergeSessions(rows, window.index, others) : rows);
-  const { closed, live, open } = storedTime(planner, window, eventTime);
+  const { closed, live, open, expires } = storedTime(planner, window, eventTime);
   const ofKeysIn = (rows: ResolvedPlan, found: ResolvedPlan): ResolvedPlan =>
     matched("semi", { plan: rows, keys: others }, { plan: found, keys: others });
   const latest = (rows: ResolvedPlan): ResolvedPlan => live(firstColumns(latestOf(rows, others), form.schema));
 
-  const stored = storedRows(step, numbered(form.partial(input.plan), batch).schema);
-  const news = once(form.partial(inTime(planner, input.plan, eventTime && timeOfInput(node, eventTime))));
+  const news = once(form.partial(rowsInWindows(node, input, { planner, eventTime }), batch));
+  const legacy = {
+    schema: numbered(node.input, 0).schema,
+    convert: (rows: ResolvedPlan): ResolvedPlan => {
+      const newest = latestOf(
+        rows,
+        node.keys.filter((_, index) => index !== session),
+      );
+      return numbered(form.partial(firstColumns(newest, node.input.schema), -1), -1);
+    },
+  };
+  const stored = storedRows(step, numbered({ ...news, schema: form.schema }, batch).schema, (): StateLayout => {
+    const { meaning, columns } = form.describe();
+    return { meaning, columns: [...columns, batchColumn], expires, legacy: form.wasRows ? legacy : undefined };
+  });
   const changed = once(grouped(unionOf(latest(ofKeysIn(stored, news)), news)));
   planner.change({
     step,
@@ -38,5 +52,10 @@ export function planSessions({ session = 0, ...node }: Plan<"aggregate">, input:
   const ended = mode === "complete" ? stored : ofKeysIn(stored, filtered(live(stored), closed));
   const unchanged = matched("anti", { plan: latest(ended), keys: others }, { plan: news, keys: others });
   const all = unionOf(changed, unchanged);
-  return { plan: form.final(mode === "complete" ? all : filtered(all, closed)), isStream: true, eventTimes };
+  return {
+    plan: form.final(mode === "complete" ? all : filtered(all, closed)),
+    isStream: true,
+    eventTimes,
+    isWhole: mode === "complete",
+  };
 }

@@ -1,9 +1,12 @@
 import { entryName, locate } from "../../files/location.ts";
+import { syncTree } from "../../files/sync-files.ts";
+import { columnAt } from "../../plan/analyze/scope.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type { BatchPlans, KeptPlan } from "../batch-plans.ts";
 import type { StateChange } from "./batch-inputs.ts";
-import { unionOf } from "./plan-parts.ts";
+import type { StateLayout } from "./state-layout.ts";
+import { nullOf, projected, unionOf } from "./plan-parts.ts";
 import { firstToMerge, type Segment } from "./segments.ts";
 
 const defaultWholeRowsMax = 10_000;
@@ -15,12 +18,17 @@ interface HeldSegment extends Segment {
   readonly rows: KeptPlan;
 }
 
+/** How the stored rows of a step become rows with the columns of the query. */
+export interface StoredForm extends Pick<StateLayout, "legacy"> {
+  readonly schema: Schema;
+  /** The stored position of each column. undefined: the checkpoint has version 1 or 2. */
+  readonly positions: readonly (number | undefined)[] | undefined;
+}
+
 export interface StateStoreParts {
   readonly plans: BatchPlans;
   /** undefined: the state is only in the engine. */
   readonly checkpoint: string | undefined;
-  /** The state after the last finished batch. */
-  readonly stored: StoredState;
   /** A state up to this number of rows is written as a whole by each batch. Default: 10,000. */
   readonly wholeRowsMax: number | undefined;
 }
@@ -34,32 +42,62 @@ export class StateStore {
   readonly #held: Map<string, readonly HeldSegment[]> = new Map();
   /** Directories that the previous batch has replaced. They are needed until it is in the log. */
   #replaced: readonly string[] = [];
+  /** Steps whose segments have another layout than the query. The next batch writes them again. */
+  readonly #outdated: Set<string> = new Set();
 
   constructor(parts: StateStoreParts) {
     this.#parts = parts;
   }
 
-  /** Returns all stored rows of a step. */
-  rowsOf(step: string, schema: Schema): ResolvedPlan {
-    const { plans, stored } = this.#parts;
-    const held = this.#held.get(step) ?? (stored[step] ?? []).map((one) => ({ ...one, rows: this.#load(one, schema) }));
-    this.#held.set(step, held);
-    return (
-      held
-        .map(({ rows }): ResolvedPlan => rows)
-        .reduceRight<ResolvedPlan | undefined>(
-          (later, rows) => (later === undefined ? rows : unionOf(rows, later)),
-          undefined,
-        ) ?? plans.inMemory([], schema)
-    );
+  /** Prepares the stored rows of a step. Nothing is read before a batch needs it. */
+  restore(step: string, segments: readonly Segment[], { schema, legacy, positions }: StoredForm): void {
+    const { plans } = this.#parts;
+    if (segments.length === 0) return;
+    if (positions === undefined && legacy !== undefined) {
+      // A conversion can depend on rows of all segments.
+      const old = segments.map((one) => this.#scan(one, withUniqueNames(legacy.schema))).reduce(unionOf);
+      const rows = plans.lasting(legacy.convert(old));
+      this.#held.set(
+        step,
+        segments.map((one, index) => ({
+          ...one,
+          rows: index === 0 ? rows : plans.lasting(plans.inMemory([], schema)),
+        })),
+      );
+    } else {
+      const read = (one: Segment): ResolvedPlan =>
+        positions === undefined
+          ? this.#scan(one, withUniqueNames(schema))
+          : this.#scanPositions(one, schema, positions);
+      this.#held.set(
+        step,
+        segments.map((one) => ({ ...one, rows: plans.lasting(read(one)) })),
+      );
+    }
+    if (positions?.every((position, index) => position === index) !== true) this.#outdated.add(step);
   }
 
-  #load({ directory }: Segment, schema: Schema): KeptPlan {
-    const { plans, checkpoint = "" } = this.#parts;
-    const paths = [directoryIn(checkpoint, directory)];
-    const stored = withUniqueNames(schema);
-    const scan = { kind: "scan", format: "parquet", paths, options: {}, schema: stored } as const;
-    return plans.lasting({ kind: "scan", scan, columns: stored.map(({ name }) => name), schema: stored });
+  /** Returns all stored rows of a step. */
+  rowsOf(step: string, schema: Schema): ResolvedPlan {
+    const segments = (this.#held.get(step) ?? []).map(({ rows }): ResolvedPlan => ({ ...rows, schema }));
+    return segments.length === 0 ? this.#parts.plans.inMemory([], schema) : segments.reduce(unionOf);
+  }
+
+  #scan({ directory }: Segment, schema: Schema): ResolvedPlan {
+    const paths = [directoryIn(this.#parts.checkpoint ?? "", directory)];
+    const scan = { kind: "scan", format: "parquet", paths, options: {}, schema } as const;
+    return { kind: "scan", scan, columns: schema.map(({ name }) => name), schema };
+  }
+
+  #scanPositions(segment: Segment, schema: Schema, positions: readonly (number | undefined)[]): ResolvedPlan {
+    const fields = schema.flatMap(({ type }, index) =>
+      positions[index] === undefined ? [] : [{ name: `c${positions[index]}`, type, nullable: true }],
+    );
+    const columns = schema.map(({ type }, index) => {
+      const found = fields.findIndex(({ name }) => name === `c${positions[index]}`);
+      return found === -1 ? nullOf(type) : columnAt(fields, found);
+    });
+    return projected(this.#scan(segment, fields), columns);
   }
 
   /** Stores the changes of a batch. Returns the whole state after it. */
@@ -85,7 +123,7 @@ export class StateStore {
     const { step, added, merged } = change;
     const directory = `${step}/${batch}`;
     const rowCount = before.reduce((sum, one) => sum + one.rowCount, 0);
-    if (rowCount <= (this.#parts.wholeRowsMax ?? defaultWholeRowsMax)) {
+    if (this.#outdated.delete(step) || rowCount <= (this.#parts.wholeRowsMax ?? defaultWholeRowsMax)) {
       const all = merged(unionOf(this.rowsOf(step, added.schema), added), true);
       return [await this.#write({ directory, level: 0 }, all)];
     }
@@ -105,10 +143,15 @@ export class StateStore {
   async #write(segment: Pick<Segment, "directory" | "level">, content: ResolvedPlan): Promise<HeldSegment> {
     const { plans, checkpoint } = this.#parts;
     const rows = await plans.hold(content);
-    const frame = plans.frame({ ...rows, schema: withUniqueNames(rows.schema) });
+    const frame = plans.frame({
+      ...rows,
+      schema: rows.schema.map(({ type }, index) => ({ name: `c${index}`, type, nullable: true })),
+    });
     if (checkpoint === undefined) return { ...segment, rows, rowCount: await frame.count() };
     const directory = directoryIn(checkpoint, segment.directory);
-    return { ...segment, rows, rowCount: (await frame.write.mode("overwrite").parquet(directory)).rowCount };
+    const { rowCount } = await frame.write.mode("overwrite").parquet(directory);
+    await syncTree(directory, checkpoint);
+    return { ...segment, rows, rowCount };
   }
 
   close(): void {
@@ -118,9 +161,9 @@ export class StateStore {
 
   /** Removes what earlier processes left behind when they were killed. `finished`: the last finished batch. */
   async clean(finished: number): Promise<void> {
-    const { checkpoint, stored } = this.#parts;
+    const { checkpoint } = this.#parts;
     if (checkpoint === undefined) return;
-    const used = new Set(Object.values(stored).flatMap((segments) => segments.map(({ directory }) => directory)));
+    const used = new Set([...this.#held.values()].flat().map(({ directory }) => directory));
     const state = locate(entryName(checkpoint, "state"));
     if ((await state.files.look(state.path)) === undefined) return;
     for (const { name: outer } of await state.files.list(state.path)) {
@@ -145,7 +188,7 @@ function directoryIn(checkpoint: string, directory: string): string {
   return directory.split("/").reduce(entryName, entryName(checkpoint, "state"));
 }
 
-/** A step can have several columns of the same name. Files cannot. */
+/** Returns the names of the columns in checkpoints of versions 1 and 2. A step can have several columns of the same name. */
 function withUniqueNames(schema: Schema): Schema {
   const seen = new Set<string>();
   return schema.map((field, index) => {

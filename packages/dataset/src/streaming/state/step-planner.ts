@@ -2,6 +2,7 @@ import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
 import type { BatchInputs, StateChange } from "./batch-inputs.ts";
 import { isClosed, type EventTime } from "./event-time.ts";
+import type { RandomSeeds } from "./fix-random.ts";
 import { filtered, literalFalse, not } from "./plan-parts.ts";
 
 /** A part of the plan of a batch. `isStream`: its rows are only the new ones. */
@@ -9,12 +10,14 @@ export interface Part {
   readonly plan: ResolvedPlan;
   readonly isStream: boolean;
   readonly eventTimes: readonly EventTime[];
+  /** True if the rows are the whole result so far, which an aggregate gives in complete mode. */
+  readonly isWhole?: boolean;
 }
 
 export type Plan<K extends ResolvedPlan["kind"]> = Extract<ResolvedPlan, { kind: K }>;
 
 /** The functions that the planning of a stateful step needs. */
-export interface StepPlanner extends BatchInputs {
+export interface StepPlanner extends BatchInputs, RandomSeeds {
   /** Returns a name for the state of a step. The same plan gives the same names in each batch. */
   readonly nextStep: (kind: string) => string;
   readonly change: (change: StateChange) => void;
@@ -35,6 +38,8 @@ export function inTime(planner: StepPlanner, rows: ResolvedPlan, eventTime: Even
 
 /** Conditions on the time of stored rows. */
 export interface StoredTime {
+  /** True if the watermark closes rows. */
+  readonly expires: boolean;
   /** True for rows that this batch closes. */
   readonly closed: Resolved;
   /** Removes rows that an earlier batch has closed. */
@@ -56,5 +61,10 @@ export function storedTime(
     (rows: ResolvedPlan): ResolvedPlan =>
       condition === undefined ? rows : filtered(rows, not(condition));
   const closed = upTo(closedMs);
-  return { closed: closed ?? literalFalse, live: without(upTo(lateMs)), open: without(closed) };
+  return {
+    expires: time !== undefined && eventTime !== undefined,
+    closed: closed ?? literalFalse,
+    live: without(upTo(lateMs)),
+    open: without(closed),
+  };
 }

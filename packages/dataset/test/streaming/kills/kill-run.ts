@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { appendFile, copyFile, mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -22,11 +22,15 @@ export const killPoints = [
 ] as const;
 export const sinkKinds = ["files", "function", "rows", "znodes"] as const;
 
+export const sourceKinds = ["files", "tail"] as const;
+
 export interface KillRun {
   readonly directory: string;
   readonly point: (typeof killPoints)[number];
   /** The batch in which the query is killed. */
   readonly batch: number;
+  /** Default: `files`. The log of `tail` is rotated after each kill. */
+  readonly source?: (typeof sourceKinds)[number];
   readonly sink: (typeof sinkKinds)[number];
   /** How often the query is killed at this point, at most. */
   readonly killCount: number;
@@ -56,6 +60,7 @@ export async function runKilled(options: RunOptions): Promise<string | undefined
       const { status, signal, errors } = await endOf(start({ ...run, signal: "SIGKILL" }));
       if (status === 0) return attempt === 1 ? "the query was not killed" : await problemIn(run);
       if (signal !== "SIGKILL") return `the query failed: ${errors}`;
+      if (run.source === "tail") await rotate(path.join(run.directory, "in", "app.log"), attempt);
       if (attempt === attemptsMax) return `the query did not end in ${attemptsMax} attempts`;
     }
   });
@@ -76,6 +81,12 @@ export async function runPaused(options: RunOptions): Promise<string | undefined
   });
 }
 
+/** Rotates by renaming, and by copying and truncating, in turn. */
+async function rotate(log: string, attempt: number): Promise<void> {
+  await (attempt % 2 === 0 ? rename : copyFile)(log, `${log}-2026010${attempt}`);
+  await writeFile(log, "");
+}
+
 type PreparedRun = Omit<KillRun, "signal">;
 
 async function withInput(
@@ -89,7 +100,10 @@ async function withInput(
     let row = 0;
     for (const [index, ids] of input.entries()) {
       const lines = ids.map((id) => `${JSON.stringify({ id, row: (row += 1) })}\n`);
-      await writeFile(path.join(directory, "in", `${index}.json`), lines.join(""));
+      await appendFile(
+        path.join(directory, "in", options.source === "tail" ? "app.log" : `${index}.json`),
+        lines.join(""),
+      );
     }
     return await use({ ...options, directory, address: server?.connectString ?? "" });
   } finally {

@@ -1,7 +1,7 @@
 // Kills queries on streams at each point of a batch and checks their output: `npm run test:stress -- streams [--rounds N]`.
 import { parseArgs } from "node:util";
 import { createTally } from "@tutti/testkit";
-import { killPoints, runKilled, runPaused, sinkKinds } from "./kill-run.ts";
+import { killPoints, runKilled, runPaused, sinkKinds, sourceKinds } from "./kill-run.ts";
 
 const { values } = parseArgs({ options: { rounds: { type: "string", default: "3" } } });
 const tally = createTally();
@@ -13,8 +13,10 @@ for (let round = 0; round < Number(values.rounds); round += 1) {
         if (isAboutState && !hasState) continue;
         // The first two batches remove nothing.
         const batch = point === "clearing" ? 2 + (round % 2) : round % 4;
-        const what = `${point}, ${sink}, ${hasState ? "with" : "without"} state, batch ${batch}`;
-        tally.record(what, await runKilled({ point, sink, hasState, batch, killCount: 1 + (round % 4) }));
+        // Each combination gets each source in turn.
+        const source = sourceKinds[(round + sinkKinds.indexOf(sink)) % sourceKinds.length] ?? "files";
+        const what = `${point}, ${source} to ${sink}, ${hasState ? "with" : "without"} state, batch ${batch}`;
+        tally.record(what, await runKilled({ point, source, sink, hasState, batch, killCount: 1 + (round % 4) }));
       }
     }
   }

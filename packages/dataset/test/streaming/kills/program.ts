@@ -3,7 +3,7 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { connect } from "@tutti/coord";
-import { createContext, struct, t, udf, type DataFrame, type Row } from "../../../src/index.ts";
+import { createContext, fromJson, struct, t, udf, type DataFrame, type Row } from "../../../src/index.ts";
 import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
 import { startQuery } from "../../../src/streaming/start-query.ts";
@@ -12,7 +12,7 @@ import { sinkOf } from "../../../src/streaming/sinks/sink-of.ts";
 import { znodeSink } from "../../../src/znodes/index.ts";
 import type { KillRun } from "./kill-run.ts";
 
-const { directory, point, batch, sink, hasState, address, signal, killCount } = JSON.parse(
+const { directory, point, batch, source, sink, hasState, address, signal, killCount } = JSON.parse(
   process.argv[2] ?? "",
 ) as KillRun;
 
@@ -79,9 +79,19 @@ const same = udf([t.long], t.long, (id) => {
   if (callCount === 3) dieAt("in-query", batch);
   return id;
 });
-const numbers = stream(tutti)
-  .schema(struct({ id: t.long, row: t.long }))
-  .json(path.join(directory, "in"), { filesPerBatch: 1 });
+const fields = { id: t.long, row: t.long };
+// A line has 17 or 18 bytes, so that a batch has three.
+const numbers =
+  source === "tail"
+    ? stream(tutti)
+        .tail(path.join(directory, "in", "app.log"), { bytesPerBatch: 55 })
+        .select((c) => fromJson(c.value, t.struct(fields)).as("line"))
+        .select(
+          (c) => c.line.field("id").as("id"),
+          (c) => c.line.field("row").as("row"),
+        )
+        .as(struct(fields))
+    : stream(tutti).schema(struct(fields)).json(path.join(directory, "in"), { filesPerBatch: 1 });
 const mapped = numbers.select((c) => same(c.id).as("id"), "row");
 const frame = (hasState ? mapped.dropDuplicates("id") : mapped) as unknown as DataFrame;
 const query = await startQuery(

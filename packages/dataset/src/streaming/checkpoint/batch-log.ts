@@ -1,10 +1,13 @@
 import path from "node:path";
-import { DatasetError } from "../base/dataset-error.ts";
-import type { FileAccess } from "../files/file-access.ts";
-import { locate, type Location } from "../files/location.ts";
-import { readWhole } from "../files/read-file.ts";
-import { shorten } from "../base/shorten.ts";
-import type { StoredState } from "./state/state-store.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FileAccess } from "../../files/file-access.ts";
+import { entryName, locate, type Location } from "../../files/location.ts";
+import { readWhole } from "../../files/read-file.ts";
+import { shorten } from "../../base/shorten.ts";
+import { syncDirectory, syncTree } from "../../files/sync-files.ts";
+import type { StoredLayouts } from "../state/state-layout.ts";
+import type { CheckpointLease } from "./checkpoint-lease.ts";
+import type { StoredState } from "../state/state-store.ts";
 
 /** The input of a batch. It is stored before the batch runs, so that a repeated batch has the same rows. */
 export interface BatchStart {
@@ -20,19 +23,27 @@ export interface BatchStart {
 export interface BatchLog {
   /** A batch that was started; undefined: it was not. */
   started(batch: number): BatchStart | undefined;
+  /** The last batch that an earlier run has started; -1: none. */
+  readonly startedBatch: number;
   /** The last finished batch; -1: none. */
   readonly finished: number;
   /** The result of the last finished batch; undefined: none. */
   readonly end: BatchEnd | undefined;
   start(batch: number, start: BatchStart): Promise<void>;
   finish(batch: number, end: BatchEnd): Promise<void>;
+  /** Lets another query use the checkpoint. */
+  close(): Promise<void>;
 }
 
 /** The results of a batch that later batches need. */
 export interface BatchEnd {
   /** The latest event time of each watermark, less its delay; null: there were no rows yet. */
   readonly watermarksMs: readonly (number | null)[];
+  /** The watermarks that wait for the backlog of a source. undefined: none do. */
+  readonly heldWatermarksMs?: readonly (number | null)[] | undefined;
   readonly state: StoredState;
+  /** Describes the columns of each state. undefined: the batch is of version 1 or 2. */
+  readonly layouts: StoredLayouts | undefined;
   /** The next timeout of a state by the clock; undefined: none. */
   readonly wakeAtMs?: number | undefined;
 }
@@ -44,6 +55,8 @@ export function memoryBatchLog(): BatchLog {
   let end: BatchEnd | undefined;
   return {
     started: (batch) => starts.get(batch),
+    startedBatch: -1,
+    close: async () => undefined,
     get finished() {
       return finished;
     },
@@ -62,26 +75,31 @@ export function memoryBatchLog(): BatchLog {
 /** Description of the query that owns a checkpoint. */
 export interface CheckpointOwner {
   readonly id: string;
-  /** Describes the state of the query. Another query cannot continue with it. */
-  readonly state: string;
+  /** The names of the sources. undefined: the checkpoint was created with version 1 or 2. */
+  readonly sources?: readonly string[];
+  /** In versions 1 and 2, describes the sources and the stateful operators. */
+  readonly state?: string;
 }
 
-/** Version 1 has no list of the stored state, which is whole in the directory `state/N`. */
-const version = "v2";
-const readableVersions = ["v1", version];
+/**
+ * Version 1 has no list of the stored state, which is whole in the directory `state/N`. Versions 1 and 2 have no layouts, and their states
+ * have the column names of the query instead of `c0`, `c1`, …
+ */
+const version = "v3";
+const readableVersions = ["v1", "v2", version];
 
 /** Spark keeps the same number of batches. */
 const keptBatches = 100;
 
 /**
  * Opens the log in a checkpoint directory. It has the layout of Spark's: `metadata`, and a file per batch in `offsets`
- * and `commits`. Each file is created once. So if two processes run the same query, the second one to start a batch
- * stops.
+ * and `commits`. Each file is created once, and only by the holder of the lease.
  */
 export async function openBatchLog(
   checkpoint: string,
   owner: CheckpointOwner,
-): Promise<BatchLog & { readonly id: string }> {
+  lease: CheckpointLease,
+): Promise<BatchLog & { readonly owner: CheckpointOwner }> {
   const store = locate(checkpoint);
   const nameOf = (...parts: readonly (string | number)[]): string => path.join(store.path, ...parts.map(String));
   for (const folder of ["offsets", "commits"]) await store.files.makeDirectory(nameOf(folder));
@@ -90,18 +108,12 @@ export async function openBatchLog(
     if (readableVersions.includes(found)) return content.join("\n");
     throw new DatasetError(
       "unreadable",
-      `checkpoint file ${name} has the unsupported version ${shorten(found)}; this release reads ${readableVersions.join(" and ")}`,
+      `checkpoint file ${name} has the unsupported version ${shorten(found)}; this release reads ${readableVersions.join(", ")}`,
     );
   };
-  await store.files.create(nameOf("metadata"), `${version}\n${JSON.stringify(owner)}\n`);
+  if (await store.files.create(nameOf("metadata"), `${version}\n${JSON.stringify(owner)}\n`))
+    await syncTree(checkpoint, entryName(checkpoint, ".."));
   const stored = JSON.parse(await read(nameOf("metadata"))) as CheckpointOwner;
-  if (stored.state !== owner.state) {
-    throw new DatasetError(
-      "schema-mismatch",
-      `checkpoint ${checkpoint} belongs to a query with different sources or stateful operators; use another checkpoint directory\n` +
-        `stored: ${stored.state}\nquery:  ${owner.state}`,
-    );
-  }
   const batches = await batchesIn(store.files, nameOf("offsets"));
   const starts = new Map<number, BatchStart>();
   for (const batch of batches.slice(-2)) {
@@ -111,21 +123,26 @@ export async function openBatchLog(
   const lastEnd =
     finished === -1 ? undefined : (JSON.parse(await read(nameOf("commits", finished))) as Partial<BatchEnd>);
   let end: BatchEnd | undefined = lastEnd && {
+    ...lastEnd,
+    layouts: lastEnd.layouts,
     watermarksMs: lastEnd.watermarksMs ?? [],
     state: lastEnd.state ?? (await wholeState(store, finished)),
-    wakeAtMs: lastEnd.wakeAtMs,
   };
 
   const create = async (folder: string, batch: number, content: unknown): Promise<void> => {
     const name = nameOf(folder, batch);
-    if (await store.files.create(name, `${version}\n${JSON.stringify(content)}\n`)) return;
+    await lease.check();
+    if (await store.files.create(name, `${version}\n${JSON.stringify(content)}\n`))
+      return await syncDirectory(entryName(checkpoint, folder));
     throw new DatasetError(
       "output-exists",
       `another process is running the query of checkpoint ${checkpoint}: it wrote ${folder}/${batch}`,
     );
   };
   return {
-    id: stored.id,
+    owner: stored,
+    startedBatch: batches.at(-1) ?? -1,
+    close: () => lease.release(),
     started: (batch) => starts.get(batch),
     get finished() {
       return finished;
@@ -135,6 +152,8 @@ export async function openBatchLog(
     },
     async start(batch, start) {
       await create("offsets", batch, start);
+      // The process may have been paused for so long that its successor has removed this file of its own.
+      await lease.check();
       starts.set(batch, start);
     },
     async finish(batch, last) {

@@ -1,0 +1,64 @@
+import type { Attachment, PlanNode } from "../plan/plan-node.ts";
+import { walkPlan } from "../plan/walk-plan.ts";
+import type { StreamQuery } from "../streaming/stream-query.ts";
+import { computedRowsOf, isStreamLeaf } from "./computed-rows.ts";
+import type { FrameSession } from "./frame-host.ts";
+
+/** True if a plan reads a stream. */
+export async function readsStream(session: FrameSession, plan: PlanNode, signal?: AbortSignal): Promise<boolean> {
+  const leaves: Attachment[] = [];
+  walkPlan(await session.analyze(plan, signal), (one) => {
+    if (one.kind === "local") leaves.push(one.attachment);
+  });
+  if (leaves.some(isStreamLeaf)) return true;
+  for (const leaf of leaves) {
+    const input = computedRowsOf(leaf)?.input;
+    if (input !== undefined && (await readsStream(session, input, signal))) return true;
+  }
+  return false;
+}
+
+type BatchTarget<R> = (rows: { batches(): AsyncIterable<R[]> }) => Promise<void>;
+
+/**
+ * Starts a query and returns its rows. The query waits while the caller processes them. If the caller leaves early, the current batch fails,
+ * so that a checkpoint does not record rows that were not delivered.
+ */
+export async function* streamBatches<R>(
+  start: (target: BatchTarget<R>) => Promise<StreamQuery>,
+): AsyncGenerator<R[], void, void> {
+  const left = new Error("the loop over the stream has ended");
+  let hasLeft = false;
+  let offered: { readonly rows: R[]; readonly taken: PromiseWithResolvers<void> } | undefined;
+  let wake = (): void => undefined;
+  const query = await start(async (frame) => {
+    for await (const rows of frame.batches()) {
+      if (hasLeft) throw left;
+      const taken = Promise.withResolvers<void>();
+      offered = { rows, taken };
+      wake();
+      await taken.promise;
+    }
+  });
+  let isFinished = false;
+  const finished = query.finished.finally(() => {
+    isFinished = true;
+    wake();
+  });
+  finished.catch(() => undefined);
+  try {
+    for (;;) {
+      if (offered === undefined && !isFinished) await new Promise<void>((resolve) => (wake = resolve));
+      if (offered === undefined) return await finished;
+      const { rows, taken } = offered;
+      yield rows;
+      offered = undefined;
+      taken.resolve();
+    }
+  } finally {
+    hasLeft = true;
+    offered?.taken.reject(left);
+    if (!isFinished)
+      await query.stop().catch((thrown: unknown) => (thrown === left ? undefined : Promise.reject(thrown as Error)));
+  }
+}

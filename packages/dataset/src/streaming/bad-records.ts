@@ -1,0 +1,73 @@
+import { isUtf8 } from "node:buffer";
+import { warnOnce } from "@tutti/stdx";
+import { struct, t, type Struct } from "../frame/schema.ts";
+import type { BadRecord, SourceBatch } from "./stream-source.ts";
+
+/** The columns of the rows that a dead-letter target receives. */
+export type DeadLetterShape = {
+  /** The position of the record: a file and a line, or a topic, a partition and an offset. */
+  readonly place: string;
+  /** The reason why the record is not a row. */
+  readonly error: string;
+  /** The record. NULL for a whole file that cannot be read. */
+  readonly record: string | null;
+  /** The exact bytes, only if the record is not valid UTF-8. */
+  readonly bytes: Uint8Array | null;
+};
+
+export const deadLetterColumns: Struct<DeadLetterShape> = struct({
+  place: t.string,
+  error: t.string,
+  record: t.string.nullable(),
+  bytes: t.binary.nullable(),
+});
+
+/** undefined: the program has not chosen, which means `fail`. */
+export type BadRecordPolicy = "fail" | "skip" | "keep-dead-letters" | undefined;
+
+/** Applies the policy of a query to the malformed records of one source in one batch. */
+export class BadRecords implements Pick<SourceBatch, "skipsBadRecords" | "reject" | "tolerates" | "skipFile"> {
+  readonly #policy: BadRecordPolicy;
+  readonly #source: string;
+  readonly skipsBadRecords: boolean;
+  readonly deadLetters: DeadLetterShape[] = [];
+  recordCount = 0;
+  missingFileCount = 0;
+
+  constructor(policy: BadRecordPolicy, source: string) {
+    this.#policy = policy;
+    this.#source = source;
+    this.skipsBadRecords = policy !== undefined && policy !== "fail";
+  }
+
+  readonly reject = ({ place, content, error }: BadRecord): void => {
+    if (!this.skipsBadRecords) throw withRemedy(error);
+    this.recordCount += 1;
+    if (this.#policy === "skip") {
+      warnOnce(`skipping malformed records of ${this.#source}; the progress of the query counts them`);
+      return;
+    }
+    const isBytes = content !== null && typeof content !== "string";
+    const record = isBytes ? new TextDecoder().decode(content) : content;
+    this.deadLetters.push({ place, error: error.message, record, bytes: isBytes && !isUtf8(content) ? content : null });
+  };
+
+  readonly tolerates = (record: BadRecord): boolean => {
+    if (this.#policy === undefined)
+      warnOnce(`${record.error.message}; to reject such records, set badRecords in writeTo`);
+    else this.reject(record);
+    return this.#policy === undefined;
+  };
+
+  readonly skipFile = (name: string): void => {
+    this.missingFileCount += 1;
+    warnOnce(`skipping ${name}, which was removed before it was read; to fail instead, set missingFiles: "fail"`);
+  };
+}
+
+/** Adds to the error of a malformed record how a query gets past it. */
+export function withRemedy(error: Error): Error {
+  const remedy = '; to continue after malformed records, pass badRecords: "skip" or { deadLetters } to writeTo';
+  if (!error.message.endsWith(remedy)) error.message += remedy;
+  return error;
+}

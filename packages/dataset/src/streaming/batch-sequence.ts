@@ -1,0 +1,145 @@
+import type { BatchLog, BatchStart } from "./checkpoint/batch-log.ts";
+import type { QueryStop } from "./query-stop.ts";
+import { hasMoved, type QuerySource } from "./read-source.ts";
+import type { BatchRunner } from "./run-batch.ts";
+import type { StoredState } from "./state/state-store.ts";
+import type { StreamProgress } from "./stream-progress.ts";
+import type { StreamOptions } from "./stream-query.ts";
+import { endOfTimeMs, WatermarkClock } from "./watermarks.ts";
+
+export interface SequenceParts {
+  readonly log: BatchLog;
+  readonly runner: BatchRunner;
+  readonly sources: readonly QuerySource[];
+  /** Called when a batch has come this far. Tests end the process there. */
+  readonly reached?: ((point: BatchPoint, batch: number) => void) | undefined;
+}
+
+/** `logged`: the input is in the log. `stored`: the output and the state are written. `finished`: the log has the end. */
+export type BatchPoint = "logged" | "stored" | "finished";
+
+/** `new`: all new rows. `drain`: only rows that wait in memory. `last`: no rows, and a watermark that closes all windows. */
+export type BatchKind = "new" | "drain" | "last";
+
+export interface SequenceControls {
+  readonly options: StreamOptions;
+  readonly stop: QueryStop;
+  readonly onProgress: (report: StreamProgress) => void;
+}
+
+/** Decides about the input of each batch, and commits the batches one after the other. */
+export class BatchSequence {
+  readonly #parts: SequenceParts;
+  readonly #controls: SequenceControls;
+  readonly #clock: WatermarkClock;
+  #startedMs: number | undefined;
+  /** True if a default limit has cut the last batch, so that the next one does not wait for a trigger. */
+  isBehind = false;
+
+  constructor(parts: SequenceParts, controls: SequenceControls) {
+    this.#parts = parts;
+    this.#controls = controls;
+    this.#clock = new WatermarkClock(controls.options);
+  }
+
+  /** The time at which a batch may be due without new rows. Infinity: never. */
+  get wakeAtMs(): number {
+    const { end } = this.#parts.log;
+    const hasRows = Object.values(rowCountsOf(end?.state ?? {})).some((count) => count > 0);
+    return Math.min(
+      end?.wakeAtMs ?? Infinity,
+      hasRows && end?.watermarksMs.length !== 0 ? this.#clock.idleAtMs : Infinity,
+    );
+  }
+
+  /** Tells the sources about the last finished batch. `previous`: the batch before it, if they know that one. */
+  async forgetFinished(previous?: BatchStart): Promise<void> {
+    const { log, sources } = this.#parts;
+    for (const [index, { source }] of sources.entries()) {
+      const offset = log.started(log.finished)?.offsets[index];
+      if (hasMoved(previous?.offsets[index], offset)) await source.forget?.(offset);
+    }
+  }
+
+  /** Runs a batch. Returns false if there is nothing to do. */
+  async run(kind: BatchKind): Promise<boolean> {
+    const { log, runner, reached } = this.#parts;
+    const { stop, onProgress } = this.#controls;
+    const startedMs = performance.now();
+    let foundMs = startedMs;
+    const number = log.finished + 1;
+    const previous = log.started(number - 1);
+    let start = log.started(number);
+    this.isBehind = false;
+    if (start === undefined) {
+      start = await this.#nextStart(kind, previous);
+      if (start === undefined) return false;
+      foundMs = performance.now();
+      stop.signal.throwIfAborted();
+      await log.start(number, start);
+      reached?.("logged", number);
+    }
+    const loggedMs = performance.now();
+    const result = await runner.run({ number, start, previous, previousEnd: log.end, stop });
+    const { end, sources, lateRows, phasesMs } = result;
+    const storedMs = performance.now();
+    reached?.("stored", number);
+    stop.signal.throwIfAborted();
+    await log.finish(number, end);
+    reached?.("finished", number);
+    await this.forgetFinished(previous);
+    this.#clock.addBatch(result.hasTimes, start.timestampMs);
+    this.isBehind = result.isUnordered;
+    const logMs = loggedMs - foundMs + performance.now() - storedMs;
+    const durationMs = performance.now() - startedMs;
+    const sinceLastMs = this.#startedMs === undefined ? undefined : startedMs - this.#startedMs;
+    this.#startedMs = startedMs;
+    const inputRows = sources.reduce((sum, one) => sum + one.inputRows, 0);
+    onProgress({
+      batch: number,
+      inputRows,
+      inputRowsPerSecond: sinceLastMs && (inputRows * 1000) / sinceLastMs,
+      processedRowsPerSecond: (inputRows * 1000) / durationMs,
+      lateRows,
+      sources,
+      watermark: start.watermarkMs === undefined ? undefined : new Date(start.watermarkMs),
+      stateRows: rowCountsOf(end.state),
+      durationMs: Math.round(durationMs),
+      phasesMs: { ...phasesMs, read: phasesMs.read + foundMs - startedMs, log: logMs },
+    });
+    return true;
+  }
+
+  /** Returns the input of the next batch; undefined: there are no new rows, and no window to close. */
+  async #nextStart(kind: BatchKind, previous: BatchStart | undefined): Promise<BatchStart | undefined> {
+    const { log, sources } = this.#parts;
+    const { end } = log;
+    const latest = await Promise.all(
+      sources.map(async ({ source }, index) => {
+        const isAsked = kind === "new" || (kind === "drain" && source.drainsOnStop === true);
+        return isAsked ? await source.latest(previous?.offsets[index] ?? undefined) : undefined;
+      }),
+    );
+    const hasRows = latest.some((offset) => offset !== undefined);
+    if (kind === "drain" && !hasRows) return undefined;
+    const offsets = latest.map((offset, index) => offset ?? previous?.offsets[index] ?? null);
+    const lateMs = previous?.watermarkMs;
+    const isDue = hasRows || this.wakeAtMs !== Infinity || this.#controls.options.closeWindows?.idleMs === undefined;
+    const nextMs = kind === "last" ? endOfTimeMs : end && this.#clock.next(end, hasRows || !isDue);
+    // A changed query can have other watermarks, but closed windows must stay closed.
+    const watermarkMs = nextMs === undefined ? lateMs : Math.max(nextMs, lateMs ?? -Infinity);
+    const hasState = end !== undefined && Object.keys(end.state).length > 0;
+    const isWoken = end?.wakeAtMs !== undefined && end.wakeAtMs <= Date.now();
+    // A batch converts the state of an earlier version.
+    const changesState = hasState && (watermarkMs !== lateMs || end.layouts === undefined);
+    if (!hasRows && !changesState && !isWoken) return undefined;
+    return { timestampMs: Date.now(), watermarkMs, lateMs, offsets };
+  }
+}
+
+/** Returns the number of stored rows of each step. */
+function rowCountsOf(state: StoredState): Readonly<Record<string, number>> {
+  return Object.fromEntries(
+    Object.entries(state).map(([step, segments]) => [step, segments.reduce((sum, one) => sum + one.rowCount, 0)]),
+  );
+}

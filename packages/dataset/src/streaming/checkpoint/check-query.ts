@@ -1,0 +1,71 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { typeText, type Schema } from "../../plan/data-type.ts";
+import type { StreamLeaf } from "../stream-leaves.ts";
+import { walkStream, type StreamPlan } from "../stream-plan.ts";
+import type { CheckpointOwner } from "./batch-log.ts";
+
+/** Throws `schema-mismatch` unless the offsets of a checkpoint belong to these sources. Their columns may differ. */
+export function checkSources(checkpoint: string, owner: CheckpointOwner, sources: readonly StreamLeaf[]): void {
+  const stored = owner.sources ?? legacySources(owner.state ?? "");
+  const names = sources.map(({ name }) => name);
+  if (stored.length === names.length && names.every((name, index) => stored[index] === name)) return;
+  throw new DatasetError(
+    "schema-mismatch",
+    `checkpoint ${checkpoint} belongs to a query on ${stored.join(" and ")}, but this query reads ${names.join(" and ")}; use another checkpoint directory`,
+  );
+}
+
+/** Each source is its name and its columns in parentheses. The operators follow. */
+function legacySources(state: string): readonly string[] {
+  const operator = /^(aggregate|distinct|limit|state|\w+ join) /;
+  return state
+    .split(/(?<=\)); /)
+    .filter((entry) => !operator.test(entry))
+    .map((entry) => entry.replace(/ \([^()]*(\([^()]*\)[^()]*)*\)$/, ""));
+}
+
+/**
+ * Throws `schema-mismatch` unless a query is the one that stored a state of version 1 or 2. These versions do not describe what their
+ * columns mean.
+ */
+export function checkLegacyState(
+  checkpoint: string,
+  { state }: CheckpointOwner,
+  { plan, sources }: { readonly plan: StreamPlan; readonly sources: readonly StreamLeaf[] },
+): void {
+  const wanted = legacyStateOf(plan, sources);
+  if (state === wanted) return;
+  throw new DatasetError(
+    "schema-mismatch",
+    `checkpoint ${checkpoint} is of an earlier release of Tutti, and of a query with different columns or stateful operators; ` +
+      `run that query once to upgrade it, or use another checkpoint directory\nstored: ${state}\nquery:  ${wanted}`,
+  );
+}
+
+/** Must give the same string as the releases that wrote these versions. */
+function legacyStateOf(plan: StreamPlan, sources: readonly StreamLeaf[]): string {
+  const steps: string[] = [];
+  walkStream(plan, (one) => {
+    if (one.kind === "aggregate") {
+      const sessions = one.session === undefined ? "" : " by sessions";
+      steps.push(`aggregate${sessions} ${columnsOf(one.input.schema)} to ${columnsOf(one.schema)}`);
+    }
+    if (one.kind === "distinct") {
+      const within = one.isWithinWatermark === true ? " within the watermark" : "";
+      steps.push(`distinct${within} ${(one.on ?? []).join(" ")} of ${columnsOf(one.schema)}`);
+    }
+    if (one.kind === "limit") steps.push(`limit ${one.count ?? ""}`);
+    if (one.kind === "join") steps.push(`${one.how} join ${columnsOf(one.schema)}`);
+    const found = one.kind === "local" ? plan.computed.get(one.attachment)?.computed : undefined;
+    if (found?.kind === "groups") steps.push(`state (${fieldTypes(found.state)}) of ${found.keyCount} keys`);
+  });
+  return [...sources.map(({ name, schema }) => `${name} ${columnsOf(schema)}`), ...steps].join("; ");
+}
+
+function columnsOf(schema: Schema): string {
+  return `(${schema.map(({ name, type }) => `${name} ${type.kind}`).join(", ")})`;
+}
+
+function fieldTypes(schema: Schema): string {
+  return schema.map(({ name, type }) => `${name} ${typeText(type)}`).join(", ");
+}

@@ -1,0 +1,111 @@
+import { randomUUID } from "node:crypto";
+import { hostname } from "node:os";
+import { setTimeout as delay } from "node:timers/promises";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { entryName, isRemote, locate } from "../../files/location.ts";
+import { readWhole } from "../../files/read-file.ts";
+
+/** The right of one query to write a checkpoint. */
+export interface CheckpointLease {
+  /** Throws `output-exists` if another query has taken the checkpoint over. */
+  check(): Promise<void>;
+  release(): Promise<void>;
+}
+
+interface Holder {
+  readonly host: string;
+  readonly pid: number;
+  readonly token: string;
+}
+
+/** Time between two heartbeats. Object stores charge for each request. */
+const beatMs = { local: 1_000, remote: 5_000 } as const;
+/** A holder that misses this number of heartbeats is replaced. */
+const missedBeatsMax = 4;
+const released = "released";
+
+/** The leases of this process by their tokens. Each function returns true while its query can run. */
+const ownLeases = new Map<string, () => boolean>();
+
+/**
+ * Takes a checkpoint, or throws `output-exists` if a running query has it. Each holder creates the file `owners/N` with the next number,
+ * removes those of earlier holders, which fences them, and rewrites `owners/N.beat` while it runs.
+ */
+export async function takeLease(checkpoint: string, isAlive: () => boolean): Promise<CheckpointLease> {
+  const owners = entryName(checkpoint, "owners");
+  const { files, path: directory } = locate(owners);
+  const pathOf = (name: number | string): string => locate(entryName(owners, String(name))).path;
+  const everyMs = isRemote(checkpoint) ? beatMs.remote : beatMs.local;
+  const taken = (by: string): DatasetError =>
+    new DatasetError("output-exists", `${by} is running the query of checkpoint ${checkpoint}; stop it first`);
+
+  await files.makeDirectory(directory);
+  const names = (await files.list(directory)).map(({ name }) => name);
+  const last = Math.max(-1, ...names.filter((name) => /^\d+$/.test(name)).map(Number));
+  const other = last === -1 ? undefined : await runningHolder(entryName(owners, String(last)), everyMs);
+  if (other !== undefined) throw taken(`process ${other.pid} on ${other.host}`);
+  const holder: Holder = { host: hostname(), pid: process.pid, token: randomUUID() };
+  const [ownPath, beatPath] = [pathOf(last + 1), pathOf(`${last + 1}.beat`)];
+  ownLeases.set(holder.token, isAlive);
+  if (!(await files.create(ownPath, JSON.stringify(holder)))) {
+    ownLeases.delete(holder.token);
+    throw taken("another process");
+  }
+  for (const name of names) await files.remove(pathOf(name));
+
+  let beating = Promise.resolve();
+  const beat = (text: string): Promise<void> =>
+    (beating = beating
+      .then(async () => {
+        const writer = await files.openWrite(beatPath);
+        await writer.append(text).finally(() => writer.close());
+      })
+      // Without heartbeats the query can be replaced, which `check` reports.
+      .catch(() => undefined));
+  const release = async (): Promise<void> => {
+    clearInterval(timer);
+    if (ownLeases.delete(holder.token)) await beat(released);
+  };
+  const timer = setInterval(() => void (isAlive() ? beat(randomUUID()) : release()), everyMs).unref();
+  return {
+    async check() {
+      if ((await files.look(ownPath)) !== undefined) return;
+      throw new DatasetError(
+        "output-exists",
+        `another process has taken over checkpoint ${checkpoint}, or it was removed`,
+      );
+    },
+    release,
+  };
+}
+
+/** Returns the holder of a lease; undefined: it has stopped, died or stalled. */
+async function runningHolder(name: string, everyMs: number): Promise<Holder | undefined> {
+  const read = (file: string): Promise<string> =>
+    readWhole(file).then(String, (thrown: unknown) => {
+      if (thrown instanceof DatasetError && thrown.code === "not-found") return "";
+      throw thrown;
+    });
+  const [text, firstBeat] = [await read(name), await read(`${name}.beat`)];
+  if (text === "" || firstBeat === released) return undefined;
+  const holder = JSON.parse(text) as Holder;
+  const own = ownLeases.get(holder.token);
+  if (own !== undefined) return own() ? holder : undefined;
+  for (let poll = 0; poll < missedBeatsMax * 10; poll += 1) {
+    if (holder.host === hostname() && !exists(holder.pid)) return undefined;
+    await delay(everyMs / 10);
+    const beat = await read(`${name}.beat`);
+    if (beat === released) return undefined;
+    // The file is empty for a moment while it is rewritten.
+    if (beat !== firstBeat && beat !== "") return holder;
+  }
+  return undefined;
+}
+
+function exists(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (thrown) {
+    return (thrown as NodeJS.ErrnoException).code === "EPERM";
+  }
+}

@@ -1,0 +1,86 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../base/dataset-error.ts";
+import type { StreamOptions } from "./stream-query.ts";
+
+const defaultTimeoutsMs = { stop: 30_000, abort: 5_000 } as const;
+
+/** A sink that calls `stop()` and does not return within this time is taken to await that call. */
+const ownStopMs = 500;
+
+/** The write of a sink in which the current code runs. */
+const writes = new AsyncLocalStorage<object>();
+let writeCount = 0;
+
+/** Ends a query after its current batch, or without that batch if it takes too long. */
+export class QueryStop {
+  readonly #options: StreamOptions;
+  readonly #wake: () => void;
+  readonly #abandon: AbortController = new AbortController();
+  readonly #timers: NodeJS.Timeout[] = [];
+  /** The write of a sink that is in progress. */
+  #write: object | undefined;
+  #isClosed = false;
+  isRequested: boolean;
+  /** True if rows that wait in memory get a last batch. */
+  drains = false;
+  /** Aborts when the query gives up its current batch. */
+  readonly signal: AbortSignal = this.#abandon.signal;
+  readonly abandoned: Promise<unknown> = new Promise((resolve) => this.signal.addEventListener("abort", resolve));
+
+  constructor(options: StreamOptions, wake: () => void) {
+    this.#options = options;
+    this.#wake = wake;
+    this.isRequested = options.signal?.aborted === true;
+    options.signal?.addEventListener("abort", this.#onAbort, { once: true });
+  }
+
+  readonly #onAbort = (): void => this.#begin(defaultTimeoutsMs.abort);
+
+  /** Stops the query, and waits for its end. Within the sink it returns before, because the end waits for the sink. */
+  async request(finished: Promise<void>): Promise<void> {
+    const own = this.#write !== undefined && writes.getStore() === this.#write ? this.#write : undefined;
+    this.#begin(defaultTimeoutsMs.stop);
+    if (own === undefined) return await finished;
+    const stuck = new Promise<void>((resolve) => this.#after(ownStopMs, () => this.#write === own && resolve()));
+    await Promise.race([finished, stuck]);
+  }
+
+  /** Runs the write of a sink. */
+  async writing(write: () => Promise<void>): Promise<void> {
+    this.#write = {};
+    writeCount += 1;
+    try {
+      await writes.run(this.#write, write);
+    } finally {
+      this.#write = undefined;
+      writeCount -= 1;
+      // Before Node.js 24, an enabled storage slows down all promises of the process.
+      if (writeCount === 0) writes.disable();
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#options.signal?.removeEventListener("abort", this.#onAbort);
+    for (const timer of this.#timers) clearTimeout(timer);
+  }
+
+  #begin(defaultMs: number): void {
+    // A sink that stops its own query wants no further batch.
+    if (!this.isRequested) this.drains = this.#write === undefined || writes.getStore() !== this.#write;
+    this.isRequested = true;
+    this.#wake();
+    const timeoutMs = this.#options.stopTimeoutMs ?? defaultMs;
+    if (timeoutMs === Infinity) return;
+    this.#after(timeoutMs, () => {
+      const message = `a stream query stopped without finishing its batch within ${timeoutMs} ms (stopTimeoutMs)`;
+      warnOnce(`${message}; a query with a checkpoint repeats the batch when it starts again`);
+      this.#abandon.abort(new DatasetError("timeout", message));
+    });
+  }
+
+  #after(ms: number, run: () => void): void {
+    if (!this.#isClosed) this.#timers.push(setTimeout(run, Math.min(ms, 2 ** 31 - 1)));
+  }
+}

@@ -1,0 +1,116 @@
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
+import type { AnyFrame } from "../frame/column-types.ts";
+import type { FrameSession } from "../frame/frame-host.ts";
+import { findPlan, planOf } from "../frame/frame-plan.ts";
+import { jsonText } from "../frame/rows/json-rows.ts";
+import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
+import { callWith } from "../plan/analyze/resolve-call.ts";
+import { stringType } from "../plan/data-type.ts";
+import type { Attachment, PlanNode } from "../plan/plan-node.ts";
+import { fileNameColumn, type Resolved, type ResolvedPlan } from "../plan/resolved-plan.ts";
+import { nameFiles } from "../plan/rules/name-files.ts";
+import type { BadRecords } from "./bad-records.ts";
+import type { BatchPlans } from "./batch-plans.ts";
+import { firstColumns, withColumns } from "./state/plan-parts.ts";
+import type { StreamLeaf } from "./stream-leaves.ts";
+import type { SourceBatch } from "./stream-source.ts";
+
+/** A stream of the query. Its position in the list of sources is that of its offset. */
+export interface QuerySource extends StreamLeaf {
+  readonly attachment: Attachment;
+  /** Directory for notes of the source; undefined: the query has no checkpoint. */
+  readonly records: string | undefined;
+}
+
+export interface SourceRead {
+  readonly session: FrameSession;
+  readonly plans: BatchPlans;
+  readonly after: unknown;
+  readonly upTo: unknown;
+  readonly bad: BadRecords;
+  /** True if the query calls `inputFileName()`. */
+  readonly namesFiles: boolean;
+}
+
+/** Returns a plan for the new rows of a source. They are computed once in the batch. */
+export async function readSource({ source, schema, name }: QuerySource, read: SourceRead): Promise<ResolvedPlan> {
+  const { session, plans, after, upTo, bad, namesFiles } = read;
+  if (!hasMoved(after, upTo)) {
+    const none = plans.inMemory([], schema);
+    return namesFiles ? withFileName(none, plans, "") : plans.once(none);
+  }
+  const keep = async (input: PlanNode, fileName?: string): Promise<ResolvedPlan> => {
+    const rows = await session.analyze(session.node({ kind: "conform", input, schema }));
+    plans.releaseFiles(rows);
+    return namesFiles ? withFileName(rows, plans, fileName) : plans.once(rows);
+  };
+  const loaded = new Map<unknown, ResolvedPlan>();
+  const batch: SourceBatch = {
+    ...bad,
+    timeZone: session.host.timeZone ?? "UTC",
+    async load(frame, fileName) {
+      const rows = await keep(planOf("load", frame), fileName);
+      await session.keep(rows, undefined);
+      const result = plans.frame(rows) as AnyFrame;
+      loaded.set(result, rows);
+      return result;
+    },
+  };
+  const result = await source.read(after ?? undefined, upTo, batch);
+  const plan = findPlan(result);
+  if (plan !== undefined) return loaded.get(result) ?? (await keep(plan));
+  const rows = result as readonly object[];
+  const inMemory = (valid: readonly object[]): ResolvedPlan => {
+    const local = plans.inMemory(valid, schema);
+    return namesFiles && valid.length === 0 ? withFileName(local, plans, "") : plans.once(local);
+  };
+  try {
+    return inMemory(rows);
+  } catch {
+    return inMemory(
+      rows.filter((row, index) => {
+        const error = errorIn(row, schema);
+        if (error !== undefined)
+          bad.reject({ place: `row ${index} of a batch of ${name}`, content: textOf(row), error });
+        return error === undefined;
+      }),
+    );
+  }
+}
+
+/** True if a source has new rows between two offsets. */
+export function hasMoved(after: unknown, upTo: unknown): boolean {
+  return upTo !== null && upTo !== undefined && after !== upTo && JSON.stringify(after) !== JSON.stringify(upTo);
+}
+
+/** Keeps rows with a hidden last column, in which the optimizer finds the result of `inputFileName()`. */
+function withFileName(rows: ResolvedPlan, plans: BatchPlans, fileName: string | undefined): ResolvedPlan {
+  const name: Resolved =
+    fileName === undefined
+      ? callWith("input_file_name", [])
+      : { kind: "literal", value: fileName, type: stringType, nullable: false };
+  const schema = [...rows.schema, { name: fileNameColumn, type: stringType, nullable: false }];
+  return firstColumns(plans.once(nameFiles({ ...withColumns(rows, [name]), schema })), rows.schema);
+}
+
+/** Returns why a value is not a row with these columns. undefined: it is one. */
+export function errorIn(row: unknown, schema: StreamLeaf["schema"]): Error | undefined {
+  if (typeof row !== "object" || row === null)
+    return new DatasetError("invalid-argument", `a row of a stream must be an object, got ${shorten(row)}`);
+  try {
+    rowsInMemory([row as Record<string, unknown>], schema);
+    return undefined;
+  } catch (thrown) {
+    if (!(thrown instanceof DatasetError)) throw thrown;
+    return thrown;
+  }
+}
+
+function textOf(row: unknown): string {
+  try {
+    return jsonText(row);
+  } catch {
+    return shorten(row);
+  }
+}

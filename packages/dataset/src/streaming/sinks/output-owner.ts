@@ -1,0 +1,79 @@
+import path from "node:path";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { entryName, locate } from "../../files/location.ts";
+import { readWhole } from "../../files/read-file.ts";
+import { syncDirectory } from "../../files/sync-files.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import type { SinkQuery } from "../stream-sink.ts";
+
+/** Assigns the directories of an output to the batches of a query. */
+export interface OutputOwner {
+  /** Returns the directory of a batch. `isRepeated`: an earlier run of this query may have written it. */
+  claim(batch: number, columns: Schema): Promise<{ readonly name: string; readonly isRepeated: boolean }>;
+}
+
+/** Start of the names of directories that are being written. */
+export const stagingPrefix = ".batch";
+
+/** The file with the id of the query that writes to a directory. */
+const ownerName = "_tutti_query";
+/** The owner of an output to which queries append that never see a row twice. */
+const appenders = "queries without replayable sources";
+/** Another appender may still be writing a staging directory of this age. */
+const stagingMsMax = 3_600_000;
+
+const batchName = /^(tutti_)?batch=(\d+)$/;
+
+/**
+ * Checks that a query may write to a directory, and removes what killed writers left. Batch numbers start at 0 in each query, so a second
+ * query would take the batches of the first one for its own. An output without an owner belongs to the checkpoint that has started all its
+ * batches.
+ */
+export async function ownOutput(
+  directory: string,
+  queryId: string,
+  { startedBatch, isReplayable }: SinkQuery = { startedBatch: Infinity, isReplayable: true },
+): Promise<OutputOwner> {
+  const { files, path: root } = locate(directory);
+  const id = isReplayable ? queryId : appenders;
+  const list = async (): Promise<readonly string[]> =>
+    (await files.look(root)) === undefined ? [] : (await files.list(root)).map(({ name }) => name);
+  const readOwner = async (): Promise<string> => String(await readWhole(entryName(directory, ownerName))).trim();
+  const taken = (): DatasetError =>
+    new DatasetError(
+      "output-exists",
+      `${directory} has the output of another query; continue that query with its checkpoint, or write to another directory`,
+    );
+
+  const names = await list();
+  const last = lastBatchIn(names);
+  const stored = names.includes(ownerName) ? await readOwner() : undefined;
+  const isOwn = stored === undefined ? !isReplayable || last <= startedBatch : stored === id;
+  if (!isOwn && last !== -1) throw taken();
+  if (!isOwn) await files.remove(path.join(root, ownerName));
+  for (const name of names.filter((one) => one.startsWith(stagingPrefix))) {
+    const ageMs = Date.now() - ((await files.look(path.join(root, name)))?.modifiedMs ?? 0);
+    if (isReplayable || ageMs > stagingMsMax) await files.remove(path.join(root, name));
+  }
+
+  let isClaimed = stored === id;
+  return {
+    async claim(batch, columns) {
+      if (!isClaimed) {
+        await files.makeDirectory(root);
+        if (!(await files.create(path.join(root, ownerName), `${id}\n`)) && (await readOwner()) !== id) throw taken();
+        await syncDirectory(entryName(directory, ".."));
+        isClaimed = true;
+      }
+      // Readers take the name of a directory for a column, which must not hide one of the rows.
+      const isTaken = columns.some(({ name }) => name.toLowerCase() === "batch");
+      const prefix = isTaken && !names.some((name) => name.startsWith("batch=")) ? "tutti_batch" : "batch";
+      const number = isReplayable ? batch : Math.max(batch, lastBatchIn(await list()) + 1);
+      return { name: `${prefix}=${number}`, isRepeated: isReplayable && batch <= startedBatch };
+    },
+  };
+}
+
+function lastBatchIn(names: readonly string[]): number {
+  return names.reduce((last, name) => Math.max(last, Number(batchName.exec(name)?.[2] ?? -1)), -1);
+}

@@ -1,0 +1,207 @@
+import { isUtf8 } from "node:buffer";
+import path from "node:path";
+import { gunzipSync, zstdDecompressSync } from "node:zlib";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { openFragmentDirectory } from "../../files/fragment-directory.ts";
+import { localFiles } from "../../files/local-files.ts";
+import { locate } from "../../files/location.ts";
+import { parseCsv } from "../../formats/csv/csv-records.ts";
+import { sniffCsv } from "../../formats/csv/sniff-csv.ts";
+import type { AnyFrame } from "../../frame/column-types.ts";
+import { createFrame } from "../../frame/data-frame-handle.ts";
+import { rowsInMemory } from "../../frame/rows/rows-in-memory.ts";
+import type { DataFrame } from "../../frame/data-frame.ts";
+import type { FrameSession } from "../../frame/frame-host.ts";
+import { createFrameReader, type CsvReadOptions } from "../../frame/frame-reader.ts";
+import { intType, typeText, type DataType, type Schema } from "../../plan/data-type.ts";
+import { errorIn } from "../read-source.ts";
+import type { DamagedFile } from "./read-files.ts";
+
+export interface TextFormat {
+  readonly session: FrameSession;
+  readonly format: "json" | "csv" | "text";
+  readonly schema: Schema;
+  readonly options: CsvReadOptions;
+}
+
+interface TextRecord {
+  /** Such as `line 3`. */
+  readonly place: string;
+  readonly content: Buffer;
+  /** undefined: only the reader can tell whether the record is valid. */
+  readonly fault?: string | undefined;
+}
+
+/** The records of a file, and how to write them again with a number before each. */
+interface SplitFile {
+  readonly records: readonly TextRecord[];
+  readonly head: string;
+  readonly numbered: (text: string, number: number) => string;
+  readonly options: CsvReadOptions;
+}
+
+const numberColumn = "tutti_record_number";
+
+/**
+ * Returns the valid rows of a text file, and rejects its other records. The usual reader decides: it reads a copy in which each record has
+ * a number, and drops the malformed ones. So the missing numbers are the malformed records.
+ */
+export async function salvageFile(file: DamagedFile, format: TextFormat): Promise<AnyFrame | undefined> {
+  const { name, bytes, basePath, batch } = file;
+  const content = utf8Of(bytes, format.options.encoding);
+  if (content === undefined) return undefined;
+  const { records, head, numbered, options } = splitters[format.format](linesOf(content), format);
+  const lines = records.flatMap((one, index) =>
+    one.fault === undefined ? [numbered(String(one.content), index)] : [],
+  );
+  const directory = await openFragmentDirectory();
+  // The copy is below the same partition directories.
+  const partition = basePath === undefined ? "" : path.dirname(path.relative(locate(basePath).path, locate(name).path));
+  const copy = path.join(directory.path, partition, "records");
+  const { session, schema } = format;
+  const reader = createFrameReader(
+    session,
+    [{ name: numberColumn, type: intType, nullable: true }, ...nullable(schema)],
+    directory.path,
+  );
+  const frame: DataFrame = reader[format.format === "csv" ? "csv" : "json"](copy, {
+    ...options,
+    mode: "dropMalformed",
+  });
+  try {
+    await localFiles.makeDirectory(path.dirname(copy));
+    await localFiles.create(copy, `${head}${lines.join("\n")}\n`);
+    const rows = (await frame.collect()).filter((row) => errorIn(row, schema) === undefined);
+    const loaded = await batch.load(createFrame(session, session.local(rowsInMemory(rows, schema))), name);
+    const valid = new Set<unknown>(rows.map((row) => row[numberColumn]));
+    const columns = schema.map((field) => `${field.name} ${typeText(field.type)}`).join(", ");
+    for (const [index, { place, content: record, fault }] of records.entries()) {
+      if (valid.has(index)) continue;
+      const reason = fault ?? `the values do not fit the columns (${columns})`;
+      const error = new DatasetError("invalid-value", `${name}, ${place}: ${reason}`);
+      batch.reject({ place: `${name}, ${place}`, content: record, error });
+    }
+    return loaded;
+  } finally {
+    await directory.remove();
+  }
+}
+
+/** Allows NULL at any depth. The reader fails for a missing value, instead of dropping its row. */
+function nullable(schema: Schema): Schema {
+  const loosened = (type: DataType): DataType => {
+    if (type.kind === "struct") return { ...type, fields: nullable(type.fields) };
+    if (type.kind === "array") return { ...type, element: loosened(type.element), containsNull: true };
+    return type.kind === "map" ? { ...type, value: loosened(type.value), valueContainsNull: true } : type;
+  };
+  return schema.map((field) => ({ ...field, type: loosened(field.type), nullable: true }));
+}
+
+/** Decompresses a file, and converts it to UTF-8 if it has another encoding. undefined: that fails. */
+function utf8Of(stored: Buffer, encoding: string | undefined): Buffer | undefined {
+  try {
+    const startsWith = (bytes: Buffer, hex: string): boolean => bytes.toString("hex", 0, hex.length / 2) === hex;
+    const bytes = startsWith(stored, "1f8b")
+      ? gunzipSync(stored)
+      : startsWith(stored, "28b52ffd")
+        ? zstdDecompressSync(stored)
+        : stored;
+    if (startsWith(bytes, "efbbbf")) return bytes.subarray(3);
+    const label = startsWith(bytes, "fffe")
+      ? "utf-16le"
+      : startsWith(bytes, "feff")
+        ? "utf-16be"
+        : (encoding ?? "utf-8");
+    const decoder = new TextDecoder(label, { fatal: true });
+    // A file with zero bytes is not text.
+    if (decoder.encoding === "utf-8") return bytes.subarray(0, 64).includes(0) ? undefined : bytes;
+    return Buffer.from(decoder.decode(bytes));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the lines with their line ends. */
+function linesOf(content: Buffer): readonly Buffer[] {
+  const lines = content.toString("latin1").match(/[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+/g) ?? [];
+  return lines.map((line) => Buffer.from(line, "latin1"));
+}
+
+function recordOf(lines: readonly Buffer[], first: number): TextRecord {
+  const content = Buffer.from(
+    Buffer.concat(lines)
+      .toString("latin1")
+      .replace(/[\r\n]+$/, ""),
+    "latin1",
+  );
+  return { place: `line ${first + 1}`, content, fault: isUtf8(content) ? undefined : "invalid UTF-8" };
+}
+
+const splitters: Readonly<Record<TextFormat["format"], (lines: readonly Buffer[], format: TextFormat) => SplitFile>> = {
+  text: (lines) => ({
+    records: lines.map((line, index) => recordOf([line], index)),
+    head: "",
+    numbered: (value, number) => JSON.stringify({ [numberColumn]: number, value }),
+    options: {},
+  }),
+  json: (lines, { options: { encoding: _encoding, ...options } }) => ({
+    records: jsonRecords(lines).map((one) => ({ ...one, fault: one.fault ?? jsonFault(String(one.content)) })),
+    head: "",
+    numbered: (text, number) => text.replace(/\{\s*(\}?)/, (_, end) => `{"${numberColumn}":${number}${end || ","}`),
+    options,
+  }),
+  csv: csvRecords,
+};
+
+/** Returns the lines, or the elements if the file is one JSON document. */
+function jsonRecords(lines: readonly Buffer[]): readonly TextRecord[] {
+  const { rawJSON } = JSON as unknown as { readonly rawJSON: (text: string) => unknown };
+  const keepDigits = (_key: string, value: unknown, context?: { readonly source?: string }): unknown =>
+    typeof value === "number" && context?.source !== undefined ? rawJSON(context.source) : value;
+  try {
+    const text = new TextDecoder("utf-8", { fatal: true }).decode(Buffer.concat(lines));
+    const document: unknown = JSON.parse(text, keepDigits);
+    const elements: readonly unknown[] = Array.isArray(document) ? document : [document];
+    return elements.map((one, index) => ({ place: `element ${index + 1}`, content: Buffer.from(JSON.stringify(one)) }));
+  } catch {
+    return lines.map((line, index) => recordOf([line], index)).filter(({ content }) => String(content).trim() !== "");
+  }
+}
+
+function jsonFault(text: string): string | undefined {
+  try {
+    // The reader accepts these words, which Python writes.
+    JSON.parse(text.replaceAll(/\b(NaN|Infinity)\b/g, "0"));
+  } catch {
+    return "invalid JSON";
+  }
+  return text.trimStart().startsWith("{") ? undefined : "not a JSON object";
+}
+
+function csvRecords(lines: readonly Buffer[], { options: given, schema }: TextFormat): SplitFile {
+  const { encoding: _encoding, skipRows = 0, ...options } = given;
+  const { quote = '"', escape = quote, comment = "", header: hasHeader = true } = options;
+  const textOf = (some: readonly Buffer[]) => ({ text: String(Buffer.concat(some)), isWhole: true });
+  const declared = schema.map(({ name }) => name);
+  const form = sniffCsv(textOf(lines), {
+    quote,
+    escape,
+    comment,
+    hasHeader,
+    skipRows,
+    declared,
+    separator: options.separator,
+  });
+  const { separator = ",", skipLines = skipRows } =
+    form === undefined || "what" in form ? { ...options, skipLines: skipRows } : form;
+  const starts = parseCsv(textOf(lines.slice(skipLines)), { separator, quote, escape, comment }).map(
+    ({ line }) => skipLines + line - 1,
+  );
+  const records = starts.map((first, index) => recordOf(lines.slice(first, starts[index + 1]), first));
+  return {
+    records: records.slice(hasHeader ? 1 : 0),
+    head: hasHeader ? `${numberColumn}${separator}${String(records[0]?.content ?? "")}\n` : "",
+    numbered: (text, number) => `${number}${separator}${text}`,
+    options: { ...options, separator },
+  };
+}

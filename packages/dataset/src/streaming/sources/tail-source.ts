@@ -1,0 +1,255 @@
+import { randomUUID } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
+import { warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { entryName, locate } from "../../files/location.ts";
+import { readWhole } from "../../files/read-file.ts";
+import { syncDirectory } from "../../files/sync-files.ts";
+import { fileLocation } from "../file-location.ts";
+import type { StreamSource } from "../stream-source.ts";
+import { decodeLines } from "./decode-lines.ts";
+import {
+  findLogFiles,
+  isCompressed,
+  isCopyOf,
+  isLive,
+  markBytes,
+  placeCursors,
+  readLog,
+  type LogCursor,
+  type LogFile,
+} from "../../files/log-cursors.ts";
+import { DamagedRow } from "./queue-source.ts";
+
+/** Options of a stream from growing files. */
+export interface TailOptions {
+  /** The start of a new query in the files that exist. Files that appear later are read from their start. Default: `earliest`. */
+  readonly start?: "earliest" | "latest";
+  /** Maximum number of bytes in one batch. A batch has at least one line. Default: 8 MiB. */
+  readonly bytesPerBatch?: number;
+}
+
+interface TailOffset {
+  /** The time of the newest compressed file when the query first looked. Compressed files up to it are not read. */
+  readonly sinceMs: number;
+  readonly cursors: readonly LogCursor[];
+  /** The record with the lines of the batch, which the files may not have when the batch is repeated. undefined: it has no lines. */
+  readonly record?: string;
+}
+
+/** Lines by the name of their log, with one character for each byte. */
+type BatchLines = readonly (readonly [log: string, lines: string])[];
+
+const lookMs = 100;
+/** A rotated file that has not changed for this time is complete, even if its last line has no end. */
+const settledMs = 2_000;
+const lineBytesMax = 64 * 1024 * 1024;
+
+/** Follows local files that grow by lines, across rotation by renaming and by copying and truncating. */
+export function tailSource(
+  pattern: string,
+  { start = "earliest", bytesPerBatch = 8 * 1024 * 1024 }: TailOptions,
+): StreamSource<TailOffset> {
+  let records: string | undefined;
+  let batchLines: { readonly record: string; readonly lines: BatchLines } | undefined;
+  let first: TailOffset | undefined;
+  /** The cursors of the last look without new lines, which no batch has stored. */
+  let idle: { readonly after: TailOffset; readonly cursors: readonly LogCursor[] } | undefined;
+  /** The sizes by inode at which the trigger `available-now` ends. */
+  let frozen: ReadonlyMap<string, number> | undefined;
+  let lag = 0;
+  let hasSeveral = false;
+
+  const begin = async (): Promise<TailOffset> => {
+    const files = await findLogFiles(pattern, []);
+    const sinceMs = Math.max(0, ...files.filter(isCompressed).map(({ modifiedMs }) => modifiedMs));
+    if (!files.some(isLive)) warnOnce(`tail waits for ${pattern}, which does not exist yet`);
+    const skipped = files.filter((file) => !isCompressed(file) && (start === "latest" || !isLive(file)));
+    const cursors = await Promise.all(skipped.map(cursorAtEnd));
+    return { sinceMs, cursors };
+  };
+  const storeLines = async (lines: BatchLines): Promise<string> => {
+    const record = randomUUID();
+    batchLines = { record, lines };
+    if (records === undefined) return record;
+    const { files, path: name } = locate(entryName(records, record));
+    await files.create(name, JSON.stringify(lines));
+    await syncDirectory(records);
+    return record;
+  };
+  return {
+    isReplayable: true,
+    location: fileLocation(pattern),
+    prepare: async () => void (first = await begin()),
+    async open(directory) {
+      records = directory;
+      if (directory === undefined) return;
+      await locate(directory).files.makeDirectory(locate(directory).path);
+      await syncDirectory(entryName(directory, ".."));
+    },
+    async latest(after) {
+      const { sinceMs, cursors: known } = after ?? (first ??= await begin());
+      const before = idle !== undefined && idle.after === after ? idle.cursors : known;
+      const files = await findLogFiles(pattern, before);
+      const placed = await placeCursors(before, files);
+      await addNewFiles(placed, files, sinceMs);
+      const ordered = files.flatMap((file) => {
+        const cursor = placed.get(file);
+        return cursor === undefined
+          ? []
+          : [{ file, cursor, end: frozen === undefined ? Infinity : (frozen.get(file.inode) ?? 0) }];
+      });
+      const next = await readLines(ordered, bytesPerBatch);
+      ({ lag, hasSeveral } = next);
+      // The first offset is stored even without lines, so that the start does not move.
+      if (next.lines.length > 0) return { sinceMs, cursors: next.cursors, record: await storeLines(next.lines) };
+      if (after === undefined) return { sinceMs, cursors: next.cursors };
+      idle = { after, cursors: next.cursors };
+      return undefined;
+    },
+    async read(_after, { record }, batch) {
+      if (record === undefined) return [];
+      const lines =
+        batchLines?.record === record
+          ? batchLines.lines
+          : (JSON.parse(String(await readWhole(entryName(records ?? "", record)))) as BatchLines);
+      return lines
+        .flatMap(([log, text]) => decodeLines(Buffer.from(text, "latin1"), log))
+        .flatMap((one) => {
+          if (!(one instanceof DamagedRow)) return [one];
+          batch?.reject(one.record);
+          return batch === undefined ? [one.row] : [];
+        });
+    },
+    backlog: ({ cursors }) => ({
+      lag,
+      order: hasSeveral ? "by-partition" : undefined,
+      offset: Object.fromEntries(cursors.map(({ log, position }) => [log, position])),
+    }),
+    async changed(signal) {
+      await delay(lookMs, undefined, { signal }).catch(() => undefined);
+    },
+    async freeze() {
+      frozen = new Map(
+        (await findLogFiles(pattern, [])).map((file) => [file.inode, isCompressed(file) ? Infinity : file.bytes]),
+      );
+    },
+    async forget({ record }) {
+      batchLines = undefined;
+      if (records === undefined || record === undefined) return;
+      const { files, path: name } = locate(entryName(records, record));
+      await files.remove(name);
+    },
+  };
+}
+
+/** Returns the cursor after the last complete line. */
+async function cursorAtEnd(file: LogFile): Promise<LogCursor> {
+  const from = Math.max(0, file.bytes - 1024 * 1024);
+  const last = await readLog(file, from, file.bytes - from);
+  const read = isLive(file) ? last.subarray(0, last.lastIndexOf("\n") + 1) : last;
+  const position = from + read.length;
+  const head = (await readLog(file, 0, Math.min(markBytes, position))).toString("base64");
+  const finishedVersion = isLive(file) ? undefined : file.version;
+  return {
+    log: file.log,
+    inode: file.inode,
+    position,
+    head,
+    tail: read.subarray(-markBytes).toString("base64"),
+    finishedVersion,
+  };
+}
+
+/** Gives a cursor to each new log, and to each generation that was written and rotated between two looks. */
+async function addNewFiles(placed: Map<LogFile, LogCursor>, files: readonly LogFile[], sinceMs: number): Promise<void> {
+  const news = files.filter(
+    (file) => !placed.has(file) && (isLive(file) || !isCompressed(file) || file.modifiedMs > sinceMs),
+  );
+  // Originals come before their copies.
+  const rank = (file: LogFile): number => (isLive(file) ? 0 : isCompressed(file) ? 2 : 1);
+  for (const file of news.toSorted((left, right) => rank(left) - rank(right))) {
+    let isCopy = false;
+    for (const original of isLive(file) ? [] : placed.keys()) {
+      const canBe = original.log === file.log && (isLive(original) || file.name === `${original.name}.gz`);
+      isCopy ||= canBe && (await isCopyOf(file, original));
+    }
+    if (!isCopy) placed.set(file, { log: file.log, inode: file.inode, position: 0, head: "", tail: "" });
+  }
+}
+
+interface PlacedCursor {
+  readonly file: LogFile;
+  readonly cursor: LogCursor;
+  /** No line that starts at this position or later is read. */
+  readonly end: number;
+}
+
+/** Reads complete lines. Each log gets an equal share of the bytes, and its generations are read in order. */
+async function readLines(
+  placed: readonly PlacedCursor[],
+  bytesMax: number,
+): Promise<{ lines: BatchLines; cursors: readonly LogCursor[]; lag: number; hasSeveral: boolean }> {
+  const logs = Map.groupBy(placed, ({ file }) => file.log);
+  const lines: [string, string][] = [];
+  const cursors: LogCursor[] = [];
+  let lag = 0;
+  for (const [log, generations] of logs) {
+    let room = Math.ceil(bytesMax / logs.size);
+    for (const one of generations) {
+      const { bytes, cursor, isCut } =
+        room > 0 ? await advance(one, room) : { bytes: Buffer.alloc(0), cursor: one.cursor, isCut: true };
+      room = isCut ? 0 : room - bytes.length;
+      if (isCut) lag += Math.max(0, Math.min(one.file.bytes, one.end) - cursor.position);
+      cursors.push(cursor);
+      // Truncation leaves zero bytes before the next line of a writer that does not append.
+      const text = bytes.toString("latin1").replace(one.cursor.position === 0 ? /^(\xEF\xBB\xBF|\0+)/ : /^\0+/, "");
+      if (text !== "") lines.push([log, text]);
+    }
+  }
+  return { lines, cursors, lag, hasSeveral: logs.size > 1 };
+}
+
+/** Reads the next lines of a file. `isCut`: it may have more. */
+async function advance(
+  { file, cursor, end }: PlacedCursor,
+  room: number,
+): Promise<{ bytes: Buffer; cursor: LogCursor; isCut: boolean }> {
+  const none = { bytes: Buffer.alloc(0), cursor, isCut: false };
+  if (cursor.finishedVersion === file.version || cursor.position >= end) return none;
+  const tail = Buffer.from(cursor.tail, "base64");
+  const isSettled = !isLive(file) && Date.now() - file.modifiedMs > settledMs;
+  for (let length = room; ; length *= 4) {
+    const read = await readLog(file, cursor.position - tail.length, tail.length + length);
+    // The file was truncated a moment ago, or is a copy that ends before the cursor.
+    if (!read.subarray(0, tail.length).equals(tail))
+      return isLive(file)
+        ? { ...none, isCut: true }
+        : { ...none, cursor: { ...cursor, finishedVersion: file.version } };
+    const isAtEnd = read.length < tail.length + length;
+    const fresh = read.subarray(tail.length);
+    const bytes = isAtEnd && isSettled ? fresh : fresh.subarray(0, fresh.lastIndexOf("\n") + 1);
+    if (bytes.length === 0 && !isAtEnd) {
+      if (length < lineBytesMax) continue;
+      throw new DatasetError(
+        "unreadable",
+        `a line must have at most ${lineBytesMax} bytes, but that at byte ${cursor.position} of ${file.name} has more`,
+      );
+    }
+    const head = Buffer.concat([Buffer.from(cursor.head, "base64"), bytes.subarray(0, markBytes)]).subarray(
+      0,
+      markBytes,
+    );
+    const next: LogCursor = {
+      ...cursor,
+      position: cursor.position + bytes.length,
+      head: head.toString("base64"),
+      tail: read
+        .subarray(0, tail.length + bytes.length)
+        .subarray(-markBytes)
+        .toString("base64"),
+      finishedVersion: !isLive(file) && isAtEnd && bytes.length === fresh.length ? file.version : undefined,
+    };
+    return { bytes, cursor: next, isCut: !isAtEnd };
+  }
+}

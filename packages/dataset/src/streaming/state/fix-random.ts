@@ -1,0 +1,57 @@
+import { callWith } from "../../plan/analyze/resolve-call.ts";
+import { columnAt } from "../../plan/analyze/scope.ts";
+import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { mapChildren } from "../../plan/walk-expression.ts";
+import { mapPlan } from "../../plan/walk-plan.ts";
+import { doubleLiteral, firstColumns, longLiteral, rowNumberIn, withColumns } from "./plan-parts.ts";
+
+export interface RandomSeeds {
+  readonly batch: number;
+  /** Returns a seed for a call without one. A repeated batch gets the same seeds. */
+  readonly nextSeed: () => bigint;
+}
+
+/** Makes the random and the numbered values of one operator differ between batches, and the same in a repeated batch. */
+export function fixRandom(node: ResolvedPlan, { batch, nextSeed }: RandomSeeds): ResolvedPlan {
+  if (node.kind === "sample") return { ...node, seed: (node.seed + batch * seedStep) % 2 ** 31 };
+  if (node.kind !== "project" && node.kind !== "filter" && node.kind !== "generate") return node;
+  const added: Resolved[] = [];
+  const { input } = node;
+  // The engine cannot number rows within a filter, so the random values become columns of the input.
+  const random = (): Resolved => {
+    const value = callWith("rand", [longLiteral(nextSeed())]);
+    added.push(value);
+    return { ...value, kind: "column", index: input.schema.length + added.length - 1, level: 0, name: "random" };
+  };
+  const fix = (expression: Resolved): Resolved => {
+    if (expression.kind === "lambda") return expression;
+    if (expression.kind !== "call") return mapChildren(expression, fix);
+    const [seed] = expression.args;
+    if (expression.name === "monotonically_increasing_id") return rowNumberIn(batch);
+    if (expression.name === "randn") return normalOf(random(), random());
+    if (expression.name !== "rand") return mapChildren(expression, fix);
+    if (seed === undefined) return random();
+    return callWith("rand", [callWith("add", [seed, longLiteral(BigInt(batch * seedStep))])]);
+  };
+  const fixed = mapPlan(node, (one) => one, fix) as typeof node;
+  if (added.length === 0) return fixed;
+  const wider = withColumns(input, added);
+  if (fixed.kind === "project") return { ...fixed, input: wider };
+  if (fixed.kind === "filter") return firstColumns({ ...fixed, input: wider, schema: wider.schema }, node.schema);
+  const schema = [...wider.schema, ...node.schema.slice(input.schema.length)];
+  const columns = node.schema.map((_, index) =>
+    columnAt(schema, index < input.schema.length ? index : index + added.length),
+  );
+  return { kind: "project", input: { ...fixed, input: wider, schema }, columns, schema: node.schema };
+}
+
+/** Keeps the sequences of neighboring seeds apart. */
+const seedStep = 1_000_003;
+
+/** The Box-Muller transform. */
+function normalOf(first: Resolved, second: Resolved): Resolved {
+  const log = callWith("ln", [callWith("subtract", [doubleLiteral(1), first])]);
+  const radius = callWith("sqrt", [callWith("multiply", [doubleLiteral(-2), log])]);
+  const angle = callWith("multiply", [doubleLiteral(2 * Math.PI), second]);
+  return { ...callWith("multiply", [radius, callWith("cos", [angle])]), nullable: false };
+}

@@ -1,0 +1,109 @@
+import { createHash } from "node:crypto";
+import { signatureOf } from "../../plan/functions/js-call.ts";
+import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { childrenOf } from "../../plan/walk-expression.ts";
+import { foldPlan, inputsOf } from "../../plan/walk-plan.ts";
+
+/**
+ * Describes a value in terms of the fields of the sources, whatever its name is and whichever filters it has passed. Checkpoints contain
+ * these strings, so later releases must give the same ones.
+ */
+export interface Meaning {
+  /** The whole computation. */
+  readonly exact: string;
+  /** The fields and time windows that the value depends on. */
+  readonly origins: readonly string[];
+}
+
+/** Returns the meanings of the columns of a plan. */
+export function meaningsOf(plan: ResolvedPlan): readonly Meaning[] {
+  return foldPlan<readonly Meaning[]>(plan, (node, madeOf) => columnsOf(node, inputsOf(node).map(madeOf)), inputsOf);
+}
+
+/** Returns the meaning of an expression over columns with these meanings. Ignores casts, which releases may place differently. */
+export function meaningOf(expression: Resolved, columns: readonly Meaning[]): Meaning {
+  if (expression.kind === "column")
+    return (expression.level === 0 && columns[expression.index]) || named(expression.name);
+  if (expression.kind === "cast") return meaningOf(expression.input, columns);
+  if (expression.kind === "literal") return { exact: literalOf(expression.value), origins: [] };
+  const children = childrenOf(expression);
+  const [first = named(""), ...others] = children.map((one) => meaningOf(one, columns));
+  if (expression.kind !== "call") return applied(expression.kind, children.length === 0 ? [] : [first, ...others]);
+  switch (expression.name) {
+    // A field is the same whether the source or the query parses the JSON, and whichever other fields are declared.
+    case "from_json":
+      return first;
+    case "get_field": {
+      const exact = `${first.exact}.${JSON.parse(others[0]?.exact ?? '""') as string}`;
+      return first.origins.includes(first.exact) ? named(exact) : { ...first, exact };
+    }
+    case "js_call":
+      return applied(signatureOf(children[0]).name, others);
+    case "time_window":
+    case "session_of_row":
+      return named(applied(expression.name, [first, ...others]).exact);
+    default:
+      return applied(expression.name, children.length === 0 ? [] : [first, ...others]);
+  }
+}
+
+/** Describes an expression by its own operations and the origins of its columns. Most changes of earlier operators keep this string. */
+export function outlineOf(expression: Resolved, columns: readonly Meaning[]): string {
+  const outlines = columns.map(({ origins }) => ({ exact: origins.join(" & ") || "constant", origins }));
+  return meaningOf(expression, outlines).exact;
+}
+
+export function named(name: string): Meaning {
+  return { exact: name, origins: [name] };
+}
+
+function columnsOf(node: ResolvedPlan, inputs: readonly (readonly Meaning[])[]): readonly Meaning[] {
+  const [first = [], second = []] = inputs;
+  switch (node.kind) {
+    case "project":
+      return node.columns.map((one) => meaningOf(one, first));
+    case "aggregate":
+      return [
+        ...node.keys.map((one) => meaningOf(one, first)),
+        ...node.aggregates.map((one) => ({ exact: meaningOf(one, first).exact, origins: [outlineOf(one, first)] })),
+      ];
+    case "join":
+      return [...first, ...second].slice(0, node.schema.length);
+    case "setOperation":
+      return first.map((one, index) => eitherOf(one, second[index] ?? one));
+    case "generate": {
+      const collection = meaningOf(node.generator, first);
+      return [...first, ...node.schema.slice(first.length).map(({ name }) => applied(`explode.${name}`, [collection]))];
+    }
+    case "sql":
+      return node.schema.map(({ name }, index) => {
+        const copy = node.flow?.copies[index];
+        return (copy && inputs[copy.input]?.[copy.column]) ?? named(name.toLowerCase());
+      });
+    default:
+      return inputs.length === 0 ? node.schema.map(({ name }) => named(name.toLowerCase())) : first;
+  }
+}
+
+function eitherOf(left: Meaning, right: Meaning): Meaning {
+  return left.exact === right.exact ? left : applied("union", [left, right]);
+}
+
+/** Longer strings end in a hash, because a chain of operators can double their length at each step. */
+const lengthMax = 160;
+
+function applied(name: string, args: readonly Meaning[]): Meaning {
+  const text = `${name}(${args.map(({ exact }) => exact).join(", ")})`;
+  const hash = (): string => createHash("sha256").update(text).digest("hex").slice(0, 12);
+  return {
+    exact: text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 14)}…#${hash()}`,
+    origins: [...new Set(args.flatMap(({ origins }) => origins))].sort(),
+  };
+}
+
+function literalOf(value: unknown): string {
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  return Object.entries(value)
+    .flatMap(([key, part]) => (key === "tag" ? [] : [String(part)]))
+    .join(" ");
+}

@@ -1,0 +1,103 @@
+import { warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { typeText, type Schema } from "../../plan/data-type.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { meaningsOf } from "./meanings.ts";
+
+/** Describes a column of a state, so that a changed query can find it. */
+export interface StateColumn {
+  readonly exact: string;
+  /** Identifies the column if an earlier operator computes it differently. Default: only `exact` does. */
+  readonly outline?: string;
+  /** True if the column is NULL in stored rows that lack it. */
+  readonly isOptional?: true;
+}
+
+/** Describes the state of an operator in the current query. */
+export interface StateLayout {
+  /** Everything besides the columns that decides which rows the state has. */
+  readonly meaning: string;
+  readonly columns: readonly StateColumn[];
+  /** True if the watermark removes rows. */
+  readonly expires: boolean;
+  /** The form of the state in checkpoints of versions 1 and 2. Default: the current one. */
+  readonly legacy?: { readonly schema: Schema; readonly convert: (rows: ResolvedPlan) => ResolvedPlan } | undefined;
+}
+
+/** A layout as the checkpoint has it. */
+export interface StoredLayout extends Pick<StateLayout, "meaning" | "expires"> {
+  readonly columns: readonly (StateColumn & { readonly type: string })[];
+}
+
+export type StoredLayouts = Readonly<Record<string, StoredLayout>>;
+
+export function storedLayoutOf({ meaning, expires, columns }: StateLayout, schema: Schema): StoredLayout {
+  const types = schema.map(({ type }) => typeText(type));
+  return { meaning, expires, columns: columns.map((column, index) => ({ ...column, type: types[index] ?? "" })) };
+}
+
+/** Describes a state that has whole rows of a plan. Such a state accepts new columns. */
+export function columnsOfRows(rows: ResolvedPlan): readonly StateColumn[] {
+  return meaningsOf(rows).map(({ exact }, index) => ({
+    exact,
+    outline: `column ${rows.schema[index]?.name.toLowerCase()}`,
+    isOptional: true,
+  }));
+}
+
+/** The last column of states whose rows are replaced by those of later batches. */
+export const batchColumn: StateColumn = { exact: "batch number" };
+
+/** For each state, the stored position of each column. undefined: the column is new. */
+export type ColumnPositions = ReadonlyMap<string, readonly (number | undefined)[]>;
+
+/** Finds the columns of a query's states among the stored ones. Throws `schema-mismatch` if a state would change its meaning. */
+export function matchLayouts(checkpoint: string, stored: StoredLayouts, wanted: StoredLayouts): ColumnPositions {
+  const mismatch = (step: string, reason: string): DatasetError =>
+    new DatasetError(
+      "schema-mismatch",
+      `checkpoint ${checkpoint} cannot continue the step ${step}: ${reason}; undo the change, or use another checkpoint directory`,
+    );
+  const removed = Object.keys(stored).find((step) => wanted[step] === undefined);
+  if (removed !== undefined) {
+    const steps = Object.keys(wanted).join(", ") || "none";
+    throw mismatch(removed, `the stateful steps of the query are ${steps}`);
+  }
+  const positions = Object.entries(wanted).map(([step, layout]) => {
+    const before = stored[step];
+    if (before === undefined) throw mismatch(step, "the step is new, so it lacks the rows of earlier batches");
+    if (before.meaning !== layout.meaning)
+      throw mismatch(step, `its state is of ${before.meaning}, but the query has ${layout.meaning}`);
+    if (before.expires && !layout.expires)
+      throw mismatch(step, "a watermark has removed rows from its state, but the query keeps all rows");
+    const found = positionsIn(before, layout);
+    for (const [index, column] of layout.columns.entries()) {
+      const old = before.columns[found[index] ?? -1];
+      if (old === undefined && column.isOptional !== true) {
+        const names = before.columns.map(({ exact }) => exact).join(", ");
+        throw mismatch(step, `the query needs ${column.exact}, but the state has ${names}`);
+      }
+      if (old !== undefined && old.type !== column.type)
+        throw mismatch(step, `${column.exact} is stored as ${old.type}, but the query has ${column.type}`);
+      if (old?.exact === column.exact) continue;
+      const have = old === undefined ? "NULL" : old.exact;
+      warnOnce(`checkpoint ${checkpoint}, step ${step}: rows of earlier batches have ${have} for ${column.exact}`);
+    }
+    return [step, found] as const;
+  });
+  return new Map(positions);
+}
+
+function positionsIn(stored: StoredLayout, wanted: StoredLayout): readonly (number | undefined)[] {
+  const taken = new Set<number>();
+  const take = (test: (one: StateColumn) => boolean): number | undefined => {
+    const index = stored.columns.findIndex((one, position) => !taken.has(position) && test(one));
+    taken.add(index);
+    return index === -1 ? undefined : index;
+  };
+  // Both sides of a join with a static frame can have a column with the same description, so each one is taken once.
+  const exact = wanted.columns.map((column) => take((one) => one.exact === column.exact));
+  return wanted.columns.map(
+    ({ outline }, index) => exact[index] ?? take((one) => outline !== undefined && one.outline === outline),
+  );
+}

@@ -1,0 +1,173 @@
+import { offsetMsAt } from "../../base/zone-offset.ts";
+import { intervalOf } from "../../plan/parse/interval-literal.ts";
+import type { Resolved } from "../../plan/resolved-plan.ts";
+
+/**
+ * Relates a timestamp, or the end of a time window, to the event time. After a watermark `w`, rows that are not late have a value above
+ * `w - lagMicros`. So the lag says how long a window over such a value must stay open.
+ */
+export interface TimeBound {
+  readonly lagMicros: number;
+  /** Width of the windows. undefined: a timestamp, or windows of different widths. */
+  readonly widthMicros?: number | undefined;
+  /** For tumbling windows, the start of one of them. */
+  readonly originMicros?: number | undefined;
+}
+
+/** Returns the bound of a column; undefined: it has no event time. */
+type ColumnBound = (index: number) => TimeBound | undefined;
+
+const hourMicros = 3_600_000_000;
+const dayMicros = 24 * hourMicros;
+
+/** Returns the bound of an expression. undefined: it can be any time before the event time. */
+export function boundOf(expression: Resolved | undefined, ofColumn: ColumnBound): TimeBound | undefined {
+  if (expression?.kind === "column") return expression.level === 0 ? ofColumn(expression.index) : undefined;
+  const before = (time: Resolved | undefined, micros: number | undefined): TimeBound | undefined => {
+    const bound = boundOf(time, ofColumn);
+    return bound === undefined || micros === undefined ? undefined : { lagMicros: bound.lagMicros + micros };
+  };
+  if (expression?.kind === "cast") return before(expression.input, lossOfCast(expression.input, expression));
+  if (expression?.kind !== "call") return undefined;
+  const [first, second, third, fourth] = expression.args;
+  switch (expression.name) {
+    case "time_window": {
+      const window = { widthMicros: numberOf(second), originMicros: numberOf(third) };
+      const bound = boundOf(alignedWindowOf(first, window, ofColumn) ?? first, ofColumn);
+      return bound && { lagMicros: bound.lagMicros, ...window };
+    }
+    case "session_of_row":
+    case "coalesce":
+    case "greatest":
+      return before(first, 0);
+    case "get_field":
+      if (textOf(second) === "end") return before(first, 0);
+      return textOf(second) === "start" ? before(first, boundOf(first, ofColumn)?.widthMicros) : undefined;
+    case "named_struct":
+      return textOf(third) === "end" ? before(fourth, 0) : undefined;
+    case "add_interval":
+      return before(first, lossOfInterval(second));
+    case "from_utc_timestamp":
+      return before(first, -offsetsOf(textOf(second)).least);
+    case "to_utc_timestamp":
+      return before(first, offsetsOf(textOf(second)).most);
+    case "to_date":
+      return before(first, dayMicros + hourMicros);
+    case "date_trunc":
+      return before(second, unitMicros[textOf(first)?.toLowerCase() ?? ""] ?? 367 * dayMicros);
+    default:
+      return undefined;
+  }
+}
+
+/** Returns the bound of the elements of an array of windows, such as that of `timeWindows`. */
+export function boundOfElements(array: Resolved, ofColumn: ColumnBound): TimeBound | undefined {
+  if (array.kind !== "call") return undefined;
+  if (array.name === "array") {
+    const bounds = array.args.flatMap((one) => boundOf(one, ofColumn) ?? []);
+    if (bounds.length === 0 || bounds.length < array.args.length) return undefined;
+    const widths = array.args.map((one, index) => bounds[index]?.widthMicros ?? widthOfStruct(one) ?? NaN);
+    const widthMicros = Math.max(...widths);
+    return { lagMicros: Math.max(...bounds.map((one) => one.lagMicros)), widthMicros: widthMicros || undefined };
+  }
+  const [all, lambda] = array.args;
+  const bound = array.name === "filter" && all !== undefined ? boundOfElements(all, ofColumn) : undefined;
+  if (bound === undefined || lambda?.kind !== "lambda") return undefined;
+  // `timeWindows` keeps the windows that end after the time.
+  const [end, time] = argsOf("gt", lambda.body);
+  const [window, field] = argsOf("get_field", end);
+  const kept = window?.kind === "lambdaVariable" && textOf(field) === "end" ? boundOf(time, ofColumn) : undefined;
+  return { ...bound, lagMicros: Math.min(bound.lagMicros, kept?.lagMicros ?? Infinity) };
+}
+
+function widthOfStruct(window: Resolved): number | undefined {
+  const [, start, , end] = argsOf("named_struct", window);
+  const [base, width] = argsOf("add_interval", end);
+  const loss = JSON.stringify(base) === JSON.stringify(start) ? lossOfInterval(width) : undefined;
+  return loss && -loss;
+}
+
+/** Returns the tumbling window whose start a time is, if each such window lies within one of the outer windows. */
+function alignedWindowOf(
+  time: Resolved | undefined,
+  outer: Omit<TimeBound, "lagMicros">,
+  ofColumn: ColumnBound,
+): Resolved | undefined {
+  const [window, field] = argsOf("get_field", time);
+  if (textOf(field) !== "start") return undefined;
+  const { widthMicros = NaN, originMicros = NaN } = boundOf(window, ofColumn) ?? {};
+  const shift = (outer.originMicros ?? NaN) - originMicros;
+  return (outer.widthMicros ?? NaN) % widthMicros === 0 && shift % widthMicros === 0 ? window : undefined;
+}
+
+function lossOfCast({ type: from }: Resolved, { type: to }: Resolved): number | undefined {
+  const kinds = ["timestamp", "timestampNtz", "date"];
+  if (!kinds.includes(from.kind) || !kinds.includes(to.kind)) return undefined;
+  if (from.kind === to.kind || from.kind === "date") return 0;
+  // A local time is ambiguous for an hour when the clocks change.
+  return to.kind === "date" ? dayMicros + hourMicros : hourMicros;
+}
+
+/** Returns how much earlier a time can be after adding an interval. Negative: it is later. */
+function lossOfInterval(amount: Resolved | undefined): number | undefined {
+  const interval = amount?.kind === "literal" ? intervalOf(amount.value) : undefined;
+  if (interval === undefined) return undefined;
+  const days = interval.days + interval.months * (interval.months < 0 ? 31 : 28);
+  return -(days * dayMicros + Number(interval.micros)) + (days === 0 ? 0 : hourMicros);
+}
+
+const unitMicros: Readonly<Record<string, number>> = {
+  microsecond: 0,
+  millisecond: 1_000,
+  second: 1_000_000,
+  minute: 60_000_000,
+  hour: hourMicros,
+  day: dayMicros + hourMicros,
+  dd: dayMicros + hourMicros,
+  week: 8 * dayMicros,
+  month: 32 * dayMicros,
+  mon: 32 * dayMicros,
+  mm: 32 * dayMicros,
+};
+
+interface ZoneOffsets {
+  readonly least: number;
+  readonly most: number;
+}
+
+const anyZone: ZoneOffsets = { least: -18 * hourMicros, most: 18 * hourMicros };
+const zones = new Map<string, ZoneOffsets>();
+
+/** Returns the range of a zone's offsets from UTC since 1970, in microseconds. */
+function offsetsOf(timeZone: string | undefined): ZoneOffsets {
+  if (timeZone === undefined) return anyZone;
+  const known = zones.get(timeZone) ?? sampleOffsets(timeZone);
+  zones.set(timeZone, known);
+  return known;
+}
+
+function sampleOffsets(timeZone: string): ZoneOffsets {
+  try {
+    const offsets = Array.from(
+      { length: 70 * 4 },
+      (_, quarter) => 1000 * offsetMsAt(Date.UTC(1970, quarter * 3, 15), timeZone),
+    );
+    return { least: Math.min(...offsets), most: Math.max(...offsets) };
+  } catch {
+    // The engine knows more names of zones.
+    return anyZone;
+  }
+}
+
+function argsOf(name: string, expression: Resolved | undefined): readonly Resolved[] {
+  return expression?.kind === "call" && expression.name === name ? expression.args : [];
+}
+
+function textOf(expression: Resolved | undefined): string | undefined {
+  return expression?.kind === "literal" && typeof expression.value === "string" ? expression.value : undefined;
+}
+
+function numberOf(expression: Resolved | undefined): number | undefined {
+  const value = expression?.kind === "literal" ? expression.value : null;
+  return typeof value === "object" && value?.tag === "bigint" ? Number(value.text) : undefined;
+}

@@ -1,0 +1,30 @@
+import type { RowOf, Shape } from "../frame/column-types.ts";
+import type { DataFrame } from "../frame/data-frame.ts";
+import { streamBatches } from "../frame/stream-batches.ts";
+import type { StreamOptions } from "./stream-query.ts";
+
+/**
+ * Runs a stream and returns its rows, like `for await (const row of frame)`, but with the options of `writeTo`. A batch is committed when
+ * the loop asks for the row after it. Leaving the loop stops the query.
+ *
+ * ```ts
+ * import { count, createContext, struct, t } from "@tutti/dataset";
+ * import { stream, streamRows } from "@tutti/dataset/streaming";
+ *
+ * const tutti = createContext();
+ * const words = stream(tutti).schema(struct({ word: t.string })).queue();
+ * words.add({ word: "to" }, { word: "to" });
+ * const counts = words.frame.groupBy("word").agg(() => ({ n: count() }));
+ * for await (const row of streamRows(counts, { mode: "update" })) {
+ *   console.log(row); // => { word: 'to', n: 2n }
+ *   break;
+ * }
+ * await tutti.close();
+ * ```
+ */
+export async function* streamRows<S extends Shape>(
+  frame: DataFrame<S>,
+  options: StreamOptions = {},
+): AsyncGenerator<RowOf<S>, void, void> {
+  for await (const rows of streamBatches<RowOf<S>>((target) => frame.writeTo(target, options))) yield* rows;
+}

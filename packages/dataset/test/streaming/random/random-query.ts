@@ -1,0 +1,193 @@
+// oxlint-disable typescript/no-unsafe-assignment -- the plans are untyped, as in a JavaScript program
+import type { Prng } from "@tutti/stdx";
+import { call } from "../../../src/frame/functions/core-functions.ts";
+import {
+  col,
+  explode,
+  fromUtcTimestamp,
+  interval,
+  sessionWindow,
+  struct,
+  t,
+  timeWindow,
+  timeWindows,
+} from "../../../src/index.ts";
+import { functionNames, functionOf } from "../../../src/plan/functions/catalogue.ts";
+import type { Accepts } from "../../../src/plan/functions/function-row.ts";
+import type { OutputMode } from "../../../src/streaming/index.ts";
+
+/** The plans are untyped, as in a JavaScript program. */
+// oxlint-disable-next-line typescript/no-explicit-any
+export type Loose = any;
+
+export const Event = struct({
+  id: t.int,
+  key: t.string.nullable(),
+  at: t.timestamp.nullable(),
+  whole: t.long.nullable(),
+  real: t.double.nullable(),
+  price: t.decimal(8, 2).nullable(),
+  flag: t.boolean.nullable(),
+});
+
+export interface RandomQuery {
+  readonly description: string;
+  readonly mode: OutputMode;
+  /** The columns that identify a result row in update mode. */
+  readonly keys: readonly string[];
+  /** True if the query ignores late rows, and rows without a time. */
+  readonly dropsLate: boolean;
+  readonly dropsTimeless: boolean;
+  /** `isExact`: replaces approximate aggregates by exact ones. */
+  readonly build: (events: Loose, names: Loose, isExact: boolean) => Loose;
+}
+
+export const pick = <T>(random: Prng, choices: readonly T[]): T => choices[random.nextBelow(choices.length)] as T;
+
+const at = (): Loose => col("at");
+
+/** Operators without state. Those that say false do not keep the order of the rows. */
+const stateless: Readonly<Record<string, readonly [(frame: Loose, names: Loose) => Loose, keepsOrder: boolean]>> = {
+  nothing: [(frame) => frame, true],
+  filter: [(frame) => frame.filter((c: Loose) => c.id.mod(3).ne(0)), true],
+  "SQL filter": [(frame) => frame.filter("key IS DISTINCT FROM 'limit' AND id % 4 <> 1"), true],
+  "SQL columns": [
+    (frame) => frame.selectExpr("flag", "price", "real", "whole + 1 AS whole", '"at"', "key", "id"),
+    true,
+  ],
+  "computed column": [(frame) => frame.withColumn("real", (c: Loose) => c.real.plus(1e6)), true],
+  "join with a table": [(frame, names) => frame.join(names, "key", "left"), false],
+};
+
+const windows: Readonly<Record<string, (() => Loose) | undefined>> = {
+  none: undefined,
+  tumbling: () => timeWindow(at(), "10 seconds"),
+  sliding: () => explode(timeWindows(at(), "10 seconds", "4 seconds")).as("window"),
+  session: () => sessionWindow(at(), "3 seconds"),
+  "local time": () => timeWindow(fromUtcTimestamp(at(), "America/New_York"), "20 seconds"),
+  shifted: () => timeWindow(at().minus(interval({ seconds: 7 })), "10 seconds"),
+};
+
+const aggregateNames = functionNames.filter((name) => functionOf(name)?.kind === "aggregate");
+const dependOnOrder = /^(first|last|any_value|collect_list|listagg|mode)/;
+
+const columnsByClass: Partial<Record<Accepts, readonly string[]>> = {
+  any: ["key", "whole", "real", "price", "flag", "at"],
+  numeric: ["whole", "real", "price", "id"],
+  integral: ["whole", "id"],
+  double: ["real"],
+  boolean: ["flag"],
+  string: ["key"],
+};
+
+/** Calls an aggregate with columns that its parameters accept. Constants and tie-breakers need their own values. */
+function argumentsOf(name: string, random: Prng): readonly (() => unknown)[] {
+  const params = functionOf(name)?.params.filter(({ count }) => count !== "optional") ?? [];
+  return params.map(({ accepts: [accepted = "any"] }, index) => {
+    if (name.startsWith("grouping")) return () => col("key");
+    if (name.startsWith("percentile") && index === 1) {
+      const share = pick(random, [0, 0.3, 0.5, 1]);
+      return () => share;
+    }
+    const column = name.endsWith("_by") && index === 1 ? "id" : pick(random, columnsByClass[accepted] ?? ["whole"]);
+    return () => col(column);
+  });
+}
+
+export function randomQuery(random: Prng): RandomQuery {
+  const stepName = pick(random, Object.keys(stateless));
+  const [step, keepsOrder] = stateless[stepName] ?? [];
+  const before = (events: Loose, names: Loose): Loose => step?.(events.withWatermark("at", "5 seconds"), names);
+  const shape = random.nextBelow(12);
+  if (shape < 3) {
+    const [name, dropsLate, build] = pick(random, rowQueries);
+    const description = `${stepName}, ${name}`;
+    return {
+      description,
+      mode: "append",
+      keys: [],
+      dropsLate,
+      dropsTimeless: dropsLate,
+      build: (...inputs) => build(before(inputs[0], inputs[1])),
+    };
+  }
+  const windowName = pick(random, Object.keys(windows));
+  const window = windows[windowName];
+  // One query in ten gets any mode, so that some must be rejected.
+  const suited: readonly OutputMode[] =
+    windowName === "none" ? ["update", "complete"] : windowName === "session" ? ["append", "complete"] : modes;
+  const mode = pick(random, random.nextBelow(10) === 0 ? modes : suited);
+  const isOrdered = keepsOrder === true && windowName !== "session";
+  const calls = Array.from({ length: 1 + random.nextBelow(3) }, () => {
+    const name = pick(
+      random,
+      aggregateNames.filter((one) => isOrdered || !dependOnOrder.test(one)),
+    );
+    return { name, args: argumentsOf(name, random) };
+  });
+  const hasKey = random.nextBelow(4) > 0 || calls.some(({ name }) => name.startsWith("grouping"));
+  const viaColumn = windowName !== "session" && random.nextBelow(3) === 0;
+  const keys = [...(hasKey ? ["key"] : []), ...(window === undefined ? [] : ["window"])];
+  return {
+    description: `${stepName}, window ${windowName}, keys ${keys.join()}, ${calls.map(({ name }) => name).join()}, ${mode}`,
+    mode,
+    keys,
+    dropsLate: window !== undefined && mode !== "complete",
+    dropsTimeless: window !== undefined,
+    build(events, names, isExact) {
+      const rows =
+        viaColumn && window !== undefined ? before(events, names).withColumn("window", window) : before(events, names);
+      const results = calls.map(({ name, args }, index) => [
+        `${name}_${index}`,
+        call(
+          isExact && name === "approx_count_distinct" ? "count_distinct" : name,
+          ...(args.map((arg) => arg()) as never[]),
+        ),
+      ]);
+      const aggregates = () => Object.fromEntries(results);
+      if (keys.length === 0) return rows.agg(aggregates);
+      return rows.groupBy(...keys.map((key) => (key === "window" && !viaColumn ? window : key))).agg(aggregates);
+    },
+  };
+}
+
+const modes: readonly OutputMode[] = ["append", "update", "complete"];
+
+const side = (frame: Loose, flag: boolean, prefix: string): Loose =>
+  frame
+    .filter((c: Loose) => c.flag.eq(flag).and(c.at.isNotNull()))
+    .select(...["key", "at", "id"].map((name) => col(name).as(`${prefix}${name}`)));
+
+const joined =
+  (how: string) =>
+  (frame: Loose): Loose =>
+    side(frame, true, "l").join(
+      side(frame, false, "r"),
+      (left: Loose, right: Loose) =>
+        left.lkey.eq(right.rkey).and(right.rat.between(left.lat, left.lat.plus(interval({ seconds: 6 })))),
+      how,
+    );
+
+const timed = (frame: Loose): Loose => frame.filter((c: Loose) => c.at.isNotNull());
+
+const rowQueries: readonly (readonly [name: string, dropsLate: boolean, build: (frame: Loose) => Loose])[] = [
+  ["rows", false, (frame) => frame],
+  ["distinct values", false, (frame) => frame.select("key", "flag").distinct()],
+  ["distinct times", true, (frame) => timed(frame).select("key", "at").distinct()],
+  ...["inner", "left", "full", "semi"].map((how) => [`${how} join`, true, joined(how)] as const),
+  ...["start", "end"].flatMap((field) =>
+    ["20 seconds", "15 seconds"].map(
+      (width) =>
+        [
+          `windows of ${width} over the ${field} of windows`,
+          true,
+          (frame: Loose) =>
+            frame
+              .groupBy(() => timeWindow(at(), "10 seconds"))
+              .agg(() => ({ n: call("count") }))
+              .groupBy((c: Loose) => timeWindow(c.window.field(field), width))
+              .agg((c: Loose) => ({ n: call("sum", c.n) })),
+        ] as const,
+    ),
+  ),
+];

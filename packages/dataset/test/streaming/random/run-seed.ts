@@ -1,0 +1,156 @@
+// oxlint-disable typescript/no-unsafe-assignment -- the plans are untyped, as in a JavaScript program
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { inspect } from "node:util";
+import { createPrng, type Prng } from "@tutti/stdx";
+import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
+import { planOf } from "../../../src/frame/frame-plan.ts";
+import { decimal, timestamp, type Context } from "../../../src/index.ts";
+import { stream, type StreamSource } from "../../../src/streaming/index.ts";
+import { startQuery } from "../../../src/streaming/start-query.ts";
+import { Event, pick, randomQuery, type Loose, type RandomQuery } from "./random-query.ts";
+
+interface RandomRow {
+  readonly row: Loose;
+  readonly isLate: boolean;
+}
+
+const startMs = Date.UTC(2024, 0, 10);
+
+/** Rows are either just in time or days late, so that it is certain which of them a query must ignore. */
+function randomBatches(random: Prng, isLarge: boolean): readonly (readonly RandomRow[])[] {
+  const orNull = <T>(value: T): T | null => (random.nextBelow(6) === 0 ? null : value);
+  let id = 0;
+  let latestMs: number | undefined;
+  return Array.from({ length: 2 + random.nextBelow(2) }, (_batch, batch) => {
+    const watermarkMs = latestMs === undefined ? undefined : latestMs - 5_000;
+    const count = isLarge && batch === 0 ? 12_000 : 1 + random.nextBelow(8);
+    return Array.from({ length: count }, (): RandomRow => {
+      const isLate = watermarkMs !== undefined && random.nextBelow(8) === 0;
+      const stepMs = pick(random, [1, 1000, 1000 * (1 + random.nextBelow(16))]);
+      const ms =
+        random.nextBelow(12) === 0 ? null : isLate ? startMs - 3 * 86_400_000 : (watermarkMs ?? startMs) + stepMs;
+      if (ms !== null) latestMs = Math.max(latestMs ?? ms, isLate ? 0 : ms);
+      id += 1;
+      const row = {
+        id,
+        key: count > 100 && id > 20 ? `k${id}` : orNull(pick(random, ["a", "b"])),
+        at: ms === null ? null : timestamp(new Date(ms)),
+        whole: orNull(BigInt(random.nextBelow(7) - 2)),
+        real: orNull(random.nextBelow(40) / 4 - 3),
+        price: orNull(decimal(`${random.nextBelow(9)}.25`)),
+        flag: orNull(random.nextBelow(2) === 0),
+      };
+      return { row, isLate };
+    });
+  });
+}
+
+export interface SeedOutcome {
+  readonly description: string;
+  readonly isRejected: boolean;
+  /** undefined: the stream gave the rows of the batch query. */
+  readonly problem: string | undefined;
+}
+
+/** Runs a random query as a stream, with random batches, restarts and sizes of the state, and compares it with one run over all rows. */
+export async function runSeed(tutti: Context, seed: number): Promise<SeedOutcome> {
+  const random = createPrng(seed);
+  const query = randomQuery(random);
+  const { description } = query;
+  const isLarge = seed % 50 === 49;
+  const batches = randomBatches(random, isLarge);
+  const names = tutti.createDataFrame([{ key: "a", name: "Ada" }]);
+  const directory = await mkdtemp(path.join(tmpdir(), "tutti-random-stream-"));
+  const ends =
+    random.nextBelow(3) === 0 ? [1 + random.nextBelow(batches.length - 1), batches.length] : [batches.length];
+  const hooks = isLarge ? {} : { wholeRowsMax: pick(random, [0, 2, 10_000]) };
+  const outputs: Loose[][] = [];
+  try {
+    for (const end of ends) {
+      let available = 0;
+      const source: StreamSource<number> = {
+        isReplayable: true,
+        get isEnded() {
+          return available === batches.length;
+        },
+        latest: async (after = 0) => (after < available ? after + 1 : undefined),
+        read: async (after = 0) => (batches[after] ?? []).map(({ row }) => row),
+      };
+      const frame = query.build(stream(tutti).schema(Event).from(source), names, false);
+      const options = {
+        mode: query.mode,
+        closeWindows: { atEnd: true },
+        ...(ends.length > 1 && { checkpoint: directory }),
+      };
+      const target = async (rows: Loose): Promise<void> => void outputs.push(await rows.collect());
+      const running = await startQuery(sessionOf(frame), planOf("writeTo", frame), { target, options }, hooks).catch(
+        (error: Loose) => (error.code === "invalid-plan" ? undefined : Promise.reject(error)),
+      );
+      if (running === undefined) return { description, isRejected: true, problem: undefined };
+      for (available = 1; available < end; available += 1) await running.processAllAvailable();
+      await running.processAllAvailable();
+      await running.stop();
+    }
+    const kept = batches
+      .flat()
+      .filter(({ row, isLate }) => (row.at === null ? !query.dropsTimeless : !(isLate && query.dropsLate)));
+    const expected = await query
+      .build(
+        tutti.createDataFrame(
+          kept.map(({ row }) => row),
+          Event,
+        ),
+        names,
+        true,
+      )
+      .collect();
+    return { description, isRejected: false, problem: differenceOf(finalRows(outputs, query), expected, query) };
+  } catch (thrown) {
+    return { description, isRejected: false, problem: String(thrown) };
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+}
+
+const textOf = (value: unknown): string =>
+  JSON.stringify(value, (_key, one: unknown) => (typeof one === "bigint" ? `${one}` : one));
+
+const keyOf = (row: Loose, { keys, mode }: RandomQuery): string =>
+  textOf(keys.length === 0 && mode === "append" ? row : keys.map((key) => row[key]));
+
+function finalRows(outputs: readonly Loose[][], query: RandomQuery): readonly Loose[] {
+  if (query.mode === "complete") return outputs.at(-1) ?? [];
+  if (query.mode === "append") return outputs.flat();
+  return [...new Map(outputs.flat().map((row) => [keyOf(row, query), row])).values()];
+}
+
+function differenceOf(got: readonly Loose[], expected: readonly Loose[], query: RandomQuery): string | undefined {
+  const sorted = (rows: readonly Loose[]): Loose[] =>
+    rows
+      .map((row) => [keyOf(row, query), row])
+      .sort(([left], [right]) => (left < right ? -1 : 1))
+      .map(([, row]) => row);
+  const [left, right] = [sorted(got), sorted(expected)];
+  const index = Array.from({ length: Math.max(left.length, right.length) }, (_, at) => at).find(
+    (at) =>
+      !(
+        at in left &&
+        at in right &&
+        Object.keys(right[at]).every((name) => isClose(name, left[at][name], right[at][name]))
+      ),
+  );
+  if (index === undefined) return undefined;
+  return `row ${index} of ${left.length} is ${textOf(left[index])}, and of the batch query's ${right.length} it is ${textOf(right[index])}`;
+}
+
+/** Approximate aggregates are exact for few values, so their errors only apply to large results. */
+function isClose(name: string, got: Loose, expected: Loose): boolean {
+  if (name.startsWith("collect_set")) return textOf(got.map(textOf).sort()) === textOf(expected.map(textOf).sort());
+  if (name.startsWith("approx_count_distinct") && expected > 1024n)
+    return Math.abs(Number(got) / Number(expected) - 1) < 0.1;
+  if (typeof got !== "number" || typeof expected !== "number")
+    return inspect(got, { depth: 5 }) === inspect(expected, { depth: 5 }) && textOf(got) === textOf(expected);
+  return Object.is(got, expected) || Math.abs(got - expected) <= 1e-7 * Math.max(1, Math.abs(expected));
+}
