@@ -12,14 +12,16 @@
  * - `proposal-too-large`: the payload exceeds the limit.
  * - `invalid-options`: an option is out of range.
  * - `storage-failed`: a write or a sync failed, and the replica has stopped.
- * - `storage-foreign`: the directory belongs to another member, ensemble or protocol.
+ * - `storage-foreign`: the directory belongs to another member, ensemble, protocol or state.
  * - `storage-in-use`: another replica uses the directory. The message names its process. Nothing was read or written.
  * - `storage-damaged`: durable data cannot be read, and no other member has a copy. Nothing was written.
  * - `history-mismatch`: the leader's history contradicts the entries that this replica has applied. The replica has
  *   stopped.
  * - `malformed-message`: a peer sent an invalid message, and its link was closed.
  * - `listen-failed`: the replica cannot listen on its address.
- * - `machine-failed`: the state machine threw in `apply` or `prepare`, and the replica has stopped.
+ * - `machine-failed`: the state machine threw or broke one of its rules, and the replica has stopped.
+ * - `removed`: this member was removed from the ensemble. Ends calls without `timeoutMs` after five seconds.
+ * - `transfer-failed`: the leadership did not pass to the chosen member.
  */
 export type ConsensusErrorCode =
   | "canceled"
@@ -38,7 +40,9 @@ export type ConsensusErrorCode =
   | "history-mismatch"
   | "malformed-message"
   | "listen-failed"
-  | "machine-failed";
+  | "machine-failed"
+  | "removed"
+  | "transfer-failed";
 
 /** Optional fields of a {@link ConsensusError}. */
 export interface ConsensusErrorOptions extends ErrorOptions {

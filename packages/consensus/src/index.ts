@@ -1,16 +1,27 @@
 export { ConsensusError, type ConsensusErrorCode, type ConsensusErrorOptions } from "./consensus-error.ts";
 export { openReplica, type ReplicaOptions } from "./driver/open-replica.ts";
+export { recoverQuorum, type RecoverQuorumOptions } from "./driver/recover-quorum.ts";
+export { type MemberList } from "./driver/change-members.ts";
+export { type FollowerStatus } from "./core/replica-core.ts";
+export { type EnsembleTiming, ticksOf } from "./driver/ticks-of.ts";
 export { seedStorage, type SeedOptions } from "./driver/seed-storage.ts";
 export {
   type CallOptions,
   type EventSource,
   type ProposeOptions,
   type ProposeResult,
+  type ReconfigureOptions,
   type Replica,
   type ReplicaEvents,
   type ReplicaStatus,
 } from "./driver/replica.ts";
-export { type Machine, type PrepareContext, type PrepareResult } from "./driver/machine.ts";
+export {
+  type AsyncMachine,
+  type Chunks,
+  type Machine,
+  type PrepareContext,
+  type PrepareResult,
+} from "./driver/machine.ts";
 export { paxos, type Protocol, type ProtocolContext, slotPaxos, zab } from "./driver/protocol.ts";
 export { createFileDisk } from "./node/file-disk.ts";
 export {
@@ -25,7 +36,7 @@ export { createMemoryDisk } from "./memory/memory-disk.ts";
 export { createMemoryNetwork, type MemoryNetwork } from "./memory/memory-network.ts";
 export { processClock } from "./driver/process-clock.ts";
 export { type Clock } from "./ports/clock.ts";
-export { type Disk, type DiskFile, type DiskLock } from "./ports/disk.ts";
+export { type Disk, type DiskFile, type DiskLock, type DiskReader } from "./ports/disk.ts";
 export { type Transport, type TransportListener, type TransportPort } from "./ports/transport.ts";
 export { type Configuration, type LoggedConfiguration, type Members } from "./core/configuration.ts";
 export {

@@ -14,6 +14,7 @@ import {
   paxos,
   type Protocol,
   type Replica,
+  recoverQuorum,
   seedStorage,
   slotPaxos,
   zab,
@@ -57,6 +58,10 @@ test("every function that takes options reports an unknown one once", async () =
     "Replica.propose, request": (unknown) =>
       replica.propose(new Uint8Array(1), { request: { client: 7n, sequence: 1, ...unknown } }),
     "Replica.read": (unknown) => replica.read(() => 1, unknown),
+    "Replica.digest": (unknown) => replica.digest(unknown),
+    "Replica.transferLeadership": (unknown) => replica.transferLeadership(1, unknown),
+    recoverQuorum: (unknown) =>
+      recoverQuorum({ id: 1, storage: createMemoryDisk(), protocol: zab(), ...unknown }).catch(() => undefined),
     "Replica.reconfigure": (unknown) => replica.reconfigure(members, unknown),
     openReplica: async (unknown) => (await open(unknown)).close(),
     seedStorage: (unknown) => seedStorage({ id: 1, storage: createMemoryDisk(), chunks: [], ...unknown }),

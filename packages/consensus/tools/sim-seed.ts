@@ -10,6 +10,7 @@ import {
   type Scenario,
   type SimProtocol,
 } from "../src/sim/index.ts";
+import { slowPlants } from "../src/sim/stack-plants.ts";
 
 export interface SeedOptions {
   readonly level: "A" | "B";
@@ -18,6 +19,7 @@ export interface SeedOptions {
   readonly eventsMin?: number;
   readonly plant?: string;
   readonly reconfigures: boolean;
+  readonly slow: boolean;
   readonly trace: boolean;
   /** True to run each seed twice and compare the traces, which must be equal. */
   readonly twice: boolean;
@@ -37,7 +39,7 @@ export interface SeedRun {
 
 export function plantOf({ level, plant }: Pick<SeedOptions, "level" | "plant">): PlantedFault | undefined {
   if (plant === undefined) return undefined;
-  const found = (level === "A" ? plantedFaults : stackFaults).find(({ name }) => name === plant);
+  const found = (level === "A" ? plantedFaults : [...stackFaults, ...slowPlants]).find(({ name }) => name === plant);
   if (found === undefined) throw new RangeError(`--plant ${plant} is unknown at level ${level}`);
   return found;
 }
@@ -53,7 +55,7 @@ export async function runSeed(seed: number, { twice, ...options }: SeedOptions):
   return { seed, violations, numbers, faults, marks, traceHash, trace, scenario: isWrong ? scenario : undefined };
 }
 
-async function runOnce(seed: number, { level, plant: name, ...options }: Omit<SeedOptions, "twice">) {
+async function runOnce(seed: number, { level, plant: name, slow, ...options }: Omit<SeedOptions, "twice">) {
   const plant = plantOf({ level, ...(name === undefined ? {} : { plant: name }) });
   const given = { seed, ...options, ...(plant === undefined ? {} : { plant }) };
   if (level === "A") {
@@ -61,7 +63,7 @@ async function runOnce(seed: number, { level, plant: name, ...options }: Omit<Se
     const { events, steps, commits, reads, submitted, configurations } = report;
     return { ...report, numbers: { events, steps, commits, reads, submitted, configurations } };
   }
-  const report = await simulateStack(given);
+  const report = await simulateStack({ ...given, slow });
   const { events, commits, calls, isBeyondBudget } = report;
   return { ...report, numbers: { events, commits, ...calls, beyondBudget: isBeyondBudget ? 1 : 0 } };
 }

@@ -12,6 +12,7 @@
  * | ---------------- | ------------------------------------------------------------------------------------ |
  * | `--level B`      | runs complete replicas instead of cores only                                         |
  * | `--membership`   | also changes the members                                                             |
+ * | `--slow`         | level B with slow links and disks, long pauses and large snapshots                   |
  * | `--plant NAME`   | plants a mistake, which should be found                                              |
  * | `--duration MS`  | injects faults for this virtual time instead of 4 seconds                            |
  * | `--events COUNT` | continues the faults until this number of events has run, 20,000 by default          |
@@ -40,6 +41,7 @@ const { values } = parseArgs({
     twice: { type: "boolean", default: false },
     plant: { type: "string" },
     membership: { type: "boolean", default: false },
+    slow: { type: "boolean", default: false },
     trace: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
     shrink: { type: "string" },
@@ -94,7 +96,8 @@ console.log(values.json ? JSON.stringify(result) : result);
 process.exitCode = violations === 0 || options.plant !== undefined ? 0 : 1;
 
 function readOptions(): SeedOptions {
-  const { protocol, level, plant } = values;
+  const { protocol, plant, slow } = values;
+  const level = slow ? "B" : values.level;
   if (protocol !== "zab" && protocol !== "paxos" && protocol !== "slot-paxos") {
     throw new RangeError(`--protocol is ${protocol}, but must be zab, paxos or slot-paxos`);
   }
@@ -106,6 +109,7 @@ function readOptions(): SeedOptions {
     ...(values.duration === undefined ? {} : { durationMs: Number(values.duration) }),
     ...(plant === undefined ? {} : { plant }),
     reconfigures: values.membership,
+    slow,
     trace: values.trace,
     twice: values.twice,
   };

@@ -213,8 +213,8 @@ export const slotPlants: readonly SlotPlant[] = [
     changes: [
       [
         rounds,
-        "if (trusted === true && voters.has(node)) sendPending(state, leading, node, again);",
-        "void [node, trusted, again];",
+        "if (sendPending(state, leading, node, again) > 0) peer.resentRound = leading.round;",
+        "void [node, again];",
       ],
     ],
   },

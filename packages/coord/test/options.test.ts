@@ -24,6 +24,7 @@ import {
   joinPartitions,
   openSettings,
   registerService,
+  startSchedule,
 } from "../src/recipes/index.ts";
 import { type CoordServer, importDataDirectory, startEnsemble, startMember, startServer } from "../src/server/index.ts";
 import { startTestServer } from "../src/testing/index.ts";
@@ -96,11 +97,13 @@ async function dataCalls(session: Session): Promise<Calls> {
     "Queue.count": (unknown) => queue.count(unknown),
     "Queue.take": async (unknown) => (await queue.take(unknown)).release(),
     "QueueItem.release": async (unknown) => (await queue.take()).release(unknown),
+    "QueueItem.retry": async (unknown) => (await queue.take()).retry(unknown),
     "QueueItem.done": async (unknown) => (await queue.take()).done(unknown),
     "DelayQueue.put": (unknown) => delayQueue.put("", unknown),
     "DelayQueue.count": (unknown) => delayQueue.count(unknown),
     "DelayQueue.take": async (unknown) => (await delayQueue.take(unknown)).release(),
     "ClaimedItem.release": async (unknown) => (await delayQueue.take()).release(unknown),
+    "ClaimedItem.retry": async (unknown) => (await delayQueue.take()).retry(unknown),
     "ClaimedItem.done": async (unknown) => (await delayQueue.take()).done(unknown),
     "SharedValue.get": (unknown) => shared.get(unknown),
     "SharedValue.set": (unknown) => shared.set("1", unknown),
@@ -114,11 +117,18 @@ async function dataCalls(session: Session): Promise<Calls> {
 
 function lockCalls(session: Session): Calls {
   const election = createElection(session, "/election");
+  const schedule = startSchedule(session, "/schedule", { intervalMs: 3_600_000, run: ignore });
   const lock = createLock(session, "/lock");
   const reentrant = createReentrantLock(lock);
   const semaphore = createSemaphore(session, "/semaphore", { permitsMax: 1 });
   return {
     "Election.campaign": async (unknown) => (await election.campaign(unknown)).release(),
+    "Election.observe": (unknown) => election.observe(unknown),
+    "Schedule.leader": (unknown) => schedule.leader(unknown),
+    "Schedule.lastTick": (unknown) => schedule.lastTick(unknown),
+    "Schedule.close": (unknown) => schedule.close(unknown),
+    startSchedule: (unknown) =>
+      startSchedule(session, "/x", { intervalMs: 3_600_000, run: ignore, ...unknown }).close(),
     "Election.leader": (unknown) => election.leader(unknown),
     "Election.participants": (unknown) => election.participants(unknown),
     "Election.run": (unknown) => election.run(async () => undefined, { signal: AbortSignal.abort(), ...unknown }),

@@ -33,6 +33,8 @@ export interface Link {
    * dropped; the listener learns that through `down`. Throws `frame-too-large`.
    */
   send(frame: Uint8Array): void;
+  /** Stops or continues to read. Frames that have arrived are still delivered. A paused link detects no silence. */
+  setPaused?(isPaused: boolean): void;
   /** Ends the link once all frames are sent. */
   close(): void;
   /** Ends the link at once. */
@@ -67,6 +69,7 @@ export class SocketLink implements Link {
   #isFlushDue = false;
   #downReason: LinkError | undefined;
   #isClosing = false;
+  #isPaused = false;
   #checkedMs: number;
   #quietMs = 0;
   #silentMs = 0;
@@ -128,7 +131,14 @@ export class SocketLink implements Link {
     queueMicrotask(() => process.nextTick(() => this.#flush()));
   }
 
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+    if (isPaused) this.#socket.pause();
+    else this.#socket.resume();
+  }
+
   close(): void {
+    this.setPaused(false);
     if (this.#isClosing || this.#downReason !== undefined) return;
     this.#flush();
     this.#isClosing = true;
@@ -202,9 +212,9 @@ export class SocketLink implements Link {
     const passedMs = Math.min(monotonicMs - this.#checkedMs, 2 * heartbeatMs);
     this.#checkedMs = monotonicMs;
     this.#quietMs += passedMs;
-    this.#silentMs += passedMs;
+    this.#silentMs = this.#isPaused ? 0 : this.#silentMs + passedMs;
     const open = this.#reader.openBytes;
-    this.#openMs = open === undefined ? 0 : this.#openMs + passedMs;
+    this.#openMs = open === undefined || this.#isPaused ? 0 : this.#openMs + passedMs;
     if (this.#silentMs >= silenceMs) {
       this.destroy(new LinkError("silent", `no data received from ${this.peer.node} for ${silenceMs} ms`));
     } else if (open !== undefined && this.#openMs >= silenceMs + open / openBytesPerMs) {

@@ -69,6 +69,7 @@ export type LearnerMessage =
   | { readonly kind: "ackEpoch"; readonly session: Session; readonly lastZxid: Zxid; readonly currentEpoch: number }
   /** `e:0` acknowledges NEWLEADER. Any other position acknowledges all proposals up to it. */
   | { readonly kind: "ack"; readonly session: Session; readonly zxid: Zxid }
+  /** Round 0 confirms no round. It only shows that the learner is alive. */
   | { readonly kind: "pong"; readonly session: Session; readonly round: number }
   | ({ readonly kind: "request"; readonly session: Session } & ProposalRequest)
   | { readonly kind: "readRequest"; readonly session: Session; readonly read: number }
@@ -132,7 +133,12 @@ export type LeaderMessage =
   | { readonly kind: "readAnswer"; readonly session: Session; readonly read: number; readonly position: Zxid }
   /** Asks the learner for its history. The leader's own log ends at `zxid`. */
   | { readonly kind: "pull"; readonly session: Session; readonly zxid: Zxid }
-  /** The sender does not lead this learner, which should look for a leader again. */
+  /** The leader steps down, and `to` leads next without an election. Loss is harmless. */
+  | { readonly kind: "handOver"; readonly session: Session; readonly to: NodeId }
+  /**
+   * The sender does not lead this learner, which should look for a leader again. A learner that leaves sends it, too,
+   * so that its leader need not wait for silence.
+   */
   | { readonly kind: "refuse"; readonly session: Session };
 
 /** Messages of leader election. */

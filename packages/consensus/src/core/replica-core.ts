@@ -10,6 +10,12 @@ export type Input<Message> =
   | { readonly kind: "linkUp"; readonly peer: NodeId; readonly link: LinkId }
   | { readonly kind: "linkDown"; readonly peer: NodeId; readonly link: LinkId }
   | { readonly kind: "message"; readonly from: NodeId; readonly link: LinkId; readonly message: Message }
+  /** A part of a large message has arrived. Later messages on that link wait behind it. */
+  | { readonly kind: "receiving"; readonly from: NodeId; readonly link: LinkId }
+  /** The disk has finished a part of a long write. */
+  | { readonly kind: "diskActive" }
+  /** Asks a leader to pass the leadership to this voter, which must be in step. Other roles ignore it. */
+  | { readonly kind: "handOver"; readonly to: NodeId }
   /** All writes up to this token are durable. */
   | { readonly kind: "persisted"; readonly token: Token }
   /** The state machine has applied all commits up to this position. */
@@ -43,6 +49,8 @@ export interface MembershipView {
    * True if a quorum of these voters is in step with the leader. Otherwise a change to them would stop the ensemble.
    */
   hasQuorumInStep(voters: readonly NodeId[]): boolean;
+  /** True if this member is in step with the leader, or is the leader. */
+  isInStep?(member: NodeId): boolean;
 }
 
 /** Result of `prepare`. `known`: the request was applied before and must not be applied again. */
@@ -83,6 +91,19 @@ export interface CoreStatus {
   readonly snapshot: Zxid;
 }
 
+/** The leader's view of another member. */
+export interface FollowerStatus {
+  readonly id: NodeId;
+  /** False while the member receives the leader's history. */
+  readonly isInStep: boolean;
+  /** True if its acknowledgements count for a quorum. */
+  readonly voting: boolean;
+  /** End of the log on its disk, as far as it has reported it. Compare it with the leader's `committed`. */
+  readonly durable: Zxid;
+  /** Ticks since the leader last received something from it. */
+  readonly silentTicks: number;
+}
+
 /** A consensus protocol for one replica, without clock, randomness, disk or network. */
 export interface ReplicaCore<Message> {
   /** Handles one event. Synchronous and deterministic, and the only way in. */
@@ -90,6 +111,8 @@ export interface ReplicaCore<Message> {
   /** Returns the effects since the last call. */
   effects(): Effects<Message>;
   status(): CoreStatus;
+  /** Returns the members that are in contact with this leader. Empty in other roles. */
+  followers?(): readonly FollowerStatus[];
   /** The configuration that this replica uses. It says to which members it keeps links. */
   readonly configuration: LoggedConfiguration;
   /** True if this replica leads, or follows a leader and has its history. Requests are then forwarded at once. */

@@ -11,6 +11,8 @@ export interface Answer {
    * replicas.
    */
   readonly thrown?: unknown;
+  /** True if the request was applied, but this replica does not have the answer. A retry then counts as expired. */
+  readonly isUnknown?: boolean;
 }
 
 interface Client {
@@ -19,11 +21,23 @@ interface Client {
 }
 
 const answerHeaderBytes = 8 + 8 + 8 + 1 + 4;
+const marks = { applied: 0, rejected: 1, unknown: 2 } as const;
+const nothing = new Uint8Array(0);
+
+/** Returns the bytes of an answer. A state machine without types may have returned another value. */
+function bytesOf({ answer }: Answer): Uint8Array {
+  return answer instanceof Uint8Array ? answer : nothing;
+}
+
+function markOf(known: Answer): number {
+  if (known.isUnknown === true || bytesOf(known) !== known.answer) return marks.unknown;
+  return known.rejected ? marks.rejected : marks.applied;
+}
 
 /**
  * Answers to recent requests by client and sequence, so that a retry is answered instead of applied again.
  *
- * The table depends only on the applied log, so it is equal on all replicas, and every snapshot includes it. Both
+ * The table depends only on the applied log, so all replicas know the same requests, and every snapshot includes it. Both
  * limits influence the content, so all replicas of an ensemble must use the same ones.
  */
 export class AnswerTable {
@@ -66,17 +80,18 @@ export class AnswerTable {
   encode(): Uint8Array {
     let length = 0;
     for (const { answers } of this.#clients.values()) {
-      for (const { answer } of answers.values()) length += answerHeaderBytes + answer.length;
+      for (const known of answers.values()) length += answerHeaderBytes + bytesOf(known).length;
     }
     const bytes = new Uint8Array(length);
     const view = new DataView(bytes.buffer);
     let offset = 0;
     for (const [client, { answers }] of this.#clients) {
-      for (const [sequence, { position, rejected, answer }] of answers) {
+      for (const [sequence, known] of answers) {
+        const answer = bytesOf(known);
         view.setBigUint64(offset, BigInt.asUintN(64, client), true);
         view.setBigUint64(offset + 8, BigInt(sequence), true);
-        view.setBigUint64(offset + 16, position, true);
-        view.setUint8(offset + 24, rejected ? 1 : 0);
+        view.setBigUint64(offset + 16, known.position, true);
+        view.setUint8(offset + 24, markOf(known));
         view.setUint32(offset + 25, answer.length, true);
         bytes.set(answer, offset + answerHeaderBytes);
         offset += answerHeaderBytes + answer.length;
@@ -95,7 +110,8 @@ export class AnswerTable {
       const end = start + view.getUint32(offset + 25, true);
       const answer: Answer = {
         position: view.getBigUint64(offset + 16, true),
-        rejected: view.getUint8(offset + 24) === 1,
+        rejected: view.getUint8(offset + 24) === marks.rejected,
+        ...(view.getUint8(offset + 24) === marks.unknown && { isUnknown: true }),
         answer: copyBytes(bytes, start, end),
       };
       this.record(view.getBigUint64(offset, true), Number(view.getBigUint64(offset + 8, true)), answer);

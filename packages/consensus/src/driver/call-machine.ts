@@ -1,7 +1,8 @@
+import { copyBytes, showValue, warnOnce } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Entry } from "../core/entry.ts";
-import { formatZxid } from "../core/zxid.ts";
-import type { Machine, PrepareContext, PrepareResult } from "./machine.ts";
+import { formatZxid, type Zxid } from "../core/zxid.ts";
+import type { AsyncMachine, Machine, PrepareContext, PrepareResult } from "./machine.ts";
 
 /** Result of `apply`: the answer, or the error if the state did not change. */
 export type Applied = { readonly answer: Uint8Array } | { readonly thrown: unknown };
@@ -12,31 +13,72 @@ export type Applied = { readonly answer: Uint8Array } | { readonly thrown: unkno
  * If it throws and keeps no prepared state, the request is rejected with the message of the error. The rejection is an
  * entry of the log, so all replicas see the same one. Any other error is passed on and stops the replica.
  */
-export function prepareOn(machine: Machine, request: Uint8Array, context: PrepareContext): PrepareResult {
+export function prepareOn(machine: AsyncMachine, request: Uint8Array, context: PrepareContext): PrepareResult {
   if (machine.prepare === undefined) return { txn: request };
+  let prepared: PrepareResult;
   try {
-    return machine.prepare(request, context);
+    prepared = machine.prepare(request, context);
   } catch (thrown) {
     const keepsNothing = machine.throwsUnchanged === true || machine.leadershipLost === undefined;
     if (!keepsNothing || isOfProcess(thrown)) throw thrown;
     return { reject: new TextEncoder().encode(messageOf(thrown)) };
   }
+  const { txn, reject } = (prepared ?? {}) as { readonly txn?: unknown; readonly reject?: unknown };
+  if (reject instanceof Uint8Array) return { reject: ownBytes(machine, reject) };
+  if (txn instanceof Uint8Array) return machine.sharesBytes === true ? prepared : { ...prepared, txn: copyBytes(txn) };
+  const got = isPromise(prepared) ? "a promise" : showValue(prepared);
+  throw new ConsensusError(
+    "machine-failed",
+    `prepare must return { txn } or { reject } with a Uint8Array at once, got ${got}`,
+  );
+}
+
+/** Returns bytes that the other side of the boundary between replica and machine cannot change. */
+export function ownBytes({ sharesBytes }: Pick<Machine, "sharesBytes">, bytes: Uint8Array): Uint8Array {
+  return sharesBytes === true ? bytes : copyBytes(bytes);
+}
+
+export function isPromise(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as PromiseLike<unknown> | null | undefined)?.then === "function";
 }
 
 /**
  * Lets the state machine apply a transaction. An error counts as a result only if the machine declares that all
  * replicas throw it alike. Any other error stops the replica.
  */
-export function applyOn(machine: Machine, { zxid, payload }: Pick<Entry, "zxid" | "payload">): Applied {
+export function applyOn(
+  machine: AsyncMachine,
+  { zxid, payload }: Pick<Entry, "zxid" | "payload">,
+): Applied | Promise<Applied> {
   try {
-    return { answer: machine.apply(zxid, payload) };
+    const answer = machine.apply(zxid, ownBytes(machine, payload));
+    if (!isPromise(answer)) return answered(machine, answer);
+    return Promise.resolve(answer).then(
+      (later) => answered(machine, later),
+      (thrown: unknown) => failed(machine, zxid, thrown),
+    );
   } catch (thrown) {
-    if (machine.throwsUnchanged === true && !isOfProcess(thrown)) return { thrown };
-    if (thrown instanceof ConsensusError) throw thrown;
-    const advice = "it stops every replica on which apply throws, until the machine is fixed";
-    const message = `apply threw at ${formatZxid(zxid)}: ${messageOf(thrown)}; the transaction is in the log, and ${advice}`;
-    throw new ConsensusError("machine-failed", message, { cause: thrown });
+    return failed(machine, zxid, thrown);
   }
+}
+
+const nothing = new Uint8Array(0);
+
+function answered(machine: AsyncMachine, answer: Uint8Array | undefined): Applied {
+  if (answer instanceof Uint8Array) return { answer: ownBytes(machine, answer) };
+  if (answer === undefined) return { answer: nothing };
+  warnOnce(
+    `apply must return a Uint8Array or nothing, got a value of type ${typeof answer}; snapshots do not keep such answers`,
+  );
+  return { answer };
+}
+
+function failed(machine: AsyncMachine, zxid: Zxid, thrown: unknown): Applied {
+  if (machine.throwsUnchanged === true && !isOfProcess(thrown)) return { thrown };
+  if (thrown instanceof ConsensusError) throw thrown;
+  const advice = "it stops every replica on which apply throws, until the machine is fixed";
+  const message = `apply threw at ${formatZxid(zxid)}: ${messageOf(thrown)}; the transaction is in the log, and ${advice}`;
+  throw new ConsensusError("machine-failed", message, { cause: thrown });
 }
 
 export function messageOf(thrown: unknown): string {

@@ -1,12 +1,17 @@
 import { checkOptions, type OptionNames } from "@tutti/stdx";
-import type { CallOptions, ProposeOptions } from "./replica.ts";
+import type { CallOptions, ProposeOptions, ReconfigureOptions } from "./replica.ts";
 
 const callNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
 const proposeNames: OptionNames<ProposeOptions> = { ...callNames, request: true };
 const requestNames: OptionNames<NonNullable<ProposeOptions["request"]>> = { client: true, sequence: true };
 
-export function checkReadOptions(options: CallOptions): void {
-  checkOptions("replica.read", options, callNames);
+export function checkCallOptions(caller: string, options: CallOptions): void {
+  checkOptions(caller, options, callNames);
+}
+
+export function checkReconfigureOptions(options: ReconfigureOptions): void {
+  checkOptions("replica.reconfigure", options, { ...proposeNames, requireInStep: true }, { flags: ["requireInStep"] });
+  checkOptions("the option request", options.request, requestNames);
 }
 
 export function checkProposeOptions(caller: string, options: ProposeOptions | undefined): void {

@@ -1,5 +1,6 @@
 import { showValue } from "@tutti/stdx";
 import { changeTo, type Configuration, type Members } from "../core/configuration.ts";
+import type { NodeId } from "../core/entry.ts";
 import type { MembershipView, Prepared } from "../core/replica-core.ts";
 import { ConsensusError } from "../consensus-error.ts";
 
@@ -17,11 +18,38 @@ export function problemsOfMembers({ voters, observers }: Members, memberMax: num
   return problems;
 }
 
-/** Handles a request for other members on the leader: accepts it, or rejects it with the reason. */
-export function prepareChange(members: Members, view: MembershipView): Prepared {
-  const refusal = refusalOf(members, view);
-  if (refusal !== undefined) return { kind: "reject", payload: new TextEncoder().encode(refusal) };
-  return { kind: "config", payload: new Uint8Array(0), configuration: changeTo(view.configuration, members) };
+/** The members, or only the voters. */
+export type MemberList = readonly NodeId[] | (Pick<Members, "voters"> & Partial<Members>);
+
+/** Returns a copy in the full form. Throws `invalid-options` for any other value. */
+export function parseMembers(given: MemberList): Members {
+  const isList = (value: unknown): value is Iterable<NodeId> =>
+    typeof value === "object" && Symbol.iterator in Object(value);
+  const { voters, observers = [] } = isList(given) ? { voters: given } : (given ?? {});
+  if (isList(voters) && isList(observers)) return { voters: [...voters], observers: [...observers] };
+  const rule = "members must be an array of voters, or { voters, observers } with arrays";
+  throw new ConsensusError("invalid-options", `${rule}, got ${showValue(given)}`);
+}
+
+/** The payload of a request for other members that must be rejected if a new voter is not in step. */
+export const strictChange: Uint8Array = Uint8Array.of(1);
+
+/**
+ * Handles a request for other members on the leader: accepts it, or rejects it with the reason. The answer of an accepted
+ * request is a warning, or empty.
+ */
+export function prepareChange(members: Members, view: MembershipView, payload?: Uint8Array): Prepared {
+  const absent = members.voters.filter(
+    (id) => !view.configuration.voters.includes(id) && view.isInStep?.(id) === false,
+  );
+  const warning =
+    absent.length === 0
+      ? ""
+      : `the new voters ${absent.join(", ")} are not in step with the leader, and count as failed until they are; start them as observers first`;
+  const refusal = refusalOf(members, view) ?? (payload?.[0] === strictChange[0] ? warning : "");
+  const encoder = new TextEncoder();
+  if (refusal !== "") return { kind: "reject", payload: encoder.encode(refusal) };
+  return { kind: "config", payload: encoder.encode(warning), configuration: changeTo(view.configuration, members) };
 }
 
 /**

@@ -1,23 +1,38 @@
 import type { Disk, DiskFile } from "../ports/disk.ts";
 
+/** Counts of the operations that change a disk. */
+export interface DiskActivity {
+  readonly started: number;
+  readonly finished: number;
+}
+
 /** A disk while a replica uses it. */
 export interface HeldDisk {
   readonly disk: Disk;
+  readonly activity: DiskActivity;
   /** Closes the files that an error left open, and releases the lock. Never rejects. */
   readonly release: () => Promise<void>;
 }
 
-/** Locks a disk if it supports that, and keeps track of its open files. */
+/** Locks a disk if it supports that, and keeps track of its open files and operations. */
 export async function holdDisk(disk: Disk): Promise<HeldDisk> {
   const lock = await disk.lock?.();
   const files = new Set<DiskFile>();
+  const activity = { started: 0, finished: 0 };
+  const finish = (): void => void (activity.finished += 1);
+  const counted = <T>(operation: Promise<T>): Promise<T> => {
+    activity.started += 1;
+    void Promise.resolve(operation).then(finish, finish);
+    return operation;
+  };
   const open = async (name: string): Promise<DiskFile> => {
-    const file = await disk.open(name);
+    const file = await counted(disk.open(name));
     files.add(file);
+    const writeDurably = file.writeDurably?.bind(file);
     return {
-      write: (bytes, offset) => file.write(bytes, offset),
-      sync: () => file.sync(),
-      ...(file.writeDurably && { writeDurably: file.writeDurably.bind(file) }),
+      write: (bytes, offset) => counted(file.write(bytes, offset)),
+      sync: () => counted(file.sync()),
+      ...(writeDurably && { writeDurably: (bytes, offset) => counted(writeDurably(bytes, offset)) }),
       close: async () => {
         if (files.delete(file)) await file.close();
       },
@@ -28,10 +43,12 @@ export async function holdDisk(disk: Disk): Promise<HeldDisk> {
       open,
       list: () => disk.list(),
       read: (name) => disk.read(name),
-      rename: (source, target) => disk.rename(source, target),
-      remove: (name) => disk.remove(name),
-      syncDirectory: () => disk.syncDirectory(),
+      ...(disk.openReader && { openReader: disk.openReader.bind(disk) }),
+      rename: (source, target) => counted(disk.rename(source, target)),
+      remove: (name) => counted(disk.remove(name)),
+      syncDirectory: () => counted(disk.syncDirectory()),
     },
+    activity,
     release: async () => {
       // Ignore errors here. The call that failed has already reported them.
       await Promise.allSettled([...files].map((file) => file.close()));

@@ -33,6 +33,9 @@ export type PrepareResult =
  * **`apply` must never throw because of the content of a request**, unless `throwsUnchanged` is set. The transaction is
  * already in the log, so it would stop one replica after the other, and again after every restart. Refuse requests in
  * `prepare`.
+ *
+ * The replica copies all bytes that it gets from the machine or passes to it, so the machine may keep and change them.
+ * For asynchronous methods and streamed snapshots, see {@link AsyncMachine}.
  */
 export interface Machine {
   /**
@@ -48,6 +51,11 @@ export interface Machine {
    * Lack of memory or stack always stops the replica.
    */
   readonly throwsUnchanged?: boolean;
+  /**
+   * True if the machine never changes bytes that it has returned, received or submitted. The replica then saves the
+   * copies. Default false.
+   */
+  readonly sharesBytes?: boolean;
   /**
    * Turns a request into a transaction. Runs only on the leader, when the request gets its position. Default: the
    * request is the transaction.
@@ -71,8 +79,23 @@ export interface Machine {
    * state in files of its own syncs them first, and returns an asynchronous iterable.
    */
   view?(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
-  /** Loads the state from chunks. No chunks: the initial state. */
-  restore(chunks: readonly Uint8Array[]): void;
+  /**
+   * Replaces the whole state by that of a snapshot. No chunks: the initial state. Runs at every start, unless
+   * `storedPosition` makes it unnecessary, and when this replica lags too far. If it returns a promise, the replica waits.
+   */
+  restore(chunks: readonly Uint8Array[]): unknown;
+  /**
+   * For a state on disk: returns the position of the last transaction in it, or `0n`. Store the position atomically with
+   * each change. At the start, the replica then applies only later transactions. It restores its snapshot first only if
+   * that is newer.
+   *
+   * The answers of the skipped transactions are lost on this replica. A retry of one ends with `proposal-expired`.
+   */
+  storedPosition?(): Zxid | Promise<Zxid>;
+  /**
+   * Returns a text that is equal for equal states, for `replica.digest`. Default: a checksum of the chunks of `snapshot`.
+   */
+  stateDigest?(): string | Promise<string>;
   /**
    * Handles a report that a member, this one included, sent with `toLeader`. Runs on the leader. Reports are not
    * replicated; those of one member keep their order.
@@ -80,4 +103,28 @@ export interface Machine {
   reported?(from: NodeId, bytes: Uint8Array): void;
   /** This replica stopped leading. Discard the prepared state, because the transactions may never be applied. */
   leadershipLost?(): void;
+}
+
+/** Chunks of a snapshot, in any form. */
+export type Chunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array> | Promise<Iterable<Uint8Array>>;
+
+/**
+ * A state machine whose methods may be asynchronous. The replica runs one of `apply`, `snapshot` and `restore` at a time,
+ * and queries of `read` only between them. `prepare` stays synchronous, and may run while they wait.
+ *
+ * It needs `snapshot` or `view`, and `restore` or `restoreStream`.
+ */
+export interface AsyncMachine extends Omit<Machine, "apply" | "snapshot" | "restore"> {
+  /** As in {@link Machine}. undefined: an empty answer. */
+  apply(position: Zxid, txn: Uint8Array): Uint8Array | undefined | Promise<Uint8Array | undefined>;
+  /** Returns the whole state. `apply` waits until the last chunk is read. */
+  snapshot?(): Chunks;
+  restore?(chunks: readonly Uint8Array[]): unknown;
+  /**
+   * Replaces `restore` for states that need not fit in memory. Snapshots then stay in their files, and are written, sent
+   * and received chunk by chunk. `apply` waits for the first chunk of a `view`, so a view can fix its state before that.
+   *
+   * The chunks throw if the file is damaged, so keep the old state until they end.
+   */
+  restoreStream?(chunks: AsyncIterable<Uint8Array>, snapshot: { readonly position: Zxid }): Promise<void>;
 }

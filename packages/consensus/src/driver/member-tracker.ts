@@ -40,6 +40,13 @@ export class MemberTracker {
     return all.delete(this.#id) ? [...all] : [];
   }
 
+  /** True if neither the newest configuration in the log nor the last applied one has this member. */
+  get isOutside(): boolean {
+    return [this.#logged, this.#applied].every(({ voters, observers, outgoing }) => {
+      return !voters.includes(this.#id) && !observers.includes(this.#id) && outgoing?.includes(this.#id) !== true;
+    });
+  }
+
   /** Sets the newest configuration in the log. Returns true if it differs from the previous one. */
   log(configuration: LoggedConfiguration): boolean {
     if (configuration === this.#logged) return false;

@@ -5,14 +5,16 @@ import { ConsensusError } from "../consensus-error.ts";
 import { checkCluster } from "../log/cluster-name.ts";
 import { openWal, type WalOptions } from "../log/wal.ts";
 import type { Clock } from "../ports/clock.ts";
-import { problemsOfMembers } from "./change-members.ts";
+import { type MemberList, parseMembers, problemsOfMembers } from "./change-members.ts";
 import type { Disk } from "../ports/disk.ts";
 import { type HeldDisk, holdDisk } from "./hold-disk.ts";
 import type { Transport } from "../ports/transport.ts";
-import type { Machine } from "./machine.ts";
+import type { AsyncMachine, Machine } from "./machine.ts";
+import { MachineRunner } from "./machine-runner.ts";
 import { processClock } from "./process-clock.ts";
 import type { Protocol } from "./protocol.ts";
 import type { Replica } from "./replica.ts";
+import { tickMsDefault } from "./ticks-of.ts";
 import { ReplicaDriver, type DriverSettings } from "./replica-driver.ts";
 
 const optionNames: OptionNames<ReplicaOptions> = {
@@ -28,17 +30,18 @@ const optionNames: OptionNames<ReplicaOptions> = {
   snapshotBytes: true,
   requestBytesMax: true,
   segmentBytes: true,
+  slowDiskMs: true,
   clock: true,
 };
 
 /** Options of {@link openReplica}. */
-export interface ReplicaOptions {
+export interface ReplicaOptions<M extends AsyncMachine = Machine> {
   /** Number of this member: one of `members`. The data directory is bound to it. */
   readonly id: NodeId;
   /** Voters, or voters and observers. Use the same list on all members. */
-  readonly members: readonly NodeId[] | Members;
+  readonly members: MemberList;
   readonly protocol: Protocol;
-  readonly machine: Machine;
+  readonly machine: M;
   readonly storage: Disk;
   readonly transport: Transport;
   /**
@@ -52,13 +55,15 @@ export interface ReplicaOptions {
   readonly snapshotEntries?: number;
   /**
    * Bytes of applied entries between two snapshots, if this limit is reached before `snapshotEntries`. Default 64 MiB,
-   * or the size of the last snapshot if that is larger. A replica keeps the entries since its last snapshot in memory.
+   * or the size of the last snapshot if that is larger and not streamed. A replica keeps the entries since its last snapshot in memory.
    */
   readonly snapshotBytes?: number;
   /** Largest request. Default 1 MiB, like ZooKeeper's `jute.maxbuffer`. */
   readonly requestBytesMax?: number;
   /** Size of a log segment. The space is allocated in advance. Default 4 MiB. ZooKeeper's `preAllocSize` is 64 MiB. */
   readonly segmentBytes?: number;
+  /** Wait for the disk after which the replica emits `slowDisk`. Default 1000, like `fsync.warningthresholdms`. */
+  readonly slowDiskMs?: number;
   /** For simulators. Default: {@link processClock}. */
   readonly clock?: Clock;
 }
@@ -90,7 +95,7 @@ const snapshotBytesDefault = 64 * 1024 * 1024;
  * await replica.close();
  * ```
  */
-export async function openReplica(options: ReplicaOptions): Promise<Replica> {
+export async function openReplica(options: ReplicaOptions<AsyncMachine>): Promise<Replica> {
   checkOptions("openReplica", options, optionNames, { flags: ["bootstrap"] });
   const settings = parseOptions(options);
   try {
@@ -107,16 +112,17 @@ export async function openReplica(options: ReplicaOptions): Promise<Replica> {
 }
 
 async function openOn(
-  { disk, release }: HeldDisk,
-  options: ReplicaOptions,
+  { disk, activity, release }: HeldDisk,
+  options: ReplicaOptions<AsyncMachine>,
   settings: DriverSettings,
 ): Promise<ReplicaDriver> {
-  const { id: node, bootstrap = false, transport, segmentBytes } = options;
+  const { id: node, bootstrap = false, transport, segmentBytes, machine, protocol } = options;
+  const isStreamed = machine.restoreStream !== undefined;
   const markAsOurs = await checkCluster(disk, transport.cluster);
   const check = refuseDamage(node, settings.members);
   const segment = segmentBytes === undefined ? {} : { segmentBytes };
   // `close` lives as long as the replica. It must not refer to the recovered state, which holds all bytes of the log.
-  const { recovered, ...wal } = await openWal({ disk, node, bootstrap, check, ...segment });
+  const { recovered, ...wal } = await openWal({ disk, node, bootstrap, check, isStreamed, ...segment });
   const close = async (): Promise<void> => {
     try {
       await wal.close();
@@ -126,7 +132,14 @@ async function openOn(
   };
   try {
     await markAsOurs();
-    return new ReplicaDriver(options, settings, { ...wal, recovered, close });
+    const runner = new MachineRunner({
+      machine,
+      wal,
+      limits: settings,
+      primaryOrder: protocol.capabilities.primaryOrder,
+    });
+    await runner.start(recovered.log, { isDamaged: wal.report.damage !== undefined });
+    return new ReplicaDriver(options, settings, { wal: { ...wal, recovered, close }, runner, activity });
   } catch (thrown) {
     await wal.close();
     throw thrown;
@@ -148,15 +161,22 @@ function refuseDamage(node: NodeId, initial: Members): NonNullable<WalOptions["c
   };
 }
 
-function parseOptions(options: ReplicaOptions): DriverSettings {
-  const { id, members: given, tickMs = 25, snapshotEntries = 10_000, requestBytesMax = 1024 * 1024 } = options;
-  const { snapshotBytes = snapshotBytesDefault } = options;
-  const members: Members = "voters" in given ? given : { voters: given, observers: [] };
+function parseOptions(options: ReplicaOptions<AsyncMachine>): DriverSettings {
+  const {
+    id,
+    members: given,
+    tickMs = tickMsDefault,
+    snapshotEntries = 10_000,
+    requestBytesMax = 1024 * 1024,
+  } = options;
+  const { snapshotBytes = snapshotBytesDefault, slowDiskMs = 1000 } = options;
+  const members = parseMembers(given);
   const problems: string[] = [];
   const all = [...members.voters, ...members.observers];
   problems.push(...problemsOfMembers(members, options.protocol.capabilities.memberMax));
   if (!all.includes(id)) problems.push(`id must be one of the members ${all.join(", ")}, got ${showValue(id)}`);
   if (!(tickMs > 0)) problems.push(`tickMs must be positive, got ${showValue(tickMs)}`);
+  if (!(slowDiskMs > 0)) problems.push(`slowDiskMs must be positive, got ${showValue(slowDiskMs)}`);
   if (!(snapshotEntries >= 1)) problems.push(`snapshotEntries must be at least 1, got ${showValue(snapshotEntries)}`);
   if (!(snapshotBytes >= 1)) problems.push(`snapshotBytes must be at least 1, got ${showValue(snapshotBytes)}`);
   if (!(requestBytesMax >= 0)) problems.push(`requestBytesMax must be non-negative, got ${showValue(requestBytesMax)}`);
@@ -164,5 +184,13 @@ function parseOptions(options: ReplicaOptions): DriverSettings {
     problems.push(`the machine requires primary order, which ${options.protocol.name} does not provide`);
   }
   if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
-  return { members, tickMs, snapshotEntries, snapshotBytes, requestBytesMax, clock: options.clock ?? processClock };
+  return {
+    members,
+    tickMs,
+    snapshotEntries,
+    snapshotBytes,
+    requestBytesMax,
+    slowDiskMs,
+    clock: options.clock ?? processClock,
+  };
 }

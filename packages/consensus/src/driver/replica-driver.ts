@@ -1,23 +1,28 @@
-import { ChurningMap, copyBytes, guardListeners, showValue } from "@tutti/stdx";
+// One file, because the order of a replica's effects is decided here and nowhere else.
+import { ChurningMap, copyBytes, guardListeners, showValue, warnOnce } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
-import type { Apply, CoreEvent, Effects, Outcome, PendingWrite, Send, Token } from "../core/effects.ts";
-import { requestKey, unnamedClient, type Entry, type ProposalRequest, type Snapshot } from "../core/entry.ts";
+import type { CoreEvent, Effects, Outcome, Send } from "../core/effects.ts";
+import { type NodeId, requestKey, unnamedClient, type ProposalRequest } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { LoggedConfiguration, Members } from "../core/configuration.ts";
-import type { Input, LeaderHooks, Prepared, ReplicaCore } from "../core/replica-core.ts";
-import { epochOf, type Zxid } from "../core/zxid.ts";
+import type { Input, ReplicaCore } from "../core/replica-core.ts";
+import type { Zxid } from "../core/zxid.ts";
 import { openReadsMax } from "../core/zab/open-reads.ts";
 import { explainStatus } from "../core/zab/zab-status.ts";
 import { ConsensusError } from "../consensus-error.ts";
-import type { SnapshotHead } from "../log/snapshot-file.ts";
 import type { Wal } from "../log/wal.ts";
 import type { Clock } from "../ports/clock.ts";
-import type { TransportPort } from "../ports/transport.ts";
-import { AnswerTable, type Answer } from "./answer-table.ts";
-import { changeOfMachine, prepareChange, problemsOfMembers } from "./change-members.ts";
-import { type Applied, applyOn, prepareOn } from "./call-machine.ts";
-import { type SnapshotSource, writeSnapshot } from "./write-snapshot.ts";
-import type { Machine } from "./machine.ts";
+import type { Answer } from "./answer-table.ts";
+import { type MemberList, parseMembers, problemsOfMembers, strictChange } from "./change-members.ts";
+import { ownBytes } from "./call-machine.ts";
+import { chooseSuccessor } from "./choose-successor.ts";
+import { DiskTimer } from "./disk-timer.ts";
+import { explainWait } from "./explain-wait.ts";
+import type { DiskActivity } from "./hold-disk.ts";
+import { createLeaderHooks } from "./leader-hooks.ts";
+import { LogWriter } from "./log-writer.ts";
+import type { AsyncMachine } from "./machine.ts";
+import type { MachineRunner, RunnerListener } from "./machine-runner.ts";
 import { MemberTracker } from "./member-tracker.ts";
 import type { ReplicaOptions } from "./open-replica.ts";
 import type {
@@ -25,23 +30,39 @@ import type {
   EventSource,
   ProposeOptions,
   ProposeResult,
+  ReconfigureOptions,
   Replica,
   ReplicaEvents,
   ReplicaStatus,
 } from "./replica.ts";
-import { type SnapshotLimits, SnapshotSchedule } from "./snapshot-schedule.ts";
-import { waitForAnswer, type Waiting, type WaitingOptions } from "./wait-for-answer.ts";
-import { checkProposeOptions, checkReadOptions } from "./call-options.ts";
+import { ReplicaLinks } from "./replica-links.ts";
+import type { SnapshotLimits } from "./snapshot-schedule.ts";
+import { transferLeadership } from "./transfer-leadership.ts";
+import { type CallContext, waitForAnswer, type Waiting, type WaitingOptions } from "./wait-for-answer.ts";
+import { checkCallOptions, checkProposeOptions, checkReconfigureOptions } from "./call-options.ts";
 import { resultOf } from "./result-of.ts";
 
 export interface DriverSettings extends SnapshotLimits {
   readonly members: Members;
   readonly tickMs: number;
   readonly requestBytesMax: number;
+  readonly slowDiskMs: number;
   readonly clock: Clock;
 }
 
-interface OpenProposal extends Waiting<ProposeResult> {
+export interface DriverParts {
+  readonly wal: Wal;
+  /** Has loaded the recovered snapshot. */
+  readonly runner: MachineRunner;
+  readonly activity: DiskActivity;
+}
+
+interface OpenCall {
+  /** Time that the call still waits on a removed member, which may be added again. Infinite if it has a timeout. */
+  graceMs: number;
+}
+
+interface OpenProposal extends Waiting<ProposeResult>, OpenCall {
   readonly request: ProposalRequest;
   /** Set when the request is applied here. The table may drop its copy before the caller gets the answer. */
   answer: Answer | "expired" | undefined;
@@ -49,7 +70,7 @@ interface OpenProposal extends Waiting<ProposeResult> {
   answeredAt: Zxid | undefined;
 }
 
-interface OpenRead extends Waiting<void> {
+interface OpenRead extends Waiting<void>, OpenCall {
   position: Zxid | undefined;
 }
 
@@ -59,15 +80,16 @@ export class ReplicaDriver implements Replica {
   readonly #settings: DriverSettings;
   readonly #members: MemberTracker;
   readonly #memberMax: number;
-  readonly #machine: Machine;
+  readonly #machine: AsyncMachine;
+  readonly #runner: MachineRunner;
   readonly #wal: Omit<Wal, "recovered">;
+  readonly #writer: LogWriter;
+  readonly #diskTimer: DiskTimer;
   readonly #core: ReplicaCore<ReplicaMessage>;
-  /** True if the protocol guarantees that no request gets two positions. */
-  readonly #primaryOrder: boolean;
-  readonly #port: TransportPort;
+  readonly #links: ReplicaLinks;
   readonly #emitter: EventEmitter<ReplicaEvents> = guardListeners(new EventEmitter<ReplicaEvents>());
-  readonly #table: AnswerTable = new AnswerTable();
   readonly #clock: Clock;
+  readonly #context: CallContext;
   readonly #stopTicks: () => void;
   readonly #client: bigint;
   readonly #proposals: ChurningMap<number, OpenProposal> = new ChurningMap<number, OpenProposal>();
@@ -77,65 +99,67 @@ export class ReplicaDriver implements Replica {
   readonly #answered: Set<OpenProposal> = new Set<OpenProposal>();
   readonly #positioned: Set<OpenRead> = new Set<OpenRead>();
   readonly #closing: AbortController = new AbortController();
-  readonly #counts: { proposed: number; applied: number; lost: number; snapshots: number; persists: number } = {
-    proposed: 0,
-    applied: 0,
-    lost: 0,
-    snapshots: 0,
-    persists: 0,
-  };
+  readonly #counts = { proposed: 0, applied: 0, lost: 0, snapshots: 0 };
   #resolveStopped: (error: ConsensusError | undefined) => void = () => undefined;
   #sequence = 0;
   #calls = 0;
-  #pending: PendingWrite[] = [];
   #held: Send<ReplicaMessage>[] = [];
-  #durable = 0;
-  #flushing: Promise<void> | undefined;
-  /** True if the last batch of the log is not marked as durable yet. Done once the log is idle for a tick. */
-  #isSealDue = false;
+  /** Batches that are persisted and sent, and wait for an asynchronous machine. */
+  readonly #backlog: Effects<ReplicaMessage>[] = [];
+  /** Number of applies of the first batch that have started. */
+  #startedCount = 0;
+  /** Applied positions as the core and the listeners know them. */
+  readonly #reported: { core: Zxid; listeners: Zxid };
+  /** Events that are emitted at the end of the loop. */
+  readonly #reports: (() => void)[] = [];
+  /** True if this replica has had a vote. Only members get one. */
+  #wasMember: boolean;
+  #isRemovalReported = false;
   #isPerformDue = false;
-  #applied: Zxid;
-  readonly #schedule: SnapshotSchedule;
-  /** The snapshot that is being written. */
-  #writingSnapshot: Promise<void> | undefined;
-  /** Number of times that a snapshot replaced the state of the machine. */
-  #loads = 0;
   #performing = false;
-  #newSnapshots: { readonly position: Zxid; readonly bytes: number }[] = [];
-  /** Transactions that the state machine refused with an error. */
-  #thrown: { readonly position: Zxid; readonly cause: unknown }[] = [];
   #error: ConsensusError | undefined;
   #closed: Promise<void> | undefined;
 
-  constructor(options: ReplicaOptions, settings: DriverSettings, wal: Wal) {
+  constructor(options: ReplicaOptions<AsyncMachine>, settings: DriverSettings, { wal, runner, activity }: DriverParts) {
     const { id, machine, protocol, transport } = options;
+    const { members, clock } = settings;
     this.#settings = settings;
-    this.#schedule = new SnapshotSchedule(settings);
     this.#machine = machine;
+    this.#runner = runner;
+    runner.listener = this.#runnerListener();
     // Core and machine keep the recovered state. Do not keep a second copy of it.
     const { recovered, ...log } = wal;
     this.#wal = log;
+    const failed = (thrown: unknown): void => this.#stop(ConsensusError.from(thrown, "storage-failed"));
+    const persisted = (token: number): void => this.#step({ kind: "persisted", token });
+    this.#writer = new LogWriter(log, { durable: () => this.#release(), persisted, failed });
+    this.#diskTimer = new DiskTimer(activity, settings);
     this.stopped = new Promise((resolve) => {
       this.#resolveStopped = resolve;
     });
-    const { snapshot } = recovered.log;
-    this.#applied = snapshot.position;
-    this.#members = new MemberTracker(id, { ...settings.members, outgoing: undefined, position: 0n });
-    this.#members.load(snapshot);
+    this.#reported = { core: runner.applied, listeners: runner.applied };
+    this.#wasMember = recovered.epochs.voting;
+    this.#members = new MemberTracker(id, { ...members, outgoing: undefined, position: 0n });
+    this.#members.load(recovered.log.snapshot);
     this.#memberMax = protocol.capabilities.memberMax;
-    if (snapshot.position > 0n) this.#load(snapshot);
-    this.#clock = settings.clock;
-    this.#client = this.#clock.drawName();
-    const { members } = settings;
-    this.#primaryOrder = protocol.capabilities.primaryOrder;
-    this.#core = protocol.create({ id, members, recovered, hooks: this.#hooks() });
+    this.#clock = clock;
+    this.#context = {
+      clock,
+      closing: this.#closing.signal,
+      stoppedBy: () => this.#error,
+      explain: () => this.#explain(),
+    };
+    this.#client = clock.drawName();
+    const hooks = createLeaderHooks(machine, { table: runner.table, clock });
+    this.#core = protocol.create({ id, members, recovered, hooks });
     this.#members.log(this.#core.configuration);
-    this.#port = transport.attach(id, this.#members.peers, {
-      linkUp: (peer, link) => this.#step({ kind: "linkUp", peer, link }),
-      linkDown: (peer, link) => this.#step({ kind: "linkDown", peer, link }),
-      message: (from, link, message) => this.#stepSoon({ kind: "message", from, link, message }),
+    this.#links = new ReplicaLinks({
+      ...{ id, transport, failed, peers: this.#members.peers, wal: runner.isStreamed ? log : undefined },
+      step: (input) => this.#step(input),
+      stepSoon: (input) => this.#stepSoon(input),
+      written: () => this.#writer.written(),
     });
-    this.#stopTicks = this.#clock.every(settings.tickMs, () => this.#tick());
+    this.#stopTicks = clock.every(settings.tickMs, () => this.#tick());
     this.#perform();
   }
 
@@ -145,28 +169,46 @@ export class ReplicaDriver implements Replica {
 
   status(): ReplicaStatus {
     const { report: recovery } = this.#wal;
-    return { ...this.#core.status(), applied: this.#applied, recovery, counts: { ...this.#counts } };
+    const counts = { ...this.#counts, persists: this.#writer.persists };
+    const followers = this.#core.followers?.() ?? [];
+    return {
+      ...this.#core.status(),
+      applied: this.#runner.applied,
+      followers,
+      isRemoved: this.#isRemoved,
+      recovery,
+      counts,
+    };
+  }
+
+  get #isRemoved(): boolean {
+    return this.#wasMember && this.#members.isOutside;
+  }
+
+  #explain(): string | undefined {
+    const diskWaitMs = this.#diskTimer.isSlow ? this.#diskTimer.waitedMs : 0;
+    return explainWait({ status: this.status(), configuration: this.config(), linked: this.#links.linked, diskWaitMs });
   }
 
   config(): LoggedConfiguration {
     return this.#core.configuration;
   }
 
-  async reconfigure(
-    { voters, observers }: Members,
-    options: ProposeOptions = {},
-  ): Promise<{ readonly position: Zxid }> {
+  async reconfigure(given: MemberList, options: ReconfigureOptions = {}): Promise<{ readonly position: Zxid }> {
     options ??= {};
-    checkProposeOptions("replica.reconfigure", options);
-    const members: Members = { voters: [...voters], observers: [...observers] };
+    checkReconfigureOptions(options);
+    const members = parseMembers(given);
     const problems = problemsOfMembers(members, this.#memberMax);
     if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
     const deadlineMs = options.timeoutMs === undefined ? undefined : this.#monotonicMs() + options.timeoutMs;
-    const { position } = await this.#propose(new Uint8Array(0), options, members).catch((thrown: unknown) => {
+    const request = options.requireInStep === true ? strictChange : new Uint8Array(0);
+    const { position, answer: warning } = await this.#propose(request, options, members).catch((thrown: unknown) => {
       const { code, answer } = ConsensusError.from(thrown, "proposal-lost");
       if (code !== "proposal-rejected" || answer === undefined) throw thrown;
       throw new ConsensusError("proposal-rejected", new TextDecoder().decode(answer), { answer, cause: thrown });
     });
+    const isWarned = warning.length > 0 && options.requireInStep === undefined;
+    if (isWarned) warnOnce(`replica.reconfigure: ${new TextDecoder().decode(warning)}`);
     const left = deadlineMs === undefined ? {} : { timeoutMs: Math.max(1, deadlineMs - this.#monotonicMs()) };
     let stopWaiting = (): void => undefined;
     await this.#wait<void>(
@@ -177,6 +219,11 @@ export class ReplicaDriver implements Replica {
       },
     );
     return { position };
+  }
+
+  transferLeadership(to?: NodeId, options: CallOptions = {}): Promise<{ readonly leader: NodeId }> {
+    const handOver = (successor: NodeId): void => this.#step({ kind: "handOver", to: successor });
+    return transferLeadership({ replica: this, context: this.#context, handOver }, to, options ?? {});
   }
 
   #monotonicMs(): number {
@@ -194,13 +241,7 @@ export class ReplicaDriver implements Replica {
   }
 
   async #propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
-    if (request.length > this.#settings.requestBytesMax) {
-      const limit = this.#settings.requestBytesMax;
-      throw new ConsensusError(
-        "proposal-too-large",
-        `request of ${request.length} bytes exceeds requestBytesMax (${limit})`,
-      );
-    }
+    if (members === undefined) this.#checkSize(request);
     const given = options.request ?? { client: this.#client, sequence: (this.#sequence += 1) };
     // The log stores an unsigned 64-bit client. Convert it first, so that it stays the same.
     const name = { client: BigInt.asUintN(64, given.client), sequence: given.sequence };
@@ -212,7 +253,7 @@ export class ReplicaDriver implements Replica {
         `request.sequence must be a positive integer, got ${showValue(name.sequence)}`,
       );
     }
-    const known = this.#table.lookup(name.client, name.sequence);
+    const known = this.#runner.table.lookup(name.client, name.sequence);
     if (known !== undefined && this.#error === undefined) return resultOf(known);
     const proposal = (this.#calls += 1);
     const change = members === undefined ? {} : { members };
@@ -229,7 +270,13 @@ export class ReplicaDriver implements Replica {
         );
         return;
       }
-      const open: OpenProposal = { ...waiting, request: made, answer: undefined, answeredAt: undefined };
+      const open: OpenProposal = {
+        ...waiting,
+        graceMs: graceOf(options),
+        request: made,
+        answer: undefined,
+        answeredAt: undefined,
+      };
       this.#proposals.set(proposal, open);
       this.#byKey.set(requestKey(made), open);
       this.#counts.proposed += 1;
@@ -237,256 +284,206 @@ export class ReplicaDriver implements Replica {
     });
   }
 
-  submit(request: Uint8Array): boolean {
+  #checkSize({ length }: Uint8Array): void {
     const limit = this.#settings.requestBytesMax;
-    if (request.length > limit) {
-      throw new ConsensusError(
-        "proposal-too-large",
-        `request of ${request.length} bytes exceeds requestBytesMax (${limit})`,
-      );
-    }
+    if (length <= limit) return;
+    throw new ConsensusError("proposal-too-large", `request of ${length} bytes exceeds requestBytesMax (${limit})`);
+  }
+
+  submit(request: Uint8Array): boolean {
+    this.#checkSize(request);
     if (this.#error !== undefined || !this.#core.isInStep) return false;
     this.#counts.proposed += 1;
-    this.#stepSoon({ kind: "submit", payload: request });
+    this.#stepSoon({ kind: "submit", payload: ownBytes(this.#machine, request) });
     return true;
   }
 
   toLeader(bytes: Uint8Array): void {
-    this.#step({ kind: "report", bytes });
+    this.#step({ kind: "report", bytes: ownBytes(this.#machine, bytes) });
   }
 
-  async read<Result>(query: () => Result, options: CallOptions = {}): Promise<Result> {
-    checkReadOptions(options);
+  read<Result>(query: () => Result, options: CallOptions = {}): Promise<Result> {
+    return this.#read("replica.read", query, options);
+  }
+
+  async digest(options: CallOptions = {}): Promise<{ readonly position: Zxid; readonly digest: string }> {
+    return this.#read("replica.digest", () => this.#runner.digest(), options).catch((thrown: unknown) => {
+      throw ConsensusError.from(thrown, "machine-failed");
+    });
+  }
+
+  async #read<Result>(caller: string, query: () => Result, options: CallOptions): Promise<Awaited<Result>> {
+    checkCallOptions(caller, options);
     if (this.#reads.size >= openReadsMax) {
       throw new ConsensusError("overloaded", `too many pending reads on this replica (limit ${openReadsMax})`);
     }
     const read = (this.#calls += 1);
+    const limits = { ...options, maybeApplied: false };
     await this.#wait<void>(
-      { ...options, maybeApplied: false },
+      limits,
       () => this.#reads.delete(read),
       (waiting) => {
-        this.#reads.set(read, { ...waiting, position: undefined });
+        this.#reads.set(read, { ...waiting, graceMs: graceOf(options), position: undefined });
         this.#step({ kind: "read", read });
       },
     );
-    return query();
+    if (!this.#runner.isBusy) return query() as Awaited<Result>;
+    let isOver = false;
+    return this.#wait<Awaited<Result>>(
+      limits,
+      () => void (isOver = true),
+      ({ resolve }) => this.#runner.between(() => isOver || resolve((async () => query())() as Awaited<Result>)),
+    );
   }
 
   #wait<Value>(options: WaitingOptions, end: () => void, begin: (waiting: Waiting<Value>) => void): Promise<Value> {
-    const context = { clock: this.#clock, closing: this.#closing.signal, stoppedBy: () => this.#error };
-    return waitForAnswer(context, options, { begin, end });
+    return waitForAnswer(this.#context, options, { begin, end });
   }
 
   #tick(): void {
+    const disk = this.#diskTimer.tick();
+    if (disk === "active" && this.#writer.isWriting) this.#feed({ kind: "diskActive" });
+    const { waitedMs } = this.#diskTimer;
+    if (disk === "slow") this.#reports.push(() => this.#emitter.emit("slowDisk", { waitedMs }));
+    this.#tickRemoval();
     this.#step({ kind: "tick" });
-    if (!this.#isSealDue || this.#flushing !== undefined || this.#error !== undefined) return;
-    this.#isSealDue = false;
-    this.#flushing = this.#seal();
+    this.#writer.tick();
+  }
+
+  #tickRemoval(): void {
+    if (!this.#isRemoved) return;
+    for (const open of [...this.#proposals.values(), ...this.#reads.values()]) {
+      open.graceMs -= this.#settings.tickMs;
+      if (open.graceMs > 0) continue;
+      open.reject(new ConsensusError("removed", this.#explain() ?? "", { maybeApplied: "request" in open }));
+    }
+  }
+
+  /** Passes an input to the core. It may call `prepare`, whose errors stop the replica. */
+  #feed(input: Input<ReplicaMessage>): void {
+    try {
+      if (this.#error === undefined) this.#core.step(input);
+    } catch (thrown) {
+      this.#stop(ConsensusError.from(thrown, "machine-failed"));
+    }
   }
 
   #step(input: Input<ReplicaMessage>): void {
-    if (this.#error !== undefined) return;
-    this.#core.step(input);
+    this.#feed(input);
     this.#perform();
   }
 
   /** Like `#step`, but performs all inputs of one turn of the event loop together: one write, one acknowledgement. */
   #stepSoon(input: Input<ReplicaMessage>): void {
-    if (this.#error !== undefined) return;
-    this.#core.step(input);
-    if (this.#isPerformDue) return;
+    this.#feed(input);
+    if (this.#isPerformDue || this.#error !== undefined) return;
     this.#isPerformDue = true;
     this.#clock.soon(() => {
       this.#isPerformDue = false;
-      if (this.#error === undefined) this.#perform();
+      this.#perform();
     });
   }
 
   #perform(): void {
     // A state machine or a listener may call the replica. The loop that is already running performs the effects.
-    if (this.#performing) return;
+    if (this.#performing || this.#error !== undefined) return;
     this.#performing = true;
     const coreEvents: CoreEvent[] = [];
-    const before = this.#applied;
     try {
-      for (;;) {
-        const effects = this.#core.effects();
-        if (this.#error !== undefined || !this.#performOnce(effects)) break;
-        coreEvents.push(...effects.events);
+      for (let isDue = true; isDue && this.#error === undefined;) {
+        const hasEffects = this.#persistAndSend(this.#core.effects());
+        isDue = this.#applyAndAnswer(coreEvents) || hasEffects;
       }
     } catch (thrown) {
       this.#stop(ConsensusError.from(thrown, "machine-failed"));
     } finally {
       this.#performing = false;
     }
-    this.#emitEvents(coreEvents, before);
+    this.#emitEvents(coreEvents);
   }
 
-  /** Performs one batch of effects. Returns false if it was empty or stopped the replica. */
-  #performOnce(effects: Effects<ReplicaMessage>): boolean {
+  /** Starts one batch of effects. Returns false if it was empty or stopped the replica. */
+  #persistAndSend(effects: Effects<ReplicaMessage>): boolean {
     if (effects.fatal !== undefined) {
       this.#stop(new ConsensusError(effects.fatal.reason, effects.fatal.detail));
       return false;
     }
     const { writes, sends, applies, reads, outcomes, events } = effects;
-    if (this.#members.log(this.#core.configuration)) this.#port.setPeers(this.#members.peers);
-    for (const write of writes) this.#pending.push(write);
-    if (writes.length > 0) this.#flushing ??= this.#flush();
+    if (this.#members.log(this.#core.configuration)) this.#links.setPeers(this.#members.peers);
+    for (const { write } of writes) {
+      if (write.kind === "epochs") this.#wasMember ||= write.epochs.voting;
+      else if (write.kind === "replace" || write.kind === "install") this.#links.installed(write.snapshot);
+    }
+    this.#writer.add(writes);
     for (const send of sends) {
-      if (send.after > this.#durable) this.#held.push(send);
-      else this.#port.send(send.to, send.link, send.message);
+      if (send.after > this.#writer.durable) this.#held.push(send);
+      else this.#links.send(send);
     }
-    for (const apply of applies) this.#applyOne(apply);
-    for (const { read, position } of reads) {
-      const open = this.#reads.get(read);
-      if (open === undefined) continue;
-      open.position = position;
-      this.#positioned.add(open);
-    }
-    for (const outcome of outcomes) this.#settle(outcome);
-    this.#answerDue();
-    if (applies.length > 0) {
-      this.#core.step({ kind: "applied", position: this.#applied });
-      this.#snapshotIfDue();
-    }
-    return writes.length + sends.length + applies.length + reads.length + outcomes.length + events.length > 0;
+    const restCount = applies.length + reads.length + outcomes.length + events.length;
+    if (restCount > 0) this.#backlog.push(effects);
+    return writes.length + sends.length + restCount > 0;
   }
 
-  /**
-   * Writes one group after the other. Writes that arrive meanwhile form the next group. A failure stops the replica.
-   */
-  async #flush(): Promise<void> {
-    try {
-      for (let writing = this.#writeGroup(); writing !== undefined; writing ??= this.#writeGroup()) {
-        this.#durable = await writing;
-        this.#release();
-        // Start the next write before the finished one is applied and answered, so that the disk stays busy.
-        writing = this.#writeGroup();
-        this.#step({ kind: "persisted", token: this.#durable });
+  /** Ends batches in order, until the machine is busy. Returns true if something was applied. */
+  #applyAndAnswer(coreEvents: CoreEvent[]): boolean {
+    const runner = this.#runner;
+    for (let batch = this.#backlog[0]; batch !== undefined && this.#error === undefined; batch = this.#backlog[0]) {
+      for (let next = batch.applies[this.#startedCount]; next !== undefined && !runner.isBusy;) {
+        this.#startedCount += 1;
+        runner.run(next);
+        next = batch.applies[this.#startedCount];
       }
-      this.#isSealDue = true;
-    } catch (thrown) {
-      this.#stop(ConsensusError.from(thrown, "storage-failed"));
-    } finally {
-      this.#flushing = undefined;
+      if (runner.isBusy) break;
+      this.#backlog.shift();
+      this.#startedCount = 0;
+      for (const { read, position } of batch.reads) {
+        const open = this.#reads.get(read);
+        if (open === undefined) continue;
+        open.position = position;
+        this.#positioned.add(open);
+      }
+      for (const outcome of batch.outcomes) this.#settle(outcome);
+      coreEvents.push(...batch.events);
+      this.#answerDue();
+      runner.snapshotIfDue(this.#members);
     }
-  }
-
-  /** Starts to write all pending writes, if there are any. Resolves with the last token once all are durable. */
-  #writeGroup(): Promise<Token> | undefined {
-    const last = this.#pending.at(-1);
-    if (last === undefined || this.#error !== undefined) return undefined;
-    const group = this.#pending;
-    this.#pending = [];
-    return this.#persist(group, last.token);
-  }
-
-  async #persist(group: readonly PendingWrite[], last: Token): Promise<Token> {
-    await this.#wal.persist(group.map((pending) => pending.write));
-    this.#counts.persists += 1;
-    return last;
-  }
-
-  async #seal(): Promise<void> {
-    try {
-      await this.#wal.seal();
-    } catch (thrown) {
-      this.#stop(ConsensusError.from(thrown, "storage-failed"));
-    } finally {
-      this.#flushing = undefined;
-      if (this.#pending.length > 0 && this.#error === undefined) this.#flushing = this.#flush();
-    }
+    if (this.#reported.core === runner.applied) return false;
+    this.#reported.core = runner.applied;
+    this.#feed({ kind: "applied", position: runner.applied });
+    return true;
   }
 
   /** Sends the messages whose writes are durable. No message leaves before the write that it depends on. */
   #release(): void {
-    if (this.#error !== undefined) return;
     const waiting: Send<ReplicaMessage>[] = [];
     for (const send of this.#held) {
-      if (send.after > this.#durable) waiting.push(send);
-      else this.#port.send(send.to, send.link, send.message);
+      if (send.after > this.#writer.durable) waiting.push(send);
+      else this.#links.send(send);
     }
     this.#held = waiting;
   }
 
-  #applyOne(apply: Apply): void {
-    if (apply.kind === "restore") {
-      this.#load(apply.snapshot);
-      this.#members.load(apply.snapshot);
-      this.#applied = apply.snapshot.position;
-      return;
-    }
-    const { entry } = apply;
-    this.#applied = entry.zxid;
-    this.#schedule.applied(entry);
-    this.#counts.applied += 1;
-    if (entry.configuration !== undefined) {
-      this.#members.apply({ ...entry.configuration, position: entry.zxid });
-      this.#port.setPeers(this.#members.peers);
-    }
-    const answer = this.#answerOf(entry);
-    if (answer === undefined || this.#byKey.size === 0) return;
-    const open = this.#byKey.get(requestKey(entry));
-    if (open !== undefined) open.answer = answer;
-  }
-
-  #answerOf(entry: Entry): Answer | "expired" | undefined {
-    if (entry.kind === "noop") return undefined;
-    if (!this.#primaryOrder && entry.client !== unnamedClient) {
-      // Two leaders may have proposed the request in different slots, the second without knowing of the first.
-      const known = this.#table.lookup(entry.client, entry.sequence);
-      if (known !== undefined) return known;
-    }
-    const applied: Applied = entry.kind === "txn" ? applyOn(this.#machine, entry) : { answer: entry.payload };
-    const hasThrown = "thrown" in applied;
-    if (hasThrown) this.#thrown.push({ position: entry.zxid, cause: applied.thrown });
-    if (entry.client === unnamedClient) return undefined;
-    const { zxid: position } = entry;
-    const answer: Answer = hasThrown
-      ? { position, rejected: true, answer: new Uint8Array(0), thrown: applied.thrown }
-      : { position, rejected: entry.kind === "reject", answer: applied.answer };
-    this.#table.record(entry.client, entry.sequence, answer);
-    return answer;
-  }
-
-  #load(snapshot: Snapshot): void {
-    const [table, ...chunks] = snapshot.chunks;
-    this.#table.decode(table ?? new Uint8Array(0));
-    this.#machine.restore(chunks);
-    this.#schedule.begun();
-    this.#schedule.measure(snapshot);
-    this.#loads += 1;
-  }
-
-  #snapshotIfDue(): void {
-    if (!this.#schedule.isDue || this.#writingSnapshot !== undefined) return;
-    this.#schedule.begun();
-    const table = this.#table.encode();
-    const head: SnapshotHead = { position: this.#applied, ...this.#members.ofSnapshot };
-    const view = this.#machine.view?.();
-    if (view === undefined) this.#snapshotTaken({ ...head, chunks: [table, ...this.#machine.snapshot()] });
-    else this.#writingSnapshot = this.#writeSnapshot(head, table, view);
-  }
-
-  async #writeSnapshot(head: SnapshotHead, table: Uint8Array, view: SnapshotSource["view"]): Promise<void> {
-    const loads = this.#loads;
-    const isCanceled = (): boolean => this.#error !== undefined || this.#loads !== loads;
-    try {
-      const snapshot = await writeSnapshot({ wal: this.#wal, head, table, view, isCanceled });
-      if (snapshot === undefined || isCanceled()) return;
-      this.#snapshotTaken(snapshot);
-      this.#perform();
-    } catch (thrown) {
-      this.#stop(ConsensusError.from(thrown, "storage-failed"));
-    } finally {
-      this.#writingSnapshot = undefined;
-    }
-  }
-
-  #snapshotTaken(snapshot: Snapshot): void {
-    this.#counts.snapshots += 1;
-    this.#core.step({ kind: "snapshot", snapshot });
-    this.#newSnapshots.push({ position: snapshot.position, bytes: this.#schedule.measure(snapshot) });
+  #runnerListener(): RunnerListener {
+    return {
+      applied: (entry, answer) => {
+        this.#counts.applied += 1;
+        if (entry.configuration !== undefined) {
+          this.#members.apply({ ...entry.configuration, position: entry.zxid });
+          this.#links.setPeers(this.#members.peers);
+        }
+        const open = answer === undefined || this.#byKey.size === 0 ? undefined : this.#byKey.get(requestKey(entry));
+        if (open !== undefined) open.answer = answer;
+      },
+      threw: (position, cause) => this.#reports.push(() => this.#emitter.emit("applyThrew", { position, cause })),
+      restored: (snapshot) => this.#members.load(snapshot),
+      snapshotTaken: (snapshot, bytes) => {
+        this.#counts.snapshots += 1;
+        this.#feed({ kind: "snapshot", snapshot });
+        this.#reports.push(() => this.#emitter.emit("snapshot", { position: snapshot.position, bytes }));
+      },
+      continued: () => this.#perform(),
+      failed: (error) => this.#stop(error),
+    };
   }
 
   #settle(outcome: Outcome): void {
@@ -507,48 +504,32 @@ export class ReplicaDriver implements Replica {
 
   #answerDue(): void {
     for (const open of this.#answered) {
-      if (open.answeredAt === undefined || open.answeredAt > this.#applied) continue;
+      if (open.answeredAt === undefined || open.answeredAt > this.#runner.applied) continue;
       this.#answered.delete(open);
-      const known = open.answer ?? this.#table.lookup(open.request.client, open.request.sequence);
+      const known = open.answer ?? this.#runner.table.lookup(open.request.client, open.request.sequence);
       const key = requestKey(open.request);
       if (known === undefined) open.reject(new ConsensusError("proposal-lost", `request ${key} was never applied`));
       else end(open, known);
     }
     for (const open of this.#positioned) {
-      if (open.position === undefined || open.position > this.#applied) continue;
+      if (open.position === undefined || open.position > this.#runner.applied) continue;
       this.#positioned.delete(open);
       open.resolve();
     }
   }
 
-  #hooks(): LeaderHooks {
-    return {
-      prepare: (request, position, membership, epoch = epochOf(position)): Prepared => {
-        const isNamed = request.client !== unnamedClient;
-        if (isNamed && this.#table.lookup(request.client, request.sequence) !== undefined) return { kind: "known" };
-        if (request.members !== undefined) return prepareChange(request.members, membership);
-        const context = { position, membership, epoch, nowMs: this.#clock.nowMs() };
-        const prepared = prepareOn(this.#machine, request.payload, context);
-        if ("reject" in prepared) return { kind: "reject", payload: prepared.reject };
-        const { txn: payload, members } = prepared;
-        if (members === undefined) return { kind: "txn", payload };
-        return { kind: "txn", payload, configuration: changeOfMachine(members, membership) };
-      },
-      leadershipLost: () => this.#machine.leadershipLost?.(),
-      reported: (from, bytes) => this.#machine.reported?.(from, bytes),
-    };
-  }
-
   /** Emits events. Runs last, when the replica is consistent again: a listener may call the replica or throw. */
-  #emitEvents(events: readonly CoreEvent[], before: Zxid): void {
-    if (this.#applied !== before) this.#emitter.emit("commit", { position: this.#applied });
+  #emitEvents(events: readonly CoreEvent[]): void {
+    const { applied } = this.#runner;
+    if (applied !== this.#reported.listeners) {
+      this.#reported.listeners = applied;
+      const isNews = this.#isRemoved && !this.#isRemovalReported;
+      this.#isRemovalReported = this.#isRemoved;
+      if (isNews) this.#reports.push(() => this.#emitter.emit("removed", this.config()));
+      this.#emitter.emit("commit", { position: applied });
+    }
     for (const configuration of this.#members.takeUnreported()) this.#emitter.emit("members", configuration);
-    const newSnapshots = this.#newSnapshots;
-    this.#newSnapshots = [];
-    for (const snapshot of newSnapshots) this.#emitter.emit("snapshot", snapshot);
-    const thrown = this.#thrown;
-    this.#thrown = [];
-    for (const one of thrown) this.#emitter.emit("applyThrew", one);
+    if (this.#reports.length > 0) for (const report of this.#reports.splice(0)) report();
     for (const event of events) {
       if (event.kind === "role") this.#emitter.emit("role", { from: event.from, to: event.to, reason: event.reason });
       else this.#emitter.emit("leader", { leader: event.leader, epoch: event.epoch });
@@ -562,7 +543,8 @@ export class ReplicaDriver implements Replica {
     this.#stopTicks();
     this.#held = [];
     this.#closing.abort(error);
-    void this.#port.close();
+    void this.#writer.stop();
+    void this.#runner.stop();
     this.#resolveStopped(error.code === "closed" ? undefined : error);
     if (error.code === "closed") return;
     // A later call of `close` returns the same promise, with its error.
@@ -576,16 +558,34 @@ export class ReplicaDriver implements Replica {
   }
 
   async #closeOnce(): Promise<void> {
+    const hasSuccessor = this.#nameSuccessor();
     this.#stop(new ConsensusError("closed", "the replica was closed"));
-    await this.#port.close();
-    await this.#flushing;
-    await this.#writingSnapshot;
+    // A transport may drop the messages of this turn when it closes.
+    if (hasSuccessor) await new Promise<void>((resolve) => this.#clock.soon(resolve));
+    await this.#links.close();
+    await this.#writer.stop();
+    await this.#runner.stop();
     await this.#wal.close();
+  }
+
+  /** Sends the last messages of a leader that closes. Returns false if it has no successor. */
+  #nameSuccessor(): boolean {
+    const to = this.#error === undefined ? chooseSuccessor(this.#core.followers?.() ?? []) : undefined;
+    if (to === undefined || this.#performing) return false;
+    this.#feed({ kind: "handOver", to });
+    const { sends } = this.#core.effects();
+    const count = sends.findLastIndex(({ message }) => message.kind === "handOver") + 1;
+    for (const send of sends.slice(0, count)) if (send.after <= this.#writer.durable) this.#links.send(send);
+    return count > 0;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+function graceOf({ timeoutMs }: CallOptions): number {
+  return timeoutMs === undefined ? 5000 : Number.POSITIVE_INFINITY;
 }
 
 function end(open: OpenProposal, known: Answer | "expired"): void {

@@ -1,9 +1,11 @@
 import type { EventEmitter } from "eventemitter3";
-import type { LoggedConfiguration, Members } from "../core/configuration.ts";
-import type { CoreStatus } from "../core/replica-core.ts";
+import type { LoggedConfiguration } from "../core/configuration.ts";
+import type { NodeId } from "../core/entry.ts";
+import type { CoreStatus, FollowerStatus } from "../core/replica-core.ts";
 import type { Zxid } from "../core/zxid.ts";
 import type { ConsensusError } from "../consensus-error.ts";
 import type { RecoveryReport } from "../log/recover.ts";
+import type { MemberList } from "./change-members.ts";
 
 /** Limits how long a call may wait. */
 export interface CallOptions {
@@ -19,6 +21,15 @@ export interface ProposeOptions extends CallOptions {
    * sequence is applied only once. Sequences of a client are positive and increase. Default: a new name for each call.
    */
   readonly request?: { readonly client: bigint; readonly sequence: number };
+}
+
+/** Options of a change of members. */
+export interface ReconfigureOptions extends ProposeOptions {
+  /**
+   * True rejects the change with `proposal-rejected` if a new voter is not in step with the leader. False makes the
+   * change, and that voter counts as failed until it has caught up. Default: as false, with a warning.
+   */
+  readonly requireInStep?: boolean;
 }
 
 /** The result of an applied proposal. */
@@ -42,6 +53,10 @@ export interface ReplicaEvents {
   snapshot: [snapshot: { readonly position: Zxid; readonly bytes: number }];
   /** The state machine threw in `apply`. The replica continues, because the machine sets `throwsUnchanged`. */
   applyThrew: [failure: { readonly position: Zxid; readonly cause: unknown }];
+  /** The disk has finished no operation for `slowDiskMs`. Emitted again each time that the wait has doubled. */
+  slowDisk: [wait: { readonly waitedMs: number }];
+  /** This member learned that it was removed. It serves no calls unless it is added again. */
+  removed: [configuration: LoggedConfiguration];
   stopped: [stop: { readonly error: ConsensusError }];
 }
 
@@ -51,6 +66,10 @@ export type EventSource<Events extends object> = Pick<EventEmitter<Events>, "on"
 /** Status of a replica, for people and metrics. */
 export interface ReplicaStatus extends CoreStatus {
   readonly applied: Zxid;
+  /** On the leader: the progress of each member that is in contact with it. Empty on other replicas. */
+  readonly followers: readonly FollowerStatus[];
+  /** True if this replica was a member, and has applied a configuration without it. */
+  readonly isRemoved: boolean;
   /** Describes the data on the disk at the start of the replica. */
   readonly recovery: RecoveryReport;
   /** Counts since the replica opened. */
@@ -101,13 +120,29 @@ export interface Replica extends AsyncDisposable {
    *
    * Resolves once the new members are alone; you can then stop the removed ones. Rejects with `proposal-rejected` if
    * another change is in progress, or if no quorum of the new voters is in step with the leader. So start a new member
-   * as an observer first.
+   * as an observer first. `members` names all members; an array means voters without observers.
    */
-  reconfigure(members: Members, options?: ProposeOptions): Promise<{ readonly position: Zxid }>;
+  reconfigure(members: MemberList, options?: ReconfigureOptions): Promise<{ readonly position: Zxid }>;
+  /**
+   * Passes the leadership from this replica to a voter that is in step, by default the most advanced one. Resolves when
+   * this replica follows it. Proposals in flight may end with `proposal-lost`, as at every change of leader.
+   *
+   * Rejects with `transfer-failed` if this replica does not lead, the voter is not in step, or another member wins.
+   * `timeoutMs` has the default 10 000.
+   */
+  transferLeadership(to?: NodeId, options?: CallOptions): Promise<{ readonly leader: NodeId }>;
+  /**
+   * Returns a digest of the state after a linearizable read. Replicas with the same position and different digests have
+   * diverged, so `apply` is not deterministic. Transactions wait while the digest is computed.
+   */
+  digest(options?: CallOptions): Promise<{ readonly position: Zxid; readonly digest: string }>;
   /** Returns one line: id and role, epoch, committed/logged. */
   toString(): string;
   /** Resolves when the replica has stopped: with the error that stopped it, or with undefined after `close`. */
   readonly stopped: Promise<ConsensusError | undefined>;
-  /** Stops the replica after the current write. You can call it twice. */
+  /**
+   * Stops the replica after the current write and the current call of the machine. A leader first names its successor, so
+   * that the others need no election. You can call it twice.
+   */
   close(): Promise<void>;
 }

@@ -5,7 +5,7 @@ import type { ProposeResult } from "./replica.ts";
 
 /** Returns the result of an applied request. Throws if the state machine rejected it, or if the result has expired. */
 export function resultOf(known: Answer | "expired"): ProposeResult {
-  if (known === "expired") {
+  if (known === "expired" || known.isUnknown === true) {
     throw new ConsensusError("proposal-expired", "the result of this request has expired", {
       maybeApplied: true,
     });

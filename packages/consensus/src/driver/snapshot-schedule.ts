@@ -35,9 +35,8 @@ export class SnapshotSchedule {
     this.#bytes = 0;
   }
 
-  /** Remembers and returns the size of a snapshot that was taken or loaded. */
-  measure({ chunks }: Snapshot): number {
+  /** Remembers the bytes that the newest snapshot takes in memory. */
+  measure({ chunks }: Snapshot): void {
     this.#snapshotBytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-    return this.#snapshotBytes;
   }
 }

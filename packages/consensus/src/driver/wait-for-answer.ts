@@ -21,6 +21,8 @@ export interface CallContext {
   readonly closing: AbortSignal;
   /** Returns the reason why the replica stopped; undefined while it runs. */
   readonly stoppedBy: () => ConsensusError | undefined;
+  /** Returns the reason why calls wait; undefined if it is unknown. */
+  readonly explain: () => string | undefined;
 }
 
 export interface Call<Value> {
@@ -31,7 +33,7 @@ export interface Call<Value> {
 
 /** Runs one call until it is answered or canceled, times out, or the replica stops. */
 export async function waitForAnswer<Value>(
-  { clock, closing, stoppedBy }: CallContext,
+  { clock, closing, stoppedBy, explain }: CallContext,
   { signal, timeoutMs, maybeApplied }: WaitingOptions,
   { begin, end }: Call<Value>,
 ): Promise<Value> {
@@ -54,7 +56,9 @@ export async function waitForAnswer<Value>(
       });
       if (timeoutMs !== undefined) {
         cancelTimeout = clock.after(timeoutMs, () => {
-          reject(new ConsensusError("timeout", `the call timed out after ${timeoutMs} ms`, { maybeApplied }));
+          const reason = explain();
+          const message = `the call timed out after ${timeoutMs} ms${reason === undefined ? "" : `: ${reason}`}`;
+          reject(new ConsensusError("timeout", message, { maybeApplied }));
         });
       }
       begin({ resolve, reject });

@@ -1,50 +1,47 @@
 import type { Snapshot } from "../core/entry.ts";
-import { ConsensusError } from "../consensus-error.ts";
 import type { SnapshotHead } from "../log/snapshot-file.ts";
 import type { Wal } from "../log/wal.ts";
-import type { Machine } from "./machine.ts";
 
 export interface SnapshotSource {
   readonly wal: Pick<Wal, "stageSnapshot">;
   readonly head: SnapshotHead;
   /** The first chunk: the table of answers. The chunks of the state machine follow. */
   readonly table: Uint8Array;
-  readonly view: ReturnType<NonNullable<Machine["view"]>>;
+  readonly chunks: AsyncGenerator<Uint8Array>;
+  /** The first result of `chunks`, requested at the position of the snapshot. */
+  readonly first: Promise<IteratorResult<Uint8Array>>;
+  /** True if the chunks stay in the file only. */
+  readonly isStreamed: boolean;
   /** True if the snapshot is not needed any more. */
   readonly isCanceled: () => boolean;
 }
 
 /**
- * Writes a state machine's view to the disk chunk by chunk, so that other work can run in between. The core gets the
- * snapshot only when all of it is written and synced. Returns undefined if the snapshot was canceled.
+ * Writes a snapshot to the disk chunk by chunk, so that other work can run in between. The core gets the snapshot only
+ * when all of it is written and synced. Returns it with its size; undefined if it was canceled.
  */
-export async function writeSnapshot({
-  wal,
-  head,
-  table,
-  view,
-  isCanceled,
-}: SnapshotSource): Promise<Snapshot | undefined> {
-  const staged = await wal.stageSnapshot(head);
-  const chunks = [table];
-  await staged.append(table);
-  for await (const chunk of chunksOf(view)) {
-    if (isCanceled()) break;
-    chunks.push(chunk);
-    await staged.append(chunk);
-  }
-  if (isCanceled()) {
-    await staged.abandon();
-    return undefined;
-  }
-  await staged.finish();
-  return { ...head, chunks };
-}
-
-async function* chunksOf(view: SnapshotSource["view"]): AsyncGenerator<Uint8Array> {
+export async function writeSnapshot(
+  source: SnapshotSource,
+): Promise<{ snapshot: Snapshot; bytes: number } | undefined> {
+  const { wal, head, table, chunks, first, isStreamed, isCanceled } = source;
   try {
-    yield* view;
-  } catch (thrown) {
-    throw ConsensusError.from(thrown, "machine-failed");
+    const staged = await wal.stageSnapshot(head);
+    const kept = isStreamed ? [] : [table];
+    let bytes = table.length;
+    await staged.append(table);
+    for (let next = await first; next.done !== true && !isCanceled(); next = await chunks.next()) {
+      if (!isStreamed) kept.push(next.value);
+      bytes += next.value.length;
+      await staged.append(next.value);
+      if (isCanceled()) break;
+    }
+    if (isCanceled()) {
+      await staged.abandon();
+      return undefined;
+    }
+    await staged.finish();
+    return { snapshot: { ...head, chunks: kept }, bytes };
+  } finally {
+    await chunks.return(undefined);
   }
 }

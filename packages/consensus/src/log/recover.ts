@@ -8,7 +8,8 @@ import { isSuccessor, type Zxid } from "../core/zxid.ts";
 import type { Disk } from "../ports/disk.ts";
 import type { LogRecord } from "./record-codec.ts";
 import { decodeSegmentHeader, readSegment, type SegmentHeader } from "./segment.ts";
-import { decodeSnapshot, parseSnapshotName } from "./snapshot-file.ts";
+import { decodeSnapshot, parseSnapshotName, snapshotName } from "./snapshot-file.ts";
+import { verifySnapshot } from "./snapshot-reader.ts";
 
 /** Findings of a recovery. */
 export interface RecoveryReport {
@@ -61,14 +62,14 @@ interface Loaded {
   readonly bytes: Uint8Array;
 }
 
-/** Reads the state on a disk. Changes nothing. */
-export async function recover(disk: Disk, node: number, blank: Epochs): Promise<Recovery> {
+/** Reads the state on a disk. Changes nothing. If `isStreamed`, snapshots are verified, and come without chunks. */
+export async function recover(disk: Disk, node: number, blank: Epochs, isStreamed: boolean = false): Promise<Recovery> {
   const names = await disk.list();
   const numbers = names.map((name) => parseSegmentName(name)).filter((one) => one !== undefined);
   const newestFirst = numbers.toSorted((left, right) => right - left);
   const damage: string[] = [];
   const chain = await loadChain(disk, node, newestFirst, damage);
-  const snapshots = await loadSnapshots(disk, names, damage);
+  const snapshots = await loadSnapshots(names, (position) => loadSnapshot(disk, position, isStreamed), damage);
   const replay = replayChain(chain, blank, damage);
   const state = assemble(replay, snapshots, damage);
   return {
@@ -109,13 +110,25 @@ async function loadChain(
   return chain;
 }
 
-async function loadSnapshots(disk: Disk, names: readonly string[], damage: string[]): Promise<Snapshot[]> {
+async function loadSnapshot(disk: Disk, position: Zxid, isStreamed: boolean): Promise<Snapshot | undefined> {
+  if (isStreamed) {
+    const head = await verifySnapshot(disk, position);
+    return head === undefined ? undefined : { ...head, chunks: [] };
+  }
+  const bytes = await disk.read(snapshotName(position));
+  return bytes === undefined ? undefined : decodeSnapshot(bytes);
+}
+
+async function loadSnapshots(
+  names: readonly string[],
+  load: (position: Zxid) => Promise<Snapshot | undefined>,
+  damage: string[],
+): Promise<Snapshot[]> {
   const found: Snapshot[] = [];
   for (const name of names.toSorted()) {
     const position = parseSnapshotName(name);
     if (position === undefined) continue;
-    const bytes = await disk.read(name);
-    const snapshot = bytes === undefined ? undefined : decodeSnapshot(bytes);
+    const snapshot = await load(position);
     if (snapshot?.position === position) found.push(snapshot);
     else damage.push(`${name} is corrupt`);
   }

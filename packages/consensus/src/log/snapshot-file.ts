@@ -9,7 +9,7 @@ const headBytes = 4 + 4 + 8 + 8;
 const chunkHeadBytes = 4;
 const endBytes = 4 + 4;
 /** Marks the end, in the place of the length of another chunk. */
-const endMark = 0xffff_ffff;
+export const endMark = 0xffff_ffff;
 /**
  * Versions of the format:
  * - 1: the head also has the number of chunks, and there is no end mark. Only read.
@@ -59,6 +59,21 @@ export function encodeSnapshotEnd(crc: number): Uint8Array {
   view.setUint32(0, endMark, true);
   view.setUint32(4, crc, true);
   return bytes;
+}
+
+/**
+ * Decodes the head of a snapshot file from its first bytes, and returns its length, too. undefined if it is invalid or
+ * of version 1.
+ */
+export function decodeSnapshotHead(bytes: Uint8Array): { head: SnapshotHead; headBytes: number } | undefined {
+  if (bytes.length < headBytes + endBytes) return undefined;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  if (view.getUint32(0, true) !== snapshotMagic) return undefined;
+  const [version, position] = [view.getUint32(4, true), view.getBigUint64(16, true)];
+  if (version === plainVersion) return { head: { position }, headBytes };
+  const configuration = version === configuredVersion ? decodeLogged(view) : undefined;
+  if (configuration === undefined) return undefined;
+  return { head: { position, configuration }, headBytes: headBytes + 8 + configurationBytes(configuration) };
 }
 
 /** Decodes a snapshot file; undefined if it is invalid. */

@@ -12,24 +12,36 @@ import {
 /** Bytes between two syncs. Keeps each sync short, because the log waits for the disk meanwhile. */
 const syncBytesMax = 8 * 1024 * 1024;
 
+/** Largest write. A slow disk then still finishes operations, so that it does not count as stalled. */
+const writeBytesMax = 2 * 1024 * 1024;
+
 /** Writes a snapshot under a temporary name. */
 export class SnapshotWriter {
   readonly position: Zxid;
   readonly #disk: Disk;
   readonly #file: DiskFile;
+  readonly #name: string;
   #offset = 0;
   #crc = 0;
   #unsyncedBytes = 0;
   #isFinished = false;
 
-  private constructor(disk: Disk, file: DiskFile, position: Zxid) {
+  private constructor(disk: Disk, file: DiskFile, { position, name }: { position: Zxid; name: string }) {
+    this.#name = name;
     this.#disk = disk;
     this.#file = file;
     this.position = position;
   }
 
-  static async open(disk: Disk, node: number, head: SnapshotHead): Promise<SnapshotWriter> {
-    const writer = new SnapshotWriter(disk, await disk.open(temporaryName(head.position)), head.position);
+  /** `serial` distinguishes the files of several writers of one position. */
+  static async open(
+    disk: Disk,
+    head: SnapshotHead,
+    { node, serial }: { node: number; serial: number },
+  ): Promise<SnapshotWriter> {
+    const { position } = head;
+    const name = `${snapshotName(position)}-${serial}.tmp`;
+    const writer = new SnapshotWriter(disk, await disk.open(name), { position, name });
     await writer.#write(encodeSnapshotHead(node, head));
     return writer;
   }
@@ -48,26 +60,25 @@ export class SnapshotWriter {
 
   async abandon(): Promise<void> {
     if (!this.#isFinished) await this.#file.close();
-    await this.#disk.remove(temporaryName(this.position));
+    await this.#disk.remove(this.#name);
   }
 
   /** Gives the file its final name, so that recovery uses it. */
   async publish(): Promise<void> {
-    await this.#disk.rename(temporaryName(this.position), snapshotName(this.position));
+    await this.#disk.rename(this.#name, snapshotName(this.position));
     await this.#disk.syncDirectory();
   }
 
   async #write(bytes: Uint8Array): Promise<void> {
     this.#crc = crc32(bytes, this.#crc);
-    await this.#file.write(bytes, this.#offset);
-    this.#offset += bytes.length;
-    this.#unsyncedBytes += bytes.length;
-    if (this.#unsyncedBytes < syncBytesMax) return;
-    this.#unsyncedBytes = 0;
-    await this.#file.sync();
+    for (let start = 0; start < bytes.length; start += writeBytesMax) {
+      const part = bytes.subarray(start, start + writeBytesMax);
+      await this.#file.write(part, this.#offset);
+      this.#offset += part.length;
+      this.#unsyncedBytes += part.length;
+      if (this.#unsyncedBytes < syncBytesMax) continue;
+      this.#unsyncedBytes = 0;
+      await this.#file.sync();
+    }
   }
-}
-
-function temporaryName(position: Zxid): string {
-  return `${snapshotName(position)}.tmp`;
 }

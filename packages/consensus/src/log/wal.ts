@@ -15,6 +15,7 @@ import {
   segmentSalt,
 } from "./segment.ts";
 import { snapshotName, type SnapshotHead } from "./snapshot-file.ts";
+import { openSnapshot, type SnapshotReader } from "./snapshot-reader.ts";
 import { SnapshotWriter } from "./snapshot-writer.ts";
 
 export interface WalOptions {
@@ -24,6 +25,8 @@ export interface WalOptions {
   readonly bootstrap?: boolean;
   /** Size of a segment, filled with zeros in advance, because each sync of a growing file costs more. Default 4 MiB. */
   readonly segmentBytes?: number;
+  /** True if snapshots stay in their files. They are then recovered without chunks. Default false. */
+  readonly isStreamed?: boolean;
   /** Checks the recovered state before anything is written. Throws if nothing may be written. */
   readonly check?: (recovered: RecoveredState, report: RecoveryReport) => void;
 }
@@ -42,6 +45,15 @@ export interface Wal {
    * file.
    */
   stageSnapshot(head: SnapshotHead): Promise<StagedSnapshot>;
+  /** Starts to write a snapshot from another member. It is stored once a write names it by `receivedChunk`. */
+  receiveSnapshot(head: SnapshotHead): Promise<SnapshotWriter>;
+  /**
+   * Returns a stand-in for the chunks of a received snapshot. A write of a snapshot with this chunk waits for `finished`,
+   * and then only renames the file.
+   */
+  receivedChunk(finished: Promise<SnapshotWriter>): Uint8Array;
+  /** Opens a stored snapshot; undefined if it does not exist. */
+  openSnapshot(position: Zxid): Promise<SnapshotReader | undefined>;
   /**
    * Marks the end of the log as durable while no writes are waiting, so that recovery can distinguish later damage from
    * an incomplete write.
@@ -62,7 +74,7 @@ const spareName = "spare.tmp";
 /** Opens the log on a disk: recovers its state, and starts a new segment. */
 export async function openWal(options: WalOptions): Promise<Wal> {
   const blank: Epochs = { accepted: 0, current: 0, voting: options.bootstrap ?? false };
-  const recovery = await recover(options.disk, options.node, blank);
+  const recovery = await recover(options.disk, options.node, blank, options.isStreamed);
   options.check?.(recovery.state, recovery.report);
   const writer = new WalWriter(options, recovery.state, recovery.segments, recovery.nextNumber, recovery.snapshots);
   await writer.begin(recovery.tail);
@@ -71,6 +83,9 @@ export async function openWal(options: WalOptions): Promise<Wal> {
     report: recovery.report,
     persist: (writes) => writer.persist(writes),
     stageSnapshot: (position) => writer.stageSnapshot(position),
+    receiveSnapshot: (head) => writer.openWriter(head),
+    receivedChunk: (finished) => writer.receivedChunk(finished),
+    openSnapshot: (position) => openSnapshot(options.disk, position),
     seal: () => writer.seal(),
     close: () => writer.close(),
   };
@@ -80,6 +95,7 @@ class WalWriter {
   readonly #disk: Disk;
   readonly #node: number;
   readonly #segmentBytes: number;
+  readonly #isStreamed: boolean;
   #segments: KnownSegment[];
   #snapshots: Zxid[];
   #nextNumber: number;
@@ -90,6 +106,8 @@ class WalWriter {
   #file: DiskFile | undefined;
   /** Snapshots that are complete but not yet published by a write in the log's order. */
   readonly #staged = new Map<Zxid, SnapshotWriter>();
+  readonly #received = new WeakMap<Uint8Array, Promise<SnapshotWriter>>();
+  #writerCount = 0;
   /** A zero-filled file for the next segment, ready or in progress. */
   #spare: Promise<DiskFile> | undefined;
   #capacity = 0;
@@ -102,7 +120,7 @@ class WalWriter {
   #chosen: Zxid;
 
   constructor(
-    { disk, node, segmentBytes }: WalOptions,
+    { disk, node, segmentBytes, isStreamed = false }: WalOptions,
     { log, epochs }: RecoveredState,
     segments: readonly KnownSegment[],
     nextNumber: number,
@@ -110,6 +128,7 @@ class WalWriter {
   ) {
     this.#disk = disk;
     this.#node = node;
+    this.#isStreamed = isStreamed;
     this.#segmentBytes = segmentBytes ?? segmentBytesDefault;
     this.#segments = [...segments];
     this.#snapshots = [...snapshots];
@@ -301,8 +320,19 @@ class WalWriter {
     return file;
   }
 
+  openWriter(head: SnapshotHead): Promise<SnapshotWriter> {
+    this.#writerCount += 1;
+    return SnapshotWriter.open(this.#disk, head, { node: this.#node, serial: this.#writerCount });
+  }
+
+  receivedChunk(finished: Promise<SnapshotWriter>): Uint8Array {
+    const chunk = new Uint8Array(0);
+    this.#received.set(chunk, finished);
+    return chunk;
+  }
+
   async stageSnapshot(head: SnapshotHead): Promise<StagedSnapshot> {
-    const writer = await SnapshotWriter.open(this.#disk, this.#node, head);
+    const writer = await this.openWriter(head);
     return {
       append: (chunk) => writer.append(chunk),
       finish: async () => {
@@ -318,7 +348,10 @@ class WalWriter {
    * to an incomplete file.
    */
   async #writeSnapshot(snapshot: Snapshot): Promise<void> {
-    const writer = await SnapshotWriter.open(this.#disk, this.#node, snapshot);
+    const [first] = snapshot.chunks;
+    const received = first === undefined ? undefined : this.#received.get(first);
+    if (received !== undefined) return (await received).publish();
+    const writer = await this.openWriter(snapshot);
     for (const chunk of snapshot.chunks) await writer.append(chunk);
     await writer.finish();
     await writer.publish();
@@ -326,6 +359,7 @@ class WalWriter {
 
   async #keepSnapshot(snapshot: Snapshot): Promise<void> {
     const staged = this.#staged.get(snapshot.position);
+    assert(staged !== undefined || !this.#isStreamed, "a streamed snapshot is staged before its write");
     if (staged === undefined) await this.#writeSnapshot(snapshot);
     else await staged.publish();
     this.#staged.delete(snapshot.position);
@@ -340,9 +374,13 @@ class WalWriter {
    */
   async #replace(write: Extract<Write, { readonly kind: "replace" | "install" }>): Promise<void> {
     const { snapshot } = write;
-    // Snapshots in progress belong to the old history.
-    for (const staged of this.#staged.values()) await staged.abandon();
-    this.#staged.clear();
+    // Own snapshots up to this one are superseded.
+    for (const [position, staged] of this.#staged) {
+      // A later one is still valid, and its write may follow this one.
+      if (position > snapshot.position) continue;
+      this.#staged.delete(position);
+      await staged.abandon();
+    }
     const stale = this.#segments;
     const staleSnapshots = this.#snapshots.filter((position) => position !== snapshot.position);
     await this.#writeSnapshot(snapshot);

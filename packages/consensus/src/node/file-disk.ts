@@ -1,7 +1,7 @@
 import { constants, fdatasync, write } from "node:fs";
 import { mkdir, open, readFile, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { Disk, DiskFile } from "../ports/disk.ts";
+import type { Disk, DiskFile, DiskReader } from "../ports/disk.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { isClaimName } from "./owner-claim.ts";
 
@@ -38,6 +38,32 @@ function syncData(fd: number): Promise<void> {
       else reject(error);
     });
   });
+}
+
+/** Returns undefined for the error of a missing file, and throws any other. */
+function ifMissing(thrown: unknown): undefined {
+  if (thrown instanceof Error && "code" in thrown && thrown.code === "ENOENT") return undefined;
+  throw thrown;
+}
+
+async function openReader(path: string): Promise<DiskReader | undefined> {
+  const handle = await open(path, constants.O_RDONLY).catch(ifMissing);
+  if (handle === undefined) return undefined;
+  const { size } = await handle.stat().catch(async (thrown: unknown) => {
+    await handle.close();
+    throw thrown;
+  });
+  const read = async (offset: number, length: number): Promise<Uint8Array> => {
+    const bytes = new Uint8Array(length);
+    let done = 0;
+    while (done < length) {
+      const { bytesRead } = await handle.read(bytes, done, length - done, offset + done);
+      if (bytesRead === 0) break;
+      done += bytesRead;
+    }
+    return bytes.subarray(0, done);
+  };
+  return { bytes: size, read, close: () => handle.close() };
 }
 
 /**
@@ -82,10 +108,10 @@ export function createFileDisk(directory: string): Disk {
       try {
         return await readFile(pathOf(name));
       } catch (thrown) {
-        if (thrown instanceof Error && "code" in thrown && thrown.code === "ENOENT") return undefined;
-        throw thrown;
+        return ifMissing(thrown);
       }
     },
+    openReader: (name) => openReader(pathOf(name)),
     open: async (name) => {
       const handle = await open(pathOf(name), constants.O_RDWR | constants.O_CREAT);
       const { fd } = handle;

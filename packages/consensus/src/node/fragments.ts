@@ -4,11 +4,14 @@ import { malformed } from "../wire/byte-cursor.ts";
 export const wholeMark = 0;
 const moreMark = 1;
 const lastMark = 2;
-/** Small compared to the largest frame of a link, large compared to the overhead of a frame. */
-const fragmentBytesMax = 1024 * 1024;
+/**
+ * Each fragment that passes its check is a sign of life. So a link must carry this much within the limit for silence,
+ * however large the messages are.
+ */
+const fragmentBytesMax = 64 * 1024;
 
 /**
- * Splits a message into frames. Only large chunks of snapshots need more than one. The message starts with `wholeMark`.
+ * Splits a message into frames. The message starts with `wholeMark`.
  */
 export function* fragmentsOf(marked: Uint8Array): Generator<Uint8Array> {
   if (marked.length <= fragmentBytesMax) {

@@ -5,14 +5,9 @@ import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Transport, TransportListener, TransportPort } from "../ports/transport.ts";
-import {
-  decodeMessage,
-  encodeMessage,
-  oldestVersionFor,
-  oldestWireVersion,
-  wireVersion,
-} from "../wire/replica-codec.ts";
-import { FragmentJoiner, fragmentsOf, wholeMark } from "./fragments.ts";
+import { decodeMessage, oldestVersionFor, oldestWireVersion, wireVersion } from "../wire/replica-codec.ts";
+import { FragmentJoiner } from "./fragments.ts";
+import { LinkOutbox } from "./link-outbox.ts";
 
 /** Address on which a member listens for links from the others. */
 export interface MemberAddress {
@@ -55,13 +50,13 @@ export interface TcpTransportOptions {
   /** Allows listening beyond loopback without secret and TLS. Default false. */
   readonly isNetworkTrusted?: boolean;
   /**
-   * Maximum bytes that wait for one member, without snapshots. Above it the link is closed, and the member synchronizes
-   * again. Default 64 MiB.
+   * Maximum bytes that wait for one member, besides a snapshot and log that it is catching up on. Above it the link is
+   * closed, and the member synchronizes again. Default 64 MiB.
    */
   readonly unsentBytesMax?: number;
   /** Maximum size of a message, which may be a chunk of a snapshot. Default 256 MiB. */
   readonly messageBytesMax?: number;
-  /** Time without traffic after which a link counts as dead. Default 4 000. */
+  /** Time without traffic after which a link counts as dead. Default 4 000. Raise it with `silenceTicks`. */
   readonly silenceMs?: number;
   readonly onProblem?: (problem: LinkProblem) => void;
 }
@@ -109,7 +104,7 @@ export async function openTcpTransport(options: TcpTransportOptions, version: nu
   try {
     await hub.listen();
   } catch (thrown) {
-    throw ConsensusError.from(thrown, "listen-failed");
+    throw listenError(thrown);
   }
   const close = (): Promise<void> => hub.close();
   return {
@@ -119,6 +114,12 @@ export async function openTcpTransport(options: TcpTransportOptions, version: nu
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+function listenError(thrown: unknown): ConsensusError {
+  if (!(thrown instanceof LinkError)) return ConsensusError.from(thrown, "listen-failed");
+  // Both classes put their code before the message.
+  return new ConsensusError("listen-failed", thrown.message.replace(/^\[[a-z-]+\] /, ""), { cause: thrown });
 }
 
 /** Creates a transport over other sockets than those of the system. `listening` settles once it listens. */
@@ -161,8 +162,7 @@ interface OpenLink {
   readonly id: LinkId;
   /** Version that both ends use. */
   readonly version: number;
-  /** Bytes of snapshots that are not sent yet. The size of the state limits them, not time. */
-  snapshotBytes: number;
+  readonly outbox: LinkOutbox;
 }
 
 class LinkHub implements Transport, TransportPort {
@@ -255,6 +255,8 @@ class LinkHub implements Transport, TransportPort {
     const current = this.#links.get(peer);
     if (current === undefined || (wanted !== undefined && wanted !== current.id)) return;
     if (current.version < wireVersion && current.version < oldestVersionFor(message)) {
+      // Without this message, the members elect the next leader.
+      if (message.kind === "handOver") return;
       // The peer would misunderstand the message. The others continue without it, and it can join again once it is
       // upgraded.
       const reason = new LinkError(
@@ -264,9 +266,7 @@ class LinkHub implements Transport, TransportPort {
       queueMicrotask(() => current.link.destroy(reason));
       return;
     }
-    const bytes = encodeMessage(message, wholeMark);
-    if (message.kind === "snap" || message.kind === "state") current.snapshotBytes += bytes.length;
-    else if (current.link.unsentBytes - current.snapshotBytes > this.#unsentBytesMax) {
+    if (current.outbox.backlogBytes > this.#unsentBytesMax) {
       const reason = new LinkError(
         "overflow",
         `send buffer overflow: more than ${this.#unsentBytesMax} unsent bytes for member ${peer}`,
@@ -274,7 +274,15 @@ class LinkHub implements Transport, TransportPort {
       queueMicrotask(() => current.link.destroy(reason));
       return;
     }
-    for (const fragment of fragmentsOf(bytes)) current.link.send(fragment);
+    current.outbox.send(message);
+  }
+
+  setPaused(peer: NodeId, isPaused: boolean): void {
+    this.#links.get(peer)?.link.setPaused?.(isPaused);
+  }
+
+  writable(peer: NodeId): Promise<void> | undefined {
+    return this.#links.get(peer)?.outbox.writable();
   }
 
   async close(): Promise<void> {
@@ -317,7 +325,7 @@ class LinkHub implements Transport, TransportPort {
     this.#links.get(peer)?.link.destroy(new LinkError("closed", "the member has opened a new link"));
     this.#linkCount += 1;
     const version = Math.min(this.#linkOptions.identity.version, link.peer.version);
-    const current: OpenLink = { link, id: this.#linkCount, version, snapshotBytes: 0 };
+    const current: OpenLink = { link, id: this.#linkCount, version, outbox: new LinkOutbox(link) };
     const joiner = new FragmentJoiner(this.#messageBytesMax);
     this.#links.set(peer, current);
     const isCurrent = (): boolean => this.#links.get(peer) === current;
@@ -327,11 +335,11 @@ class LinkHub implements Transport, TransportPort {
           if (!isCurrent()) return;
           const bytes = joiner.add(frame);
           if (bytes !== undefined) listener.message(peer, current.id, decodeMessage(bytes));
+          else listener.receiving?.(peer, current.id);
         },
-        drained: () => {
-          current.snapshotBytes = 0;
-        },
+        drained: () => current.outbox.drained(),
         down: ({ code, message }) => {
+          current.outbox.end();
           resolve();
           if (!isCurrent()) return;
           this.#links.delete(peer);

@@ -10,6 +10,11 @@ export interface Disk {
   list(): Promise<readonly string[]>;
   /** Returns the whole file; undefined if it does not exist. */
   read(name: string): Promise<Uint8Array | undefined>;
+  /**
+   * Opens a file to read it in parts; undefined if it does not exist. The file stays readable if it is removed meanwhile.
+   * Default: streamed snapshots are loaded with `read`, so they must fit in memory.
+   */
+  openReader?(name: string): Promise<DiskReader | undefined>;
   /** Opens a file for writing at any offset. Creates it if it does not exist. */
   open(name: string): Promise<DiskFile>;
   /** Replaces `target` atomically. */
@@ -22,6 +27,14 @@ export interface Disk {
    * user.
    */
   lock?(): Promise<DiskLock>;
+}
+
+/** A file of a {@link Disk} that is open for reading. */
+export interface DiskReader {
+  /** Returns `length` bytes from `offset`, or fewer at the end of the file. */
+  read(offset: number, length: number): Promise<Uint8Array>;
+  readonly bytes: number;
+  close(): Promise<void>;
 }
 
 /** A lock on a {@link Disk}. */

@@ -7,6 +7,8 @@ export interface TransportListener {
   linkUp(peer: NodeId, link: LinkId): void;
   linkDown(peer: NodeId, link: LinkId): void;
   message(peer: NodeId, link: LinkId, message: ReplicaMessage): void;
+  /** A part of a message has arrived. Report it on slow links, so that the peer does not count as silent. */
+  receiving?(peer: NodeId, link: LinkId): void;
 }
 
 /**
@@ -27,6 +29,16 @@ export interface TransportPort {
    * down; the listener learns that through `linkDown`.
    */
   send(peer: NodeId, link: LinkId | undefined, message: ReplicaMessage): void;
+  /**
+   * Resolves when the link can take more messages or is down; undefined if it can take them now. The replica waits for
+   * it between the chunks of a streamed snapshot. Default: the link can always take more.
+   */
+  writable?(peer: NodeId): Promise<void> | undefined;
+  /**
+   * Stops or continues to read from a link, because the disk is slower than a streamed snapshot arrives. Default: the
+   * chunks wait in memory.
+   */
+  setPaused?(peer: NodeId, isPaused: boolean): void;
   /** Sets the members to keep links to. Links to others are closed, with `linkDown` for the listener. */
   setPeers(peers: readonly NodeId[]): void;
   close(): Promise<void>;

@@ -2,9 +2,10 @@ import type { Send, Write } from "../core/effects.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { Members } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
-import type { CoreStatus, MembershipView, Prepared } from "../core/replica-core.ts";
+import type { CoreStatus, Input, MembershipView, Prepared } from "../core/replica-core.ts";
 import { counterOf, type Zxid } from "../core/zxid.ts";
 import type { QuorumSystem } from "../core/quorum.ts";
+import type { ZabTiming } from "../core/zab/zab-options.ts";
 import { prepareChange } from "../driver/change-members.ts";
 import type { Machine } from "../driver/machine.ts";
 import type { Disk } from "../ports/disk.ts";
@@ -36,6 +37,10 @@ export interface PlantedFault {
   readonly snapshotAhead?: boolean;
   /** Wraps the disk of the log. Only at level B. */
   readonly disk?: (disk: Disk) => Disk;
+  /** Replaces limits of the protocol. Only at level B. */
+  readonly timing?: Partial<ZabTiming>;
+  /** Inputs that do not reach the core. Only at level B. */
+  readonly ignores?: readonly Input<ReplicaMessage>["kind"][];
   /** Wraps the state machine. Only at level B. */
   readonly machine?: (machine: Machine, node: NodeId) => Machine;
   /** Protocols that the fault applies to. Default: those that share ZAB's phases. */

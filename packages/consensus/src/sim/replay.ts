@@ -3,7 +3,7 @@ import { plantedFaults } from "./faults.ts";
 import { shrink, type Scenario, type ShrinkOptions } from "./shrink.ts";
 import type { Machine } from "../driver/machine.ts";
 import { runSimulation, type SimulationOptions } from "./simulate.ts";
-import { stackFaults } from "./stack-plants.ts";
+import { slowPlants, stackFaults } from "./stack-plants.ts";
 import { runStackSimulation, type StackOptions } from "./simulate-stack.ts";
 
 const replayNames: OptionNames<ReplayOptions> = { trace: true, zab: true, wire: true };
@@ -35,14 +35,16 @@ export type ReplayOptions = Pick<SimulationOptions, "trace" | "zab"> & Pick<Stac
 export async function replayScenario(scenario: Scenario, options: ReplayOptions = {}): Promise<Replay> {
   checkOptions("replayScenario", options, replayNames);
   const { level, protocol, seed, voters, observers, durationMs } = scenario;
-  const plant = (level === "A" ? plantedFaults : stackFaults).find(({ name }) => name === scenario.plant);
+  const plant = (level === "A" ? plantedFaults : [...stackFaults, ...slowPlants]).find(
+    ({ name }) => name === scenario.plant,
+  );
   if (scenario.plant !== undefined && plant === undefined) {
     throw new RangeError(`unknown planted fault ${scenario.plant} at level ${level}`);
   }
   const planted = plant === undefined ? {} : { plant };
   const shared = { protocol, seed, voters, observers, durationMs, script: scenario, ...options, ...planted };
   const run = { ...shared, reconfigures: scenario.reconfigures === true };
-  return level === "A" ? runSimulation(run) : runStackSimulation(run);
+  return level === "A" ? runSimulation(run) : runStackSimulation({ ...run, slow: scenario.slow === true });
 }
 
 /**

@@ -15,6 +15,8 @@ export interface Scenario {
   readonly events: readonly ScriptedEvent[];
   /** True if the members change. There may then be more nodes than initial members. */
   readonly reconfigures?: boolean;
+  /** True if the run had the option `slow`. */
+  readonly slow?: boolean;
   /** Name of the planted fault, if there is one. */
   readonly plant?: string;
   /** The violation that the run ended with. */

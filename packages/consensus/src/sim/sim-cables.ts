@@ -6,6 +6,9 @@ import type { NetworkWeather } from "./sim-network.ts";
 import type { ProcessTurns } from "./sim-process.ts";
 import { SimSocket } from "./sim-socket.ts";
 
+/** Largest piece on a link with a limited bandwidth. */
+const packetBytes = 8192;
+
 /** One end of a connection and its process. */
 interface End {
   readonly id: NodeId;
@@ -43,6 +46,8 @@ export class SimCables {
   readonly #options: CablesOptions;
   readonly #blocked: Set<string> = new Set<string>();
   readonly #held: Map<string, (() => void)[]> = new Map<string, (() => void)[]>();
+  /** Bandwidth of the links of a machine, in each direction. */
+  readonly #bytesPerMs: Map<NodeId, number> = new Map<NodeId, number>();
   readonly #connections: Set<Connection> = new Set<Connection>();
   readonly #listeners: Map<NodeId, ListeningPort> = new Map<NodeId, ListeningPort>();
   #isCalm = false;
@@ -87,6 +92,15 @@ export class SimCables {
     for (const pass of held) pass();
   }
 
+  /** See `SimLinks`. */
+  throttle(id: NodeId, bytesPerMs: number): void {
+    this.#bytesPerMs.set(id, bytesPerMs);
+  }
+
+  #speedOf({ pair }: Connection): number {
+    return Math.min(...pair.map((id) => this.#bytesPerMs.get(id) ?? Number.POSITIVE_INFINITY));
+  }
+
   /** Breaks a connection. The end at `right` learns it `lateMs` later, and its writes are lost until then. */
   breakLink(left: NodeId, right: NodeId, lateMs: number = 0): void {
     for (const connection of [...this.#connections]) {
@@ -129,7 +143,7 @@ export class SimCables {
   }
 
   /** Sends something from one end to the other, after everything sent before. */
-  #pass(connection: Connection, from: NodeId, arrive: () => void): void {
+  #pass(connection: Connection, from: NodeId, arrive: () => void, bytes: number = 0): void {
     const { queue } = this.#options;
     const to = connection.pair[0] === from ? connection.pair[1] : connection.pair[0];
     const way = `${from}>${to}`;
@@ -137,10 +151,11 @@ export class SimCables {
       this.counts.held += 1;
       const held = this.#held.get(way) ?? [];
       this.#held.set(way, held);
-      held.push(() => this.#pass(connection, from, arrive));
+      held.push(() => this.#pass(connection, from, arrive, bytes));
       return;
     }
-    const time = Math.max(queue.now + this.#delay(), connection.arrivals.get(to) ?? 0);
+    const time =
+      Math.max(queue.now + this.#delay(), connection.arrivals.get(to) ?? 0) + bytes / this.#speedOf(connection);
     connection.arrivals.set(to, time);
     queue.at(time, () => {
       if (!connection.isCut) arrive();
@@ -194,9 +209,11 @@ export class SimCables {
   #transmit(connection: Connection, from: End, bytes: Uint8Array): void {
     if (!from.turns.mayCall()) return;
     const { chance, weather } = this.#options;
+    const pieceBytesMax = Number.isFinite(this.#speedOf(connection)) ? packetBytes : bytes.length;
     for (let offset = 0; offset < bytes.length;) {
       const isCut = !this.#isCalm && chance.nextUnit() < 0.1;
-      const length = isCut ? 1 + chance.nextBelow(bytes.length - offset) : bytes.length - offset;
+      const restBytes = Math.min(bytes.length - offset, pieceBytesMax);
+      const length = isCut ? 1 + chance.nextBelow(restBytes) : restBytes;
       let piece = bytes.subarray(offset, offset + length);
       offset += length;
       this.counts.pieces += 1;
@@ -206,7 +223,7 @@ export class SimCables {
         const index = chance.nextBelow(piece.length);
         piece[index] = (piece[index] ?? 0) ^ (1 << chance.nextBelow(8));
       }
-      this.#pass(connection, from.id, () => this.#arrive(connection, from, piece));
+      this.#pass(connection, from.id, () => this.#arrive(connection, from, piece), length);
     }
   }
 

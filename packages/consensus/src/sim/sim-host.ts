@@ -29,7 +29,7 @@ export type SimWire =
   /** As whole messages over links. Fast. */
   | { readonly kind: "messages"; readonly network: SimNetwork<Uint8Array> }
   /** As frames over byte connections with the handshake and security of TCP links. */
-  | { readonly kind: "bytes"; readonly cables: SimCables; readonly hasSecret: boolean };
+  | { readonly kind: "bytes"; readonly cables: SimCables; readonly hasSecret: boolean; readonly silenceMs: number };
 
 interface HostOptions {
   readonly id: NodeId;
@@ -59,6 +59,10 @@ export class SimHost {
   readonly cuts: { lostSectors: number; tornSectors: number } = { lostSectors: 0, tornSectors: 0 };
   /** Until `untilMs`, every disk operation takes `factor` times as long. */
   slow: { readonly untilMs: number; readonly factor: number } = { untilMs: 0, factor: 1 };
+  /** Time that every disk operation takes in addition. */
+  diskDelayMs = 0;
+  /** No disk operation ends before this time. */
+  stalledUntilMs = 0;
   /** True while the disk is full. */
   isFull = false;
   /** True if the next sync fails. */
@@ -172,13 +176,16 @@ export class SimHost {
     const factor = queue.now < this.slow.untilMs ? this.slow.factor : 1;
     const delayMs = -Math.log(1 - chance.nextUnit()) * weather.meanMs * share * factor;
     return new Promise((resolve, reject) => {
-      queue.at(queue.now + delayMs, () => {
+      const end = (): void => {
         if (this.#running !== running) return;
+        // Look again from time to time, because the stall may be ended early.
+        if (queue.now < this.stalledUntilMs) return queue.at(Math.min(this.stalledUntilMs, queue.now + 50), end);
         this.#options.onTurn();
         if (failure === undefined) return resolve();
         this.failureCount += 1;
         reject(new Error(failure));
-      });
+      };
+      queue.at(queue.now + delayMs + this.diskDelayMs, end);
     });
   }
 
@@ -195,6 +202,8 @@ export class SimHost {
             onSend(process(), to, message);
             port.send(to, link, message);
           },
+          writable: (peer) => port.writable?.(peer),
+          setPaused: (peer, isPaused) => port.setPaused?.(peer, isPaused),
           setPeers: (peers) => port.setPeers(peers),
           close: () => port.close(),
         };
@@ -203,7 +212,7 @@ export class SimHost {
   }
 
   /** Creates the real transport on simulated sockets. */
-  #cabled(turns: ProcessTurns, { cables, hasSecret }: Extract<SimWire, { kind: "bytes" }>): Transport {
+  #cabled(turns: ProcessTurns, { cables, hasSecret, silenceMs }: Extract<SimWire, { kind: "bytes" }>): Transport {
     const { chance } = this.#options;
     const { transport, listening } = createHubTransport(
       {
@@ -212,7 +221,7 @@ export class SimHost {
         addressOf: (member) => ({ host: "simulated", port: member }),
         cluster: "simulated",
         ...(hasSecret ? { secret } : {}),
-        silenceMs: 250,
+        silenceMs,
       },
       { host: cables.hostOf(this.id, turns, chance), heartbeatMs: 40, helloTimeoutMs: 200 },
     );

@@ -88,6 +88,9 @@ export abstract class SimVictim implements Victim {
     this.host.isFull = false;
     this.host.isSyncBroken = false;
     this.host.slow = { untilMs: 0, factor: 1 };
+    this.host.diskDelayMs = 0;
+    this.host.stalledUntilMs = 0;
+    this.#options.world.network.throttle?.(this.id, Number.POSITIVE_INFINITY);
     this.host.endAtCall(Number.POSITIVE_INFINITY, () => undefined);
   }
 

@@ -16,6 +16,7 @@ const optionNames: OptionNames<SimWorldOptions> = {
   wire: true,
   network: true,
   disk: true,
+  silenceMs: true,
   onTurn: true,
   onFact: true,
   onSend: true,
@@ -46,6 +47,8 @@ export interface SimWorldOptions {
    * handshake and security of TCP, which takes about three times as long. Default: `messages`.
    */
   readonly wire?: "messages" | "bytes";
+  /** Time without traffic after which a link of `bytes` counts as dead. Default 250. */
+  readonly silenceMs?: number;
   /** Called for every message that a process sends, before it is encoded. */
   readonly onSend?: (process: SimProcess, to: NodeId, message: ReplicaMessage) => void;
   /** Called after a turn of a process, once all promises that follow from it have settled. */
@@ -116,6 +119,8 @@ export interface SimLinks {
   block(from: NodeId, to: NodeId, isBlocked: boolean): void;
   /** Breaks a link. Both ends are notified, the second one `lateMs` later. The link is half open until then. */
   breakLink(left: NodeId, right: NodeId, lateMs?: number): void;
+  /** Limits the bandwidth of a machine's links. `Infinity` ends the limit. Exists only with `wire: "bytes"`. */
+  throttle?(id: NodeId, bytesPerMs: number): void;
   /** Ends random faults of the network. Only delays remain. */
   calm(): void;
   /** Number of network events, by kind. */
@@ -177,7 +182,7 @@ class World implements SimWorld {
     const chance = this.chance(3);
     if (kind === "bytes") {
       const cables = new SimCables({ queue, chance, weather, isUp: (id) => this.host(id).isUp });
-      return { kind, cables, hasSecret: this.chance(9).nextUnit() < 0.3 };
+      return { kind, cables, silenceMs: this.#options.silenceMs ?? 250, hasSecret: this.chance(9).nextUnit() < 0.3 };
     }
     const network = createSimNetwork<Uint8Array>({ queue, chance, nodes, weather });
     const reconnect = (): void => {

@@ -2,7 +2,7 @@ import { assert, checkOptions, type OptionNames, type Prng } from "@tutti/stdx";
 import { membersOf } from "../core/configuration.ts";
 import { requestKey, type NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
-import type { ZabOptions } from "../core/zab/zab-options.ts";
+import { zabDefaults, type ZabOptions } from "../core/zab/zab-options.ts";
 import type { Machine } from "../driver/machine.ts";
 import { paxos, slotPaxos, zab, type Protocol } from "../driver/protocol.ts";
 import { Checker } from "./checker.ts";
@@ -20,7 +20,11 @@ import {
   type Recorder,
 } from "./script.ts";
 import { healedIn, type Scenario } from "./shrink.ts";
+import { simTiming } from "./sim-timing.ts";
 import { createSimWorld, type SimWorld } from "./sim-world.ts";
+import { slowFaults } from "./slow-faults.ts";
+import { runSlowTrials, type TrialScene } from "./slow-trials.ts";
+import { drawBallast } from "./with-ballast.ts";
 import { StackClients, type CallCounts } from "./stack-clients.ts";
 import { extended, isOver, type FaultSpan } from "./fault-span.ts";
 import { machineFaults } from "./machine-faults.ts";
@@ -42,6 +46,7 @@ const optionNames: OptionNames<StackOptions<Machine>> = {
   healMs: true,
   eventsMin: true,
   reconfigures: true,
+  slow: true,
   workload: true,
   wire: true,
   plant: true,
@@ -64,11 +69,17 @@ export interface StackOptions<M extends Machine> {
   readonly observers?: number;
   /** Changes voters and observers during the run, with up to two additional nodes. Default false. */
   readonly reconfigures?: boolean;
+  /**
+   * Adds slow links, slow and stalled disks, long pauses, large and streamed snapshots, and transfers of the leadership.
+   * After the healing, checks liveness while such conditions last. Uses the protocol's default limits, and the wire
+   * `bytes`. Default false.
+   */
+  readonly slow?: boolean;
   /** Virtual time with faults. Default 4000. */
   readonly durationMs?: number;
   /** Extends the time with faults until this many events have run. Default 0. */
   readonly eventsMin?: number;
-  /** Virtual time for a healed ensemble to be in step again. Default 8000. */
+  /** Virtual time for a healed ensemble to be in step again. Default 8000, and 20 000 with `slow`. */
   readonly healMs?: number;
   /** How messages travel, as in `createSimWorld`. Default: chosen by the seed. */
   readonly wire?: "messages" | "bytes";
@@ -115,6 +126,7 @@ interface Stack<M extends Machine> {
   readonly trace: Trace;
   readonly workload: StackWorkload<M>;
   readonly recorder: Recorder;
+  readonly isSlow: boolean;
 }
 
 /**
@@ -141,7 +153,7 @@ export async function runStackSimulation<M extends Machine>(options: StackOption
   const drawnObservers = shape.nextUnit() < 0.3 ? 1 : 0;
   const { voters = drawn, observers = drawnObservers } = options;
   const isBeyondBudget = shape.nextUnit() < 0.05;
-  const { reconfigures = false } = options;
+  const { reconfigures = false, slow = false } = options;
   const stack = createStack(options, { voters, observers, shape });
   const { world, clients, checker, trace, workload } = stack;
   const span: FaultSpan = { endMs: options.durationMs ?? 4000 };
@@ -157,13 +169,15 @@ export async function runStackSimulation<M extends Machine>(options: StackOption
     await world.run(span.endMs);
     while (extended(span, world.eventCount < (options.eventsMin ?? 0))) await world.run(span.endMs);
     // Pending changes of members may name any node, so heal all of them.
-    core = healedIn(options.script) ?? (reconfigures ? world.ids : stack.electorates.chooseCore(world.chance(6)));
-    const isStuck = isBeyondBudget || (reconfigures && !stack.electorates.suffices(world.ids));
+    core =
+      healedIn(options.script) ?? (reconfigures || slow ? world.ids : stack.electorates.chooseCore(world.chance(6)));
+    const isStuck = isBeyondBudget || ((reconfigures || slow) && !stack.electorates.suffices(world.ids));
     // Marks the time of the healing. The event itself does nothing.
     stack.recorder.record({ act: "heal", node: 0 });
     stack.recorder.without(() => nemesis.heal(core));
-    const endMs = span.endMs + (options.healMs ?? 8000);
+    const endMs = span.endMs + (options.healMs ?? (slow ? 20_000 : 8000));
     await (isStuck ? world.run(endMs) : healed(stack, core, endMs));
+    if (slow && !isStuck) await runSlowTrials(trialSceneOf(stack));
     violation = workload.judge?.(clients.history());
   } catch (thrown) {
     violation = thrown instanceof Error ? thrown.message : String(thrown);
@@ -172,7 +186,13 @@ export async function runStackSimulation<M extends Machine>(options: StackOption
   const { protocol = "zab", seed, script, plant } = options;
   const planted = plant === undefined ? {} : { plant: plant.name };
   const run = { level: "B" as const, protocol, seed, voters, observers, durationMs: span.endMs, core, events };
-  const scenario: Scenario = { ...run, ...script, ...(reconfigures ? { reconfigures } : {}), ...planted };
+  const scenario: Scenario = {
+    ...run,
+    ...script,
+    ...(reconfigures ? { reconfigures } : {}),
+    ...(slow ? { slow } : {}),
+    ...planted,
+  };
   return {
     seed: options.seed,
     voters,
@@ -190,9 +210,16 @@ export async function runStackSimulation<M extends Machine>(options: StackOption
   };
 }
 
+function trialSceneOf<M extends Machine>(stack: Stack<M>): TrialScene<M> {
+  const { world, nodes, electorates } = stack;
+  const recovers = (ids: readonly NodeId[], limitMs: number): Promise<void> =>
+    healed(stack, ids, world.nowMs + limitMs);
+  return { world, nodes, recovers, mayWipe: (id) => electorates.mayWipe(id) };
+}
+
 function createStackNemesis<M extends Machine>(
   { world, nodes, checker, electorates, clients, trace, recorder }: Stack<M>,
-  options: Pick<StackOptions<M>, "script"> & {
+  options: Pick<StackOptions<M>, "script" | "slow"> & {
     readonly isBeyondBudget: boolean;
     readonly isOver: () => boolean;
   },
@@ -200,7 +227,10 @@ function createStackNemesis<M extends Machine>(
   const { isBeyondBudget, script } = options;
   // Beyond the budget, more than a minority of good copies may be lost. Then only safety is checked.
   const mayDamage = (id: NodeId): boolean => (isBeyondBudget ? electorates.isVoter(id) : electorates.mayWipe(id));
-  const further = machineFaults({ world, nodes, mayDamage });
+  const further = [
+    ...machineFaults({ world, nodes, mayDamage }),
+    ...(options.slow === true ? slowFaults({ world, nodes }) : []),
+  ];
   if (script !== undefined) {
     for (const sequence of repeatedIn(script.events)) {
       checker.repeated(requestKey({ client: simulatedClient, sequence }));
@@ -232,9 +262,14 @@ function createStack<M extends Machine>(
   const workload =
     options.workload ?? (storeWorkload(shape, options.protocol !== "slot-paxos") as unknown as StackWorkload<M>);
   const retainedEntriesMax = shape.nextUnit() < 0.5 ? 1024 : shape.nextBelow(20);
-  const { plant } = options;
+  const { plant, slow = false } = options;
   const quorum = plant?.quorum;
-  const given = { retainedEntriesMax, ...options.zab, ...(quorum === undefined ? {} : { quorum }) };
+  const given = {
+    ...(slow ? plant?.timing : simTiming),
+    retainedEntriesMax,
+    ...options.zab,
+    ...(quorum === undefined ? {} : { quorum }),
+  };
   const protocol = protocols[options.protocol ?? "zab"](given);
   const settings: StackShape = {
     members: { voters: ids.slice(0, voters), observers: ids.slice(voters, voters + observers) },
@@ -243,6 +278,7 @@ function createStack<M extends Machine>(
     snapshotEntries: shape.nextUnit() < 0.3 ? 1 << 30 : 20 + shape.nextBelow(100),
     segmentBytes: 2048 << shape.nextBelow(5),
     ...(plant === undefined ? {} : { plant }),
+    ...(slow ? { ballast: drawBallast(streamOf(options.seed, 13)) } : {}),
   };
   const nodes = new Map<NodeId, StackNode<M>>();
   const nodeOf = (id: NodeId): StackNode<M> => {
@@ -251,11 +287,12 @@ function createStack<M extends Machine>(
     return node;
   };
   const samples = streamOf(options.seed, 8);
-  const wire = options.wire ?? (samples.nextUnit() < 0.4 ? "bytes" : "messages");
+  const wire = options.wire ?? (samples.nextUnit() < 0.4 || slow ? "bytes" : "messages");
   const world = createSimWorld({
     seed: options.seed,
     ids,
     wire,
+    ...(slow ? { silenceMs: zabDefaults.silenceTicks * settings.tickMs } : {}),
     main: (process) => void nodeOf(process.id).main(process),
     onTurn: (id) => nodeOf(id).look(),
     onFact: (id, fact) => trace.record(id, "machine", () => fact, fact.length),
@@ -285,9 +322,9 @@ function createStack<M extends Machine>(
     const onApply = clients.applied.bind(clients);
     nodes.set(id, new StackNode({ ...parts, chance: world.chance(100 + id), onApply }));
   }
-  lookAtDisks(world, nodes);
+  lookAtDisks(world, nodes, slow ? 200 : 25);
   const electorates = createElectorates({ checker, nodes, initialVoters: settings.members.voters });
-  return { world, nodes, clients, checker, electorates, trace, workload, recorder };
+  return { world, nodes, clients, checker, electorates, trace, workload, recorder, isSlow: slow };
 }
 
 const protocols: Readonly<Record<SimProtocol, (options: Partial<ZabOptions>) => Protocol>> = {
@@ -305,10 +342,14 @@ const sampledShares: Readonly<Partial<Record<ReplicaMessage["kind"], number>>> =
   leaderInfo: 0.5,
 };
 
-function lookAtDisks<M extends Machine>(world: SimWorld, nodes: ReadonlyMap<NodeId, StackNode<M>>): void {
-  world.after(25, async () => {
+function lookAtDisks<M extends Machine>(
+  world: SimWorld,
+  nodes: ReadonlyMap<NodeId, StackNode<M>>,
+  everyMs: number,
+): void {
+  world.after(everyMs, async () => {
     for (const node of nodes.values()) await node.lookAtDisk();
-    lookAtDisks(world, nodes);
+    lookAtDisks(world, nodes, everyMs);
   });
 }
 
@@ -317,7 +358,7 @@ function lookAtDisks<M extends Machine>(world: SimWorld, nodes: ReadonlyMap<Node
  * request stays open.
  */
 async function healed<M extends Machine>(
-  { world, nodes, clients, checker }: Stack<M>,
+  { world, nodes, clients, checker, isSlow }: Stack<M>,
   core: readonly NodeId[],
   endMs: number,
 ): Promise<void> {
@@ -340,11 +381,11 @@ async function healed<M extends Machine>(
   const answered = (): number => clients.counts.acknowledged + clients.counts.refused;
   const before = answered();
   let isAlive = false;
-  while (isBack && !isAlive && world.nowMs < endMs) {
+  for (let waitMs = 1000; isBack && !isAlive && world.nowMs < endMs; waitMs *= isSlow ? 2 : 1) {
     // Send new probes from time to time. A leader that is not healed may continue until it fails, and its requests are
     // then lost.
     clients.probe(members());
-    const untilMs = Math.min(endMs, world.nowMs + 1000);
+    const untilMs = Math.min(endMs, world.nowMs + waitMs);
     isAlive = await world.run(untilMs, () => answered() > before && isInStep());
     if (!isAlive && untilMs === endMs) break;
   }

@@ -25,6 +25,7 @@ import { SimNode } from "./sim-node.ts";
 import { streamOf } from "./stream-of.ts";
 import { createTrace, type Trace } from "./trace.ts";
 import { createSimNetwork, type SimNetwork } from "./sim-network.ts";
+import { simTiming } from "./sim-timing.ts";
 import { zabDefaults, type ZabOptions } from "../core/zab/zab-options.ts";
 
 const optionNames: OptionNames<SimulationOptions> = {
@@ -362,7 +363,7 @@ function createWorld(
       others: () => ids,
       mayStart: () => id <= voters + observers || checker.chain.length > 0,
       mayReconfigure: () => !isOver(options.span, queue.now),
-      zab: { ...options.zab, retainedEntriesMax },
+      zab: { ...simTiming, ...options.zab, retainedEntriesMax },
       queue,
       chance: chance(100 + id),
       disk: diskOf(id),

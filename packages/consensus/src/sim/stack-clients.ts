@@ -222,7 +222,7 @@ export class StackClients<M extends Machine> {
   #reconfigure(node: StackNode<M> | undefined, value: number): void {
     const { running } = node ?? {};
     if (running === undefined) return;
-    running.replica.reconfigure(readReconfigure(value).members, { timeoutMs: 500 }).then(
+    running.replica.reconfigure(readReconfigure(value).members, { timeoutMs: 500, requireInStep: false }).then(
       () => void (this.counts.reconfigured += 1),
       (error: unknown) => {
         if (!(error instanceof ConsensusError)) this.#options.world.fail(error);

@@ -17,6 +17,7 @@ import type { SimProcess } from "./sim-process.ts";
 import { SimVictim, type VictimOptions } from "./sim-victim.ts";
 import type { StackWorkload } from "./stack-workload.ts";
 import type { Trace } from "./trace.ts";
+import { type Ballast, withBallast } from "./with-ballast.ts";
 import { createWitness, type Digests, type Witness } from "./witness.ts";
 
 /** Settings that all replicas of a run share. */
@@ -27,6 +28,7 @@ export interface StackShape {
   readonly snapshotEntries: number;
   readonly segmentBytes: number;
   readonly plant?: PlantedFault;
+  readonly ballast?: Ballast;
 }
 
 export interface StackNodeOptions<M extends Machine> extends VictimOptions {
@@ -102,9 +104,15 @@ export class StackNode<M extends Machine> extends SimVictim {
       },
     });
     const { storage, transport, clock, id } = process;
-    const { plant, ...settings } = shape;
+    const { plant, ballast, ...settings } = shape;
     try {
-      const given = { id, machine: witness, transport, clock, ...settings };
+      const given = {
+        id,
+        machine: ballast === undefined ? witness : withBallast(witness, ballast),
+        transport,
+        clock,
+        ...settings,
+      };
       const replica = await openReplica({ ...given, storage: plant?.disk?.(storage) ?? storage });
       if (!process.isAlive) return;
       this.#running = { process, replica, machine, witness };

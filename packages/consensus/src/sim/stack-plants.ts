@@ -111,9 +111,28 @@ export const stackFaults: readonly PlantedFault[] = [
   ...plantedFaults.filter(({ send, quorum }) => send !== undefined || quorum !== undefined),
 ];
 
-/** Wraps a protocol so that a fault changes its messages. */
-export function plantedProtocol(protocol: Protocol, { send: distort }: PlantedFault): Protocol {
-  if (distort === undefined) return protocol;
+/** Mistakes in the timing, which only runs with `slow` show. */
+export const slowPlants: readonly PlantedFault[] = [
+  {
+    name: "short-limits",
+    source: "limits of 20 and 40 ticks for silence and joining, whatever the pauses of the processes are",
+    timing: { silenceTicks: 20, joinTicks: 40 },
+  },
+  {
+    name: "transfer-is-silence",
+    source: "a large message that arrives slowly does not extend the deadlines",
+    ignores: ["receiving"],
+  },
+  {
+    name: "stalled-leader-stays",
+    source: "a leader whose disk does not respond keeps the leadership",
+    timing: { stallTicks: Number.MAX_SAFE_INTEGER },
+  },
+];
+
+/** Wraps a protocol so that a fault changes its messages or drops its inputs. */
+export function plantedProtocol(protocol: Protocol, { send: distort, ignores }: PlantedFault): Protocol {
+  if (distort === undefined && ignores === undefined) return protocol;
   return {
     ...protocol,
     create: (context) => {
@@ -122,14 +141,15 @@ export function plantedProtocol(protocol: Protocol, { send: distort }: PlantedFa
       const planted: ReplicaCore<ReplicaMessage> = {
         step: (input) => {
           if (input.kind === "applied") applied = input.position;
-          core.step(input);
+          if (ignores?.includes(input.kind) !== true) core.step(input);
         },
         effects: (): Effects<ReplicaMessage> => {
           const effects = core.effects();
           const seen = { id: context.id, status: core.status(), applied };
-          return { ...effects, sends: effects.sends.map((send) => distort(send, seen)) };
+          return { ...effects, sends: effects.sends.map((send) => distort?.(send, seen) ?? send) };
         },
         status: () => core.status(),
+        followers: () => core.followers?.() ?? [],
         get configuration() {
           return core.configuration;
         },

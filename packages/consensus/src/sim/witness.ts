@@ -1,4 +1,5 @@
 import { assert } from "@tutti/stdx";
+import { ConsensusError } from "../consensus-error.ts";
 import type { Entry, NodeId } from "../core/entry.ts";
 import { unnamedClient } from "../core/entry.ts";
 import { formatZxid, type Zxid } from "../core/zxid.ts";
@@ -122,6 +123,9 @@ class WitnessMachine implements Witness {
     const { node, inner, checker, digests, onApply } = this.#options;
     const entry = entryOf(position, txn);
     const applied = applyOn(inner, { zxid: position, payload: txn.subarray(headerBytes) });
+    if (applied instanceof Promise) {
+      throw new ConsensusError("machine-failed", "apply must be synchronous in the simulator, got a promise");
+    }
     this.#position = position;
     if ("thrown" in applied) {
       this.#check(() => {

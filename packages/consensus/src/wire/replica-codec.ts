@@ -10,7 +10,7 @@ export const wireVersion: number = zabWireVersion;
 export const oldestWireVersion = 1;
 
 /**
- * Returns the oldest version that understands a message. An ensemble that never changed its members sends only messages
+ * Returns the oldest version that understands a message. An ensemble that never changed its members needs only messages
  * of version 1.
  */
 export function oldestVersionFor(message: ReplicaMessage): number {
@@ -28,6 +28,8 @@ export function oldestVersionFor(message: ReplicaMessage): number {
       return message.guest ? 2 : 1;
     case "request":
       return message.members === undefined ? 1 : 2;
+    case "handOver":
+      return 3;
     default:
       return 1;
   }

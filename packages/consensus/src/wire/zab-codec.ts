@@ -12,9 +12,10 @@ import { ByteReader, ByteWriter, malformed } from "./byte-cursor.ts";
 
 /**
  * Version of this encoding. The ends of a link compare it in the handshake. In version 2 messages contain the members
- * once these have changed. Before the first change, the bytes are those of version 1.
+ * once these have changed. Before the first change, the bytes are those of version 1. Version 3 adds
+ * `handOver`.
  */
-export const zabWireVersion = 2;
+export const zabWireVersion = 3;
 
 // These numbers are part of the format. Never reuse one.
 const kinds = {
@@ -45,6 +46,7 @@ const kinds = {
   readAnswer: 27,
   refuse: 28,
   pull: 29,
+  handOver: 30,
   heartbeat: 40,
 } as const satisfies Record<ZabMessage["kind"], number>;
 
@@ -209,6 +211,8 @@ function writeOfLeader(writer: ByteWriter, message: LeaderMessage): void {
     case "readAnswer":
       writer.count(message.read);
       return writer.long(message.position);
+    case "handOver":
+      return writer.count(message.to);
     case "refuse":
       return;
   }
@@ -365,6 +369,8 @@ function readOfSession(reader: ByteReader, kind: SessionKind, session: number): 
     }
     case "readAnswer":
       return { kind, session, read: reader.count(), position: reader.long() };
+    case "handOver":
+      return { kind, session, to: reader.count() };
     case "refuse":
       return { kind, session };
   }

@@ -285,8 +285,8 @@ const scenarios: readonly Scenario[] = [
 
 /** Compares the ticks until all running members are in step with one leader, and the messages of the whole scenario. */
 describe.each([
-  ["zab", createZabCore],
-  ["paxos", createPaxosCore],
+  ["zab", (options) => createZabCore({ ...options, zab: { silenceTicks: 20, joinTicks: 40 } })],
+  ["paxos", (options) => createPaxosCore({ ...options, zab: { silenceTicks: 20, joinTicks: 40 } })],
 ] as const satisfies readonly (readonly [keyof typeof costs, CreateCore])[])("costs of %s if", (protocol, core) => {
   test.each(scenarios)("$name", ({ name, voters = [1, 2, 3], options, happens }) => {
     const stage = new Stage(voters, core, options);

@@ -84,7 +84,7 @@ test.each([
   const stage = new Stage([1, 2, 3], core);
   stage.start(1, 2, 3);
   for (const id of [1, 2, 3]) stage.holdWrites(id);
-  stage.settle(120);
+  stage.settle(300);
   for (const id of [1, 2, 3]) expect(stage.events(id).filter((event) => event.startsWith("leader"))).toEqual([]);
   expect(stage.events(3).slice(0, 2)).toEqual(["looking > leading", "leading > looking"]);
 });

@@ -269,7 +269,7 @@ describe("a leader sends again", () => {
     tickToRound(rig, 0);
     // Members 4 and 5 have never answered. They get all slots when they do.
     expect([2, 3, 4, 5].map((to) => proposed(rig, to))).toEqual([[], ["2 a"], [], []]);
-    for (const other of [2, 3]) follow(rig, other, 1);
+    for (const other of [2, 3]) follow(rig, other, 8);
     for (const round of [1, 2, 3]) {
       tickToRound(rig, round);
       expect(rig.take("accept")).toEqual([]);
@@ -285,6 +285,15 @@ describe("a leader sends again", () => {
     rig.take("accept");
     for (const round of [1, 2, 3, 0]) tickToRound(rig, round);
     expect(rig.take("accept", 2).length).toBe(64);
+  });
+
+  test("only once while the member has not received the repetition", () => {
+    const rig = new SlotRig(1).start().lead();
+    tickToRound(rig, 0);
+    rig.propose("a");
+    rig.take("accept");
+    for (const round of [1, 2, 3, 0, 1, 2, 3, 0]) tickToRound(rig, round);
+    expect(rig.take("accept", 2).length).toBe(1);
   });
 
   test("nothing to learners, which are observers and voters with an untrusted disk", () => {

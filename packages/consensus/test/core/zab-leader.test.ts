@@ -213,7 +213,7 @@ describe("a read at a leader", () => {
   });
 
   test("that is answered is not sent to another leader", () => {
-    const rig = leader();
+    const rig = leader({ silenceTicks: 20 });
     rig.read();
     rig.say(1, { kind: "pong", round: rig.round });
     rig.read();
@@ -546,7 +546,7 @@ describe("a leader that leads again", () => {
       rig.promise(late);
     }
     expect(rig.status()).toMatchObject({ phase: "discovery", acceptedEpoch: 2 });
-    expect(rig.takeKinds()).toBe("");
+    expect(rig.takeKinds()).not.toMatch(/leaderInfo|diff|newLeader/);
     // In another session or over another link it accepts one.
     rig.ask(1);
     rig.cut(2);
@@ -610,7 +610,7 @@ describe("a leader and silent members", () => {
     expect(rig.applied).toEqual(["1:1"]);
   });
 
-  test("pings at its interval, but not members in discovery", () => {
+  test("pings at its interval, members in discovery too", () => {
     const rig = leader({ pingTicks: 3 }, [1]);
     rig.ask(2);
     rig.takeKinds();
@@ -620,6 +620,6 @@ describe("a leader and silent members", () => {
       sent.push(rig.takeKinds());
       rig.say(1, { kind: "pong", round: 1 });
     }
-    expect(sent).toEqual(["ping>1", "", "", "ping>1", "", "", "ping>1"]);
+    expect(sent).toEqual(["ping>1 ping>2", "", "", "ping>1 ping>2", "", "", "ping>1 ping>2"]);
   });
 });

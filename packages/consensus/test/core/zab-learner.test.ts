@@ -48,7 +48,7 @@ describe("a follower in step", () => {
     const rig = follower();
     rig.say(3, message);
     expect(rig.status()).toMatchObject({ role: "looking", committed: 0n, logged: 0n });
-    expect(rig.takeKinds()).toBe("");
+    expect(rig.takeKinds()).toBe("refuse>3");
   });
 
   test("answers each ping with its round", () => {
@@ -259,14 +259,14 @@ describe("a guest", () => {
 });
 
 describe("a learner that joins", () => {
-  test("repeats its request at each tick until it is answered, and gives up when its time is over", () => {
+  test("repeats its request at each tick until it is answered, and gives up after a time without progress", () => {
     const rig = new ZabRig({ joinTicks: 8, silenceTicks: 20 }).choose(3);
     rig.tick(3);
     expect(rig.take("followerInfo")).toHaveLength(3);
     rig.say(3, { kind: "leaderInfo", epoch: 1 });
     rig.takeKinds();
-    rig.tick(4);
-    expect(rig.takeKinds()).toBe("");
+    rig.tick(7);
+    expect(rig.take("followerInfo")).toEqual([]);
     expect(rig.status()).toMatchObject({ role: "following", phase: "synchronization" });
     rig.tick();
     expect(rig.status().role).toBe("looking");

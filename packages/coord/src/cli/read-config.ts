@@ -19,6 +19,8 @@ export type Configured =
 interface ConfiguredBase {
   /** Settings that have no effect in Tutti. */
   readonly ignored: readonly string[];
+  /** Known settings that have no effect in this configuration, each with the reason. */
+  readonly unused: readonly string[];
   /** `dataDir` as in the file. The data may lie in a folder below it. */
   readonly zooDataDir: string;
   /** ZooKeeper's `dataLogDir`; undefined: the same as `dataDir`. */
@@ -85,14 +87,14 @@ export async function readConfig(path: string, environment: NodeJS.ProcessEnv): 
       : parseZooCfg(`${text}\n${await read(resolvePath(dynamicFile), "dynamicConfigFile")}`, properties);
   const { dataLogDir } = config;
   const dataDir = await locateConfiguredData(config.options.dataDir, dataLogDir);
-  const { ignored, secure } = config;
+  const { ignored, unused, secure } = config;
   const saslUsers = await saslUsersOf(environment["ZK_JAAS_CONFIG"]);
   const certificates = secure === undefined ? undefined : certificateFiles(secure, resolvePath);
   const tls = {
     ...(secure !== undefined && { tls: { ...portOf(secure), ...(await certificates?.read()) } }),
     ...(await adminTlsOf(config, resolvePath)),
   };
-  const base = { ignored, certificates, dataLogDir, zooDataDir: config.options.dataDir };
+  const base = { ignored, unused, certificates, dataLogDir, zooDataDir: config.options.dataDir };
   if (await isMember(config)) {
     const options = { ...(await memberOptionsOf(config, dataDir, resolvePath)), saslUsers, ...tls };
     return { ...base, kind: "member", options, servers: config.servers };

@@ -23,6 +23,7 @@ If the configuration has server.N lines, the server joins that ensemble. dataDir
 
 function start(configured: Configured, logger: Logger): Promise<CoordServer> {
   if (configured.ignored.length > 0) logger.warn(`ignored settings: ${configured.ignored.join(", ")}`);
+  if (configured.unused.length > 0) logger.warn(`settings without effect: ${configured.unused.join("; ")}`);
   if (configured.kind === "alone") return startServer({ ...configured.options, logger });
   if (configured.options.secret === undefined && configured.servers.size > 1) {
     logger.warn("links between servers are not authenticated: set tutti.secretFile, or block access to their ports");

@@ -76,7 +76,8 @@ export async function connect(server: string | Dialable, options: ConnectOptions
     await session.connected({ signal, timeoutMs: resolved.connectTimeoutMs });
   } catch (thrown) {
     await session.close();
-    throw withLastCause(thrown, wire.lastCause);
+    const reason = typeof server === "string" ? undefined : server.explainWait?.();
+    throw withLastCause(thrown, reason === undefined ? wire.lastCause : new Error(reason));
   }
   return session;
 }

@@ -21,4 +21,6 @@ export interface ByteChannel {
 /** A server that a client can connect to without an address, because it runs in the same process. */
 export interface Dialable {
   dial(): ByteChannel;
+  /** Says for people why the server accepts no sessions; undefined if it does, or the reason is unknown. */
+  explainWait?(): string | undefined;
 }

@@ -28,7 +28,7 @@ const waitMsMin = 5000;
 const waitMsMax = 60_000;
 
 /**
- * Logs when a leader is elected or lost. While there is none, says for whom the server waits, less and less often. Returns
+ * Logs a slow disk, and when a leader is elected or lost. While there is none, says for whom the server waits, less and less often. Returns
  * a function that stops it.
  */
 export function logLeader(
@@ -55,6 +55,13 @@ export function logLeader(
     hadLeader = leader !== undefined;
   };
   replica.events.on("leader", onLeader);
+  replica.events.on("slowDisk", ({ waitedMs }) =>
+    logger.warn(`slow disk: a write or sync has taken ${waitedMs} ms so far`),
+  );
+  replica.events.on("role", ({ from, to, reason }) => {
+    if (to === "looking") logger.info(`stopped ${from}: ${reason}`);
+  });
+  replica.events.on("removed", () => logger.warn("this server was removed from the ensemble"));
   onLeader(replica.status());
   return () => {
     replica.events.off("leader", onLeader);

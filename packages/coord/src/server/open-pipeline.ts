@@ -1,11 +1,13 @@
 import {
   ConsensusError,
   openReplica,
+  ticksOf,
   zab,
   type Disk,
   type Members,
   type Replica,
   type ReplicaOptions,
+  type ReplicaStatus,
   type Transport,
 } from "@tutti/consensus";
 import { createHash } from "node:crypto";
@@ -36,7 +38,7 @@ export interface Membership {
   /** Called when the server and all others of `growsTo` are members. */
   readonly onGrown?: () => void;
   /** Says for whom this server waits while it has no leader. */
-  readonly waitsFor?: () => string;
+  readonly waitsFor?: (status: ReplicaStatus) => string;
   /** Called with the configuration at the start and after each change. */
   readonly onServers?: (servers: EnsembleConfig) => void;
 }
@@ -61,6 +63,7 @@ const errorCodes: Partial<Record<ConsensusError["code"], CoordErrorCode>> = {
   "storage-damaged": "storage-damaged",
   "storage-failed": "storage-failed",
   "invalid-options": "invalid-options",
+  "listen-failed": "listen-failed",
 };
 
 /** Converts an error of consensus. */
@@ -145,7 +148,11 @@ export function createReplicatedParts(
   const replicaOptions: ReplicaOptions = {
     ...context,
     machine: replication,
-    protocol: zab({ waitingRequestsMax: Math.max(options.outstandingMax, outstandingMaxOfOthers) * memberCount }),
+    protocol: zab({
+      ...ticksOf(options),
+      waitingRequestsMax: Math.max(options.outstandingMax, outstandingMaxOfOthers) * memberCount,
+    }),
+    slowDiskMs: options.slowDiskMs,
     snapshotEntries: options.snapshotTxns,
     snapshotBytes: options.snapshotBytes,
     // The largest client request, and what the server adds to it.

@@ -77,6 +77,7 @@ const nothing = new Uint8Array(0);
 export class ReplicatedMachine implements Machine, Replication {
   /** Required, because a transaction is only valid after all those that were prepared before it. */
   readonly needsPrimaryOrder: boolean = true;
+  readonly sharesBytes: boolean = true;
   readonly #machine: CoordMachine;
   /** Random id of this run of the server. After a restart, log entries with old tokens do not match it. */
   readonly #incarnation: bigint;
@@ -196,6 +197,8 @@ export class ReplicatedMachine implements Machine, Replication {
   }
 
   restore(chunks: readonly Uint8Array[]): void {
+    // A start without a snapshot. The tree is new, and has the configuration of this server.
+    if (chunks.length === 0) return;
     this.#machine.restore(unpackedChunks(chunks));
     this.#reportConfig();
     this.#prepared.clear();

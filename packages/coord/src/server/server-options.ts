@@ -1,4 +1,5 @@
 import { checkFlag, checkOptions, type OptionNames, type OptionRules, showValue } from "@tutti/stdx";
+import type { EnsembleTiming } from "@tutti/consensus";
 import { getHashes } from "node:crypto";
 import { checkLogger } from "../client/check-logger.ts";
 import { CoordError } from "../coord-error.ts";
@@ -8,7 +9,7 @@ import type { TokenBucketOptions } from "../core/token-bucket.ts";
 import { checkCertificates, type ServerCertificates, type ServerTls, type TlsPolicy } from "./server-tls.ts";
 
 /** Options of a server. All are optional. */
-export interface ServerOptions {
+export interface ServerOptions extends EnsembleTiming {
   /** Port for clients; 0, the default, takes a free one. ZooKeeper's `clientPort`. */
   readonly port?: number;
   /**
@@ -41,7 +42,7 @@ export interface ServerOptions {
    * server processes no requests of a client that has more than 1 MiB to read.
    */
   readonly unsentBytesMax?: number;
-  /** Four-letter commands that are answered, default only `srvr`. ZooKeeper's `4lw.commands.whitelist`. */
+  /** Four-letter commands that are answered besides `srvr`, default none. ZooKeeper's `4lw.commands.whitelist`. */
   readonly fourLetterWords?: readonly FourLetterWord[] | "*";
   /**
    * Name and password hash of the superuser, such as `super:base64(sha1("super:password"))`, default none. ZooKeeper's
@@ -131,6 +132,8 @@ export interface ServerOptions {
    * `snapSizeLimitInKb`.
    */
   readonly snapshotBytes?: number;
+  /** Wait for the disk after which the server logs a warning, default 1000. ZooKeeper's `fsync.warningthresholdms`. */
+  readonly slowDiskMs?: number;
   /**
    * Directory for the server's data. It is created if it is missing. Default: the data is in memory only. ZooKeeper's
    * `dataDir`.
@@ -210,6 +213,10 @@ const numberRules: readonly NumberRule[] = [
   { name: "snapshotBytes", min: 1, max: Number.MAX_SAFE_INTEGER },
   { name: "unsentBytesMax", min: 1, max: Number.MAX_SAFE_INTEGER },
   { name: "reapIntervalMs", min: 1, max: int32Max },
+  { name: "silenceMs", min: 100, max: Number.MAX_SAFE_INTEGER },
+  { name: "joinTimeoutMs", min: 100, max: Number.MAX_SAFE_INTEGER },
+  { name: "diskStallMs", min: 100, max: Number.MAX_SAFE_INTEGER },
+  { name: "slowDiskMs", min: 1, max: int32Max },
 ];
 
 function problemsOf(options: ResolvedOptions): readonly string[] {
@@ -267,7 +274,8 @@ function optionalPart({
 /** Fills in the defaults. Throws one `invalid-options` error that names all problems. */
 export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
   const tickTimeMs = options.tickTimeMs ?? tickTimeMsDefault;
-  const words = options.fourLetterWords ?? ["srvr"];
+  const words = options.fourLetterWords ?? [];
+  const silenceMs = options.silenceMs ?? 4000;
   const readOnlyMode = options.readOnlyMode ?? false;
   const resolved: ResolvedOptions = {
     port: options.port ?? 0,
@@ -282,8 +290,12 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
     audit: options.audit ?? false,
     outstandingPerConnectionMax: options.outstandingPerConnectionMax ?? 1000,
     unsentBytesMax: options.unsentBytesMax ?? 64 * 1024 * 1024,
-    // Clients of a read-only server use this command to find a writable one.
-    fourLetterWords: new Set<string>([...(words === "*" ? fourLetterWords : words), ...(readOnlyMode ? ["isro"] : [])]),
+    // Health probes ask `srvr`. Clients of a read-only server use `isro` to find a writable one.
+    fourLetterWords: new Set<string>([
+      "srvr",
+      ...(words === "*" ? fourLetterWords : words),
+      ...(readOnlyMode ? ["isro"] : []),
+    ]),
     readOnlyMode,
     superDigest: options.superDigest,
     superSubject: options.superSubject,
@@ -303,6 +315,10 @@ export function resolveServerOptions(options: ServerOptions): ResolvedOptions {
     enforceQuota: options.enforceQuota ?? false,
     reconfigEnabled: options.reconfigEnabled ?? false,
     reapIntervalMs: options.reapIntervalMs ?? 60_000,
+    silenceMs,
+    joinTimeoutMs: options.joinTimeoutMs ?? 20_000,
+    diskStallMs: options.diskStallMs ?? Math.max(silenceMs || 0, 5000),
+    slowDiskMs: options.slowDiskMs ?? 1000,
   };
   const problems = problemsOf(resolved);
   if (problems.length > 0) throw new CoordError("invalid-options", problems.join("; "));
@@ -332,6 +348,8 @@ const optionRules: OptionRules<ServerOptions & { readonly isNetworkTrusted?: boo
       maxClientCnxns: { use: "connectionsPerAddressMax" },
       minSessionTimeout: { use: "sessionTimeoutMsMin" },
       maxSessionTimeout: { use: "sessionTimeoutMsMax" },
+      syncLimit: { use: "silenceMs" },
+      initLimit: { use: "joinTimeoutMs" },
       snapCount: { use: "snapshotTxns" },
     },
   };

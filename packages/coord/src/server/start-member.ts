@@ -1,9 +1,9 @@
 import {
-  ConsensusError,
   createFileDisk,
   createTcpTransport,
   type LinkProblem,
   type MemberAddress,
+  type ReplicaStatus,
 } from "@tutti/consensus";
 import { checkOptions, type OptionNames, showValue, withValidCallback } from "@tutti/stdx";
 import { type EnsembleConfig, membersOf, type ServerSpec } from "../core/ensemble-config.ts";
@@ -55,6 +55,8 @@ export interface MemberOptions extends ServerOptions {
 }
 
 const idMax = 254;
+/** Links that carry only heartbeats need this time, even if the leader is dropped sooner. */
+const linkSilenceMsMin = 4000;
 
 const memberNames: OptionNames<Omit<MemberOptions, keyof ServerOptions>> = {
   id: true,
@@ -78,6 +80,14 @@ const serverNames: OptionNames<ServerSpec> = {
 function specOf(id: number, server: MemberServer): ServerSpec {
   const { host, port, isObserver = false, electionPort = 0, clientHost, clientPort } = server;
   return { id, host, port, electionPort, isObserver, clientHost, clientPort };
+}
+
+function listenErrorOf(thrown: unknown): CoordError {
+  const error = coordErrorOf(thrown);
+  if (!/ENOTFOUND|EAI_AGAIN/.test(error.message)) return error;
+  const remedy =
+    "if the name of this server resolves only later, set listenHost, or quorumListenOnAllIPs=true in zoo.cfg";
+  return new CoordError(error.code, `${error.message.slice(`[${error.code}] `.length)}; ${remedy}`, { cause: thrown });
 }
 
 /**
@@ -118,18 +128,18 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
     listen: { host: options.listenHost ?? own.host, port: own.port },
     addressOf: (member) => config.get(member),
     isNetworkTrusted,
+    silenceMs: Math.max(resolved.silenceMs, linkSilenceMsMin),
     ...(secret === undefined ? {} : { secret }),
     onProblem: (problem) => {
       wait.failed(problem);
       onLinkProblem?.(problem);
     },
   }).catch((thrown: unknown) => {
-    const isTaken = thrown instanceof ConsensusError && thrown.code === "listen-failed";
-    throw isTaken ? new CoordError("listen-failed", thrown.message, { cause: thrown }) : coordErrorOf(thrown);
+    throw listenErrorOf(thrown);
   });
   try {
     const directory = await locateData(options.dataDir);
-    const waitsFor = (): string => wait.toString();
+    const waitsFor = (status: ReplicaStatus): string => wait.explain(status);
     const shared = { id, storage: createFileDisk(directory), transport: wait.watch(transport), bootstrap, waitsFor };
     const onServers = (next: EnsembleConfig): void => void (config = next);
     // A standalone server with data first leads alone. The others have no data, so they must not outvote it.

@@ -51,6 +51,8 @@ export interface CoordServer extends AsyncDisposable, Dialable {
   readonly stopped: Promise<CoordError | undefined>;
   /** Opens a connection within this process, without a socket. `connect(server)` uses it. */
   dial(): ByteChannel;
+  /** Says for people why this member of an ensemble serves no clients; undefined while it has a leader. */
+  explainWait(): string | undefined;
   /** Closes all connections and ports. Stored data stays. Later calls have no effect. */
   close(): Promise<void>;
 }
@@ -64,7 +66,8 @@ export async function startNode(options: ResolvedOptions, membership: Membership
   const opened: { ports?: ServerPorts } = {};
   const counts = { connectionRefused: 0, authFailed: 0, sessionExpired: 0 };
   const emit = createEmit(events);
-  const waitsFor = membership?.waitsFor;
+  const explain = membership?.waitsFor;
+  const waitsFor = explain && ((): string => (replica === undefined ? "" : explain(replica.status())));
   const context = (): ServerContext => ({
     pipeline,
     replica,
@@ -99,7 +102,7 @@ export async function startNode(options: ResolvedOptions, membership: Membership
     };
     for (const change of ["leader", "role", "members"] as const) replica?.events.on(change, reportMode);
     reportMode();
-    const server = createServer({ pipeline, replica, ports, events, logger, stop });
+    const server = createServer({ pipeline, replica, ports, events, logger, stop, waitsFor });
     logger?.info(`serving clients on ${server.connectString}`);
     return server;
   } catch (thrown) {
@@ -134,9 +137,10 @@ interface ServerParts {
   readonly events: EventEmitter<CoordServerEvents>;
   readonly logger: Logger | undefined;
   readonly stop: () => void;
+  readonly waitsFor: (() => string) | undefined;
 }
 
-function createServer({ pipeline, replica, ports, events, logger, stop }: ServerParts): CoordServer {
+function createServer({ pipeline, replica, ports, events, logger, stop, waitsFor }: ServerParts): CoordServer {
   const { secure } = ports;
   const address = (ports.plain ?? secure)?.address;
   assert(address !== undefined, "a server has a port");
@@ -173,6 +177,7 @@ function createServer({ pipeline, replica, ports, events, logger, stop }: Server
     serving: Promise.race([firstLeader(replica), stopped.then(() => undefined)]),
     stopped,
     dial: () => createEmbeddedChannel(pipeline, () => closing === undefined),
+    explainWait: () => (closing === undefined && pipeline.leader === "none" ? waitsFor?.() : undefined),
     close,
     [Symbol.asyncDispose]: close,
   };

@@ -1,5 +1,12 @@
-import type { LinkProblem, Transport } from "@tutti/consensus";
+import type { LinkProblem, ReplicaStatus, Transport } from "@tutti/consensus";
 import type { EnsembleConfig } from "../core/ensemble-config.ts";
+
+const newHint =
+  ". This server has no data: a new ensemble waits for all its voting servers, so start them together " +
+  "(with startMember, bootstrap: true lets a quorum start)";
+const dataHint =
+  ". All are connected: if only some have data, those without it get no vote. If the data comes from a server that " +
+  "was alone, start that server once without server.N lines and without myid; if a quorum has lost its data, restore a backup";
 
 /** Describes, for people, why a server has no leader. */
 export class WaitReport {
@@ -33,12 +40,17 @@ export class WaitReport {
             listener.linkDown(peer, link);
           },
           message: (peer, link, message) => listener.message(peer, link, message),
+          receiving: (peer, link) => listener.receiving?.(peer, link),
         }),
     };
   }
 
   /** Says for whom the server waits and why, in one line. */
-  toString(): string {
+  explain({ role, isRemoved, acceptedEpoch, voting, logged, durable }: ReplicaStatus): string {
+    if (isRemoved)
+      return "no leader: this server was removed from the ensemble; stop it, or add it again with reconfig";
+    if (role === "leading") return "no leader: this server is elected, and waits for a quorum to catch up";
+    if (role !== "looking") return "not serving yet: this server is catching up with the leader";
     const servers = this.#serversOf();
     const voters = [...servers.values()].filter(({ isObserver }) => !isObserver).length;
     const others = [...servers.values()].filter(({ id }) => id !== this.#id);
@@ -46,10 +58,11 @@ export class WaitReport {
       if (this.#linked.has(id)) return `server ${id} is connected`;
       return `server ${id} at ${host}:${port} is not connected (${this.#problems.get(id) ?? "no response yet"})`;
     });
-    const hint = others.every(({ id }) => this.#linked.has(id))
-      ? ". All are connected: if only some have data, those without it get no vote. If the data comes from a server that " +
-        "was alone, start that server once without server.N lines and without myid; otherwise restore a backup"
-      : "";
+    let hint = "";
+    if (durable < logged) hint = ". This server waits for its disk";
+    else if (!others.every(({ id }) => this.#linked.has(id))) {
+      if (acceptedEpoch === 0 && !voting) hint = newHint;
+    } else hint = dataHint;
     return `no leader: ${Math.floor(voters / 2) + 1} of ${voters} voting servers must agree. ${parts.join("; ")}${hint}`;
   }
 }

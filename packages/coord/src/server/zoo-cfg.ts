@@ -4,6 +4,7 @@ import { fourLetterWords, type FourLetterWord } from "../protocol/four-letter-wo
 import type { ServerOptions } from "./server-options.ts";
 import { operationsKeys, operationsOf } from "./zoo-cfg-operations.ts";
 import { parseProperties } from "./java-properties.ts";
+import { ensembleKeys, GivenSettings, unusedKeys } from "./zoo-cfg-unused.ts";
 import { authKeys, authOf } from "./zoo-cfg-auth.ts";
 import { type AdminSecurePart, adminSecureOf, type SecurePart, secureKeys, secureOf } from "./zoo-cfg-tls.ts";
 
@@ -26,22 +27,9 @@ export interface ZooCfg {
   readonly dataLogDir: string | undefined;
   /** Unknown keys, which have no effect. */
   readonly ignored: readonly string[];
+  /** Known keys that have no effect in this configuration, each with the reason. */
+  readonly unused: readonly string[];
 }
-
-/** Known keys that have no effect, with the reason. */
-const accepted: ReadonlySet<string> = new Set([
-  // Tutti has its own timing between servers.
-  "initLimit",
-  "syncLimit",
-  "connectToLearnerMasterLimit",
-  // Old snapshots and logs are removed automatically.
-  "autopurge.snapRetainCount",
-  "autopurge.purgeInterval",
-  "peerType",
-  "standaloneEnabled",
-  "tcpKeepAlive",
-  "clientPortListenBacklog",
-]);
 
 /** Java classes whose work Tutti always does: the schemes of ACLs, and the network. */
 const fulfilled =
@@ -98,6 +86,8 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["maxSessionTimeout", number("sessionTimeoutMsMax")],
   ["maxClientCnxns", number("connectionsPerAddressMax")],
   ["maxCnxns", number("connectionsMax")],
+  ["fsync.warningthresholdms", number("slowDiskMs")],
+  ["tutti.diskStallMs", number("diskStallMs")],
   ["audit.enable", flag("audit")],
   ["4lw.commands.whitelist", words],
   ["snapCount", number("snapshotTxns")],
@@ -126,6 +116,47 @@ function hasClientPort(servers: EnsembleConfig): boolean {
   return [...servers.values()].some(({ clientPort }) => clientPort !== undefined);
 }
 
+const limitNames: ReadonlyMap<string, "joinTimeoutMs" | "silenceMs"> = new Map([
+  ["initLimit", "joinTimeoutMs"],
+  ["syncLimit", "silenceMs"],
+]);
+/** Shorter limits would be less than two pings. */
+const limitMsMin = 100;
+
+/** Returns the limits between servers, which a `zoo.cfg` gives in ticks. */
+function limitsOf(all: ReadonlyMap<string, string>, tickTimeMs: number): Partial<ServerOptions> {
+  const limits: { joinTimeoutMs?: number; silenceMs?: number } = {};
+  for (const [key, name] of limitNames) {
+    const ticks = Number(all.get(key));
+    if (ticks > 0 && tickTimeMs > 0) limits[name] = Math.max(limitMsMin, Math.ceil(ticks * tickTimeMs));
+  }
+  return limits;
+}
+
+function unusedOf(
+  all: ReadonlyMap<string, string>,
+  { unread, isAlone }: { readonly unread: readonly string[]; readonly isAlone: boolean },
+): readonly string[] {
+  const reasonOf = (key: string, value: string): string | undefined => {
+    if (unread.includes(key)) return "the other settings do not use it";
+    if (isAlone && ensembleKeys.has(key)) return "there are no server.N lines";
+    if (limitNames.has(key) && !(Number(value) > 0)) return `must be a positive number, got ${value}`;
+    if (key === "metricsProvider.className" && !/Prometheus|DefaultMetrics/.test(value))
+      return "only Prometheus is built in";
+    if (key !== "4lw.commands.whitelist") return unusedKeys.get(key);
+    const answered: readonly string[] = ["*", "", ...fourLetterWords.filter((word) => !/hash|tmk/.test(word))];
+    const others = value
+      .split(",")
+      .map((word) => word.trim())
+      .filter((word) => !answered.includes(word));
+    return others.length === 0 ? undefined : `for ${others.join(", ")}, which the server does not answer`;
+  };
+  return [...all].flatMap(([key, value]) => {
+    const reason = reasonOf(key, value);
+    return reason === undefined ? [] : [`${key} (${reason})`];
+  });
+}
+
 /**
  * Parses a `zoo.cfg`. `properties` are ZooKeeper's system properties, which override the file. Throws one
  * `invalid-options` error that names all problems.
@@ -134,9 +165,7 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
   const options: Record<string, unknown> = { host: anyHost, tickTimeMs: tickTimeMsDefault };
   const servers = new Map<number, ServerSpec>();
   const problems: string[] = [];
-  const secureGiven = new Map<string, string>();
-  const operationsGiven = new Map<string, string>();
-  const authGiven = new Map<string, string>();
+  const [secureGiven, operationsGiven, authGiven] = [new GivenSettings(), new GivenSettings(), new GivenSettings()];
   const ignored: string[] = [];
   let dataDir: string | undefined;
   let dataLogDir: string | undefined;
@@ -144,7 +173,8 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
   let secretFile: string | undefined;
   let listensOnAll = false;
   const given = Object.entries(properties).map(([key, value]) => [key.replace(/^zookeeper\./, ""), value] as const);
-  for (const [key, value] of [...parseProperties(text), ...given]) {
+  const all = new Map([...parseProperties(text), ...given]);
+  for (const [key, value] of all) {
     const problem = unsupported(key, value);
     const server = /^server\.(\d+)$/.exec(key);
     const setting = settings.get(key);
@@ -162,7 +192,7 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
     else if (authKeys.has(key)) authGiven.set(key, value);
     else if (key === "quorumListenOnAllIPs") listensOnAll = value.toLowerCase() === "true";
     else if (setting !== undefined) setting(value, options);
-    else if (!accepted.has(key) && !fulfilled.test(value)) ignored.push(key);
+    else if (!unusedKeys.has(key) && !limitNames.has(key) && !fulfilled.test(value)) ignored.push(key);
   }
   for (const name of ["sessionTimeoutMsMin", "sessionTimeoutMsMax"]) if (unset(options[name])) delete options[name];
   const secure = secureOf(secureGiven, "port" in options || hasClientPort(servers), problems);
@@ -172,10 +202,14 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
     // Somebody expects protection from them.
     ignored.push(...[...secureGiven.keys()].filter((key) => /crl|ocsp|rotocol|ciphersuites|needClientAuth/.test(key)));
   }
+  const operations = operationsOf(operationsGiven);
+  const limits = limitsOf(all, Number(options["tickTimeMs"]));
+  const unread = [secureGiven, operationsGiven, authGiven].flatMap((one) => one.unread);
+  if (adminSecure !== undefined && operations.admin === undefined) unread.push("admin.forceHttps");
   if (dataDir === undefined) problems.push("dataDir is required");
   if (problems.length > 0) throw new CoordError("invalid-options", problems.join("; "));
   return {
-    options: { ...(options as ServerOptions), ...operationsOf(operationsGiven), ...auth, dataDir: dataDir ?? "" },
+    options: { ...(options as ServerOptions), ...operations, ...limits, ...auth, dataDir: dataDir ?? "" },
     servers,
     dynamicConfigFile,
     dataLogDir,
@@ -184,5 +218,6 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
     listensOnAll,
     secretFile,
     ignored,
+    unused: unusedOf(all, { unread: unread.filter((key) => !ignored.includes(key)), isAlone: servers.size === 0 }),
   };
 }

@@ -124,7 +124,9 @@ describe("deleteRecursive", () => {
   });
 
   test("of many children, and a long transaction, take time in proportion to their number", async () => {
-    const session = await (await World.open()).session({ callsMax: 100_000 });
+    // Its sessions outlast the busy loop, which blocks client and server.
+    await using server = await startServer({ sessionTimeoutMsMax: 600_000 });
+    await using session = await connect(server.connectString, { callsMax: 100_000, sessionTimeoutMs: 600_000 });
     let transaction: Transaction<readonly unknown[]> = session.transaction();
     // If each step copied all earlier ones, this would take longer than a test may.
     for (let index = 0; index < 300_000; index += 1) transaction = transaction.check("/");

@@ -47,7 +47,7 @@ test("a standalone server with data becomes one of three, also after a restart, 
   const ports = await freePorts(3);
   const servers: MemberOptions["servers"] = new Map(ports.map((port, at) => [at + 1, { host: "127.0.0.1", port }]));
   const start = async (id: number): Promise<CoordServer> => {
-    const server = await startMember({ id, servers, dataDir: join(root, String(id)), tickTimeMs: 100 });
+    const server = await startMember({ id, servers, dataDir: join(root, String(id)) });
     closers.push(() => server.close());
     return server;
   };
@@ -65,9 +65,9 @@ test("a standalone server with data becomes one of three, also after a restart, 
   const isVoter = /server\.3=.*:participant/;
   while (!isVoter.test(text.decode((await session.config()).data))) await session.sync();
   await first.close();
-  await session.sync();
+  // Requests in flight are lost with the leader.
+  await expect.poll(() => session.set("/", "changed").then(() => true)).toBe(true);
   expect(await session.getAs("/precious", text)).toBe("kept");
-  await session.set("/precious", "changed");
 });
 
 test("the only server of an ensemble, as in ZooKeeper's Docker image, becomes one of three", async () => {
@@ -75,7 +75,7 @@ test("the only server of an ensemble, as in ZooKeeper's Docker image, becomes on
   const all = ports.map((port, at) => [at + 1, { host: "127.0.0.1", port }] as const);
   const start = async (id: number, servers: typeof all): Promise<CoordServer> => {
     const dataDir = join(root, String(id));
-    const server = await startMember({ id, servers: new Map(servers), dataDir, tickTimeMs: 100 });
+    const server = await startMember({ id, servers: new Map(servers), dataDir });
     closers.push(() => server.close());
     return server;
   };
@@ -103,7 +103,7 @@ test("all servers have one /zookeeper/config, although each calls itself by anot
   const started = ports.map((_port, at) => {
     const hostOf = (other: number): string => (other === at ? "127.0.0.1" : "localhost");
     const servers = new Map(ports.map((port, other) => [other + 1, { host: hostOf(other), port }]));
-    return startMember({ id: at + 1, servers, dataDir: join(root, String(at)), tickTimeMs: 100 });
+    return startMember({ id: at + 1, servers, dataDir: join(root, String(at)) });
   });
   const texts: string[] = [];
   for (const starting of started) {

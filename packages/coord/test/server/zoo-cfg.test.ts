@@ -41,6 +41,26 @@ describe("a zoo.cfg", () => {
     ]);
   });
 
+  test("gives the limits between servers in ticks", () => {
+    const { options, unused } = parseZooCfg(`${minimal}initLimit=10\nsyncLimit=5\ntickTime=500\nserver.1=a:1:2\n`);
+    expect(options).toMatchObject({ joinTimeoutMs: 5000, silenceMs: 2500 });
+    expect(unused).toEqual([]);
+  });
+
+  test.each([
+    "syncLimit=5",
+    "autopurge.purgeInterval=1",
+    "tcpKeepAlive=true",
+    "ssl.keyStore.location=/k",
+    "ssl.quorum.clientAuth=need",
+    "admin.serverAddress=127.0.0.1",
+    "enforce.auth.schemes=sasl",
+    "metricsProvider.className=com.example.Own",
+    "4lw.commands.whitelist=ruok,hash",
+  ])("names %s as without effect if nothing uses it", (line) => {
+    expect(parseZooCfg(`${minimal}${line}\n`).unused.map((text) => text.split(" ")[0])).toEqual([line.split("=")[0]]);
+  });
+
   test("is overridden by ZooKeeper's system properties", () => {
     const config = parseZooCfg(`${minimal}snapCount=5\n`, {
       "zookeeper.snapCount": "7",

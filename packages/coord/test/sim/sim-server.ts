@@ -104,7 +104,12 @@ export class SimServer {
       const replica = await openReplica({
         ...parts.replicaOptions,
         machine: this.#witness(process, parts, now),
-        protocol: zab({ retainedEntriesMax: shape.retainedEntriesMax }),
+        protocol: zab({
+          silenceTicks: 20,
+          joinTicks: 40,
+          stallTicks: 100,
+          retainedEntriesMax: shape.retainedEntriesMax,
+        }),
         tickMs: shape.tickMs,
         segmentBytes: shape.segmentBytes,
       });

@@ -26,6 +26,9 @@ A server of an ensemble, which replicates all topics, always syncs them. It need
   --server N=HOST:CLIENTPORT:LINKPORT
                          addresses of a server for clients and for links from the others. Give one for each server
   --secret-file FILE     a secret that all servers share. Required for links beyond loopback
+  --silence-ms MS        silence after which servers drop each other, default 4000
+  --join-timeout-ms MS   time without progress after which a server starts to join again, default 20000
+  --disk-stall-ms MS     wait for the disk after which a server stops leading or following, default 5000
 
 check reads all records of a stopped server and reports damage. repair removes damaged batches and keeps a copy of each file
 that it changes.

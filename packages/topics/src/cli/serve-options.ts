@@ -13,6 +13,12 @@ export type ServeOptions =
 
 type Values = ReturnType<typeof parseValues>;
 
+const timingFlags = [
+  ["silence-ms", "silenceMs"],
+  ["join-timeout-ms", "joinTimeoutMs"],
+  ["disk-stall-ms", "diskStallMs"],
+] as const;
+
 function refuse(message: string): never {
   throw new TopicsError("invalid-options", message);
 }
@@ -30,6 +36,9 @@ function parseValues(args: readonly string[]) {
       id: { type: "string" },
       server: { type: "string", multiple: true },
       "secret-file": { type: "string" },
+      "silence-ms": { type: "string" },
+      "join-timeout-ms": { type: "string" },
+      "disk-stall-ms": { type: "string" },
       help: { type: "boolean" },
     },
   }).values;
@@ -63,11 +72,15 @@ function memberOptions(values: Values, onWarning: (message: string) => void): Ka
     onLinkProblem: ({ peer, message }) => onWarning(`link to server ${peer ?? "?"}: ${message}`),
     ...(host === undefined ? {} : { listenHost: withoutBrackets(host) }),
     ...(secret === undefined ? {} : { secret }),
+    ...Object.fromEntries(
+      timingFlags.flatMap(([flag, name]) => (values[flag] === undefined ? [] : [[name, numberOf(flag, values[flag])]])),
+    ),
   };
 }
 
 function serverOptions(values: Values, onWarning: (message: string) => void): KafkaServerOptions {
   const { directory, host, advertised, port = "9092", partitions = "1", sync = false } = values;
+  for (const [flag] of timingFlags) if (values[flag] !== undefined) refuse(`--${flag} can only be used in an ensemble`);
   return {
     ...(directory === undefined ? {} : { directory }),
     ...(host === undefined ? {} : { host: withoutBrackets(host) }),

@@ -40,6 +40,7 @@ const nothing = new Uint8Array(0);
  * partition. Snapshots only say how far those files belong to them.
  */
 export class ReplicatedTopics implements Machine {
+  readonly sharesBytes: boolean = true;
   /** Required, because a batch may rely on the transaction that was opened before it. */
   readonly needsPrimaryOrder: boolean = true;
   readonly table: TopicTable;
@@ -175,6 +176,8 @@ export class ReplicatedTopics implements Machine {
   }
 
   restore(chunks: readonly Uint8Array[]): void {
+    // A start without a snapshot. The files stay, and the log is carried out on them again.
+    if (chunks.length === 0) return;
     this.#loads += 1;
     this.#deletions.clear();
     this.#copying?.cancel.abort();

@@ -1,11 +1,13 @@
 import {
   type Clock,
   type Disk,
+  type EnsembleTiming,
   type Members,
   openReplica,
   type Replica,
   type ReplicaOptions,
   type ReplicaStatus,
+  ticksOf,
   type Transport,
   zab,
 } from "@tutti/consensus";
@@ -34,6 +36,7 @@ export interface TopicsMemberOptions {
   readonly warn: (message: string) => void;
   readonly cleanEveryMs: number;
   readonly bootstrap?: boolean | undefined;
+  readonly timing?: EnsembleTiming;
   /** Settings of the replica, for simulations. */
   readonly tuning?: Partial<Pick<ReplicaOptions, "protocol" | "snapshotEntries" | "segmentBytes" | "tickMs">>;
 }
@@ -93,7 +96,7 @@ export class TopicsMember {
     const member = new TopicsMember(options);
     const replica = await openReplica({
       ...{ id, members, storage, transport, clock, bootstrap, snapshotBytes, requestBytesMax },
-      protocol: zab(),
+      protocol: zab(ticksOf(options.timing ?? {})),
       ...tuning,
       machine: member.#machine,
     });
@@ -103,6 +106,7 @@ export class TopicsMember {
     const { leader, epoch } = replica.status();
     member.#follow(leader, epoch);
     replica.events.on("leader", (change) => member.#follow(change.leader, change.epoch));
+    replica.events.on("slowDisk", ({ waitedMs }) => options.warn(`the disk has not responded for ${waitedMs} ms`));
     void replica.stopped.then((error) => {
       if (error !== undefined) void member.#end(TopicsError.from(error, "storage-failed"));
     });

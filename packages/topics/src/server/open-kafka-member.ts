@@ -13,6 +13,7 @@ import { type ClientListener, listenForClients } from "./listen-for-clients.ts";
 import type { ServedNode } from "./served-node.ts";
 import type { KafkaMember, KafkaMemberOptions, KafkaMemberServer } from "./start-kafka-member.ts";
 
+const linkSilenceMsMin = 4000;
 const creationMsMax = 10_000;
 /** Time that requests wait for an election. Clients then need not try again, which takes longer. */
 const leaderMsMax = 2000;
@@ -33,11 +34,12 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
       listen: { host, port: own.port },
       addressOf: (other) => servers.get(other),
       isNetworkTrusted,
+      silenceMs: Math.max(options.silenceMs ?? 0, linkSilenceMsMin),
       ...(secret === undefined ? {} : { secret }),
       ...(onLinkProblem === undefined ? {} : { onProblem: onLinkProblem }),
     });
     member = await TopicsMember.open({
-      ...{ id, transport, store, warn, cleanEveryMs, bootstrap, clock: idleClock },
+      ...{ id, transport, store, warn, cleanEveryMs, bootstrap, clock: idleClock, timing: options },
       members: { voters: [...servers.keys()], observers: [] },
       storage: createFileDisk(join(directory, ensembleDirectory)),
       read: readFromMembers(id, others, warn),

@@ -1,4 +1,4 @@
-import type { LinkProblem, MemberAddress } from "@tutti/consensus";
+import type { EnsembleTiming, LinkProblem, MemberAddress } from "@tutti/consensus";
 import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
 import { TopicsError } from "../topics-error.ts";
 import { checkPresent, invalidOptions } from "../client/option-checks.ts";
@@ -12,7 +12,7 @@ export interface KafkaMemberServer extends MemberAddress {
 }
 
 /** Options of `startKafkaMember`. */
-export interface KafkaMemberOptions {
+export interface KafkaMemberOptions extends EnsembleTiming {
   /** Id of this server: a key of `servers`. Clients see it as that of a broker. */
   readonly id: number;
   /** Addresses at which the servers accept links from each other, and clients. They must be the same on all servers. */
@@ -60,6 +60,9 @@ const optionNames: OptionNames<KafkaMemberOptions> = {
   secret: true,
   isNetworkTrusted: true,
   bootstrap: true,
+  silenceMs: true,
+  joinTimeoutMs: true,
+  diskStallMs: true,
   partitionsOfNewTopics: true,
   cleanEveryMs: true,
   onWarning: true,
@@ -75,12 +78,17 @@ const optionRules: OptionRules<KafkaMemberOptions> = {
 };
 const serverNames: OptionNames<KafkaMemberServer> = { host: true, port: true, clientHost: true, clientPort: true };
 
-function ownServer({ id, servers, partitionsOfNewTopics = 1, directory }: KafkaMemberOptions): KafkaMemberServer {
+function ownServer(options: KafkaMemberOptions): KafkaMemberServer {
+  const { id, servers, partitionsOfNewTopics = 1, directory } = options;
   const refuse = (message: string): never => {
     throw new TopicsError("invalid-options", message);
   };
   if (!Number.isInteger(partitionsOfNewTopics) || partitionsOfNewTopics < 0) {
     refuse(`partitionsOfNewTopics must be a non-negative integer, got ${partitionsOfNewTopics}`);
+  }
+  for (const name of ["silenceMs", "joinTimeoutMs", "diskStallMs"] as const) {
+    const value = options[name] ?? 100;
+    if (!Number.isFinite(value) || value < 100) refuse(`${name} must be a number of at least 100, got ${value}`);
   }
   // Programs without types may forget them.
   if (typeof directory !== "string") refuse("directory is required for a server of an ensemble");

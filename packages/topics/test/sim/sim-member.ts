@@ -56,7 +56,7 @@ export class SimMember {
         warn: () => undefined,
         cleanEveryMs: 100,
         tuning: {
-          protocol: zab({ retainedEntriesMax: tuning.retainedEntriesMax }),
+          protocol: zab({ silenceTicks: 20, joinTicks: 40, retainedEntriesMax: tuning.retainedEntriesMax }),
           snapshotEntries: tuning.snapshotEntries,
           segmentBytes: 16_384,
           tickMs: 10,

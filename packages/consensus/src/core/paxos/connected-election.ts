@@ -1,6 +1,7 @@
 import type { Token } from "../effects.ts";
 import type { NodeId } from "../entry.ts";
 import type { ElectionMessage, Heartbeat } from "../messages.ts";
+import { isStalled } from "../zab/deadlines.ts";
 import { considerFirstStart, isFresh, memberState } from "../zab/election.ts";
 import { beginLooking, electorateOf, enter, mayLead, request, type Variant, type ZabState } from "../zab/zab-state.ts";
 import { nextBallot } from "./ballot-number.ts";
@@ -108,10 +109,10 @@ class ConnectedElection {
 
   /**
    * True if this member has a vote and the vote is durable. Otherwise it could collect promises, crash, and restart as
-   * a new member.
+   * a new member. A member with a stalled disk can promise nothing.
    */
   #isTrusted(state: ZabState): boolean {
-    return state.epochs.voting && state.durableToken >= this.#voteToken;
+    return state.epochs.voting && state.durableToken >= this.#voteToken && !isStalled(state);
   }
 
   #mayLead(state: ZabState): boolean {

@@ -35,21 +35,22 @@ function sendAccept(state: SlotState, leading: Leading, to: NodeId, entry: Entry
 
 /**
  * Sends an acceptor the pending slots again that it has not accepted: at most `countMax`, and none proposed after
- * `lastRound`.
+ * `lastRound`. Returns their number.
  */
 export function sendPending(
   state: SlotState,
   leading: Leading,
   to: NodeId,
   { lastRound, countMax }: { readonly lastRound: number; readonly countMax: number },
-): void {
-  let left = countMax;
+): number {
+  let count = 0;
   for (const { entry, acceptedBy, round } of leading.pending.values()) {
-    if (left === 0 || round > lastRound) return;
+    if (count === countMax || round > lastRound) break;
     if (acceptedBy.has(to)) continue;
     sendAccept(state, leading, to, entry);
-    left -= 1;
+    count += 1;
   }
+  return count;
 }
 
 /** Phase 2b. The caller has already refused ballots below this acceptor's promise. */

@@ -14,6 +14,7 @@ export function membershipView(state: SlotState, leading: Leading): MembershipVi
   return {
     configuration,
     isChanging: configuration.outgoing !== undefined,
+    isInStep: (member) => membersWith(state, leading, leading.barrier).has(member),
     hasQuorumInStep: (voters) => state.options.quorum(voters).isQuorum(membersWith(state, leading, leading.barrier)),
   };
 }

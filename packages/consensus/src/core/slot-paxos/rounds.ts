@@ -1,4 +1,5 @@
 import { membersOf } from "../configuration.ts";
+import { contactTicks } from "../contact-ticks.ts";
 import type { LinkId } from "../effects.ts";
 import type { NodeId } from "../entry.ts";
 import { quorumPosition } from "../quorum.ts";
@@ -40,8 +41,10 @@ export function sendRound(state: SlotState, leading: Leading): void {
   }
   if (leading.round % resendRounds !== 0) return;
   const again = { lastRound: leading.round - resendRounds, countMax: resendCountMax };
-  for (const [node, { trusted }] of leading.peers) {
-    if (trusted === true && voters.has(node)) sendPending(state, leading, node, again);
+  for (const [node, peer] of leading.peers) {
+    // A member that has not answered the round of the last repetition is still receiving it. More would fill its link.
+    if (peer.trusted !== true || !voters.has(node) || peer.round < peer.resentRound) continue;
+    if (sendPending(state, leading, node, again) > 0) peer.resentRound = leading.round;
   }
 }
 
@@ -116,6 +119,7 @@ export function onFollowed(
   if (message.ballot !== leading.ballot) return;
   const peer = peerOf(leading, from, link);
   peer.silentTicks = 0;
+  if (message.committed > peer.known) leading.phaseTicks = 0;
   peer.known = laterOf(peer.known, message.committed);
   if (!message.voting) {
     peer.trusted = false;
@@ -134,7 +138,7 @@ export function onFollowed(
 function peerOf(leading: Leading, node: NodeId, link: LinkId): Peer {
   const known = leading.peers.get(node);
   if (known?.link === link) return known;
-  const fresh = { silentTicks: 0, round: 0, known: 0n, mutedSession: 0 };
+  const fresh = { silentTicks: 0, round: 0, resentRound: 0, known: 0n, mutedSession: 0 };
   const peer: Peer = { link, ...fresh, trusted: undefined, admission: undefined };
   leading.peers.set(node, peer);
   return peer;
@@ -159,6 +163,7 @@ export function considerInStep(state: SlotState): void {
     const over = { to: role.leader, link: role.link };
     sendOver(state, over, answerOf(state, role, role.round, true), state.epochsToken);
   }
+  state.failedContacts = 0;
   state.proposals.settleBefore(role.ballot, state.delivered);
   const leader = role.kind === "leading" ? state.id : role.leader;
   state.out.event({ kind: "leader", leader, epoch: role.ballot });
@@ -173,10 +178,13 @@ export function tickLeading(state: SlotState, leading: Leading): void {
     if (peer.silentTicks >= silenceTicks) leading.peers.delete(node);
     else if (peer.trusted === true) reachable.add(node);
   }
-  if (leading.phase !== "broadcast" && leading.phaseTicks >= joinTicks) {
+  const hasQuorum = electorateOf(state).quorum.isQuorum(reachable);
+  const ticksMax = hasQuorum ? joinTicks : contactTicks("leader", state.failedContacts, joinTicks);
+  if (leading.phase !== "broadcast" && leading.phaseTicks >= ticksMax) {
+    state.failedContacts += 1;
     return request(state, { to: "looking", reason: "no quorum came into step" });
   }
-  if (leading.phase === "broadcast" && !electorateOf(state).quorum.isQuorum(reachable)) {
+  if (leading.phase === "broadcast" && !hasQuorum) {
     return request(state, { to: "looking", reason: "lost touch with the quorum" });
   }
   leading.ticksToRound -= 1;

@@ -5,6 +5,7 @@ import {
   electorateOf,
   isElectable,
   isInStep,
+  isStalled,
   isTrusted,
   request,
   roleName,
@@ -100,7 +101,7 @@ function send(state: SlotState, to: NodeId, round: number, isAnswer: boolean): v
     connected: state.search.isConnected,
     zxid: state.log.committed,
     epoch: state.epochs.current,
-    voting: isTrusted(state),
+    voting: isTrusted(state) && !isStalled(state),
     electable: isElectable(state),
     fresh: isFresh(state),
   };

@@ -86,7 +86,7 @@ export type SlotPaxosMessage =
   | SlotMessage
   | Heartbeat
   | Shared<LearnerMessage, "readRequest" | "report">
-  | Shared<LeaderMessage, "answered" | "readAnswer" | "refuse">;
+  | Shared<LeaderMessage, "answered" | "readAnswer" | "refuse" | "handOver">;
 
 const kinds: Readonly<Record<SlotMessage["kind"], true>> = {
   prepare: true,

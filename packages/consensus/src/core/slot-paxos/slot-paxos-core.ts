@@ -1,4 +1,5 @@
 import { assert } from "@tutti/stdx";
+import { DiskWatch } from "../disk-watch.ts";
 import { EffectsBuffer, type Effects, type LinkId } from "../effects.ts";
 import type { LoggedConfiguration, Members } from "../configuration.ts";
 import type { NodeId } from "../entry.ts";
@@ -19,6 +20,7 @@ import {
   sendPrepare,
 } from "./prepare.ts";
 import { considerMembers } from "./members.ts";
+import { noteProgress, onDiskProgress, onReceiving } from "./progress.ts";
 import { forgetApplied, forwardWaiting, onAnswer, onForward, onReadRequest } from "./requests.ts";
 import { considerInStep, onFollowed, onLead, sendLead, tickLeading } from "./rounds.ts";
 import {
@@ -38,11 +40,14 @@ import {
   deliver,
   createElectorate,
   electorateOf,
+  followersOf,
   isElectable,
   isInStep,
+  isStalled,
   isTrusted,
   request,
   roleName,
+  sendAny,
   sendOver,
   setEpochs,
   statusOf,
@@ -79,6 +84,7 @@ export function createSlotPaxosCore(options: SlotPaxosCoreOptions): ReplicaCore<
       return state.out.drain();
     },
     status: () => statusOf(state),
+    followers: () => followersOf(state),
     get configuration() {
       return state.log.configuration;
     },
@@ -112,6 +118,8 @@ function createState({ id, members, recovered, hooks, slotPaxos }: SlotPaxosCore
     role: { kind: "looking" },
     next: undefined,
     sessions: 0,
+    failedContacts: 0,
+    disk: new DiskWatch(options.stallTicks),
     durableToken: 0,
     voteToken: 0,
     epochsToken: 0,
@@ -224,7 +232,17 @@ function dispatch(state: SlotState, input: Input<ReplicaMessage>): void {
       return linkDown(state, input.peer, input.link);
     case "message":
       return onMessage(state, input);
+    case "receiving":
+      if (state.links.get(input.from) === input.link) onReceiving(state, input.from);
+      return;
+    case "diskActive":
+      return onDiskProgress(state);
+    case "handOver":
+      // The leader continues until the higher ballot of its successor replaces it.
+      if (state.role.kind === "leading") sendAny(state, input.to, { kind: "handOver", session: 0, to: input.to }, 0);
+      return;
     case "persisted":
+      onDiskProgress(state);
       state.durableToken = input.token;
       state.log.persisted(input.token);
       return considerEarly(state);
@@ -260,6 +278,9 @@ function report(state: SlotState, bytes: Uint8Array): void {
 }
 
 function tick(state: SlotState): void {
+  state.disk.tick(state.out.lastToken > state.durableToken);
+  if (state.role.kind !== "looking" && isStalled(state))
+    request(state, { to: "looking", reason: "the disk is stalled" });
   tickSearch(state);
   tickAsking(state);
   const { role } = state;
@@ -306,6 +327,7 @@ interface Incoming {
 function onMessage(state: SlotState, { from, link, message }: Incoming): void {
   // Ignore messages of earlier connections. Each connection has its own number.
   if (state.links.get(from) !== link) return;
+  noteProgress(state, from, message);
   const { role } = state;
   switch (message.kind) {
     case "heartbeat":
@@ -340,6 +362,10 @@ function onMessage(state: SlotState, { from, link, message }: Incoming): void {
     case "refuse":
       if (role.kind === "following" && role.link === link) onAnswer(state, role, message);
       return;
+    case "handOver":
+      if (role.kind !== "following" || role.leader !== from || !isElectable(state)) return;
+      state.ballotFloor = Math.max(state.ballotFloor, role.ballot);
+      return request(state, { to: "leading", reason: `${from} passes the leadership on` });
     case "ask":
       return onAsk(state, from, link, message);
     case "learn":
@@ -373,7 +399,7 @@ function onBallot(
   // A member that may not promise follows leaders only, not candidates.
   const isOfLeader = message.kind === "lead" && message.barrier > 0n;
   if (state.role.kind !== "following" || state.role.ballot !== ballot) {
-    if (!isTrusted(state) && !isOfLeader) return;
+    if (isStalled(state) || (!isTrusted(state) && !isOfLeader)) return;
     state.next = { to: "following", leader: from, ballot };
     changeRole(state);
   }

@@ -55,6 +55,7 @@ function isLess(left: Learner, right: Learner): boolean {
 /** At the learner: sends the history that the leader lacks. The same plan synchronizes learners with their leader. */
 export function offerHistory(state: ZabState, learning: Learning, leaderEnd: Zxid): void {
   if (learning.phase !== "synchronization" || learning.newLeaderAcked) return;
+  learning.isOffering = true;
   const { session } = learning;
   const send = (message: LearnerMessage): void => sendToLeader(state, learning, message, state.out.lastToken);
   const plan = planSync(state.log, leaderEnd);

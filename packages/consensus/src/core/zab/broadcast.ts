@@ -273,14 +273,26 @@ export function onCommit(state: ZabState, zxid: Zxid): void {
   commitUpTo(state, zxid);
 }
 
+/** Answers a ping. An observer acknowledges no proposals, so it reports its progress here. */
+export function onPing(state: ZabState, learning: Learning, round: number): void {
+  const { session } = learning;
+  learning.quietTicks = 0;
+  sendToLeader(state, learning, { kind: "pong", session, round }, 0);
+  const zxid = state.log.durableEnd;
+  if (learning.phase !== "broadcast" || zxid <= learning.reported || isVoter(state)) return;
+  learning.reported = zxid;
+  sendToLeader(state, learning, { kind: "ack", session, zxid }, 0);
+}
+
 /** Starts a ping round. It proves that a quorum still follows this leader, as linearizable reads require. */
 export function sendPings(state: ZabState, leading: Leading): void {
   leading.round += 1;
   leading.ticksToPing = state.options.pingTicks;
   state.reads.roundSent(leading.round);
   for (const learner of leading.learners.values()) {
-    if (learner.phase === "discovery") continue;
-    sendToLearner(state, learner, { kind: "ping", session: learner.session, round: leading.round }, 0);
+    // A learner in discovery has promised nothing, so its answer must confirm no round.
+    const round = learner.phase === "discovery" ? 0 : leading.round;
+    sendToLearner(state, learner, { kind: "ping", session: learner.session, round }, 0);
   }
   considerReads(state, leading);
 }

@@ -33,8 +33,12 @@ export function startLearning(state: ZabState, leader: NodeId): void {
     epoch: 0,
     incoming: undefined,
     newLeaderAcked: false,
+    hasContact: false,
+    isOffering: false,
     silentTicks: 0,
+    quietTicks: 0,
     phaseTicks: 0,
+    reported: 0n,
   };
   enter(state, learning);
   sendFollowerInfo(state, learning);
@@ -65,6 +69,7 @@ export function startLeading(state: ZabState): void {
     ownAck: undefined,
     initialEnd: 0n,
     phaseTicks: 0,
+    lonelyTicks: 0,
     ticksToPing: 0,
     round: 0,
   });

@@ -9,6 +9,7 @@ export function membershipView(state: ZabState, leading: Leading): MembershipVie
     configuration,
     // The newest entry is enough: as soon as the first entry of a change is committed, the leader logs the second one.
     isChanging: configuration.position > state.committed,
+    isInStep: (member) => member === state.id || leading.learners.get(member)?.phase === "broadcast",
     hasQuorumInStep: (voters) => {
       const inStep = new Set<NodeId>([state.id]);
       for (const { node, trusted, phase } of leading.learners.values()) {

@@ -81,6 +81,7 @@ export function considerEstablished(state: ZabState, leading: Leading): void {
   deliver(state);
   if (state.restore !== undefined) return;
   leading.phase = "broadcast";
+  state.failedContacts = 0;
   const { configuration } = state.log;
   state.settledVote = { leader: state.id, zxid: leading.initialZxid, epoch: leading.epoch, configuration };
   state.committed = leading.initialEnd;
@@ -225,7 +226,7 @@ export function onUpToDate(state: ZabState, learning: Learning, message: Of<"upT
     return;
   }
   learning.phase = "broadcast";
-  learning.phaseTicks = 0;
+  state.failedContacts = 0;
   if (state.settledVote !== undefined) state.settledVote = { ...state.settledVote, epoch: learning.epoch };
   commitUpTo(state, message.committed);
   state.proposals.settle(state.log, state.delivered, state.restored);

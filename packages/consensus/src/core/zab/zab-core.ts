@@ -1,5 +1,6 @@
 import { assert } from "@tutti/stdx";
 import type { Members } from "../configuration.ts";
+import { DiskWatch } from "../disk-watch.ts";
 import { EffectsBuffer, type Effects } from "../effects.ts";
 import type { NodeId } from "../entry.ts";
 import { LogMirror } from "../log-mirror.ts";
@@ -15,6 +16,7 @@ import {
   forwardWaiting,
   onAck,
   onCommit,
+  onPing,
   onProposal,
   onRequest,
   sendDueAck,
@@ -30,6 +32,16 @@ import {
   startLearning,
 } from "./discovery.ts";
 import { offerHistory, onOffer } from "./adoption.ts";
+import {
+  isStalled,
+  onDiskProgress,
+  onReceiving,
+  tickDisk,
+  tickLeadership,
+  tickLearners,
+  tickLearning,
+} from "./deadlines.ts";
+import { chooseSuccessor, handOver, onHandOver } from "./hand-over.ts";
 import { zabVariant } from "./election.ts";
 import { OpenProposals } from "./open-proposals.ts";
 import { OpenReads } from "./open-reads.ts";
@@ -48,7 +60,6 @@ import {
   beginLooking,
   createElectorate,
   deliver,
-  electorateOf,
   request,
   sendToLeader,
   sendToLearner,
@@ -57,7 +68,7 @@ import {
   type Variant,
   type ZabState,
 } from "./zab-state.ts";
-import { roleName, statusOf } from "./zab-status.ts";
+import { followersOf, roleName, statusOf } from "./zab-status.ts";
 import { zabDefaults, type ZabOptions } from "./zab-options.ts";
 
 /** Options of one replica's core. */
@@ -93,6 +104,7 @@ export function createVariantCore(options: ZabCoreOptions, variant: Variant): Re
       return state.out.drain();
     },
     status: () => statusOf(state),
+    followers: () => followersOf(state),
     get configuration() {
       return state.log.configuration;
     },
@@ -129,6 +141,8 @@ function createState({ id, members, recovered, hooks, zab }: ZabCoreOptions, var
     round: 0,
     settledVote: undefined,
     sessions: 0,
+    failedContacts: 0,
+    disk: new DiskWatch(settings.stallTicks),
     durableToken: 0,
     committed: position,
     delivered: position,
@@ -150,6 +164,10 @@ function settleRole(state: ZabState): void {
     if (next.to === "looking") {
       leaveRole(state);
       state.variant.startElection(state);
+      if (next.successor !== undefined) chooseSuccessor(state, next.successor);
+    } else if (isStalled(state)) {
+      // The election continues, and ends again once the disk responds.
+      continue;
     } else if (next.to === "learning") {
       startLearning(state, next.leader);
     } else {
@@ -170,6 +188,8 @@ function leaveRole(state: ZabState): void {
       state.endedSessions.set(learner.node, learner.session);
     }
     state.hooks.leadershipLost();
+  } else if (role.kind === "learning" && role.link !== undefined && state.links.get(role.leader) === role.link) {
+    state.out.send({ to: role.leader, link: role.link, message: { kind: "refuse", session: role.session }, after: 0 });
   }
   if (role.kind !== "looking" && role.phase === "broadcast") {
     state.out.event({ kind: "leader", leader: undefined, epoch: state.epochs.accepted });
@@ -198,6 +218,12 @@ function dispatch(state: ZabState, input: Input<ReplicaMessage>): void {
       return linkDown(state, input.peer, input.link);
     case "message":
       return onMessage(state, input);
+    case "receiving":
+      return onReceiving(state, input.from, input.link);
+    case "diskActive":
+      return onDiskProgress(state);
+    case "handOver":
+      return handOver(state, input.to);
     case "persisted":
       return onPersisted(state, input.token);
     case "applied":
@@ -227,6 +253,7 @@ function dispatch(state: ZabState, input: Input<ReplicaMessage>): void {
 function onPersisted(state: ZabState, token: number): void {
   state.durableToken = token;
   state.log.persisted(token);
+  onDiskProgress(state);
   advanceLeading(state);
   deliver(state);
 }
@@ -300,8 +327,14 @@ function onMessage(state: ZabState, { from, link, message }: Incoming): void {
     default: {
       if (isSlotMessage(message)) return;
       const role = state.role;
-      const isCurrent = role.kind === "learning" && role.link === link && role.session === message.session;
-      if (isCurrent) onLeaderMessage(state, role, message);
+      if (role.kind === "learning" && role.link === link) {
+        if (role.session === message.session) onLeaderMessage(state, role, message);
+        // The rest of an earlier session. The leader's response to this one waits behind it.
+        else onReceiving(state, from, link);
+      } else if (role.kind === "leading" && message.kind === "refuse") {
+        const learner = role.learners.get(from);
+        if (learner?.link === link && learner.session === message.session) role.learners.delete(from);
+      }
     }
   }
 }
@@ -319,6 +352,8 @@ function onLearnerMessage(
   const learner = leading.learners.get(from);
   if (learner?.session !== message.session) return;
   learner.silentTicks = 0;
+  // A learner that receives the history watches the progress itself, and leaves if there is none.
+  if (learner.trusted && (learner.phase === "synchronization" || message.kind !== "pong")) leading.phaseTicks = 0;
   switch (message.kind) {
     case "ackEpoch":
       onAckEpoch(state, leading, { learner, message });
@@ -344,6 +379,9 @@ function onLearnerMessage(
 
 function onLeaderMessage(state: ZabState, learning: Learning, message: LeaderMessage): void {
   learning.silentTicks = 0;
+  learning.hasContact = true;
+  if (message.kind !== "ping") learning.isOffering = false;
+  if (message.kind !== "ping" || learning.isOffering) learning.phaseTicks = 0;
   switch (message.kind) {
     case "leaderInfo":
       return onLeaderInfo(state, learning, message);
@@ -368,13 +406,7 @@ function onLeaderMessage(state: ZabState, learning: Learning, message: LeaderMes
       if (state.next === undefined && learning.newLeaderAcked) commitUpTo(state, message.entry.zxid);
       return;
     case "ping":
-      state.out.send({
-        to: learning.leader,
-        link: learning.link,
-        message: { kind: "pong", session: learning.session, round: message.round },
-        after: 0,
-      });
-      return;
+      return onPing(state, learning, message.round);
     case "answered":
       return state.proposals.answered(message, message.position, message.refused);
     case "readAnswer":
@@ -382,12 +414,15 @@ function onLeaderMessage(state: ZabState, learning: Learning, message: LeaderMes
       return state.out.read(message.read, message.position);
     case "pull":
       return offerHistory(state, learning, message.zxid);
+    case "handOver":
+      return onHandOver(state, message.to);
     case "refuse":
       return request(state, { to: "looking", reason: `${learning.leader} does not lead this replica` });
   }
 }
 
 function tick(state: ZabState): void {
+  tickDisk(state);
   state.variant.tick(state);
   const role = state.role;
   switch (role.kind) {
@@ -400,42 +435,15 @@ function tick(state: ZabState): void {
   }
 }
 
-function tickLearning(state: ZabState, learning: Learning): void {
-  learning.silentTicks += 1;
-  learning.phaseTicks += 1;
-  if (learning.silentTicks >= state.options.silenceTicks) {
-    request(state, { to: "looking", reason: `leader ${learning.leader} is silent` });
-  } else if (learning.phase !== "broadcast" && learning.phaseTicks >= state.options.joinTicks) {
-    request(state, { to: "looking", reason: `joining leader ${learning.leader} takes too long` });
-  } else if (learning.phase === "discovery") {
-    sendFollowerInfo(state, learning);
-  }
-}
-
 function tickLeading(state: ZabState, leading: Leading): void {
-  leading.phaseTicks += 1;
-  const reachable = new Set<NodeId>([state.id]);
-  const { quorum } = electorateOf(state);
-  for (const learner of leading.learners.values()) {
-    learner.silentTicks += 1;
-    if (learner.silentTicks >= state.options.silenceTicks) {
-      leading.learners.delete(learner.node);
-      sendToLearner(state, learner, { kind: "refuse", session: learner.session }, 0);
-    } else if (learner.trusted) {
-      reachable.add(learner.node);
-    }
-  }
+  tickLearners(state, leading);
   if (leading.phase === "discovery" && leading.adoption !== undefined) {
     // The donor of the history may have left.
     considerHistory(state, leading);
     advanceLeading(state);
   }
-  if (leading.phase !== "broadcast" && leading.phaseTicks >= state.options.joinTicks) {
-    return request(state, { to: "looking", reason: "no quorum came into step" });
-  }
-  if (leading.phase === "broadcast" && !quorum.isQuorum(reachable)) {
-    return request(state, { to: "looking", reason: "lost touch with the quorum" });
-  }
+  const reason = tickLeadership(state, leading);
+  if (reason !== undefined) return request(state, { to: "looking", reason });
   leading.ticksToPing -= 1;
   if (leading.ticksToPing <= 0) sendPings(state, leading);
 }

@@ -15,10 +15,21 @@ export interface ZabTiming {
   readonly finalizeTicks: number;
   /** Ticks between the leader's pings. Default 2. Apache pings every half `tickTime`. */
   readonly pingTicks: number;
-  /** Ticks of silence after which leader and learner drop each other. Default 20. Apache: `syncLimit` × `tickTime`. */
+  /**
+   * Ticks of silence after which leader and learner drop each other. A closed connection ends the wait at once. Default
+   * 160, which is 4 s with the default tick. Apache: `syncLimit` × `tickTime`.
+   */
   readonly silenceTicks: number;
-  /** Maximum ticks for discovery and synchronization. Default 40. Apache: `initLimit` × `tickTime`. */
+  /**
+   * Ticks without progress after which discovery and synchronization start again. Received history and finished disk
+   * operations are progress, so a transfer may take any time. Default 800. Apache: `initLimit` × `tickTime`.
+   */
   readonly joinTicks: number;
+  /**
+   * Ticks without a finished disk operation, while writes wait, after which a member stops leading or following. It
+   * returns when its disk responds. A leader that is a quorum by itself stays. Default 200.
+   */
+  readonly stallTicks: number;
 }
 
 /** Limits on the memory of a replica. */
@@ -59,8 +70,9 @@ export const zabDefaults: ZabOptions = {
   voteTicks: 4,
   finalizeTicks: 4,
   pingTicks: 2,
-  silenceTicks: 20,
-  joinTicks: 40,
+  silenceTicks: 160,
+  joinTicks: 800,
+  stallTicks: 200,
   outstandingEntriesMax: 4096,
   outstandingBytesMax: 16 * 1024 * 1024,
   waitingRequestsMax: 16_384,

@@ -1,4 +1,5 @@
 import { membersOf, quorumOf, votersOf, type Configuration, type LoggedConfiguration } from "../configuration.ts";
+import type { DiskWatch } from "../disk-watch.ts";
 import type { EffectsBuffer, Epochs, LinkId, Token } from "../effects.ts";
 import type { Entry, NodeId, ProposalRequest, Snapshot } from "../entry.ts";
 import type { LogMirror } from "../log-mirror.ts";
@@ -71,8 +72,17 @@ export interface Learning {
   incoming: IncomingHistory | undefined;
   /** True once this replica has acknowledged NEWLEADER. */
   newLeaderAcked: boolean;
+  /** True once the leader has sent something. */
+  hasContact: boolean;
+  /** True while this replica sends its history to the leader, which then watches the progress. */
+  isOffering: boolean;
   silentTicks: number;
+  /** Ticks since this replica last answered a ping. */
+  quietTicks: number;
+  /** Ticks without progress in discovery and synchronization. */
   phaseTicks: number;
+  /** Durable end of the log that this replica last reported as an observer. */
+  reported: Zxid;
 }
 
 /** The leader's view of one learner. */
@@ -139,7 +149,10 @@ export interface Leading {
   ownAck: Token | undefined;
   /** End of the initial history. The leader prepares no request before all of it is applied. */
   initialEnd: Zxid;
+  /** Ticks without progress in discovery and synchronization. */
   phaseTicks: number;
+  /** Ticks of those phases in which no quorum was in contact. */
+  lonelyTicks: number;
   ticksToPing: number;
   round: number;
 }
@@ -148,7 +161,8 @@ export type ZabRole = Looking | Learning | Leading;
 
 /** A requested change of role. It happens at the end of the step, so that the phases need not call each other. */
 export type Transition =
-  | { readonly to: "looking"; readonly reason: string }
+  /** `successor`: the member that leads next, without an election. */
+  | { readonly to: "looking"; readonly reason: string; readonly successor?: NodeId }
   | { readonly to: "learning"; readonly leader: NodeId }
   | { readonly to: "leading" };
 
@@ -242,6 +256,9 @@ export interface ZabState {
   settledVote: Vote | undefined;
   /** Number of attempts to join a leader since the start. */
   sessions: Session;
+  /** Number of attempts to lead or follow that found no contact since this member was last in step. */
+  failedContacts: number;
+  readonly disk: DiskWatch;
   /** Every write up to this token is durable. */
   durableToken: Token;
   committed: Zxid;

@@ -1,6 +1,6 @@
-import type { CoreStatus } from "../replica-core.ts";
+import type { CoreStatus, FollowerStatus } from "../replica-core.ts";
 import { formatZxid } from "../zxid.ts";
-import { isVoter, type ZabState } from "./zab-state.ts";
+import { isVoter, isVoting, type ZabState } from "./zab-state.ts";
 
 const letters = { looking: "L", following: "F", observing: "O", leading: "*" } as const;
 
@@ -27,6 +27,17 @@ export function statusOf(state: ZabState): CoreStatus {
     delivered: state.delivered,
     snapshot: state.log.snapshot.position,
   };
+}
+
+export function followersOf(state: ZabState): readonly FollowerStatus[] {
+  if (state.role.kind !== "leading") return [];
+  return [...state.role.learners.values()].map((learner) => ({
+    id: learner.node,
+    isInStep: learner.phase === "broadcast",
+    voting: isVoting(state, learner),
+    durable: learner.acked,
+    silentTicks: learner.silentTicks,
+  }));
 }
 
 /** Formats a status in one line: id and role, epoch, committed/logged. */

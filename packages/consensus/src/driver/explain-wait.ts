@@ -1,0 +1,35 @@
+import { type LoggedConfiguration, membersOf, votersOf } from "../core/configuration.ts";
+import type { NodeId } from "../core/entry.ts";
+import { formatZxid } from "../core/zxid.ts";
+import type { ReplicaStatus } from "./replica.ts";
+
+export interface WaitFacts {
+  readonly status: ReplicaStatus;
+  readonly configuration: LoggedConfiguration;
+  readonly linked: ReadonlySet<NodeId>;
+  /** Time for which the disk has not responded; 0 unless it is slow. */
+  readonly diskWaitMs: number;
+}
+
+/** Says for people why a replica cannot end a call, and what helps. undefined: there is no visible reason. */
+export function explainWait({ status, configuration, linked, diskWaitMs }: WaitFacts): string | undefined {
+  const { id, role, leader, acceptedEpoch, voting, isRemoved } = status;
+  const since = `the configuration at ${formatZxid(configuration.position)}`;
+  if (isRemoved)
+    return `member ${id} was removed from the ensemble by ${since}; add it again with reconfigure, or close it`;
+  if (diskWaitMs > 0) return `the disk has not responded for ${diskWaitMs} ms`;
+  if (leader !== undefined) return undefined;
+  if (!membersOf(configuration).has(id)) return `member ${id} is not in ${since}: it was removed, or is not added yet`;
+  if (role !== "looking")
+    return role === "leading" ? "this member waits for a quorum to catch up" : "this member is joining a leader";
+  const voters = [...votersOf(configuration)];
+  const absent = voters.filter((voter) => voter !== id && !linked.has(voter));
+  if (absent.length === 0)
+    return "there is no leader, although all voters are connected; a voter without data has no vote";
+  const missing = `there is no leader, and of the voters ${voters.join(", ")} there is no link to ${absent.join(", ")}`;
+  if (acceptedEpoch === 0 && !voting) {
+    return `${missing}; a new ensemble waits for all its voters, unless they are opened with bootstrap: true`;
+  }
+  const source = configuration.position > 0n ? "the voters come from the log, not from the option members; " : "";
+  return `${missing}; ${source}if a quorum is lost for good, see recoverQuorum`;
+}

@@ -1,0 +1,29 @@
+import { unnamedClient } from "../core/entry.ts";
+import type { LeaderHooks, Prepared } from "../core/replica-core.ts";
+import { epochOf } from "../core/zxid.ts";
+import type { Clock } from "../ports/clock.ts";
+import type { AnswerTable } from "./answer-table.ts";
+import { prepareOn } from "./call-machine.ts";
+import { changeOfMachine, prepareChange } from "./change-members.ts";
+import type { AsyncMachine } from "./machine.ts";
+
+/** Connects a leading core to the state machine. */
+export function createLeaderHooks(
+  machine: AsyncMachine,
+  { table, clock }: { table: AnswerTable; clock: Clock },
+): LeaderHooks {
+  return {
+    prepare: (request, position, membership, epoch = epochOf(position)): Prepared => {
+      const isNamed = request.client !== unnamedClient;
+      if (isNamed && table.lookup(request.client, request.sequence) !== undefined) return { kind: "known" };
+      if (request.members !== undefined) return prepareChange(request.members, membership, request.payload);
+      const prepared = prepareOn(machine, request.payload, { position, membership, epoch, nowMs: clock.nowMs() });
+      if ("reject" in prepared) return { kind: "reject", payload: prepared.reject };
+      const { txn: payload, members } = prepared;
+      if (members === undefined) return { kind: "txn", payload };
+      return { kind: "txn", payload, configuration: changeOfMachine(members, membership) };
+    },
+    leadershipLost: () => machine.leadershipLost?.(),
+    reported: (from, bytes) => machine.reported?.(from, bytes),
+  };
+}

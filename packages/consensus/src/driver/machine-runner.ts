@@ -1,0 +1,287 @@
+import { showValue, warnOnce } from "@tutti/stdx";
+import { ConsensusError } from "../consensus-error.ts";
+import type { Apply } from "../core/effects.ts";
+import { type Entry, type Snapshot, unnamedClient } from "../core/entry.ts";
+import type { RecoveredLog } from "../core/log-mirror.ts";
+import { formatZxid, laterOf, type Zxid } from "../core/zxid.ts";
+import { crc32 } from "../log/crc32.ts";
+import type { SnapshotHead } from "../log/snapshot-file.ts";
+import type { SnapshotReader } from "../log/snapshot-reader.ts";
+import type { Wal } from "../log/wal.ts";
+import { type Answer, AnswerTable } from "./answer-table.ts";
+import { type Applied, applyOn, isPromise, messageOf, ownBytes } from "./call-machine.ts";
+import type { AsyncMachine } from "./machine.ts";
+import { chunksOf, isSynchronous, ownChunk, readChunks } from "./read-chunks.ts";
+import { type SnapshotLimits, SnapshotSchedule } from "./snapshot-schedule.ts";
+import { writeSnapshot } from "./write-snapshot.ts";
+
+/** Reports of a runner to its replica. */
+export interface RunnerListener {
+  /** `answer` is undefined for an unnamed request. */
+  applied(entry: Entry, answer: Answer | "expired" | undefined): void;
+  threw(position: Zxid, cause: unknown): void;
+  restored(snapshot: Snapshot): void;
+  snapshotTaken(snapshot: Snapshot, bytes: number): void;
+  /** Asynchronous work has ended, so the replica can continue. */
+  continued(): void;
+  failed(error: ConsensusError): void;
+}
+
+export interface RunnerOptions {
+  readonly machine: AsyncMachine;
+  readonly wal: Pick<Wal, "stageSnapshot" | "openSnapshot">;
+  readonly limits: SnapshotLimits;
+  /** True if the protocol guarantees that no request gets two positions. */
+  readonly primaryOrder: boolean;
+}
+
+const nothing = new Uint8Array(0);
+
+/** Calls the state machine: one of apply, restore and snapshot at a time, whether they are asynchronous or not. */
+export class MachineRunner {
+  readonly table: AnswerTable = new AnswerTable();
+  /** Position of the last entry or snapshot that is completely applied. */
+  applied: Zxid = 0n;
+  /** Set before the first call of `run`. */
+  listener: RunnerListener | undefined;
+  readonly #options: RunnerOptions;
+  readonly #machine: AsyncMachine;
+  readonly #schedule: SnapshotSchedule;
+  /** The machine held all transactions up to this position at the start. */
+  #held: Zxid = 0n;
+  /** The asynchronous call that other calls wait for. */
+  #busy: Promise<void> | undefined;
+  readonly #between: (() => void)[] = [];
+  #writing: Promise<void> | undefined;
+  /** Number of times that a snapshot replaced the state of the machine. */
+  #loads = 0;
+  #isStopped = false;
+
+  constructor(options: RunnerOptions) {
+    this.#options = options;
+    this.#machine = options.machine;
+    this.#schedule = new SnapshotSchedule(options.limits);
+  }
+
+  get isBusy(): boolean {
+    return this.#busy !== undefined;
+  }
+
+  get isStreamed(): boolean {
+    return this.#machine.restoreStream !== undefined;
+  }
+
+  /** Brings the machine to the recovered snapshot, unless it reports a later state. */
+  async start(log: RecoveredLog, { isDamaged }: { readonly isDamaged: boolean }): Promise<void> {
+    const { snapshot } = log;
+    const held = typeof this.#machine.storedPosition === "function" ? await this.#machine.storedPosition() : 0n;
+    if (typeof held !== "bigint") {
+      throw new ConsensusError("machine-failed", `storedPosition must return a bigint, got ${showValue(held)}`);
+    }
+    const end = endOf(log);
+    if (held > end && !isDamaged) {
+      const state = `the state machine has applied ${formatZxid(held)}, but the log ends at ${formatZxid(end)}`;
+      throw new ConsensusError("storage-foreign", `${state}; use the log of this state, or remove both`);
+    }
+    this.#held = held > end ? 0n : held;
+    if (snapshot.position > 0n) await this.#load(snapshot);
+    else if (this.#held === 0n) await this.#reset({ isNeeded: held > 0n });
+    this.applied = snapshot.position;
+  }
+
+  /** Applies an entry or restores a snapshot. The caller waits while the runner is busy. */
+  run(apply: Apply): void {
+    if (apply.kind === "commit") return this.#commit(apply.entry);
+    const { snapshot } = apply;
+    const restored = (): void => {
+      this.applied = snapshot.position;
+      this.listener?.restored(snapshot);
+    };
+    const loading = this.#load(snapshot);
+    if (isPromise(loading)) this.#hold(Promise.resolve(loading).then(restored));
+    else restored();
+  }
+
+  /** Runs a function as soon as no call of the machine is in progress. */
+  between(run: () => void): void {
+    if (this.#busy === undefined) run();
+    else this.#between.push(run);
+  }
+
+  /** Returns the digest of the state. Call it from `between`. */
+  digest(): Promise<{ readonly position: Zxid; readonly digest: string }> {
+    const digesting = (async () => {
+      // A machine has only one view at a time.
+      await this.#writing;
+      return { position: this.applied, digest: await (this.#machine.stateDigest?.() ?? checksumOf(this.#machine)) };
+    })();
+    this.#hold(digesting.catch(() => undefined));
+    return digesting;
+  }
+
+  snapshotIfDue(members: { readonly ofSnapshot: Pick<SnapshotHead, "configuration"> }): void {
+    if (!this.#schedule.isDue || this.#writing !== undefined || this.isBusy || this.applied < this.#held) return;
+    this.#schedule.begun();
+    const machine = this.#machine;
+    const table = this.table.encode();
+    const head: SnapshotHead = { position: this.applied, ...members.ofSnapshot };
+    const source = chunksOf(machine, true);
+    const isView = machine.view !== undefined;
+    if (!isView && !this.isStreamed && isSynchronous(source)) {
+      const chunks = [table, ...Array.from(source, (chunk) => ownChunk(machine, chunk))];
+      return this.#taken({ snapshot: { ...head, chunks }, bytes: chunks.reduce((sum, { length }) => sum + length, 0) });
+    }
+    const chunks = readChunks(machine, source);
+    const first = chunks.next();
+    // The writer reports the error.
+    const started = first.catch(() => undefined);
+    const loads = this.#loads;
+    const isCanceled = (): boolean => this.#isStopped || this.#loads !== loads;
+    const { wal } = this.#options;
+    const { isStreamed } = this;
+    this.#writing = writeSnapshot({ wal, head, table, chunks, first, isStreamed, isCanceled }).then(
+      (written) => {
+        this.#writing = undefined;
+        if (written === undefined || isCanceled()) return;
+        this.#taken(written);
+        this.listener?.continued();
+      },
+      (thrown: unknown) => {
+        this.#writing = undefined;
+        // A view may fail because `restore` has replaced its state.
+        const isSuperseded = thrown instanceof ConsensusError && thrown.code === "machine-failed" && isCanceled();
+        if (!isSuperseded) this.listener?.failed(ConsensusError.from(thrown, "storage-failed"));
+      },
+    );
+    if (!isView) this.#hold(this.#writing);
+    else if (isStreamed || isPromise(source)) this.#hold(started);
+  }
+
+  /** Starts no further work. Resolves when the calls in progress have ended. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#busy;
+    await this.#writing;
+  }
+
+  #taken({ snapshot, bytes }: { readonly snapshot: Snapshot; readonly bytes: number }): void {
+    this.#schedule.measure(snapshot);
+    this.listener?.snapshotTaken(snapshot, bytes);
+  }
+
+  #hold(work: Promise<unknown>): void {
+    const resume = (): void => {
+      this.#busy = undefined;
+      while (!this.isBusy && !this.#isStopped && this.#between.length > 0) this.#between.shift()?.();
+      this.listener?.continued();
+    };
+    this.#busy = work.then(resume, (thrown: unknown) => {
+      this.listener?.failed(ConsensusError.from(thrown, "machine-failed"));
+    });
+  }
+
+  #commit(entry: Entry): void {
+    const isNamed = entry.client !== unnamedClient;
+    if (entry.kind === "noop") return this.#finish(entry, undefined);
+    // Two leaders may have proposed the request in different slots, the second without knowing of the first.
+    const known = isNamed && !this.#options.primaryOrder ? this.table.lookup(entry.client, entry.sequence) : undefined;
+    if (known !== undefined) return this.#finish(entry, known);
+    if (entry.kind !== "txn") return this.#record(entry, { answer: entry.payload });
+    if (entry.zxid <= this.#held) return this.#record(entry, undefined);
+    const applied = applyOn(this.#machine, entry);
+    if (applied instanceof Promise) this.#hold(applied.then((later) => this.#record(entry, later)));
+    else this.#record(entry, applied);
+  }
+
+  /** `applied` is undefined if the machine applied the entry before the start. */
+  #record(entry: Entry, applied: Applied | undefined): void {
+    const { zxid: position } = entry;
+    if (applied !== undefined && "thrown" in applied) this.listener?.threw(position, applied.thrown);
+    if (entry.client === unnamedClient) return this.#finish(entry, undefined);
+    let answer: Answer;
+    if (applied === undefined) answer = { position, rejected: false, answer: nothing, isUnknown: true };
+    else if ("thrown" in applied) answer = { position, rejected: true, answer: nothing, thrown: applied.thrown };
+    else answer = { position, rejected: entry.kind === "reject", answer: applied.answer };
+    this.table.record(entry.client, entry.sequence, answer);
+    this.#finish(entry, answer);
+  }
+
+  #finish(entry: Entry, answer: Answer | "expired" | undefined): void {
+    this.applied = entry.zxid;
+    this.#schedule.applied(entry);
+    this.listener?.applied(entry, answer);
+  }
+
+  /** Loads a snapshot. Returns a promise if that takes time. A machine that holds a later state keeps it. */
+  #load(snapshot: Snapshot): unknown {
+    this.#loads += 1;
+    this.#schedule.begun();
+    this.#schedule.measure(snapshot);
+    const isNeeded = snapshot.position > this.#held;
+    if (this.isStreamed) return this.#loadStream(snapshot.position, isNeeded);
+    const [table = nothing, ...chunks] = snapshot.chunks;
+    this.table.decode(table);
+    if (!isNeeded) return undefined;
+    if (this.#machine.restore === undefined) {
+      throw new ConsensusError("machine-failed", "the machine must have restore or restoreStream to load a snapshot");
+    }
+    return this.#machine.restore(chunks.map((chunk) => ownBytes(this.#machine, chunk)));
+  }
+
+  async #loadStream(position: Zxid, isNeeded: boolean): Promise<void> {
+    let reader: SnapshotReader | undefined;
+    try {
+      reader = await this.#options.wal.openSnapshot(position);
+    } catch (thrown) {
+      throw ConsensusError.from(thrown, "storage-failed");
+    }
+    if (reader === undefined)
+      throw new ConsensusError("storage-failed", `the snapshot ${formatZxid(position)} is missing`);
+    try {
+      // The machine must not be read and replaced at the same time.
+      await this.#writing;
+      const chunks = this.#untilStopped(reader.chunks());
+      const table = await chunks.next();
+      this.table.decode(table.done === true ? nothing : table.value);
+      if (isNeeded) await this.#machine.restoreStream?.(chunks, { position });
+    } finally {
+      await reader.close();
+    }
+  }
+
+  async *#untilStopped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    try {
+      for await (const chunk of chunks) {
+        if (this.#isStopped) throw new ConsensusError("closed", "the replica was closed");
+        yield chunk;
+      }
+    } catch (thrown) {
+      throw ConsensusError.from(thrown, "storage-failed");
+    }
+  }
+
+  /** Gives the machine its initial state, because it may keep data outside the process. */
+  async #reset({ isNeeded }: { readonly isNeeded: boolean }): Promise<void> {
+    const machine = this.#machine;
+    if (machine.restoreStream !== undefined) return machine.restoreStream(readChunks(machine, []), { position: 0n });
+    try {
+      if (machine.restore === undefined) throw new Error("the machine has no restore");
+      await machine.restore([]);
+    } catch (thrown) {
+      if (isNeeded) throw thrown;
+      const risk = "a state that outlives the process gets its transactions twice";
+      warnOnce(`openReplica: restore([]) must load the initial state, but failed (${messageOf(thrown)}); ${risk}`);
+    }
+  }
+}
+
+function endOf({ entries, snapshot, slots }: RecoveredLog): Zxid {
+  const end = entries.at(-1)?.zxid ?? snapshot.position;
+  return (slots?.accepted ?? []).reduce((last, { entry }) => laterOf(last, entry.zxid), end);
+}
+
+async function checksumOf(machine: AsyncMachine): Promise<string> {
+  let crc = 0;
+  for await (const chunk of readChunks(machine, chunksOf(machine, false))) crc = crc32(chunk, crc);
+  return crc.toString(16).padStart(8, "0");
+}
