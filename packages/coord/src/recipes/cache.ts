@@ -23,6 +23,11 @@ export interface CacheOptions {
   readonly scope?: "node" | "children" | "tree";
   /** Maximum number of nodes, default 100000. A larger tree ends the cache with `overloaded`. */
   readonly nodesMax?: number;
+  /**
+   * True to leave out nodes below the root that the session may not read, with a warning. Default false: such a node ends
+   * the cache with `no-auth`.
+   */
+  readonly skipUnreadable?: boolean;
 }
 
 /**
@@ -57,14 +62,20 @@ class WatchedCache implements NodeCache {
   readonly #root: string;
   readonly #depthMax: number;
   readonly #nodesMax: number;
+  readonly #skipsUnreadable: boolean;
   readonly #stop = new AbortController();
   #failure: CoordError | undefined;
 
-  constructor(session: Session, root: string, { scope = "tree", nodesMax = 100_000 }: CacheOptions) {
+  constructor(
+    session: Session,
+    root: string,
+    { scope = "tree", nodesMax = 100_000, skipUnreadable = false }: CacheOptions,
+  ) {
     this.#session = session;
     this.#root = root;
     this.#depthMax = depths[scope];
     this.#nodesMax = nodesMax;
+    this.#skipsUnreadable = skipUnreadable;
     let settle: { readonly resolve: () => void; readonly reject: (error: CoordError) => void } | undefined;
     this.ready = new Promise<void>((resolve, reject) => {
       settle = { resolve, reject };
@@ -137,8 +148,7 @@ class WatchedCache implements NodeCache {
             if (!(await this.#read(path))) return;
             seen.add(path);
             if (depth >= this.#depthMax) return;
-            for (const name of await childrenOf(this.#session, path, { signal: this.#stop.signal }))
-              next.push(childPath(path, name));
+            for (const name of await this.#childrenOf(path)) next.push(childPath(path, name));
           }),
         );
       }
@@ -147,13 +157,28 @@ class WatchedCache implements NodeCache {
     for (const path of this.nodes.keys()) if (!seen.has(path)) this.#remove(path);
   }
 
-  /** Reads a node into the cache. Returns false if it does not exist. */
+  async #childrenOf(path: string): Promise<readonly string[]> {
+    try {
+      return await childrenOf(this.#session, path, { signal: this.#stop.signal });
+    } catch (thrown) {
+      if (this.#isSkipped(path, thrown)) return [];
+      throw thrown;
+    }
+  }
+
+  #isSkipped(path: string, thrown: unknown): boolean {
+    if (!this.#skipsUnreadable || path === this.#root || !hasCode(thrown, "no-auth")) return false;
+    warnOnce(`${this.#root} has nodes that this session may not read; they are left out`);
+    return true;
+  }
+
+  /** Reads a node into the cache. Returns false if it does not exist or is skipped. */
   async #read(path: string): Promise<boolean> {
     let node: NodeData;
     try {
       node = await this.#session.get(path, { signal: this.#stop.signal });
     } catch (thrown) {
-      if (!hasCode(thrown, "no-node")) throw thrown;
+      if (!hasCode(thrown, "no-node") && !this.#isSkipped(path, thrown)) throw thrown;
       this.#remove(path);
       return false;
     }
@@ -201,7 +226,12 @@ class WatchedCache implements NodeCache {
  */
 export function createCache(session: Session, root: string, options: CacheOptions = {}): NodeCache {
   options ??= {};
-  checkOptions("createCache", options, { scope: true, nodesMax: true });
+  checkOptions(
+    "createCache",
+    options,
+    { scope: true, nodesMax: true, skipUnreadable: true },
+    { flags: ["skipUnreadable"] },
+  );
   const { scope = "tree" } = options;
   if (Object.hasOwn(depths, scope)) return new WatchedCache(session, root, options);
   warnOnce(`createCache: scope must be "node", "children" or "tree", got "${scope}"; using "tree"`);

@@ -1,28 +1,58 @@
+import { showValue } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { hasCode, throwIfAborted, waitWithin } from "./recipe-options.ts";
 import { claim, deleteOwnNode, retry, whileSessionLasts } from "./steps.ts";
-import { checked } from "../client/call-options.ts";
+import type { Transaction } from "../client/transaction.ts";
+import { callNames, checked } from "../client/call-options.ts";
 
 /** An item of a queue that this session has claimed. No other session can claim it. */
 export interface ClaimedItem {
   readonly data: Uint8Array;
+  /** 1, and one more for each `retry`. `release` and lost consumers do not count. */
+  readonly attempt: number;
   /**
    * Removes the item, because it is processed. Fails with `lease-lost` if the claim was lost. Then another session may
    * have the item. If a limit ends the call, the item may still be removed.
    */
   done(options?: CallOptions): Promise<void>;
   /**
-   * Gives the item back, so that another session can claim it. While no server answers, it resolves when the session is
+   * Puts the item back behind the waiting ones, with the next `attempt`. It is available after `delayMs`, default 0. This
+   * is one transaction, so the item is neither lost nor doubled. Fails as `done` does.
+   */
+  retry(options?: CallOptions & { readonly delayMs?: number }): Promise<void>;
+  /**
+   * Gives the item back at its place, so that another session can claim it. While no server answers, it resolves when the session is
    * over, because the claim ends then, too.
    */
   release(options?: CallOptions): Promise<void>;
 }
 
+const delayMsMax = 100 * 365 * 24 * 3_600_000;
+const retryNames = { delayMs: true, ...callNames };
+
+/** Returns the time after a delay, as it is in the names of nodes. Throws `invalid-options`. */
+export function dueAfter(delayMs: number): string {
+  if (delayMs >= 0 && delayMs <= delayMsMax) return String(Math.ceil(Date.now() + Number(delayMs))).padStart(15, "0");
+  throw new CoordError(
+    "invalid-options",
+    `delayMs must be a number from 0 to ${delayMsMax}, got ${showValue(delayMs)}`,
+  );
+}
+
+/** The nodes of an item. */
+export interface ItemNodes {
+  readonly entry: string;
+  readonly lock: string;
+  readonly attempt: number;
+  /** Returns the path of the entry for the next attempt, without its sequence number. */
+  readonly nextEntry: (due: string) => string;
+}
+
 /** Claims an item with an ephemeral node. undefined if another session has claimed it, or if it is already removed. */
 export async function claimItem(
   session: Session,
-  { entry, lock }: { readonly entry: string; readonly lock: string },
+  { entry, lock, attempt, nextEntry }: ItemNodes,
 ): Promise<ClaimedItem | undefined> {
   if (!(await claim(session, lock, { mark: crypto.randomUUID() }))) return undefined;
   const sessionId = session.id;
@@ -35,27 +65,39 @@ export async function claimItem(
     if (hasCode(thrown, "no-node")) return undefined;
     throw thrown;
   }
-  const finish = async (): Promise<void> => {
+  const removal = session.transaction().delete(lock).delete(entry);
+  let isGivenUp = false;
+  const finish = async (transaction: Transaction<readonly unknown[]>): Promise<void> => {
     const lost = new CoordError("lease-lost", `${entry}: the claim was lost`, { path: entry });
     let isFinished = false;
     await whileSessionLasts(session, async (signal) => {
       if (session.id !== sessionId) return;
       try {
-        await session.transaction().delete(lock).delete(entry).commit({ signal });
+        await transaction.commit({ signal });
       } catch (thrown) {
         if (hasCode(thrown, "session-expired")) throw lost;
         if (!hasCode(thrown, "connection-lost", "no-node")) throw thrown;
-        await finishAfterLoss(session, { entry, lock, sessionId, lost });
+        await finishAfterLoss(session, { entry, lock, sessionId, lost, transaction });
       }
       isFinished = true;
     });
     if (!isFinished) throw lost;
+    isGivenUp = true;
   };
   return {
     data,
-    done: (options = {}) => waitWithin(finish(), checked("item.done", options), `done ${entry}`),
-    release: (options = {}) =>
-      waitWithin(deleteOwnNode(session, lock, sessionId), checked("item.release", options), `release ${entry}`),
+    attempt,
+    done: (options = {}) => waitWithin(finish(removal), checked("item.done", options), `done ${entry}`),
+    retry: async (options) => {
+      const { delayMs = 0, ...limits } = checked("item.retry", options, retryNames);
+      const next = nextEntry(dueAfter(delayMs));
+      if (isGivenUp) throw new CoordError("lease-lost", `${entry}: the claim has already ended`, { path: entry });
+      await waitWithin(finish(removal.create(next, data, { mode: "persistentSequential" })), limits, `retry ${entry}`);
+    },
+    release: (options = {}) => {
+      isGivenUp = true;
+      return waitWithin(deleteOwnNode(session, lock, sessionId), checked("item.release", options), `release ${entry}`);
+    },
   };
 }
 
@@ -70,17 +112,21 @@ interface Finishing {
   readonly lock: string;
   readonly sessionId: bigint;
   readonly lost: CoordError;
+  readonly transaction: Transaction<readonly unknown[]>;
 }
 
 /**
  * Finishes after the reply to the transaction was lost. Both nodes are deleted together. So if this session's claim
  * still exists, the transaction was not applied.
  */
-async function finishAfterLoss(session: Session, { entry, lock, sessionId, lost }: Finishing): Promise<void> {
+async function finishAfterLoss(
+  session: Session,
+  { entry, lock, sessionId, lost, transaction }: Finishing,
+): Promise<void> {
   await session.sync(entry);
   const claimed = await session.exists(lock);
   if (claimed?.ephemeralOwner === sessionId) {
-    await retry(() => session.transaction().delete(lock).delete(entry).commit()).catch((thrown: unknown) => {
+    await retry(() => transaction.commit()).catch((thrown: unknown) => {
       if (!hasCode(thrown, "no-node")) throw thrown;
     });
   } else if ((await session.exists(entry)) !== undefined) {

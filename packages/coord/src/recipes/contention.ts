@@ -2,17 +2,10 @@ import type { CallOptions, Data, Session } from "../client/session.ts";
 import { newMark } from "../client/protected-create.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf } from "../core/zookeeper-path.ts";
+import { type Contender, listContenders } from "./contenders.ts";
 import { createLease, type Lease } from "./lease.ts";
 import { hasCode, type NodeNames, throwIfAborted, withLimits } from "./recipe-options.ts";
-import { childrenOf, createMarkedWithParents, deleteOwnNode, retry, Waiter } from "./steps.ts";
-
-/** A node in the queue of contenders, split into the parts of its name. */
-export interface Contender {
-  readonly name: string;
-  /** The part between the prefix and the number, such as `lock-` or `__READ__`. */
-  readonly kind: string;
-  readonly sequence: number;
-}
+import { createMarkedWithParents, deleteOwnNode, retry, Waiter } from "./steps.ts";
 
 /** The rules of one kind of lock or election. */
 export interface Contention {
@@ -29,23 +22,6 @@ export interface Contention {
    * one.
    */
   readonly blockedBy: (line: readonly Contender[]) => Contender | undefined;
-}
-
-/** The counter is a signed 32-bit number. After an overflow, it has a sign and ten digits. */
-const pattern = /^(?:_c_[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}-|[0-9a-f]{32})?(.*?)((?<=[-_])-\d{10}|\d{10})$/;
-
-/**
- * Returns the contenders in the order of their numbers. The rest of a name must not affect the order, because it starts
- * with a random prefix.
- */
-export function contendersOf(names: readonly string[]): readonly Contender[] {
-  const contenders: Contender[] = [];
-  for (const name of names) {
-    const [, kind, sequence] = pattern.exec(name) ?? [];
-    if (kind !== undefined && sequence !== undefined) contenders.push({ name, kind, sequence: Number(sequence) });
-  }
-  // Comparing the 32-bit difference also works after the counter has overflowed.
-  return contenders.toSorted((left, right) => (left.sequence - right.sequence) | 0);
 }
 
 function markOf(names: NodeNames): string {
@@ -114,7 +90,7 @@ async function findBlocker(
   { session, parent, what, blockedBy }: Contention,
   path: string,
 ): Promise<Contender | undefined> {
-  const line = contendersOf(await childrenOf(session, parent));
+  const line = await listContenders(session, parent);
   const position = line.findIndex(({ name }) => name === nameOf(path));
   if (position < 0) {
     throw new CoordError("lease-lost", `${what} ${parent}: the node ${nameOf(path)} was deleted`, {
@@ -140,21 +116,36 @@ async function waitUntilDeleted(
   }
 }
 
-/** Returns the data of all contenders in order. Skips nodes that are deleted meanwhile. */
-export async function participantsOf(
+/** The data of a contender's node, and the zxid of its creation. */
+export interface Participant {
+  readonly data: string;
+  readonly czxid: bigint;
+}
+
+/** Reads the contenders in order, each only when it is asked for. Skips nodes that are deleted meanwhile. */
+export async function* readParticipants(
   session: Session,
   parent: string,
   options: CallOptions = {},
-): Promise<readonly { readonly name: string; readonly data: string }[]> {
-  const found: { readonly name: string; readonly data: string }[] = [];
+): AsyncGenerator<Participant, void> {
   const decoder = new TextDecoder();
-  for (const { name } of contendersOf(await childrenOf(session, parent, options))) {
+  for (const { name } of await listContenders(session, parent, options)) {
     try {
-      const { data } = await session.get(childPath(parent, name), options);
-      found.push({ name, data: decoder.decode(data) });
+      const { data, stat } = await session.get(childPath(parent, name), options);
+      yield { data: decoder.decode(data), czxid: stat.czxid };
     } catch (thrown) {
       if (!hasCode(thrown, "no-node")) throw thrown;
     }
   }
+}
+
+/** Returns the data of all contenders in order. */
+export async function participantsOf(
+  session: Session,
+  parent: string,
+  options: CallOptions = {},
+): Promise<readonly string[]> {
+  const found: string[] = [];
+  for await (const { data } of readParticipants(session, parent, options)) found.push(data);
   return found;
 }

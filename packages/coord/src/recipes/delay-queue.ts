@@ -1,10 +1,8 @@
-import { showValue } from "@tutti/stdx";
 import type { CallOptions, Data, Session } from "../client/session.ts";
-import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import { type ClaimedItem, claimItem, keepUnlessAborted } from "./claimed-item.ts";
-import { hasCode, withLimits } from "./recipe-options.ts";
-import { childrenOf, retry, Waiter } from "./steps.ts";
+import { type ClaimedItem, dueAfter } from "./claimed-item.ts";
+import { childrenOf } from "./steps.ts";
+import { putItem, type QueueEntry, type QueueLayout, takeItem } from "./take-item.ts";
 import { checked, callNames } from "../client/call-options.ts";
 
 const putNames = { delayMs: true, ...callNames };
@@ -22,11 +20,16 @@ export interface DelayQueue {
   count(options?: CallOptions): Promise<number>;
 }
 
-const entryPattern = /^entry-(\d{15})-(-?\d{10})$/;
-const delayMsMax = 100 * 365 * 24 * 3_600_000;
+const entryPattern = /^entry-(\d{15})-(?:attempt-(\d+)-)?(-?\d{10})$/;
 
-function dueMsOf(name: string): number {
-  return Number(entryPattern.exec(name)?.[1]);
+function parse(name: string): QueueEntry | undefined {
+  const [, due, attempt = 1, sequence] = entryPattern.exec(name) ?? [];
+  if (due === undefined) return undefined;
+  return { name, rank: Number(due), sequence: Number(sequence), dueMs: Number(due), attempt: Number(attempt) };
+}
+
+function nextName({ attempt }: QueueEntry, due: string): string {
+  return `entry-${due}-attempt-${attempt + 1}-`;
 }
 
 /**
@@ -56,69 +59,13 @@ function dueMsOf(name: string): number {
  */
 export function createDelayQueue(session: Session, path: string): DelayQueue {
   const entries = childPath(path, "entries");
-  const taken = childPath(path, "taken");
+  const layout: QueueLayout = { session, path, what: "delay queue", parse, nextName };
   return {
     put: async (data, given) => {
       const { delayMs = 0, ...options } = checked("delayQueue.put", given, putNames);
-      if (!(delayMs >= 0 && delayMs <= delayMsMax)) {
-        throw new CoordError(
-          "invalid-options",
-          `delayMs must be a number from 0 to ${delayMsMax}, got ${showValue(delayMs)}`,
-        );
-      }
-      const name = `entry-${String(Math.ceil(Date.now() + delayMs)).padStart(15, "0")}-`;
-      const mode = "persistentSequential";
-      const create = (): Promise<unknown> => session.create(childPath(entries, name), data, { ...options, mode });
-      await retry(create).catch(async (thrown: unknown) => {
-        if (!hasCode(thrown, "no-node")) throw thrown;
-        await retry(() => session.ensurePath(entries, options));
-        await retry(create);
-      });
+      await putItem(layout, { name: `entry-${dueAfter(delayMs)}-`, data }, options);
     },
-    take: (options = {}) =>
-      withLimits(checked("delayQueue.take", options), { what: `delay queue ${path}`, session }, async (signal) => {
-        await retry(() => session.ensurePath(entries));
-        await retry(() => session.ensurePath(taken));
-        for (;;) {
-          const waiter = new Waiter(session, signal, `delay queue ${path}`);
-          try {
-            const item = await takeDue(session, { entries, taken, waiter, signal });
-            if (item !== undefined) return item;
-            await waiter.wait();
-          } finally {
-            waiter.forget();
-          }
-        }
-      }),
+    take: async (options = {}) => (await takeItem(layout, checked("delayQueue.take", options))).item,
     count: async (options) => (await childrenOf(session, entries, checked("delayQueue.count", options))).length,
   };
-}
-
-interface Taking {
-  readonly entries: string;
-  readonly taken: string;
-  readonly waiter: Waiter;
-  readonly signal: AbortSignal;
-}
-
-/**
- * Claims the first available item. undefined if there is none. Then the waiter wakes up when the next one may be
- * available.
- */
-async function takeDue(session: Session, { entries, taken, waiter, signal }: Taking): Promise<ClaimedItem | undefined> {
-  const names = await session.children(entries, { watch: waiter.at(entries), signal });
-  const claimed = new Set(await session.children(taken, { watch: waiter.at(taken), signal }));
-  // Sorting the names gives the order: first the time, then the number.
-  for (const name of names.filter((one) => entryPattern.test(one) && !claimed.has(one)).toSorted()) {
-    const leftMs = dueMsOf(name) - Date.now();
-    if (leftMs > 0) {
-      waiter.after(leftMs);
-      return undefined;
-    }
-    const item = await claimItem(session, { entry: childPath(entries, name), lock: childPath(taken, name) });
-    if (item === undefined) continue;
-    await keepUnlessAborted(item, signal);
-    return item;
-  }
-  return undefined;
 }

@@ -1,8 +1,9 @@
 import { createPrng, type OptionNames, type Prng, showValue, warnOnce } from "@tutti/stdx";
-import type { CallOptions, Session } from "../client/session.ts";
+import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import { createCache } from "./cache.ts";
+import type { CacheEvents } from "./cache.ts";
+import { createChildrenCache } from "./children-cache.ts";
 import { claimId, claimNames, type ClaimOptions } from "./claimed-id.ts";
 import { checkNodeName } from "./node-name.ts";
 import type { PersistentNode } from "./persistent-node.ts";
@@ -36,11 +37,19 @@ export interface Registration extends PersistentNode {
   update(change: ServiceChange, options?: CallOptions): Promise<void>;
 }
 
-/** The known instances of a service. */
+/** The known instances of a service. Instances that the session may not read are left out, with a warning. */
 export interface Services extends AsyncDisposable {
+  /** The last known instances. Warns if the updates have ended with an error. */
   all(): readonly ServiceInstance[];
-  /** Returns the instance for the next request. Throws `no-node` if there is none. */
+  /**
+   * Returns the instance for the next request. Throws `no-node` if there is none. If the updates have ended with an error,
+   * such as `session-expired`, throws with its code.
+   */
   pick(): ServiceInstance;
+  /** Changes of the list. The paths are those of the instances' nodes. */
+  readonly events: EventSource<CacheEvents>;
+  /** Resolves when the list is no longer updated: with the error, or undefined after `close`. */
+  readonly stopped: Promise<CoordError | undefined>;
   /** Ends the updates. Does not wait for a server. */
   close(options?: CallOptions): Promise<void>;
 }
@@ -150,15 +159,15 @@ export async function discoverService(
   const path = childPath(base, name);
   const what = `service ${name}`;
   await withLimits(limits, { what, session }, (signal) => retry(() => session.ensurePath(path, { signal })));
-  const cache = createCache(session, path, { scope: "children" });
+  const { cache, failure, children } = createChildrenCache(session, path, `the list of ${what}`);
   await waitWithin(cache.ready, limits, what).catch((thrown: unknown) => {
     void cache.close();
     throw thrown;
   });
   const all = (): readonly ServiceInstance[] => {
     const found: ServiceInstance[] = [];
-    for (const [nodePath, { data }] of cache.nodes) {
-      const instance = nodePath === path ? undefined : parseInstance(data);
+    for (const [, data] of children()) {
+      const instance = parseInstance(data);
       if (instance !== undefined) found.push(instance);
     }
     return found.toSorted((left, right) => (left.id < right.id ? -1 : 1));
@@ -168,7 +177,15 @@ export async function discoverService(
   const close = (closeLimits?: CallOptions): Promise<void> => cache.close(checked("services.close", closeLimits));
   return {
     all,
+    events: cache.events,
+    stopped: cache.stopped,
     pick: () => {
+      const cause = failure();
+      if (cause !== undefined) {
+        const remedy =
+          cause.code === "session-expired" ? "; connect with renew: true to continue in a new session" : "";
+        throw new CoordError(cause.code, `${what}: the list is no longer updated${remedy}`, { path, cause });
+      }
       const instances = all();
       const [first] = instances;
       if (first === undefined) throw new CoordError("no-node", `service ${name}: no instance is registered`, { path });

@@ -2,9 +2,10 @@ import type { CallOptions, Session } from "../client/session.ts";
 import { checkOptions, linkSignals } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { isFinal } from "../core/client/session-state.ts";
-import { contend, type Contention, participantsOf } from "./contention.ts";
+import { contend, type Contention, participantsOf, readParticipants } from "./contention.ts";
 import type { Lease } from "./lease.ts";
 import { hasCode } from "./recipe-options.ts";
+import { pause } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
 /** Options of a candidate. */
@@ -18,7 +19,14 @@ export interface ElectionOptions {
   readonly names?: "latch" | "selector" | "kazoo";
 }
 
-/** A candidate in an election. */
+/** The leader in one term. */
+export interface Leader {
+  readonly id: string;
+  /** The fencing token of its leadership. */
+  readonly fencingToken: bigint;
+}
+
+/** A candidate in an election, or an observer. It joins only by `campaign` or `run`. */
 export interface Election {
   /**
    * True while this object leads through `campaign` or `run`. As with every lease, it can be out of date after a pause of
@@ -33,11 +41,16 @@ export interface Election {
    *
    * The task must stop when `leadership.signal` aborts: the leadership is lost, or `signal` is aborted. Then `run`
    * releases the leadership, so that the next candidate leads, and resolves if `signal` is aborted. If the task throws
-   * for another reason, `run` rejects.
+   * for another reason, `run` rejects. If it returns at once, `run` pauses for up to a second before the next term.
    */
   run(task: (leadership: Lease) => Promise<void>, options: { readonly signal: AbortSignal }): Promise<void>;
   /** Id of the current leader, as the connected server knows it. */
   leader(options?: CallOptions): Promise<string | undefined>;
+  /**
+   * Yields the current leader and then each new one; undefined while there is none. A slow reader skips short terms. Ends
+   * when `signal` aborts, and throws when the session ends for good. etcd's `observe`.
+   */
+  observe(options?: { readonly signal?: AbortSignal }): AsyncIterable<Leader | undefined>;
   /** Ids of all candidates, the leader first. */
   participants(options?: CallOptions): Promise<readonly string[]>;
 }
@@ -83,7 +96,7 @@ export function createElection(session: Session, path: string, given: ElectionOp
     blockedBy: (line) => line.at(-1),
   };
   const participants = async (options?: CallOptions): Promise<readonly string[]> => {
-    return (await participantsOf(session, path, checked("election.participants", options))).map(({ data }) => data);
+    return participantsOf(session, path, checked("election.participants", options));
   };
   const held = new Set<Lease>();
   const campaign = async (options?: CallOptions): Promise<Lease> => {
@@ -110,10 +123,44 @@ export function createElection(session: Session, path: string, given: ElectionOp
         throw new CoordError("invalid-options", "election.run requires the option signal", { path });
       await lead({ session, campaign }, task, signal);
     },
-    leader: async (options) => (await participants(checked("election.leader", options)))[0],
+    leader: async (options) => (await readLeader(session, path, checked("election.leader", options)))?.id,
+    observe: (options) => {
+      checkOptions("election.observe", options, { signal: true });
+      return observeLeaders(session, path, options?.signal);
+    },
     participants,
   };
 }
+
+async function readLeader(session: Session, path: string, options: CallOptions): Promise<Leader | undefined> {
+  for await (const { data, czxid } of readParticipants(session, path, options))
+    return { id: data, fencingToken: czxid };
+  return undefined;
+}
+
+async function* observeLeaders(
+  session: Session,
+  path: string,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Leader | undefined, void> {
+  const limits = signal === undefined ? {} : { signal };
+  let shown: bigint | undefined;
+  try {
+    for await (const _change of session.watch(path, { initial: true, bufferMax: 1, ...limits })) {
+      const leader = await readLeader(session, path, limits);
+      const token = leader?.fencingToken ?? 0n;
+      if (token === shown) continue;
+      shown = token;
+      yield leader;
+    }
+  } catch (thrown) {
+    if (signal?.aborted !== true || !hasCode(thrown, "aborted")) throw thrown;
+  }
+}
+
+/** A task that ends sooner is followed by a pause, so that the candidates do not pass the leadership on in a busy loop. */
+const termMsMin = 100;
+const pauseMsMax = 1000;
 
 interface Candidate {
   readonly session: Session;
@@ -125,6 +172,7 @@ async function lead(
   task: (lease: Lease) => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
+  let pauseMs = 0;
   while (!signal.aborted) {
     let lease: Lease;
     try {
@@ -136,13 +184,17 @@ async function lead(
       throw thrown;
     }
     const linked = linkSignals([lease.signal, signal]);
+    const startedMs = performance.now();
     try {
       await task({ ...lease, signal: linked.signal });
     } catch (thrown) {
       if (!linked.signal.aborted) throw thrown;
     } finally {
+      const isShort = performance.now() - startedMs < termMsMin && !linked.signal.aborted;
+      pauseMs = isShort ? Math.min(pauseMsMax, Math.max(termMsMin, 2 * pauseMs)) : 0;
       linked[Symbol.dispose]();
       await lease.release();
     }
+    if (pauseMs > 0) await pause(pauseMs, signal);
   }
 }

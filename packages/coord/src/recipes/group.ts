@@ -1,11 +1,14 @@
 import type { OptionNames } from "@tutti/stdx";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { childPath, nameOf } from "../core/zookeeper-path.ts";
-import { type CacheEvents, createCache, type NodeCache } from "./cache.ts";
+import type { CoordError } from "../coord-error.ts";
+import type { CacheEvents, NodeCache } from "./cache.ts";
+import { createChildrenCache } from "./children-cache.ts";
 import { claimId, claimNames, type ClaimOptions } from "./claimed-id.ts";
 import { checkNodeName } from "./node-name.ts";
 import { waitWithin, withLimits } from "./recipe-options.ts";
 import { retry } from "./steps.ts";
+import { ignore } from "../client/composite-calls.ts";
 import { checked } from "../client/call-options.ts";
 
 const groupNames: OptionNames<GroupOptions> = { id: true, data: true, ...claimNames };
@@ -23,10 +26,15 @@ export interface GroupOptions extends ClaimOptions {
 
 /** A group whose members know each other. */
 export interface Group extends AsyncDisposable {
-  /** Data of all known members by id. */
+  /**
+   * Data of all known members by id. Members that the session may not read are left out, with a warning. Also warns if
+   * the updates have ended with an error.
+   */
   members(): ReadonlyMap<string, string>;
   /** Changes of the group. The paths are those of the members' nodes. */
   readonly events: EventSource<CacheEvents>;
+  /** Resolves when the list is no longer updated: with the error, or undefined after `close`. */
+  readonly stopped: Promise<CoordError | undefined>;
   /** Leaves the group. While no server answers, it resolves when the session is over. See `PersistentNode.close`. */
   close(options?: CallOptions): Promise<void>;
 }
@@ -54,7 +62,7 @@ export async function joinGroup(session: Session, path: string, options: GroupOp
   const what = `member ${id} of ${path}`;
   await withLimits(limits, { what, session }, (signal) => retry(() => session.ensurePath(path, { signal })));
   const node = await claimId(session, childPath(path, id), data, { what, takeOver, ...limits });
-  const cache = createCache(session, path, { scope: "children" });
+  const { cache, children } = createChildrenCache(session, path, `the list of the members of ${path}`);
   const end = async (): Promise<void> => {
     await Promise.all([cache.close(), node.close()]);
   };
@@ -63,6 +71,8 @@ export async function joinGroup(session: Session, path: string, options: GroupOp
     return waitWithin((closing ??= end()), checked("group.close", closeLimits), `leave ${path}`);
   };
   try {
+    // The cache leaves out a node that this session may not read, so the wait for it would never end.
+    await waitWithin(session.get(node.path).catch(ignore("no-node")), limits, what);
     await waitWithin(hasPath(cache, node.path), limits, what);
   } catch (thrown) {
     close().catch(() => undefined);
@@ -72,12 +82,11 @@ export async function joinGroup(session: Session, path: string, options: GroupOp
   return {
     members: () => {
       const members = new Map<string, string>();
-      for (const [nodePath, { data: bytes }] of cache.nodes) {
-        if (nodePath !== path) members.set(nameOf(nodePath), decoder.decode(bytes));
-      }
+      for (const [child, bytes] of children()) members.set(nameOf(child), decoder.decode(bytes));
       return members;
     },
     events: cache.events,
+    stopped: cache.stopped,
     close,
     [Symbol.asyncDispose]: () => close(),
   };

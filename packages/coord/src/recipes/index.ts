@@ -1,10 +1,13 @@
 export { createLock, createReadWriteLock, type Lock, type LockOptions, type ReadWriteLock } from "./lock.ts";
 export { createReentrantLock } from "./reentrant-lock.ts";
 export { acquireAll, type MultiLease } from "./multi-lock.ts";
+export { type HoldOptions } from "./hold-lease.ts";
+export { type Schedule, type ScheduleOptions, startSchedule, type Tick } from "./schedule.ts";
+export { type NextTick } from "./schedule-ticks.ts";
 export { type Lease } from "./lease.ts";
 export { type NodeNames } from "./recipe-options.ts";
 export { createSemaphore, type Semaphore } from "./semaphore.ts";
-export { createElection, type Election, type ElectionOptions } from "./election.ts";
+export { createElection, type Election, type ElectionOptions, type Leader } from "./election.ts";
 export { createCounter, type Counter } from "./counter.ts";
 export { createBarrier, createDoubleBarrier, type Barrier, type DoubleBarrier } from "./barrier.ts";
 export { type ClaimedItem } from "./claimed-item.ts";

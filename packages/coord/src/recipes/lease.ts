@@ -1,8 +1,8 @@
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { isConnected, isFinal, type SessionState } from "../core/client/session-state.ts";
-import { waitWithin } from "./recipe-options.ts";
-import { deleteOwnNode } from "./steps.ts";
+import { hasCode, waitWithin } from "./recipe-options.ts";
+import { retry, whileSessionLasts } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
 /**
@@ -41,6 +41,50 @@ export interface Lease extends AsyncDisposable {
 export interface LeaseNode {
   readonly path: string;
   readonly czxid: bigint;
+}
+
+/** Results of releases, by the signal of the lease: true if it lasted, false if not, undefined if that is unknown. */
+const verdicts = new WeakMap<AbortSignal, boolean | undefined>();
+
+/** Returns false if another client may have held the same lock before its release. */
+export function hasLasted({ signal }: Lease): boolean {
+  return verdicts.get(signal) ?? !signal.aborted;
+}
+
+/**
+ * Deletes the node of a lease. Returns true if that proves that the lease has lasted, because the node still existed.
+ * Returns false if the node was missing, or the session may have ended before this call. Otherwise returns undefined.
+ */
+async function deleteAndJudge(session: Session, path: string): Promise<boolean | undefined> {
+  let verdict: boolean | undefined;
+  // After a pause of the process, overdue timers of the session run before this one.
+  let isLater = false;
+  const timer = setTimeout(() => (isLater = true), 0);
+  let wasAlive = false;
+  const onState = ({ to }: { readonly to: SessionState }): void => {
+    if (to === "closed" || (to === "uncertain" && isLater)) wasAlive = true;
+  };
+  session.events.on("state", onState);
+  let attempts = 0;
+  let isAnswered = false;
+  try {
+    await whileSessionLasts(session, async (signal) => {
+      try {
+        await retry(() => ((attempts += 1), session.delete(path, { signal })));
+        verdict = true;
+      } catch (thrown) {
+        if (hasCode(thrown, "session-expired", "closed", "auth-failed")) return;
+        if (!hasCode(thrown, "no-node")) throw thrown;
+        // Otherwise an attempt whose reply was lost may have deleted it.
+        if (attempts === 1) verdict = false;
+      }
+      isAnswered = true;
+    });
+  } finally {
+    clearTimeout(timer);
+    session.events.off("state", onState);
+  }
+  return isAnswered || wasAlive || session.state === "closed" ? verdict : false;
 }
 
 /** Creates a lease for a node, and watches the node and the session. `onRelease` runs after the node is deleted. */
@@ -84,7 +128,7 @@ export function createLease(session: Session, { path, czxid }: LeaseNode, onRele
   const end = async (): Promise<void> => {
     stop();
     try {
-      await deleteOwnNode(session, path, owner);
+      if (session.id === owner) verdicts.set(controller.signal, await deleteAndJudge(session, path));
     } finally {
       onRelease?.();
     }

@@ -1,6 +1,8 @@
 import { checkOptions, type OptionNames, warnOnce } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
-import { type Contender, contend, type Contention, participantsOf, tryContend } from "./contention.ts";
+import type { Contender } from "./contenders.ts";
+import { holdLease, type HoldOptions } from "./hold-lease.ts";
+import { contend, type Contention, participantsOf, tryContend } from "./contention.ts";
 import type { Lease } from "./lease.ts";
 import type { NodeNames } from "./recipe-options.ts";
 import { checked } from "../client/call-options.ts";
@@ -19,8 +21,11 @@ export interface Lock {
   acquire(options?: CallOptions): Promise<Lease>;
   /** Returns undefined if the lock is not free. */
   tryAcquire(options?: CallOptions): Promise<Lease | undefined>;
-  /** Runs a function while it holds the lock. The signal of the lease aborts if the lock is lost. */
-  hold<T>(run: (lease: Lease) => Promise<T>, options?: CallOptions): Promise<T>;
+  /**
+   * Runs a function while it holds the lock. The signal of the lease aborts if the lock is lost. If the function returns
+   * although another client may have had the lock meanwhile, rejects with `lease-lost`.
+   */
+  hold<T>(run: (lease: Lease) => Promise<T>, options?: HoldOptions): Promise<T>;
   /** Ids of the holder and then of all waiting clients, in order. */
   contenders(options?: CallOptions): Promise<readonly string[]>;
 }
@@ -36,18 +41,9 @@ function lockOf(contention: Contention): Lock {
   const lock: Lock = {
     acquire: (options) => contend(contention, checked("lock.acquire", options)),
     tryAcquire: (options) => tryContend(contention, checked("lock.tryAcquire", options)),
-    hold: async (run, options) => {
-      const lease = await lock.acquire(checked("lock.hold", options));
-      try {
-        return await run(lease);
-      } finally {
-        await lease.release();
-      }
-    },
-    contenders: async (options) => {
-      const found = await participantsOf(contention.session, contention.parent, checked("lock.contenders", options));
-      return found.map(({ data }) => data);
-    },
+    hold: (run, options) => holdLease((limits) => lock.acquire(limits), run, options),
+    contenders: async (options) =>
+      participantsOf(contention.session, contention.parent, checked("lock.contenders", options)),
   };
   return lock;
 }

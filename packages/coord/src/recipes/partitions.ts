@@ -150,6 +150,12 @@ export async function joinPartitions(session: Session, path: string, given: Part
     );
   };
   group.events.on("change", distribute);
+  // With a list that is out of date, some partitions would have no owner.
+  void group.stopped.then((error) => {
+    if (error === undefined || isClosed) return;
+    if (isFinal(session.state)) distribute();
+    else fail(error);
+  });
   distribute();
   return { events, owned: () => owned, stopped, close, [Symbol.asyncDispose]: () => close() };
 }

@@ -2,9 +2,9 @@ import { showValue } from "@tutti/stdx";
 import type { CallOptions, Data, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import { type ClaimedItem, claimItem, keepUnlessAborted } from "./claimed-item.ts";
-import { hasCode, withLimits } from "./recipe-options.ts";
-import { childrenOf, retry, Waiter } from "./steps.ts";
+import type { ClaimedItem } from "./claimed-item.ts";
+import { childrenOf } from "./steps.ts";
+import { putItem, type QueueEntry, type QueueLayout, takeItem } from "./take-item.ts";
 import { checked, callNames } from "../client/call-options.ts";
 
 const putNames = { priority: true, ...callNames };
@@ -27,7 +27,21 @@ export interface Queue {
   count(options?: CallOptions): Promise<number>;
 }
 
-const entryPattern = /^entry-(\d{3})-(-?\d{10})$/;
+const entryPattern = /^entry-(\d{3})-(?:attempt-(\d+)-(\d{15})-)?(-?\d{10})$/;
+
+function parse(name: string): QueueEntry | undefined {
+  const [, priority, attempt = 1, dueMs = 0, sequence] = entryPattern.exec(name) ?? [];
+  if (priority === undefined) return undefined;
+  return { name, rank: Number(priority), sequence: Number(sequence), dueMs: Number(dueMs), attempt: Number(attempt) };
+}
+
+function nameOf(priority: number): string {
+  return `entry-${String(priority).padStart(3, "0")}-`;
+}
+
+function nextName({ rank, attempt }: QueueEntry, due: string): string {
+  return `${nameOf(rank)}attempt-${attempt + 1}-${due}-`;
+}
 
 /**
  * Creates a queue that processes each item at least once: by priority, and then in the order of arrival. It uses the
@@ -56,7 +70,7 @@ const entryPattern = /^entry-(\d{3})-(-?\d{10})$/;
  */
 export function createQueue(session: Session, path: string): Queue {
   const entries = childPath(path, "entries");
-  const taken = childPath(path, "taken");
+  const layout: QueueLayout = { session, path, what: "queue", parse, nextName };
   return {
     put: async (data, given) => {
       const { priority = 100, ...options } = checked("queue.put", given, putNames);
@@ -66,42 +80,12 @@ export function createQueue(session: Session, path: string): Queue {
           `priority must be an integer from 0 to 999, got ${showValue(priority)}`,
         );
       }
-      const name = `entry-${String(priority).padStart(3, "0")}-`;
-      const mode = "persistentSequential";
-      const create = (): Promise<unknown> => session.create(childPath(entries, name), data, { ...options, mode });
-      await retry(create).catch(async (thrown: unknown) => {
-        if (!hasCode(thrown, "no-node")) throw thrown;
-        await retry(() => session.ensurePath(entries, options));
-        await retry(create);
-      });
+      await putItem(layout, { name: nameOf(priority), data }, options);
     },
-    take: (options = {}) =>
-      withLimits(checked("queue.take", options), { what: `queue ${path}`, session }, async (signal) => {
-        await retry(() => session.ensurePath(entries));
-        await retry(() => session.ensurePath(taken));
-        for (;;) {
-          const waiter = new Waiter(session, signal, `queue ${path}`);
-          try {
-            const names = await session.children(entries, { watch: waiter.at(entries), signal });
-            const claimed = new Set(await session.children(taken, { watch: waiter.at(taken), signal }));
-            for (const name of inOrder(names)) {
-              if (claimed.has(name)) continue;
-              const item = await claimItem(session, { entry: childPath(entries, name), lock: childPath(taken, name) });
-              if (item === undefined) continue;
-              await keepUnlessAborted(item, signal);
-              return { ...item, priority: Number(entryPattern.exec(name)?.[1]) };
-            }
-            await waiter.wait();
-          } finally {
-            waiter.forget();
-          }
-        }
-      }),
+    take: async (options = {}) => {
+      const { item, entry } = await takeItem(layout, checked("queue.take", options));
+      return { ...item, priority: entry.rank };
+    },
     count: async (options) => (await childrenOf(session, entries, checked("queue.count", options))).length,
   };
-}
-
-/** Returns the names of items in order: by priority, then by number. */
-function inOrder(names: readonly string[]): readonly string[] {
-  return names.filter((name) => entryPattern.test(name)).toSorted();
 }

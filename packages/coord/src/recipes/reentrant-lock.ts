@@ -1,3 +1,4 @@
+import { holdLease } from "./hold-lease.ts";
 import type { Lease } from "./lease.ts";
 import type { CallOptions } from "../client/session.ts";
 import type { Lock } from "./lock.ts";
@@ -65,14 +66,7 @@ export function createReentrantLock(lock: Lock): Lock {
     acquire: (options) => share(checked("lock.acquire", options)),
     tryAcquire: async (options = {}) =>
       held === undefined ? lock.tryAcquire(options) : share(checked("lock.tryAcquire", options)),
-    hold: async (run, options) => {
-      const lease = await reentrant.acquire(checked("lock.hold", options));
-      try {
-        return await run(lease);
-      } finally {
-        await lease.release();
-      }
-    },
+    hold: (run, options) => holdLease((limits) => reentrant.acquire(limits), run, options),
     contenders: (options) => lock.contenders(options),
   };
   return reentrant;

@@ -86,9 +86,15 @@ export function createSemaphore(
   };
   return {
     acquire: (limits) =>
-      withLimits(checked("semaphore.acquire", limits), { what: `semaphore ${path}`, session }, (signal) =>
-        lock.hold(() => takePermit(signal), { signal }),
-      ),
+      withLimits(checked("semaphore.acquire", limits), { what: `semaphore ${path}`, session }, async (signal) => {
+        // Not `hold`: a permit is valid even if the lock is lost meanwhile, because it counts the permits before it.
+        const turn = await lock.acquire({ signal });
+        try {
+          return await takePermit(signal);
+        } finally {
+          await turn.release();
+        }
+      }),
     count: async (limits) => (await childrenOf(session, leases, checked("semaphore.count", limits))).length,
   };
 }

@@ -67,7 +67,24 @@ function limitsOf({ signal, timeoutMs }: CallOptions): CallOptions {
   return { signal, timeoutMs };
 }
 
-/** Creates a marked node, and its parents if they are missing. */
+/**
+ * Creates the missing nodes of a path as containers, which the server removes when their last child is gone. That may
+ * happen at any time, so the caller must be ready for `no-node` afterwards.
+ */
+async function createContainers(session: Session, path: string, limits: CallOptions): Promise<void> {
+  try {
+    await retry(() => session.create(path, null, { ...limits, mode: "container" }));
+  } catch (thrown) {
+    if (hasCode(thrown, "unimplemented")) return retry(() => session.ensurePath(path, limits));
+    if (hasCode(thrown, "node-exists")) return;
+    // The root is missing only if it is the chroot.
+    if (!hasCode(thrown, "no-node") || parentOf(path) === "/") throw thrown;
+    await createContainers(session, parentOf(path), limits);
+    await createContainers(session, path, limits);
+  }
+}
+
+/** Creates a marked node, and its parents as containers if they are missing. */
 export async function createMarkedWithParents(
   session: Session,
   node: { readonly parent: string; readonly mark: string; readonly name: string },
@@ -79,7 +96,7 @@ export async function createMarkedWithParents(
       return await createMarked(session, node, data, options);
     } catch (thrown) {
       if (!hasCode(thrown, "no-node") || attempt === attemptsMax) throw thrown;
-      await retry(() => session.ensurePath(node.parent, limitsOf(options)));
+      await createContainers(session, node.parent, limitsOf(options));
     }
   }
 }
@@ -131,6 +148,20 @@ export async function childrenOf(
 
 /** Maximum delay of a timer. After that, the waiter wakes up early. */
 const delayMsMax = 0x7fff_ffff;
+
+/** Resolves after a delay, or as soon as the signal aborts. */
+export function pause(delayMs: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", end);
+      resolve();
+    };
+    const timer = setTimeout(end, Math.min(delayMs, delayMsMax));
+    signal.addEventListener("abort", end, { once: true });
+    if (signal.aborted) end();
+  });
+}
 
 /** Waits for the first of several events: a watch, a timer, an abort or the end of the session. */
 export class Waiter {

@@ -1,7 +1,7 @@
 import { collectUncaughtErrors } from "@tutti/testkit";
 import { describe, expect, test } from "vitest";
 import { acquireAll, createLock, createReadWriteLock, createReentrantLock } from "../../src/recipes/index.ts";
-import { contendersOf } from "../../src/recipes/contention.ts";
+import { contendersOf } from "../../src/recipes/contenders.ts";
 import { aborted, codeOf, reaches, World } from "./world.ts";
 
 describe("a lock", () => {

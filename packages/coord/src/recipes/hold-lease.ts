@@ -1,0 +1,35 @@
+import { linkSignals, type OptionNames } from "@tutti/stdx";
+import { callNames, checked } from "../client/call-options.ts";
+import type { CallOptions } from "../client/session.ts";
+import { CoordError } from "../coord-error.ts";
+import { hasLasted, type Lease } from "./lease.ts";
+
+/** Options of `hold`. `timeoutMs` and `signal` limit the wait for the lock. */
+export interface HoldOptions extends CallOptions {
+  /** True if `signal` also aborts the signal of the lease that the function gets. Default false. */
+  readonly passSignal?: boolean;
+}
+
+const holdNames: OptionNames<HoldOptions> = { passSignal: true, ...callNames };
+
+/** See `Lock.hold`. */
+export async function holdLease<T>(
+  acquire: (options: CallOptions) => Promise<Lease>,
+  run: (lease: Lease) => Promise<T>,
+  options: HoldOptions | undefined,
+): Promise<T> {
+  const { passSignal = false, ...limits } = checked("lock.hold", options, holdNames);
+  const lease = await acquire(limits);
+  const linked = passSignal ? linkSignals([lease.signal, limits.signal]) : undefined;
+  let result: T;
+  try {
+    result = await run(linked === undefined ? lease : { ...lease, signal: linked.signal });
+  } finally {
+    linked?.[Symbol.dispose]();
+    await lease.release();
+  }
+  if (hasLasted(lease)) return result;
+  const { path, signal } = lease;
+  const message = `${path}: the lock was lost while the function ran, so another client may have had it`;
+  throw new CoordError("lease-lost", message, { path, operation: "hold", maybeApplied: true, cause: signal.reason });
+}
