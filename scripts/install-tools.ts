@@ -6,6 +6,7 @@ const tools = {
   chromium: { probe: ["chromium", "--version"], debian: "chromium" },
   cmake: { probe: ["cmake", "--version"], debian: "cmake" },
   go: { probe: ["go", "version"], debian: "golang-go" },
+  ip: { probe: ["ip", "-V"], debian: "iproute2" },
   javac: { probe: ["javac", "-version"], debian: "default-jdk-headless" },
   kazoo: { probe: ["/usr/bin/python3", "-c", "import kazoo"], debian: "python3-kazoo" },
   mvn: { probe: ["mvn", "-version"], debian: "maven" },
