@@ -264,6 +264,12 @@ importers:
         specifier: workspace:*
         version: link:../../packages/consensus
 
+  examples/replicated-sqlite:
+    dependencies:
+      '@tutti/consensus':
+        specifier: workspace:*
+        version: link:../../packages/consensus
+
   examples/service-discovery:
     dependencies:
       '@tutti/coord':
@@ -308,6 +314,12 @@ importers:
       '@tutti/runtime':
         specifier: workspace:*
         version: link:../../packages/runtime
+
+  examples/three-instances:
+    dependencies:
+      '@tutti/coord':
+        specifier: workspace:*
+        version: link:../../packages/coord
 
   examples/topic-to-topic:
     dependencies:

@@ -16,6 +16,7 @@ const recipes = [
   ["Locks", "lock"],
   ["Semaphore", "semaphore"],
   ["Election", "election"],
+  ["Scheduled task", "schedule"],
   ["Counter", "counter"],
   ["Barriers", "barrier"],
   ["Queue", "queue"],
@@ -31,6 +32,7 @@ const recipes = [
 
 const comingFrom = [
   { text: "ZooKeeper, Curator, kazoo", link: "/guide/from-zookeeper" },
+  { text: "etcd, Consul, Redis locks", link: "/guide/from-etcd" },
   { text: "Spark, PySpark", link: "/guide/from-spark" },
   { text: "Spark Streaming", link: "/guide/from-spark-streaming" },
   { text: "Kafka", link: "/guide/from-kafka" },
@@ -95,6 +97,7 @@ const guides = [
     text: "Servers",
     items: [
       { text: "From embedded to an ensemble", link: "/guide/ensemble" },
+      { text: "A service on three instances", link: "/guide/three-instances" },
       { text: "Coordination server", link: "/guide/server" },
       { text: "Operating", link: "/guide/operating" },
       { text: "Backups and migration", link: "/guide/backups" },
