@@ -63,6 +63,17 @@ function withProducer(
   };
 }
 
+async function isOpenIn(
+  session: Session,
+  { producerId }: Producer,
+  { topic, partition }: TopicPartition,
+): Promise<boolean> {
+  const { topics } = await session.ask("describeProducers", { topics: [{ topic, partitions: [partition] }] });
+  return (topics[0]?.partitions[0]?.producers ?? []).some(
+    (one) => one.producerId === producerId && one.transactionOffset >= 0,
+  );
+}
+
 /** Sends the next batch. Unless it is `isPlain`, it may also repeat the last one, or skip a sequence. */
 async function produceAs(session: Session, producer: Producer, place: TopicPartition, isPlain: boolean): Promise<void> {
   const { transactionalId, producerId, producerEpoch, lastBatches, isModern } = producer;
@@ -75,7 +86,10 @@ async function produceAs(session: Session, producer: Producer, place: TopicParti
     { producerId, producerEpoch, baseSequence, isTransactional: transactionalId !== null },
     true,
   );
-  const records = isPlain || isModern ? fresh : session.mostly(fresh, last ?? fresh);
+  const isRepeated = !isPlain && !isModern && session.mostly(false, true);
+  // Kafka remembers the sequence of a batch that it has rejected outside a transaction, and then rejects the right next one.
+  const records =
+    isRepeated && (transactionalId === null || (await isOpenIn(session, producer, place))) ? (last ?? fresh) : fresh;
   const version = session.version(
     "produce",
     transactionalId === null ? undefined : isModern ? [12, Infinity] : [0, 11],
