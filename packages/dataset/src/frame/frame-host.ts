@@ -19,7 +19,7 @@ import { pivotValuesPlan, readPivotValues } from "./pivot-values.ts";
 import { throwIfAborted } from "../base/aborted.ts";
 import { createSpools, type Spools } from "../files/spool.ts";
 import { untilAborted } from "./query-signal.ts";
-import { withOwnScan, type ScanConditions } from "./scan-schemas.ts";
+import { withOwnScan, withWholeScans, type ScanConditions } from "./scan-schemas.ts";
 
 export type StartStream = (
   session: FrameSession,
@@ -107,7 +107,11 @@ export function createFrameSession(host: FrameHost): FrameSession {
   const node = (shape: PlanShape): PlanNode => {
     host.checkOpen();
     const site = callSite();
-    const plan = withOwnScan(Object.freeze(site === undefined ? shape : { ...shape, site }), { schemas, conditions });
+    const state = { schemas, conditions };
+    const plan = withWholeScans(
+      withOwnScan(Object.freeze(site === undefined ? shape : { ...shape, site }), state),
+      state,
+    );
     try {
       analyzePlan(plan, environment);
     } catch (thrown) {
