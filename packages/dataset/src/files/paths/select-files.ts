@@ -100,7 +100,9 @@ function addDirectory(walk: Walk, directory: string, isInner: boolean = false): 
 
 function addMatches(walk: Walk, { pattern, matches }: NonNullable<SelectOptions["glob"]>): void {
   const parts = pattern.split("/");
-  const spelled = parts.filter((part) => /(^|[{,(|])[._]/.test(part));
+  // An alternative may span several parts, as in `{a,_b/c}`.
+  const alternatives = pattern.match(/\{[^{}]*\/[^{}]*\}/g)?.flatMap((group) => group.split(/[{},/]/)) ?? [];
+  const spelled = [...parts, ...alternatives].filter((part) => /(^|[{,(|])[._]/.test(part));
   const isVisible = (name: string): boolean =>
     !isHidden({ name, kind: "directory" }) ||
     spelled.some((part) => part === name || path.posix.matchesGlob(name, part));
