@@ -10,11 +10,18 @@ export interface FileAccess {
   look(name: string): Promise<FileStatus | undefined>;
   /** Returns a name with its symbolic links resolved. undefined: the store has no links. */
   readonly realName?: (name: string) => Promise<string>;
+  /** Joins a directory and a name below it. undefined: `path.join` does, because empty parts of a name mean nothing. */
+  readonly join?: (directory: string, name: string) => string;
+  /**
+   * Returns the files below a partition directory that a commit of its table excludes, relative to the directory. Only stores that publish
+   * the files of a commit one by one have it.
+   */
+  readonly surplusIn?: (directory: string) => Promise<readonly string[]>;
   /** Returns the direct entries of a directory, in no order. */
   list(directory: string): Promise<readonly FileEntry[]>;
   /**
-   * Returns what `list` would return for the directories below one, by their names relative to it. May omit directories. Only stores that
-   * list a whole tree in one request have it.
+   * Returns what `list` would return for a directory and those below it, by their names relative to it. Omits directories that are being
+   * written. Only stores that list a whole tree in one request have it.
    */
   readonly listBelow?: (directory: string) => Promise<ReadonlyMap<string, readonly FileEntry[]>>;
   /**

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FileAccess, FileVersion } from "./file-access.ts";
@@ -9,7 +10,7 @@ import type { PartitionValue } from "./paths/partition-name.ts";
 import { partitionOf, selectFiles, type Selection, type SelectOptions } from "./paths/select-files.ts";
 import { sinkLogName } from "./paths/sink-log.ts";
 import { isTableData } from "./paths/table-format.ts";
-import { withListing } from "./with-listing.ts";
+import { pathIn, withListing } from "./with-listing.ts";
 import { withoutAliases } from "./without-aliases.ts";
 
 /** A file to read, with its status when it was found. */
@@ -84,7 +85,25 @@ interface Found {
   readonly skipped: readonly string[];
 }
 
-async function search(pattern: string, { isRecursive = false, isRaw = false, signal }: FindOptions): Promise<Found> {
+/** Repeats the search until a commit in progress excludes the same files before and after it. */
+async function search(pattern: string, options: FindOptions): Promise<Found> {
+  for (let before: readonly string[] = []; ;) {
+    const { root, ...found } = await searchOnce(pattern, options);
+    const surplus = (await root?.files.surplusIn?.(root.path)) ?? [];
+    if (root === undefined || surplus.length + before.length === 0) return found;
+    if (isDeepStrictEqual(surplus, before)) {
+      const excluded = new Set(surplus.map((name) => root.nameOf(pathIn(root, name))));
+      return { ...found, files: found.files.filter((file) => !excluded.has(file.path)) };
+    }
+    before = surplus;
+  }
+}
+
+/** `root` is the directory that was listed. undefined: the path names a file. */
+async function searchOnce(
+  pattern: string,
+  { isRecursive = false, isRaw = false, signal }: FindOptions,
+): Promise<Found & { readonly root?: Location }> {
   const place = locate(pattern, signal);
   const named = await place.files.look(place.path);
   if (named?.kind === "file") return { files: [{ ...named, path: pattern, partition: [] }], skipped: [] };
@@ -93,7 +112,7 @@ async function search(pattern: string, { isRecursive = false, isRaw = false, sig
     named?.kind === "directory" ? { directory: place.path, glob: undefined } : await expand(files, place.path);
   const root = { ...place, files, path: directory };
   const selection = await withListing(root, (listing) => selectFiles(listing, { glob, isRecursive, isRaw }));
-  const nameOf = (name: string): string => place.nameOf(path.join(directory, name));
+  const nameOf = (name: string): string => place.nameOf(pathIn(root, name));
   if (!isRaw) await checkLogs(selection, root);
   warnOfMatches(pattern, selection, nameOf);
   if (glob !== undefined && selection.files.length + selection.skipped.length === 0) {
@@ -101,14 +120,14 @@ async function search(pattern: string, { isRecursive = false, isRaw = false, sig
   }
   const found: FoundFile[] = [];
   for (const { name, entry, partition } of await withoutAliases(selection.files, root)) {
-    const status = entry.status ?? (await files.look(path.join(directory, name)));
+    const status = entry.status ?? (await files.look(pathIn(root, name)));
     if (status !== undefined) found.push({ ...status, path: nameOf(name), partition });
   }
-  return { files: found, skipped: selection.skipped.map(nameOf) };
+  return { files: found, skipped: selection.skipped.map(nameOf), root };
 }
 
 async function checkLogs({ files, table, uncommitted }: Selection, root: Location): Promise<void> {
-  const nameOf = (name: string): string => root.nameOf(path.join(root.path, name));
+  const nameOf = (name: string): string => root.nameOf(pathIn(root, name));
   for (const directory of uncommitted) {
     warnOnce(
       `${nameOf(directory)}: files that are not in ${sinkLogName} are not read; to read them as a frame, pass rawFiles: true`,

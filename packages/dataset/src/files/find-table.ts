@@ -2,6 +2,7 @@ import path from "node:path";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FileEntry } from "./file-access.ts";
 import type { Location } from "./location.ts";
+import { lookAtOutput } from "./look-at-output.ts";
 import { parsePartitionName } from "./paths/partition-name.ts";
 import { sinkLogName } from "./paths/sink-log.ts";
 import { tableFormatOf, tableMarkers, type TableFormat } from "./paths/table-format.ts";
@@ -43,7 +44,7 @@ async function findTableAt(place: Location): Promise<FoundTable | undefined> {
 /** Rejects a write that would damage a table, or whose rows the readers of a commit log would not see. */
 export async function checkOutput(place: Location, mode: SaveMode): Promise<void> {
   const changesOutput =
-    (mode === "append" || mode === "overwrite") && (await place.files.look(place.path))?.kind === "directory";
+    (mode === "append" || mode === "overwrite") && (await lookAtOutput(place.files, place.path))?.kind === "directory";
   const table = (changesOutput ? await findTableAt(place) : undefined) ?? (await findTableAbove(place));
   const output = place.nameOf(place.path);
   if (table !== undefined) {

@@ -14,10 +14,14 @@ export function listOnce(
   const list = async (directory: string): Promise<readonly FileEntry[]> => {
     const entries = await files.list(directory);
     if (!readsPartitions || files.listBelow === undefined || !hasOnlyPartitions(entries)) return entries;
-    for (const [name, inner] of await files.listBelow(directory)) {
+    const tree = await files.listBelow(directory);
+    // A writer may have changed the directory between the two listings.
+    const current = tree.get("");
+    if (current === undefined) return await files.list(directory);
+    for (const [name, inner] of tree) {
       if (name !== "") known.set(path.join(directory, name, "/"), Promise.resolve(inner));
     }
-    return entries;
+    return current;
   };
   return (directory) => {
     const key = path.join(directory, "/");

@@ -8,7 +8,14 @@ import { readWhole } from "./read-file.ts";
 const requestsMax = 32;
 
 /** A directory in a store. */
-export type ListingRoot = Pick<Location, "path" | "nameOf"> & { readonly files: Pick<FileAccess, "list" | "look"> };
+export type ListingRoot = Pick<Location, "path" | "nameOf"> & {
+  readonly files: Pick<FileAccess, "list" | "look" | "join">;
+};
+
+/** Returns the path of a name below a directory. */
+export function pathIn({ files, path: directory }: Omit<ListingRoot, "nameOf">, name: string): string {
+  return (files.join ?? path.join)(directory, name);
+}
 
 /**
  * Runs a pure function on the listing of a directory tree, and lists only the directories that the function asks for. A directory or file
@@ -32,18 +39,18 @@ export async function withListing<T>(root: ListingRoot, decide: (listing: Listin
     if (unlisted.size + unread.size === 0) return result;
     await mapLimited([...unlisted], async (name) => directories.set(name, await entriesOf(root, name)));
     await mapLimited([...unread], async (name) =>
-      texts.set(name, String(await readWhole(root.nameOf(path.join(root.path, name))))),
+      texts.set(name, String(await readWhole(root.nameOf(pathIn(root, name))))),
     );
   }
 }
 
 /** Lists a directory with the status of each file. Follows links, and skips entries that were removed meanwhile. */
 async function entriesOf({ files, path: root }: ListingRoot, name: string): Promise<readonly FileEntry[]> {
-  const directory = name === "" ? root : path.join(root, name);
+  const directory = name === "" ? root : pathIn({ files, path: root }, name);
   const entries = await mapLimited(await files.list(directory), async (entry) => {
     const isHiddenFile = entry.kind === "file" && /^[._]/.test(entry.name);
     if (entry.status !== undefined || entry.kind === "directory" || isHiddenFile) return [entry];
-    return await files.look(path.join(directory, entry.name)).then(
+    return await files.look(pathIn({ files, path: directory }, entry.name)).then(
       (status) => (status === undefined ? [] : [{ name: entry.name, kind: status.kind, status }]),
       // The error matters only if the entry is selected. Then the reader looks again.
       (): FileEntry[] => [{ name: entry.name, kind: "file" }],

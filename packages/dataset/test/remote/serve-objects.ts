@@ -29,6 +29,8 @@ export interface ObjectServer {
   readonly uploads: Map<string, Buffer[]>;
   /** Returns the status of a write that is done, but whose answer should be an error. */
   confuse: (request: ObjectRequest) => number | undefined;
+  /** Returns the body of a listing. undefined: the store lists its objects. */
+  page: (query: URLSearchParams) => string | undefined;
   /** The number of requests, and the bytes in the bodies of the responses to reads and listings. Tests may reset them. */
   traffic: { requestCount: number; bytes: number };
   /** Stores an object as another program would. */
@@ -48,6 +50,7 @@ export async function serveObjects(): Promise<ObjectServer> {
     traffic: { requestCount: 0, bytes: 0 },
     fail: () => undefined,
     confuse: () => undefined,
+    page: () => undefined,
     put(key, content) {
       const body = Buffer.from(content);
       objects.set(key, { body, tag: tagOf(body), modifiedMs: 0, writer: undefined });
@@ -104,7 +107,7 @@ export async function serveObjects(): Promise<ObjectServer> {
       store.traffic.bytes += body.length;
       response.end(body);
     };
-    if (query.has("list-type")) return send(listing(objects, key, query));
+    if (query.has("list-type")) return send(store.page(query) ?? listing(objects, key, query));
     if (found === undefined) return void response.writeHead(404).end();
     const [, first, last] = /bytes=(\d+)-(\d*)/.exec(headers.range ?? "") ?? [];
     const body = first === undefined ? found.body : found.body.subarray(Number(first), Number(last || Infinity) + 1);

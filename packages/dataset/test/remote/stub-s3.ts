@@ -9,6 +9,7 @@ export async function stubS3(directory: string): Promise<ObjectServer> {
     store.uploads.clear();
     store.fail = () => undefined;
     store.confuse = () => undefined;
+    store.page = () => undefined;
     vi.stubEnv("AWS_ENDPOINT_URL_S3", store.address);
     vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
     vi.stubEnv("AWS_ACCESS_KEY_ID", "key-id");

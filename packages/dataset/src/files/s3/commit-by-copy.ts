@@ -4,6 +4,7 @@ import { createBackoff } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { SaveMode } from "../save-mode.ts";
 import { successName } from "../commit-by-rename.ts";
+import { lookAtOutput } from "../look-at-output.ts";
 import type { OutputCommitter, OutputPart } from "../output-committer.ts";
 import { ancestorsOf } from "../paths/listing.ts";
 import { existingSpelling } from "../paths/partition-name.ts";
@@ -56,7 +57,7 @@ export function commitByCopy(files: ObjectStore): OutputCommitter {
 }
 
 async function exists(files: ObjectStore, output: string): Promise<boolean> {
-  const kind = (await files.look(output))?.kind;
+  const kind = (await lookAtOutput(files, output))?.kind;
   return kind === "directory" ? (await files.listDeep(output)).some((name) => !isPending(name)) : kind !== undefined;
 }
 
@@ -114,7 +115,7 @@ interface Publication extends Commit {
 async function publish(files: ObjectStore, { output, mode, directory, parts, old, claim }: Publication): Promise<void> {
   const isReplaced = mode === "overwrite";
   // A reader would take an object with the name of the output for the output.
-  const isFile = (await files.look(output))?.kind === "file";
+  const isFile = (await lookAtOutput(files, output))?.kind === "file";
   if (isFile && !isReplaced) throw outputExists(output);
   const inside = await files.listDeep(directory);
   const rename = old.length > 0 ? withUniqueName() : (name: string) => name;

@@ -1,15 +1,19 @@
+import path from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess, FileEntry, FileStatus } from "../file-access.ts";
 import { tagOf } from "../file-version.ts";
 import { createHttpReader } from "../http/http-reader.ts";
 import { matchByListing } from "../match-by-listing.ts";
 import { childOf } from "../paths/listing.ts";
+import { parsePartitionName } from "../paths/partition-name.ts";
 import { textIn } from "../text-in.ts";
 import { namingFailures } from "../unreachable.ts";
 import { writeIf } from "./conditional-write.ts";
 import { copyObject } from "./copy-object.ts";
-import { findClaim, isClaim, isPending } from "./output-claim.ts";
-import { callS3, openS3, parseS3Name, s3Failure, type S3Request } from "./s3-client.ts";
+import { findClaim, isClaim, isPending, type OutputState } from "./output-claim.ts";
+import { callS3, isDenied, openS3, parseS3Name, s3Failure, type S3Request } from "./s3-client.ts";
 import { createS3Writer } from "./s3-writer.ts";
 import type { HttpAnswer } from "../http/http-client.ts";
 
@@ -47,7 +51,13 @@ function createS3Files(signal: Signal): ObjectStore {
     async look(name) {
       const { bucket, key } = parseS3Name(name);
       if (bucket === "" || key === "") return { kind: "directory", bytes: 0, modifiedMs: 0 };
-      const object = key.endsWith("/") ? undefined : await lookAtObject(name, signal);
+      const object = key.endsWith("/")
+        ? undefined
+        : await lookAtObject(name, signal).catch(async (thrown: unknown) => {
+            // A policy for `out/*` does not cover the object `out`.
+            if (!isDenied(thrown) || !(await hasEntries(name, signal).catch(() => false))) throw thrown;
+            return undefined;
+          });
       // Some programs mark a directory with an empty object of its name. Credentials that may not list still read an empty file.
       if (object !== undefined && (object.bytes > 0 || !(await hasEntries(name, signal).catch(() => false))))
         return object;
@@ -55,22 +65,11 @@ function createS3Files(signal: Signal): ObjectStore {
         ? { kind: "directory", bytes: 0, modifiedMs: 0 }
         : undefined;
     },
-    async list(directory) {
-      const entries = await listAll(directory, { delimiter: "/" }, signal);
-      // An object with the name of the directory itself only marks that it exists.
-      const named = entries.filter(({ name }) => name !== "");
-      if (named.length > 0 && named.every(({ name }) => isPending(name))) {
-        throw new DatasetError(
-          "unreadable",
-          `s3:/${directory} is being written, or its writer failed; if it failed, write it again`,
-        );
-      }
-      return named.some(({ name }) => isClaim(name))
-        ? await listClaimed(directory.replace(/\/$/, ""), named, signal)
-        : named;
-    },
+    join,
+    list: (directory) => listCommitted(directory, signal),
+    surplusIn: (directory) => surplusIn(directory, signal),
     listBelow: (directory) => listBelow(directory, signal),
-    match: (directory, pattern, lister) => matchByListing(lister, directory, pattern),
+    match: (directory, pattern, lister) => matchByListing({ list: lister.list, join }, directory, pattern),
     openRead: async (name, version) =>
       namingFailures(
         `s3:/${name}`,
@@ -120,7 +119,10 @@ async function listBelow(directory: string, signal: Signal): Promise<ReadonlyMap
     const parts = object.name.split("/");
     const name = parts.pop() ?? "";
     // `list` does not show a directory with an empty name either.
-    if (parts.includes("")) continue;
+    if (parts.includes("")) {
+      warnOfUnnamed(join(directory, parts.slice(0, parts.indexOf("")).join("/")));
+      continue;
+    }
     const parent = parts.reduce((above, part) => {
       const inner = childOf(above, part);
       if (!tree.has(inner)) tree.set(inner, []).get(above)?.push({ name: part, kind: "directory" });
@@ -140,25 +142,78 @@ async function lookAtObject(name: string, signal: Signal): Promise<FileStatus | 
 }
 
 async function hasEntries(directory: string, signal: Signal): Promise<boolean> {
-  return (await listPage(directory, { delimiter: "/", "max-keys": "1" }, signal)).entries.length > 0;
+  // A page can be empty, for example if a bucket with versions has many deleted objects.
+  for await (const entries of pagesOf(directory, { delimiter: "/", "max-keys": "1" }, signal))
+    if (entries.length > 0) return true;
+  return false;
 }
 
-/** Returns the files that a directory had before its writer began, or has after it. */
-async function listClaimed(
-  directory: string,
-  entries: readonly FileEntry[],
-  signal: Signal,
-): Promise<readonly FileEntry[]> {
-  const claim = await findClaim(directory, signal);
-  if (claim === undefined) return await createS3Files(signal).list(directory);
-  const { state, staleAt } = claim;
-  // Files in inner directories are listed later, without this claim.
-  if (state?.isWhole === true && !state.surplus.some((name) => name.includes("/"))) {
-    return entries.filter(({ name }) => !isClaim(name) && !state.surplus.includes(name));
+/** Keeps the directory as it is, because `a//b` and `a/b` are different keys. */
+function join(directory: string, name: string): string {
+  return name === "" ? directory : `${directory.replace(/\/$/, "")}/${name}`;
+}
+
+function warnOfUnnamed(directory: string): void {
+  const prefix = `s3:/${directory.replace(/\/$/, "")}//`;
+  warnOnce(`objects whose names start with ${prefix} are not read; rename them to names with a single slash`);
+}
+
+async function listNamed(directory: string, signal: Signal): Promise<readonly FileEntry[]> {
+  const entries = await listAll(directory, { delimiter: "/" }, signal);
+  if (entries.some(({ name, kind }) => name === "" && kind === "directory")) warnOfUnnamed(directory);
+  // An object with the name of the directory itself only marks that it exists.
+  const named = entries.filter(({ name }) => name !== "");
+  if (named.length > 0 && named.every(({ name }) => isPending(name))) {
+    throw new DatasetError(
+      "unreadable",
+      `s3:/${directory} is being written, or its writer failed; if it failed, write it again`,
+    );
   }
-  const what = `s3:/${directory} is being committed, or its writer failed during the commit`;
+  return named;
+}
+
+/** Returns the entries that a directory had before its writer began, or has after it. */
+async function listCommitted(directory: string, signal: Signal): Promise<readonly FileEntry[]> {
+  const output = directory.replace(/\/$/, "");
+  for (let before: OutputState | undefined; ;) {
+    const entries = await listNamed(directory, signal);
+    if (!entries.some(({ name }) => isClaim(name))) return entries;
+    const claim = await findClaim(output, signal);
+    const state = claim?.state;
+    // Files in inner directories are listed later, without this claim.
+    if (claim !== undefined && (state?.isWhole !== true || state.surplus.some((name) => name.includes("/"))))
+      throw beingCommitted(output, claim.staleAt);
+    // A state applies to a listing only if it held before and after the listing.
+    if (state !== undefined && isDeepStrictEqual(state, before))
+      return entries.filter(({ name }) => !isClaim(name) && !state.surplus.includes(name));
+    before = state;
+  }
+}
+
+/** Reads the claims of the directories of which this one is a partition. */
+async function surplusIn(directory: string, signal: Signal): Promise<readonly string[]> {
+  const inner = directory.replace(/\/$/, "");
+  const found: (readonly string[])[] = [];
+  for (let output = inner; parsePartitionName(path.posix.basename(output)) !== undefined;) {
+    output = path.posix.dirname(output);
+    if (parseS3Name(output).key === "") break;
+    const claim = await findClaim(output, signal).catch((thrown: unknown) => {
+      // Credentials may be limited to the directory that the caller named.
+      if (!(thrown instanceof DatasetError && thrown.code === "unreadable")) throw thrown;
+    });
+    if (claim?.state === undefined) continue;
+    const prefix = `${inner.slice(output.length + 1)}/`;
+    const own = claim.state.surplus.filter((name) => name.startsWith(prefix));
+    if (own.length > 0 && !claim.state.isWhole) throw beingCommitted(output, claim.staleAt);
+    found.push(own.map((name) => name.slice(prefix.length)));
+  }
+  return found.flat();
+}
+
+function beingCommitted(output: string, staleAt: Date): DatasetError {
+  const what = `s3:/${output} is being committed, or its writer failed during the commit`;
   const repair = `write it again after ${staleAt.toISOString()}, which removes the leftover files, or remove the directory`;
-  throw new DatasetError("unreadable", `${what}; if it failed, ${repair}`);
+  return new DatasetError("unreadable", `${what}; if it failed, ${repair}`);
 }
 
 async function ask(name: string, request: S3Request): Promise<HttpAnswer> {
@@ -188,15 +243,28 @@ async function listAll(
   signal: Signal,
 ): Promise<readonly FileEntry[]> {
   const all: FileEntry[] = [];
+  for await (const entries of pagesOf(directory, query, signal)) all.push(...entries);
+  return all;
+}
+
+async function* pagesOf(
+  directory: string,
+  query: Readonly<Record<string, string>>,
+  signal: Signal,
+): AsyncGenerator<readonly FileEntry[]> {
   for (let next: string | undefined; ;) {
     const page = await listPage(
       directory,
       next === undefined ? query : { ...query, "continuation-token": next },
       signal,
     );
-    all.push(...page.entries);
+    yield page.entries;
     next = page.next;
-    if (next === undefined) return all;
+    if (next === undefined) return;
+    if (next === "") {
+      const what = "the store truncated a listing without a continuation token; it must support ListObjectsV2";
+      throw new DatasetError("unreadable", `s3:/${directory}: ${what}`);
+    }
   }
 }
 
