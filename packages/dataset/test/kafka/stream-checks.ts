@@ -1,8 +1,11 @@
 import { strict as assert } from "node:assert";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import { inspect } from "node:util";
 import { count, createContext, struct, t, timestamp, type Context } from "../../src/index.ts";
 import { kafkaSink, kafkaSource, readKafka, writeKafka, type KafkaSourceOptions } from "../../src/kafka/index.ts";
-import { stream, type StreamQuery } from "../../src/streaming/index.ts";
+import { stream, streamRows, type StreamQuery } from "../../src/streaming/index.ts";
 import { adaPassword } from "@tutti/testkit/kafka";
 import type { KafkaPlace } from "./topics.ts";
 
@@ -157,6 +160,42 @@ const checks: Readonly<Record<string, Check>> = {
     const large = tutti.createDataFrame([{ value: "x".repeat(2_000_000) }]);
     await assert.rejects(writeKafka(large, { servers, topic: "results" }), /\[write-failed\] writing to results at/);
     assert.deepEqual(await valuesOf(tutti, servers, "results"), []);
+  },
+
+  async "a recreated topic fails a stream, or is read from its start"({ tutti, kafka, topics }) {
+    const checkpoint = await mkdtemp(path.join(tmpdir(), "tutti-recreated-"));
+    const run = async (deletedRecords: "fail" | "skip"): Promise<unknown[]> => {
+      const source = kafkaSource({ servers: kafka.servers, topic: "recreated", start: "earliest", deletedRecords });
+      const values: unknown[] = [];
+      for await (const row of streamRows(stream(tutti).from(source), { checkpoint, trigger: "available-now" }))
+        values.push(row.value);
+      return values;
+    };
+    const fill = async (values: readonly string[]): Promise<void> => {
+      await topics.create("recreated", 1);
+      await writeKafka(tutti.createDataFrame(values.map((value) => ({ value }))), {
+        servers: kafka.servers,
+        topic: "recreated",
+      });
+    };
+    try {
+      await fill(["old"]);
+      assert.deepEqual(await run("fail"), ["old"]);
+      await topics.remove("recreated");
+      await fill(["a", "b"]);
+      await assert.rejects(run("fail"), /\[not-found\].*recreated/);
+      assert.deepEqual(await run("skip"), ["a", "b"]);
+    } finally {
+      await rm(checkpoint, { recursive: true });
+    }
+  },
+
+  async "small records with large headers fit the requests"({ tutti, kafka, topics }) {
+    await topics.create("traced", 1);
+    const headers = [{ key: "trace", value: "h".repeat(300) }];
+    const rows = Array.from({ length: 4_000 }, (_, index) => ({ value: String(index), headers }));
+    await writeKafka(tutti.createDataFrame(rows), { servers: kafka.servers, topic: "traced" });
+    assert.equal((await valuesOf(tutti, kafka.servers, "traced")).length, rows.length);
   },
 
   async "a password opens the cluster, and is in no error"({ tutti, kafka, topics }) {

@@ -10,6 +10,7 @@ export interface KafkaPlace {
 /** Creates and fills topics without the code under test. */
 export interface Topics {
   readonly create: (topic: string, partitions: number, configs?: Readonly<Record<string, string>>) => Promise<void>;
+  readonly remove: (topic: string) => Promise<void>;
   readonly send: (topic: string, values: readonly string[]) => Promise<void>;
   readonly addPartitions: (topic: string, count: number) => Promise<void>;
   /** Deletes the first records of partition 0, as retention does. */
@@ -30,6 +31,9 @@ export function openTopics(servers: string): Topics {
         replicas: -1,
         configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
       });
+    },
+    async remove(topic) {
+      await admin.deleteTopics({ topics: [topic] });
     },
     async send(topic, values) {
       await producer.send({ messages: values.map((value) => ({ topic, value: Buffer.from(value) })) });

@@ -48,9 +48,6 @@ export const streamStates: readonly FunctionRow[] = [
     `CASE WHEN count($1)$over > 0 THEN ${distinctOf("flatten(list($1)$over)")} END`,
   ]),
 
-  // The engine keeps the order of its input for a list, and drops it for `mode`.
-  aggregate("mode_in_order", ["any", "first", "list_mode(list($1)$over)"]),
-
   defineFunction("smallest_hashes", ["any", arrayOf(longType, false), smallestHashes], {
     kind: "aggregate",
     nulls: "never",

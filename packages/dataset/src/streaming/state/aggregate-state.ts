@@ -135,8 +135,7 @@ function argumentsForm(
 
 /** Sorts by the last column, the order of the rows, if a result depends on it. */
 function sortedFor(plan: AggregatePlan, input: ResolvedPlan): ResolvedPlan {
-  if (!aggregateCallsOf(plan).some(({ name }) => ["collect_list", "listagg", "mode_in_order"].includes(name)))
-    return input;
+  if (!aggregateCallsOf(plan).some(({ name }) => ["collect_list", "listagg"].includes(name))) return input;
   const { schema } = input;
   return {
     kind: "sort",

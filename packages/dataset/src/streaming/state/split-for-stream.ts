@@ -4,9 +4,8 @@ import type { AggregateCall, SplitCall } from "../../plan/physical/split-aggrega
 import type { Resolved } from "../../plan/resolved-plan.ts";
 import { callOf, doubleLiteral } from "./plan-parts.ts";
 
-/** Rewrites `first`, `last` and `mode` so that they follow a column with the order of the rows. Returns other calls as they are. */
+/** Rewrites `first` and `last` so that they follow a column with the order of the rows. Returns other calls as they are. */
 export function inOrder(call: AggregateCall, order: Resolved): AggregateCall {
-  if (call.name === "mode") return { ...call, name: "mode_in_order" };
   const [value] = call.args;
   const name = orderedNames[call.name];
   if (name === undefined || value === undefined) return call;

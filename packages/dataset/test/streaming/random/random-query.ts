@@ -38,8 +38,8 @@ export interface RandomQuery {
   /** True if the query ignores late rows, and rows without a time. */
   readonly dropsLate: boolean;
   readonly dropsTimeless: boolean;
-  /** `isExact`: replaces approximate aggregates by exact ones. */
-  readonly build: (events: Loose, names: Loose, isExact: boolean) => Loose;
+  /** `isReference`: replaces aggregates with several right results by ones that tell which results are right. */
+  readonly build: (events: Loose, names: Loose, isReference: boolean) => Loose;
 }
 
 export const pick = <T>(random: Prng, choices: readonly T[]): T => choices[random.nextBelow(choices.length)] as T;
@@ -69,7 +69,8 @@ const windows: Readonly<Record<string, (() => Loose) | undefined>> = {
 };
 
 const aggregateNames = functionNames.filter((name) => functionOf(name)?.kind === "aggregate");
-const dependOnOrder = /^(first|last|any_value|collect_list|listagg|mode)/;
+const dependOnOrder = /^(first|last|any_value|collect_list|listagg)/;
+const references: Readonly<Record<string, string>> = { approx_count_distinct: "count_distinct", mode: "collect_list" };
 
 const columnsByClass: Partial<Record<Accepts, readonly string[]>> = {
   any: ["key", "whole", "real", "price", "flag", "at"],
@@ -134,15 +135,12 @@ export function randomQuery(random: Prng): RandomQuery {
     keys,
     dropsLate: window !== undefined && mode !== "complete",
     dropsTimeless: window !== undefined,
-    build(events, names, isExact) {
+    build(events, names, isReference) {
       const rows =
         viaColumn && window !== undefined ? before(events, names).withColumn("window", window) : before(events, names);
       const results = calls.map(({ name, args }, index) => [
         `${name}_${index}`,
-        call(
-          isExact && name === "approx_count_distinct" ? "count_distinct" : name,
-          ...(args.map((arg) => arg()) as never[]),
-        ),
+        call((isReference && references[name]) || name, ...(args.map((arg) => arg()) as never[])),
       ]);
       const aggregates = () => Object.fromEntries(results);
       if (keys.length === 0) return rows.agg(aggregates);

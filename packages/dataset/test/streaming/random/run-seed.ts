@@ -147,6 +147,12 @@ function differenceOf(got: readonly Loose[], expected: readonly Loose[], query: 
 
 /** Approximate aggregates are exact for few values, so their errors only apply to large results. */
 function isClose(name: string, got: Loose, expected: Loose): boolean {
+  if (name.startsWith("mode")) {
+    const groups = Map.groupBy(expected as unknown[], textOf);
+    return (
+      (groups.get(textOf(got))?.length ?? 0) === Math.max(0, ...Array.from(groups.values(), ({ length }) => length))
+    );
+  }
   if (name.startsWith("collect_set")) return textOf(got.map(textOf).sort()) === textOf(expected.map(textOf).sort());
   if (name.startsWith("approx_count_distinct") && expected > 1024n)
     return Math.abs(Number(got) / Number(expected) - 1) < 0.1;
