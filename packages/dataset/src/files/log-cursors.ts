@@ -16,6 +16,8 @@ export interface LogCursor {
   readonly tail: string;
   /** The version of a rotated file that has been read to its end. undefined: more may follow. */
   readonly finishedVersion?: string | undefined;
+  /** The time since which the file is missing. It may come back, such as with its directory. undefined: it is present. */
+  readonly missingSinceMs?: number | undefined;
 }
 
 /** A log, or a file to which it was rotated. */
@@ -92,19 +94,20 @@ function isRotationOf(name: string, log: string): boolean {
   return /^(\.\d+|[._-]\d{4}-?\d\d[\d._:TZ-]*)$/.test(middle);
 }
 
-/** Finds the file of each cursor. Warns of generations that have vanished before they were read to their end. */
+/** Finds the file of each cursor. */
 export async function placeCursors(
   cursors: readonly LogCursor[],
   files: readonly LogFile[],
-): Promise<Map<LogFile, LogCursor>> {
+): Promise<{ readonly placed: Map<LogFile, LogCursor>; readonly unplaced: readonly LogCursor[] }> {
   const placed = new Map<LogFile, LogCursor>();
   const moved: LogCursor[] = [];
+  const unplaced: LogCursor[] = [];
   // Without content, an inode does not identify a file, because it is reused. Such files count as new.
   for (const cursor of cursors.filter(({ position }) => position > 0)) {
     const file = files.find((one) => one.inode === cursor.inode && !placed.has(one));
     const isSame = file !== undefined && (file.version === cursor.finishedVersion || (await continues(file, cursor)));
-    if (isSame) placed.set(file, cursor);
-    else moved.push(cursor);
+    if (isSame) placed.set(file, { ...cursor, missingSinceMs: undefined });
+    else (cursor.missingSinceMs === undefined ? moved : unplaced).push(cursor);
   }
   for (const cursor of moved) {
     const copies = files.filter((file) => file.log === cursor.log && !placed.has(file));
@@ -114,12 +117,32 @@ export async function placeCursors(
     // Lines that were written between the copy and the truncation are in no file, but may have been read.
     for (const file of copies) found ??= !isLive(file) && (await endsBefore(file, cursor)) ? file : undefined;
     if (found !== undefined) placed.set(found, { ...cursor, inode: found.inode });
-    else if (cursor.finishedVersion === undefined)
-      warnOnce(
-        `${cursor.log} was truncated or removed, and no rotated copy is beside it; lines that had not been read yet are lost`,
-      );
+    else unplaced.push(cursor);
   }
-  return placed;
+  return { placed, unplaced };
+}
+
+/** Time for which the cursor of a missing file is kept. */
+const missingMsMax = 60_000;
+
+/** Returns the cursors whose files may come back. Warns of those that have vanished before they were read to their end. */
+export function missingCursors(unplaced: readonly LogCursor[], files: readonly LogFile[]): readonly LogCursor[] {
+  return unplaced.flatMap((cursor) => {
+    const { log, finishedVersion, missingSinceMs = Date.now() } = cursor;
+    if (finishedVersion === undefined && cursor.missingSinceMs === undefined)
+      warnOnce(
+        `${log} was truncated or removed, and no rotated copy is beside it; lines that had not been read yet may be lost`,
+      );
+    const isReplaced = files.some(({ inode }) => inode === cursor.inode);
+    return isReplaced || Date.now() - missingSinceMs > missingMsMax ? [] : [{ ...cursor, missingSinceMs }];
+  });
+}
+
+/** True if no file was renamed, truncated, added or removed between two listings. */
+export function isSameListing(before: readonly LogFile[], after: readonly LogFile[]): boolean {
+  const keeps = (old: LogFile): boolean =>
+    after.some(({ name, inode, bytes }) => name === old.name && inode === old.inode && bytes >= old.bytes);
+  return before.length === after.length && before.every(keeps);
 }
 
 async function continues(file: LogFile, { position, head, tail }: LogCursor): Promise<boolean> {

@@ -7,7 +7,11 @@ import type { AnyFunction } from "@tutti/runtime";
  * for the rows of each batch.
  */
 export type ComputedRows =
-  | { readonly kind: "batches"; readonly input: PlanNode; readonly compute: (input: PlanNode) => PlanNode }
+  | {
+      readonly kind: "batches";
+      readonly input: PlanNode;
+      readonly compute: (input: PlanNode, signal?: AbortSignal) => PlanNode;
+    }
   | GroupedRows;
 
 /** Groups of rows that a function of the program processes, with a state for each. */

@@ -335,7 +335,7 @@ class FrameHandle extends FrameActions implements Methods {
     return this.#withAsyncStep(batchStep(fn as () => unknown, options), struct);
   }
 
-  #withAsyncStep(step: AsyncStep, struct: Struct<unknown>): FrameHandle {
+  #withAsyncStep(step: AsyncStep, struct: Struct<unknown>, streamSignal?: AbortSignal): FrameHandle {
     if (!Array.isArray(struct?.schema))
       throw new DatasetError(
         "invalid-argument",
@@ -351,9 +351,9 @@ class FrameHandle extends FrameActions implements Methods {
       }
     };
     // Queries that run at the same time share the calls.
-    const plan = this.session.later(struct.schema, (signal) => (running ??= run(signal)));
-    const compute = (input: PlanNode): PlanNode =>
-      new FrameHandle(this.session, input).#withAsyncStep(step, struct).plan;
+    const plan = this.session.later(struct.schema, (signal) => (running ??= run(streamSignal ?? signal)));
+    const compute = (input: PlanNode, signal?: AbortSignal): PlanNode =>
+      new FrameHandle(this.session, input).#withAsyncStep(step, struct, signal).plan;
     return new FrameHandle(this.session, computedPlan(plan, { kind: "batches", input: this.plan, compute }));
   }
 

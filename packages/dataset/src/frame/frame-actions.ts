@@ -16,6 +16,7 @@ import type { FrameSource } from "./frame-source.ts";
 import { registerFrame } from "./frame-plan.ts";
 import { jsonText } from "./rows/json-rows.ts";
 import { signalOf, untilAborted } from "./query-signal.ts";
+import { oneByOne } from "./one-by-one.ts";
 import { readsStream, streamBatches } from "./stream-batches.ts";
 import type { Struct } from "./schema.ts";
 import { throwIfAborted } from "../base/aborted.ts";
@@ -144,11 +145,12 @@ export abstract class FrameActions {
   }
 
   toLocalIterator(options?: QueryOptions): AsyncIterableIterator<AnyRow> {
-    return oneByOne(this.#batchesAsTheyCome(checkQueryOptions("toLocalIterator", options)));
+    const checked = checkQueryOptions("toLocalIterator", options);
+    return oneByOne((left) => this.#batchesAsTheyCome(checked, left));
   }
 
   [Symbol.asyncIterator](): AsyncIterator<AnyRow> {
-    return oneByOne(this.#batchesAsTheyCome({}));
+    return oneByOne((left) => this.#batchesAsTheyCome({}, left));
   }
 
   batches(options?: QueryOptions): AsyncGenerator<AnyRow[]> {
@@ -156,12 +158,12 @@ export abstract class FrameActions {
   }
 
   /** Like `batches`, and also for a stream. */
-  async *#batchesAsTheyCome(options: QueryOptions): AsyncGenerator<AnyRow[]> {
+  async *#batchesAsTheyCome(options: QueryOptions, left: AbortSignal): AsyncGenerator<AnyRow[]> {
     const { session, plan } = this;
     const signal = signalOf(options);
     if (!(await readsStream(session, plan, signal)))
       return yield* this.#batches({ ...options, ...(signal && { signal }) });
-    yield* streamBatches<AnyRow>((target) =>
+    yield* streamBatches<AnyRow>(left, (target) =>
       session.host.startStream(session, plan, { target, options: { ...(signal && { signal }) } }),
     );
     throwIfAborted(signal);
@@ -256,47 +258,6 @@ export abstract class FrameActions {
   async toRdd(options?: QueryOptions): Promise<Rdd<unknown>> {
     return this.session.host.toRdd(await this.collect(checkQueryOptions("toRdd", options)));
   }
-}
-
-/**
- * Returns the rows of batches one by one. An async generator would be slower. Overlapping calls of `next` are answered
- * in order.
- */
-function oneByOne(batches: AsyncGenerator<AnyRow[]>): AsyncIterableIterator<AnyRow> {
-  let rows: readonly AnyRow[] = [];
-  let next = 0;
-  let pending: Promise<unknown> | undefined;
-  const advance = async (): Promise<IteratorResult<AnyRow>> => {
-    while (next >= rows.length) {
-      const batch = await batches.next();
-      if (batch.done === true) return { done: true, value: undefined };
-      rows = batch.value;
-      next = 0;
-    }
-    return take();
-  };
-  const take = (): IteratorResult<AnyRow> => ({ done: false, value: rows[next++] as AnyRow });
-  return {
-    next() {
-      if (pending === undefined && next < rows.length) return Promise.resolve(take());
-      const answer = (pending ?? Promise.resolve()).then(advance);
-      const mine = answer
-        .catch(() => undefined)
-        .then(() => {
-          if (pending === mine) pending = undefined;
-        });
-      pending = mine;
-      return answer;
-    },
-    async return() {
-      await batches.return(undefined);
-      rows = [];
-      return { done: true, value: undefined };
-    },
-    [Symbol.asyncIterator]() {
-      return this;
-    },
-  };
 }
 
 function copy(column: ArrayLike<unknown>): ArrayLike<unknown> {

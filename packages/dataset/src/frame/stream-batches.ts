@@ -25,6 +25,7 @@ type BatchTarget<R> = (rows: { batches(): AsyncIterable<R[]> }) => Promise<void>
  * so that a checkpoint does not record rows that were not delivered.
  */
 export async function* streamBatches<R>(
+  leaving: AbortSignal,
   start: (target: BatchTarget<R>) => Promise<StreamQuery>,
 ): AsyncGenerator<R[], void, void> {
   const left = new Error("the loop over the stream has ended");
@@ -40,6 +41,7 @@ export async function* streamBatches<R>(
       await taken.promise;
     }
   });
+  leaving.addEventListener("abort", () => wake());
   let isFinished = false;
   const finished = query.finished.finally(() => {
     isFinished = true;
@@ -48,7 +50,9 @@ export async function* streamBatches<R>(
   finished.catch(() => undefined);
   try {
     for (;;) {
-      if (offered === undefined && !isFinished) await new Promise<void>((resolve) => (wake = resolve));
+      if (offered === undefined && !isFinished && !leaving.aborted)
+        await new Promise<void>((resolve) => (wake = resolve));
+      if (leaving.aborted) return;
       if (offered === undefined) return await finished;
       const { rows, taken } = offered;
       yield rows;

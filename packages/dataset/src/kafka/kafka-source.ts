@@ -119,6 +119,7 @@ function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: S
     (ends = frozen ?? (await positions((source, name) => source.offsets(name, "latest"))));
   /** The records that were read to find the size of the next batch. */
   let fetched: { readonly offset: KafkaOffset; readonly records: readonly StoredRecord[] } | undefined;
+  let partitionsRead: ReadonlySet<string> = new Set();
 
   /** Reads a batch that an earlier run has started. */
   const readAgain = async (upTo: KafkaOffset): Promise<readonly StoredRecord[]> => {
@@ -168,16 +169,20 @@ function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: S
     async read(_after, upTo, batch) {
       const records = fetched?.offset === upTo ? fetched.records : await readAgain(upTo);
       fetched = undefined;
+      partitionsRead = new Set(records.map(({ topic, partition }) => `${topic} ${partition}`));
       return rowsOf(records, batch);
     },
     backlog(after) {
       const ranges = rangesOf(after);
-      const lag = ranges.reduce(
-        (sum, { topic, partition, to }) => sum + Math.max(0, (ends?.get(topic)?.offsets[partition] ?? 0) - to),
-        0,
+      const lagOf = ({ topic, partition, to }: RecordRange): number =>
+        Math.max(0, (ends?.get(topic)?.offsets[partition] ?? 0) - to);
+      const lag = ranges.reduce((sum, range) => sum + lagOf(range), 0);
+      // The range of a partition can have only deleted records and ends of transactions.
+      const hasAll = ranges.every(
+        (range) => lagOf(range) === 0 || partitionsRead.has(`${range.topic} ${range.partition}`),
       );
       const offset = Object.fromEntries(topics.map((name) => [name, { ...positionIn(after, name).offsets }]));
-      return { lag, offset, order: ranges.length > 1 ? "by-partition" : undefined };
+      return { lag, offset, order: ranges.length === 1 ? undefined : hasAll ? "by-partition" : "unknown" };
     },
     async changed(signal) {
       await delay(lookMs, undefined, { signal }).catch(() => undefined);

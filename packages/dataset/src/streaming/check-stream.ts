@@ -3,7 +3,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { Resolved, ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import { someExpression } from "../plan/walk-expression.ts";
 import { expressionsOf, inputsOf, subqueriesOf } from "../plan/walk-plan.ts";
-import type { EventTime } from "./state/event-time.ts";
+import { isWindow, type EventTime } from "./state/event-time.ts";
 import { eventTimesOf } from "./state/event-times-of.ts";
 import { joinTimes } from "./state/join-times.ts";
 import { streamLeafOf } from "./stream-leaves.ts";
@@ -90,6 +90,7 @@ function withoutWatermark(plan: ResolvedPlan, stream: CheckedPlan): StreamFacts 
   const isWhole = streams.every((one) => one.isWhole);
   if (isWhole && worksOnWholeResult(plan)) return { ...noStream, ...streams[0], eventTimes: [] };
   checkStep(plan, inputs);
+  if (stream.mode === "update") warnOfEndlessWindows(plan, inputs);
   return {
     isStream: true,
     steps: [...streams.flatMap(({ steps }) => steps), ...stepsOf(plan, inputs)],
@@ -135,6 +136,14 @@ function stepsOf(plan: ResolvedPlan, inputs: readonly StreamFacts[]): readonly S
 function isTimed(plan: Extract<ResolvedPlan, { kind: "aggregate" }>, inputs: readonly StreamFacts[]): boolean {
   const [time] = eventTimesOf(plan, inputs);
   return time !== undefined && plan.groupingSets.every((set) => set.includes(time.column));
+}
+
+function warnOfEndlessWindows(plan: ResolvedPlan, inputs: readonly StreamFacts[]): void {
+  if (plan.kind !== "aggregate" || !plan.keys.some(isWindow) || inputs[0]?.eventTimes.length === 0) return;
+  if (eventTimesOf(plan, inputs).length === 0)
+    warnOnce(
+      "the watermark does not bound the time of a window, so its state grows without end; call withWatermark on that time",
+    );
 }
 
 function checkStep(plan: ResolvedPlan, inputs: readonly StreamFacts[]): void {

@@ -10,7 +10,7 @@ import { someExpression } from "../plan/walk-expression.ts";
 import { expressionsOf } from "../plan/walk-plan.ts";
 import { BadRecords, deadLetterColumns } from "./bad-records.ts";
 import { BatchPlans } from "./batch-plans.ts";
-import type { BatchEnd, BatchStart } from "./checkpoint/batch-log.ts";
+import type { BatchEnd, BatchLog, BatchStart } from "./checkpoint/batch-log.ts";
 import { measure, type Measure } from "./measure.ts";
 import type { QueryStop } from "./query-stop.ts";
 import { readSource, type QuerySource } from "./read-source.ts";
@@ -18,7 +18,7 @@ import type { BatchInputs } from "./state/batch-inputs.ts";
 import { isUpTo } from "./state/event-time.ts";
 import type { GroupUpdate, GroupUpdateInput } from "./state/group-step.ts";
 import { planBatch, type BatchPlan } from "./state/plan-batch.ts";
-import { filtered, literalFalse } from "./state/plan-parts.ts";
+import { callOf, filtered, literalFalse } from "./state/plan-parts.ts";
 import { matchLayouts, storedLayoutOf, type StateLayout, type StoredLayouts } from "./state/state-layout.ts";
 import { StateStore } from "./state/state-store.ts";
 import { walkStream, type StreamPlan } from "./stream-plan.ts";
@@ -100,11 +100,21 @@ export class BatchRunner {
   }
 
   /** Continues after a finished batch. Throws `schema-mismatch` if its state has another meaning than the query needs. */
-  restore(checkpoint: string, finished: number, { state, layouts }: BatchEnd): void {
-    this.#finished = finished;
+  restore(checkpoint: string, log: BatchLog, { state, layouts }: BatchEnd): void {
+    this.#finished = log.finished;
+    const closedMs = log.started(log.finished)?.watermarkMs;
     const positions = layouts && matchLayouts(checkpoint, layouts, this.#layouts);
-    for (const [step, { schema, layout }] of this.#steps)
-      this.#states.restore(step, state[step] ?? [], { schema, legacy: layout.legacy, positions: positions?.get(step) });
+    for (const [step, { schema, layout }] of this.#steps) {
+      const { schema: oldSchema = schema, convert = (rows: ResolvedPlan) => rows } = layout.legacy ?? {};
+      const open = (rows: ResolvedPlan): ResolvedPlan =>
+        closedMs === undefined ? rows : (layout.withoutClosed?.(rows, closedMs) ?? rows);
+      const found = positions?.get(step);
+      const form =
+        found === undefined
+          ? { schema: oldSchema, convert: (rows: ResolvedPlan) => open(convert(rows)) }
+          : { positions: found };
+      this.#states.restore(step, state[step] ?? [], { columns: schema, ...form });
+    }
   }
 
   async open(): Promise<void> {
@@ -127,7 +137,7 @@ export class BatchRunner {
     if (deadLetters !== undefined && rejected.length > 0)
       await write(deadLetters, plans.inMemory(rejected, deadLetterColumns.schema));
     const rows = new Map(Array.from(news, ([{ attachment }, one]) => [attachment, one.rows]));
-    const planned = this.#plan(rows, { ...start, batch: number, closedMs: start.watermarkMs });
+    const planned = this.#plan(rows, { ...start, batch: number, closedMs: start.watermarkMs, signal: stop.signal });
     await write(sink, planned.rows);
     stop.signal.throwIfAborted();
     const writtenMs = performance.now();
@@ -168,7 +178,10 @@ export class BatchRunner {
   /** `describing` replaces the stored rows, and keeps the calls of the current time. */
   #plan(
     news: ReadonlyMap<Attachment, ResolvedPlan>,
-    times: Pick<BatchInputs, "batch" | "timestampMs" | "lateMs" | "closedMs">,
+    {
+      signal,
+      ...times
+    }: Pick<BatchInputs, "batch" | "timestampMs" | "lateMs" | "closedMs"> & { readonly signal?: AbortSignal },
     describing?: BatchInputs["storedRows"],
   ): BatchPlan {
     const { plan, options } = this.#parts;
@@ -184,7 +197,7 @@ export class BatchRunner {
       },
       storedRows: describing ?? ((step, schema) => this.#states.rowsOf(step, schema)),
       once: (one) => this.#plans.once(one),
-      compute: (one, input) => this.#compute(one, input),
+      compute: (one, input) => this.#compute(one, input, signal),
       updateGroups: (input) => this.#updateGroups(input),
     });
   }
@@ -206,20 +219,30 @@ export class BatchRunner {
       rows: bound.ms > timeMsMax ? rows : filtered(rows, isUpTo(columnAt(rows.schema, column), bound)),
       column,
     }));
+    const partitioned = orders.length > 0 && orders.every((order) => order === "by-partition") ? times : [];
     const groups = [
       planned.timeouts.map((one): Measure => ({ ...one, kind: "earliest" })),
       news.map(({ rows }): Measure => ({ kind: "count", rows })),
       planned.late.map((rows): Measure => ({ kind: "count", rows })),
       times.map((one): Measure => ({ ...one, kind: "latest" })),
       // Each partition that is behind has rows in the batch, and its later rows are not older than those.
-      orders.length === 0 || orders.includes("none") ? [] : times.map((one): Measure => ({ ...one, kind: "earliest" })),
+      partitioned.map((one): Measure => ({ ...one, kind: "earliest" })),
+      partitioned.map(({ rows, column }): Measure => ({
+        kind: "count",
+        rows: filtered(rows, callOf("isnotnull", [columnAt(rows.schema, column)])),
+      })),
     ];
     const found = await measure(groups.flat(), (one) => this.#plans.frame(one));
-    const [timeouts = [], counts = [], late = [], latest = [], earliest = []] = groups.map(({ length }) =>
+    const [timeouts = [], counts = [], late = [], latest = [], earliest = [], timed = []] = groups.map(({ length }) =>
       found.splice(0, length),
     );
     const less = (ms: number | undefined, delayMs: number): number | undefined =>
       ms === undefined ? ms : ms - delayMs;
+    // If a record is left out on the way to a watermark, it may have been the only one of the slowest partition.
+    const recordCount = news.reduce(
+      (sum, one, index) => sum + (ordersOf([one]).length === 0 ? 0 : (counts[index] ?? 0) + one.bad.recordCount),
+      0,
+    );
     const wakeAtMs = Math.min(...timeouts.filter((one) => one !== undefined));
     return {
       counts: counts.map((count) => count ?? 0),
@@ -228,15 +251,15 @@ export class BatchRunner {
       seen: planned.times.map(({ delayMs }, index) => ({
         latestMs: less(latest[index], delayMs),
         // A later row can have the same time as the earliest one, and a row at the watermark is late.
-        safeMs: less(earliest[index], delayMs + 1),
+        safeMs: (timed[index] ?? 0) < recordCount ? undefined : less(earliest[index], delayMs + 1),
         isBehind: orders.length > 0,
       })),
     };
   }
 
-  #compute(computed: ComputedRows, input: ResolvedPlan): ResolvedPlan {
+  #compute(computed: ComputedRows, input: ResolvedPlan, signal: AbortSignal | undefined): ResolvedPlan {
     if (computed.kind !== "batches") throw new TypeError("only mapBatches can be computed without state");
-    return this.#plans.leaf(computed.compute(this.#plans.node(this.#plans.once(input))));
+    return this.#plans.leaf(computed.compute(this.#plans.node(this.#plans.once(input)), signal));
   }
 
   #updateGroups({ computed, rows, stored, schema, output, nowMs }: GroupUpdateInput): GroupUpdate {

@@ -120,12 +120,12 @@ async function openCheckpoint(
   const lease = await takeLease(checkpoint, () => isOpen(session));
   try {
     const log = await openBatchLog(checkpoint, { id: randomUUID(), sources: sources.map(({ name }) => name) }, lease);
-    const { owner, end, finished } = log;
+    const { owner, end } = log;
     checkSources(checkpoint, owner, sources);
     const hasLegacyState = end !== undefined && end.layouts === undefined && Object.keys(end.state).length > 0;
     if (hasLegacyState) checkLegacyState(checkpoint, owner, { plan, sources });
     if (end !== undefined)
-      runner.restore(checkpoint, finished, hasLegacyState ? end : { ...end, layouts: end.layouts ?? {} });
+      runner.restore(checkpoint, log, hasLegacyState ? end : { ...end, layouts: end.layouts ?? {} });
     return { id: owner.id, log };
   } catch (thrown) {
     await lease.release();

@@ -1,5 +1,6 @@
 import type { RowOf, Shape } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
+import { oneByOne } from "../frame/one-by-one.ts";
 import { streamBatches } from "../frame/stream-batches.ts";
 import type { StreamOptions } from "./stream-query.ts";
 
@@ -22,9 +23,9 @@ import type { StreamOptions } from "./stream-query.ts";
  * await tutti.close();
  * ```
  */
-export async function* streamRows<S extends Shape>(
+export function streamRows<S extends Shape>(
   frame: DataFrame<S>,
   options: StreamOptions = {},
-): AsyncGenerator<RowOf<S>, void, void> {
-  for await (const rows of streamBatches<RowOf<S>>((target) => frame.writeTo(target, options))) yield* rows;
+): AsyncIterableIterator<RowOf<S>> {
+  return oneByOne((left) => streamBatches<RowOf<S>>(left, (target) => frame.writeTo(target, options)));
 }

@@ -47,9 +47,10 @@ export interface SourceBacklog {
   readonly lag: number;
   /**
    * Says if the rest can be older than the rows so far, so that the watermark waits for it. `by-partition`: each partition is in order, and
-   * each batch has rows of all partitions that are behind. `none`: the rest is in no order. Default: the rest is newer.
+   * each batch has rows of all partitions that are behind. `unknown`: the batch says nothing about the rest. `none`: the same, and
+   * the rest belongs to this batch, so that the query continues without waiting for its trigger. Default: the rest is newer.
    */
-  readonly order?: "by-partition" | "none" | undefined;
+  readonly order?: "by-partition" | "unknown" | "none" | undefined;
   /** The offset for progress reports, if the real one is large. */
   readonly offset?: unknown;
 }

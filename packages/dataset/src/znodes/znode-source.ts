@@ -34,6 +34,9 @@ interface ZnodeOffset {
   readonly zxid: string;
   /** Later changes that are read, by the name of the child. */
   readonly ahead: Readonly<Record<string, string>>;
+  /** The node whose children are read, and the number of changes that were left. Earlier releases have not stored them. */
+  readonly path?: string;
+  readonly lag?: number;
   readonly rows: readonly {
     readonly name: string;
     readonly value: string;
@@ -134,6 +137,13 @@ function sourceOfQuery(client: ZnodeClient, path: string, deletesRead: boolean):
     },
     async latest(after) {
       if (failure !== undefined) throw failure.error;
+      if ((after?.path ?? path) !== path) {
+        const remedy = `use another checkpoint directory for ${path}`;
+        throw new DatasetError(
+          "schema-mismatch",
+          `the checkpoint belongs to a query on the znode ${after?.path}; ${remedy}`,
+        );
+      }
       if (fetched.children.length === 0) fetched = await fetch(after);
       const count = batchSizeOf(fetched.children);
       const news = fetched.children.slice(0, count).sort(([left], [right]) => (left < right ? -1 : 1));
@@ -147,6 +157,8 @@ function sourceOfQuery(client: ZnodeClient, path: string, deletesRead: boolean):
       ];
       return {
         zxid: String(zxid),
+        path,
+        lag: fetched.children.length,
         ahead: Object.fromEntries(ahead.filter(([, mzxid]) => BigInt(mzxid) > zxid)),
         rows: news.map(([name, { data, stat }]) => ({
           name,
@@ -168,7 +180,7 @@ function sourceOfQuery(client: ZnodeClient, path: string, deletesRead: boolean):
           return [];
         return [{ ...row, changedAt: timestamp(BigInt(changedAtMs) * 1000n) }];
       }),
-    backlog: ({ zxid }) => ({ lag: fetched.children.length, order: "none", offset: { zxid } }),
+    backlog: ({ zxid, lag = 0 }) => ({ lag, order: "none", offset: { zxid } }),
     changed: (signal) => wake.changed(signal),
     async forget({ rows }) {
       if (!deletesRead) return;

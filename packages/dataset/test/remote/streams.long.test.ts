@@ -2,12 +2,12 @@ import { mkdtemp, readdir } from "node:fs/promises";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
 import { createContext, struct, t } from "../../src/index.ts";
-import { stream } from "../../src/streaming/index.ts";
+import { memorySink, stream } from "../../src/streaming/index.ts";
 import { openWithFolder } from "../open-with-folder.ts";
 import { stubS3 } from "./stub-s3.ts";
 
 const { tutti, directory } = await openWithFolder();
-await stubS3(directory);
+const store = await stubS3(directory);
 
 test("a stream from S3 to S3 waits for its first file, keeps no copies, and continues its checkpoint", async () => {
   const temporary = await mkdtemp(path.join(directory, "tmp-"));
@@ -27,4 +27,21 @@ test("a stream from S3 to S3 waits for its first file, keeps no copies, and cont
   expect((await readdir(temporary, { recursive: true })).filter((name) => name.endsWith(".csv"))).toEqual([]);
   const rows = await tutti.read.parquet("s3://lake/out").select("id").orderBy("id").collect();
   expect(rows).toEqual([{ id: 0n }, { id: 1n }, { id: 2n }]);
+});
+
+test("an outage of the store does not make a valid file a bad record", async () => {
+  await tutti.rangeFrame(3).write.parquet("s3://lake/valid");
+  let failuresLeft = 1;
+  store.fail = ({ key, headers }) =>
+    key.endsWith(".parquet") && headers.range !== undefined && failuresLeft-- > 0
+      ? 403
+      : undefined;
+  const sink = memorySink();
+  const ids = stream(tutti)
+    .schema(struct({ id: t.long }))
+    .parquet("s3://lake/valid");
+  await (
+    await ids.writeTo(sink, { trigger: "available-now", badRecords: "skip" })
+  ).finished;
+  expect([sink.rows.length, failuresLeft < 0]).toEqual([3, true]);
 });

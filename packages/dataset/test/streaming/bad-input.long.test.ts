@@ -144,6 +144,23 @@ describe("topics", () => {
     expect(reports[0]?.sources[0]).toMatchObject({ lag: 70, endOffset: { drift: { 0: 5, 1: 5 } } });
   });
 
+  test("a filter that hides the slowest partition from a batch makes none of its rows late", async () => {
+    await using servers = await openTopics();
+    const topic = await servers.openTopic("sparse", { partitions: 2 });
+    const record = (partition: number, at: number) => ({
+      partition,
+      value: String(at),
+      timestampMs: second(at).toDate().getTime(),
+    });
+    await topic.sendAll([0, 1, 2, 3].flatMap((index) => [record(0, index), record(1, 100 + index)]));
+    const records: Loose = stream(tutti).from(
+      kafkaSource({ servers, topic: "sparse", start: "earliest", recordsPerBatch: 2 }),
+    );
+    const timed = records.filter("value NOT IN ('0', '1')").withWatermark("timestamp", "0 seconds");
+    const windows = counted(timed.groupBy((c: Loose) => timeWindow(c.timestamp, "1 second")));
+    expect((await runOnce(windows, { closeWindows: { atEnd: true } })).rows).toHaveLength(6);
+  });
+
   test("a recreated topic fails the query, or is read from its start on request", async () => {
     await using servers = await openTopics();
     const checkpoint = await newFolder(directory);

@@ -58,6 +58,15 @@ describe("a checkpoint continues", () => {
     expect(warnings.join()).toContain("rows of earlier batches have sum(v) for sum(add(v, v))");
   });
 
+  test("with reordered results over columns of the same name in a stream and a table", async () => {
+    const table = tutti.createDataFrame([{ k: "a", v: 100 }], struct({ k: t.string, v: t.int })).toDF("k", "rate");
+    const sums =
+      (...names: string[]): Build =>
+      (frame) =>
+        by((c) => Object.fromEntries(names.map((name) => [name, sum(c[name])])))(frame.join(table, "k"));
+    expect(await release(sums("v", "rate"), sums("rate", "v"))).toMatchObject([{ v: 9n, rate: 300n }]);
+  });
+
   test("with a new field in a join of streams, which is NULL in stored rows", async () => {
     const pairs: Build = (frame) =>
       frame.join(frame.select(col("v").as("other")), (l: Loose, r: Loose) => l.v.eq(r.other.plus(2)));
@@ -101,6 +110,12 @@ describe("a checkpoint names the step whose state would change its meaning", () 
       (f) => windowed("1 minute")(f.withWatermark("at", "1 second")),
       windowed("1 minute"),
       /a watermark has removed rows/,
+    ],
+    [
+      "a cast that cuts a key",
+      by(() => ({ n: count() }), "at"),
+      (f) => by(() => ({ n: count() }), "at")(f.withColumn("at", col("at").cast(t.date).cast(t.timestamp))),
+      /groups by date\(at\)/,
     ],
     ["other keys of duplicates", (f) => f.dropDuplicates("v"), (f) => f.dropDuplicates("w"), /1-distinct/],
     ["a new step", (f) => f, least, /1-aggregate: the step is new/],

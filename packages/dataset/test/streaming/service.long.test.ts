@@ -101,6 +101,21 @@ describe("for await", () => {
     await ended.promise;
   });
 
+  test("ending the iterator of a quiet stream stops its query", async () => {
+    const closed = Promise.withResolvers<void>();
+    const source = {
+      isReplayable: false,
+      latest: async () => undefined,
+      read: async () => [],
+      close: async () => closed.resolve(),
+    };
+    const rows = items().from(source)[Symbol.asyncIterator]();
+    const next = rows.next();
+    await rows.return?.();
+    await closed.promise;
+    expect((await next).done).toBe(true);
+  });
+
   test("a batch that the loop has left is repeated", async () => {
     const folder = await newFolder(directory);
     await deliver(`${folder}/in/1.json`, [{ n: 1 }, { n: 2 }]);

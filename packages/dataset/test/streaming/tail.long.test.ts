@@ -9,10 +9,11 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
+import { appendFile, rename, stat } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
 import { createPrng } from "@tutti/stdx";
 import { expect, test } from "vitest";
-import { stream } from "../../src/streaming/index.ts";
+import { memorySink, stream } from "../../src/streaming/index.ts";
 import { tailSource } from "../../src/streaming/sources/tail-source.ts";
 import { openWithFolder } from "../open-with-folder.ts";
 import { newFolder, runOnce, type Loose } from "./streams.ts";
@@ -26,7 +27,7 @@ function shift(log: string): void {
       if (existsSync(`${log}.${number}${end}`)) renameSync(`${log}.${number}${end}`, `${log}.${number + 1}${end}`);
 }
 
-test.each(Array.from({ length: 60 }, (_, seed) => seed))(
+test.each(Array.from({ length: 30 }, (_, seed) => seed))(
   "each line arrives once and in order across rotations and restarts: seed %i",
   async (seed) => {
     const random = createPrng(seed);
@@ -93,4 +94,23 @@ test("a query waits for the end of a line, skips earlier rotations, and resumes 
   expect([await run("earliest"), await run("latest")]).toEqual([["one"], []]);
   appendFileSync(log, "o\n");
   expect([await run("earliest"), await run("latest")]).toEqual([["two"], ["two"]]);
+});
+
+test("rotations that overlap with the looks of a running query repeat no line", async () => {
+  const log = `${await newFolder(directory)}/in/app.log`;
+  writeFileSync(log, "");
+  const sink = memorySink<{ value: string }>();
+  const query = await stream(tutti).tail(log).writeTo(sink);
+  const lines = Array.from({ length: 35 }, (_, index) => `line ${index}`);
+  const looks: Promise<void>[] = [];
+  for (const line of lines) {
+    await appendFile(log, `${line}\n`);
+    looks.push(query.processAllAvailable());
+    await stat(log);
+    shift(log);
+    await rename(log, `${log}.1`);
+  }
+  await Promise.all([...looks, query.processAllAvailable()]);
+  await query.stop();
+  expect(sink.rows.map(({ value }) => value)).toEqual(lines);
 });

@@ -99,14 +99,17 @@ function combiningClause(clauses: SyntaxNode, { aggregates }: Scope): string | u
     return "GROUP BY";
   const clause = ["having", "qualify", "sample"].find((name) => clauses[name] !== null);
   if (clause !== undefined) return clause.toUpperCase();
-  // The aggregates of a subquery combine its own rows.
+  // The aggregates of a subquery combine its own rows, unless it has no table.
+  const hasTable = (child: unknown): boolean =>
+    childOf(childOf(child as SyntaxNode, "node"), "from_table")["type"] !== "EMPTY";
   const nodes = [clauses];
   for (const node of nodes) {
     if (node["class"] === "WINDOW") return "a window function";
     if (node["class"] === "FUNCTION" && aggregates.has(lower(node["function_name"])))
       return `the aggregate function ${lower(node["function_name"])}`;
     for (const [key, child] of Object.entries(node))
-      if (key !== "subquery" && typeof child === "object" && child !== null) nodes.push(child as SyntaxNode);
+      if (typeof child === "object" && child !== null && !(key === "subquery" && hasTable(child)))
+        nodes.push(child as SyntaxNode);
   }
   return undefined;
 }

@@ -41,7 +41,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
   let hasLooked = false;
   let listingMs = 0;
   let isFrozen = false;
-  let isCutByDefault = false;
+  const hasOwnLimit = filesPerBatch !== undefined || bytesPerBatch !== undefined;
 
   /** undefined: the directory is missing, which says nothing about its files. */
   const list = async (): Promise<readonly FoundFile[] | undefined> => {
@@ -92,7 +92,6 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
     const tooMany = names.findIndex(
       (name) => (bytes += versions.get(name)?.bytes ?? 0) > (bytesPerBatch ?? defaultLimits.bytes),
     );
-    isCutByDefault = filesPerBatch === undefined && bytesPerBatch === undefined;
     return Math.max(1, tooMany === -1 ? names.length : tooMany);
   };
   return {
@@ -111,7 +110,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
       const basePath = names.some((name) => name.includes("=")) ? await findRoot(path) : undefined;
       return batch === undefined ? parts.read(names, basePath) : await readFiles(names, { ...parts, basePath, batch });
     },
-    backlog: (after) => ({ lag: found.count - after, order: isCutByDefault ? "none" : undefined }),
+    backlog: (after) => ({ lag: found.count - after, order: hasOwnLimit ? undefined : "none" }),
     async changed(signal) {
       await delay(Math.max(lookMs, 4 * listingMs), undefined, { signal }).catch(() => undefined);
     },

@@ -1,5 +1,8 @@
+import path from "node:path";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
-import { locate } from "../../files/location.ts";
+import { openFragmentDirectory } from "../../files/fragment-directory.ts";
+import { localFiles } from "../../files/local-files.ts";
+import { baseName, locate } from "../../files/location.ts";
 import { readWhole } from "../../files/read-file.ts";
 import type { AnyFrame } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -74,24 +77,46 @@ async function framesOf(names: readonly string[], parts: FilesRead): Promise<rea
 async function salvaged(
   name: string,
   error: Error,
-  { salvage, basePath, batch }: FilesRead,
+  { read, salvage, basePath, batch }: FilesRead,
 ): Promise<readonly AnyFrame[]> {
-  // Fails if the store or the permissions are at fault, and not the content.
-  const bytes = await readWhole(name);
-  const rows = await salvage?.({ name, bytes, basePath, batch }).catch((thrown: unknown) => {
-    if (!isAboutContent(thrown)) throw thrown;
-    return undefined;
-  });
+  // Errors of the store have the same code as those of the content. This fails for them, and a local copy has none.
+  const file = { name, bytes: await readWhole(name), basePath, batch };
+  const attempt = (work: Promise<AnyFrame | undefined> | undefined): Promise<AnyFrame | undefined> | undefined =>
+    work?.catch((thrown: unknown) => (isAboutContent(thrown) ? undefined : Promise.reject(thrown as Error)));
+  const whole = (copy: string, directory: string): Promise<AnyFrame> => batch.load(read([copy], directory), name);
+  const rows =
+    (await attempt(withCopy(file, { name: baseName(name), content: file.bytes }, whole))) ??
+    (await attempt(salvage?.(file)));
   if (rows !== undefined) return [rows];
   batch.reject({ place: name, content: null, error });
   return [];
 }
 
+/** Writes a temporary file below the same partition directories as a damaged one. `use` gets its path and their base. */
+export async function withCopy<T>(
+  { name, basePath }: DamagedFile,
+  copy: { readonly name: string; readonly content: string | Uint8Array },
+  use: (copy: string, basePath: string) => Promise<T>,
+): Promise<T> {
+  const directory = await openFragmentDirectory();
+  try {
+    const partition =
+      basePath === undefined ? "" : path.dirname(path.relative(locate(basePath).path, locate(name).path));
+    const target = path.join(directory.path, partition, copy.name);
+    await localFiles.makeDirectory(path.dirname(target));
+    const writer = await localFiles.openWrite(target);
+    await writer.append(copy.content).finally(() => writer.close());
+    return await use(target, directory.path);
+  } finally {
+    await directory.remove();
+  }
+}
+
 async function missingAmong(names: readonly string[]): Promise<readonly string[]> {
   const missing: string[] = [];
   for (const name of names) {
-    const { files, path } = locate(name);
-    if ((await files.look(path)) === undefined) missing.push(name);
+    const place = locate(name);
+    if ((await place.files.look(place.path)) === undefined) missing.push(name);
   }
   return missing;
 }

@@ -1,10 +1,6 @@
 import { isUtf8 } from "node:buffer";
-import path from "node:path";
 import { gunzipSync, zstdDecompressSync } from "node:zlib";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { openFragmentDirectory } from "../../files/fragment-directory.ts";
-import { localFiles } from "../../files/local-files.ts";
-import { locate } from "../../files/location.ts";
 import { parseCsv } from "../../formats/csv/csv-records.ts";
 import { sniffCsv } from "../../formats/csv/sniff-csv.ts";
 import type { AnyFrame } from "../../frame/column-types.ts";
@@ -15,7 +11,7 @@ import type { FrameSession } from "../../frame/frame-host.ts";
 import { createFrameReader, type CsvReadOptions } from "../../frame/frame-reader.ts";
 import { intType, typeText, type DataType, type Schema } from "../../plan/data-type.ts";
 import { errorIn } from "../read-source.ts";
-import type { DamagedFile } from "./read-files.ts";
+import { withCopy, type DamagedFile } from "./read-files.ts";
 
 export interface TextFormat {
   readonly session: FrameSession;
@@ -47,44 +43,36 @@ const numberColumn = "tutti_record_number";
  * a number, and drops the malformed ones. So the missing numbers are the malformed records.
  */
 export async function salvageFile(file: DamagedFile, format: TextFormat): Promise<AnyFrame | undefined> {
-  const { name, bytes, basePath, batch } = file;
+  const { name, bytes, batch } = file;
   const content = utf8Of(bytes, format.options.encoding);
   if (content === undefined) return undefined;
   const { records, head, numbered, options } = splitters[format.format](linesOf(content), format);
   const lines = records.flatMap((one, index) =>
     one.fault === undefined ? [numbered(String(one.content), index)] : [],
   );
-  const directory = await openFragmentDirectory();
-  // The copy is below the same partition directories.
-  const partition = basePath === undefined ? "" : path.dirname(path.relative(locate(basePath).path, locate(name).path));
-  const copy = path.join(directory.path, partition, "records");
   const { session, schema } = format;
-  const reader = createFrameReader(
-    session,
-    [{ name: numberColumn, type: intType, nullable: true }, ...nullable(schema)],
-    directory.path,
-  );
-  const frame: DataFrame = reader[format.format === "csv" ? "csv" : "json"](copy, {
-    ...options,
-    mode: "dropMalformed",
+  const loose = [{ name: numberColumn, type: intType, nullable: true }, ...nullable(schema)];
+  const read = await withCopy(file, { name: "records", content: `${head}${lines.join("\n")}\n` }, (copy, basePath) => {
+    const reader = createFrameReader(session, loose, basePath);
+    const frame: DataFrame = reader[format.format === "csv" ? "csv" : "json"](copy, {
+      ...options,
+      mode: "dropMalformed",
+    });
+    return frame.collect();
   });
-  try {
-    await localFiles.makeDirectory(path.dirname(copy));
-    await localFiles.create(copy, `${head}${lines.join("\n")}\n`);
-    const rows = (await frame.collect()).filter((row) => errorIn(row, schema) === undefined);
-    const loaded = await batch.load(createFrame(session, session.local(rowsInMemory(rows, schema))), name);
-    const valid = new Set<unknown>(rows.map((row) => row[numberColumn]));
-    const columns = schema.map((field) => `${field.name} ${typeText(field.type)}`).join(", ");
-    for (const [index, { place, content: record, fault }] of records.entries()) {
-      if (valid.has(index)) continue;
-      const reason = fault ?? `the values do not fit the columns (${columns})`;
-      const error = new DatasetError("invalid-value", `${name}, ${place}: ${reason}`);
-      batch.reject({ place: `${name}, ${place}`, content: record, error });
-    }
-    return loaded;
-  } finally {
-    await directory.remove();
+  const rows = read.filter((row) => errorIn(row, schema) === undefined);
+  const loaded = await batch.load(createFrame(session, session.local(rowsInMemory(rows, schema))), name);
+  const valid = new Set<unknown>(rows.map((row) => row[numberColumn]));
+  const columns = schema.map((field) => `${field.name} ${typeText(field.type)}`).join(", ");
+  for (const [index, { place, content: record, fault }] of records.entries()) {
+    if (valid.has(index)) continue;
+    const error = new DatasetError(
+      "invalid-value",
+      `${name}, ${place}: ${fault ?? `the values do not fit the columns (${columns})`}`,
+    );
+    batch.reject({ place: `${name}, ${place}`, content: record, error });
   }
+  return loaded;
 }
 
 /** Allows NULL at any depth. The reader fails for a missing value, instead of dropping its row. */

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -13,6 +14,8 @@ import {
   isCompressed,
   isCopyOf,
   isLive,
+  isSameListing,
+  missingCursors,
   markBytes,
   placeCursors,
   readLog,
@@ -35,6 +38,9 @@ interface TailOffset {
   readonly cursors: readonly LogCursor[];
   /** The record with the lines of the batch, which the files may not have when the batch is repeated. undefined: it has no lines. */
   readonly record?: string;
+  /** The number of bytes that were left, and whether they may be of several logs. */
+  readonly lag?: number;
+  readonly hasSeveral?: boolean;
 }
 
 /** Lines by the name of their log, with one character for each byte. */
@@ -57,13 +63,16 @@ export function tailSource(
   let idle: { readonly after: TailOffset; readonly cursors: readonly LogCursor[] } | undefined;
   /** The sizes by inode at which the trigger `available-now` ends. */
   let frozen: ReadonlyMap<string, number> | undefined;
-  let lag = 0;
-  let hasSeveral = false;
 
   const begin = async (): Promise<TailOffset> => {
     const files = await findLogFiles(pattern, []);
     const sinceMs = Math.max(0, ...files.filter(isCompressed).map(({ modifiedMs }) => modifiedMs));
     if (!files.some(isLive)) warnOnce(`tail waits for ${pattern}, which does not exist yet`);
+    const old = files.find(
+      (file) => !isLive(file) && start === "earliest" && path.matchesGlob(file.name, path.resolve(pattern)),
+    );
+    if (old !== undefined)
+      warnOnce(`tail takes ${old.name} for a rotated file of ${old.log}, and skips the lines that it has now`);
     const skipped = files.filter((file) => !isCompressed(file) && (start === "latest" || !isLive(file)));
     const cursors = await Promise.all(skipped.map(cursorAtEnd));
     return { sinceMs, cursors };
@@ -90,21 +99,22 @@ export function tailSource(
     async latest(after) {
       const { sinceMs, cursors: known } = after ?? (first ??= await begin());
       const before = idle !== undefined && idle.after === after ? idle.cursors : known;
-      const files = await findLogFiles(pattern, before);
-      const placed = await placeCursors(before, files);
-      await addNewFiles(placed, files, sinceMs);
+      const { files, placed, missing } = await lookAtLogs(pattern, before, sinceMs);
       const ordered = files.flatMap((file) => {
         const cursor = placed.get(file);
         return cursor === undefined
           ? []
           : [{ file, cursor, end: frozen === undefined ? Infinity : (frozen.get(file.inode) ?? 0) }];
       });
-      const next = await readLines(ordered, bytesPerBatch);
-      ({ lag, hasSeveral } = next);
+      const { lines, lag, hasSeveral, ...read } = await readLines(ordered, bytesPerBatch);
+      // A rotation during the reads can hide the end of one generation, whose lines must come before those of the next.
+      const isSteady = lines.length === 0 || isSameListing(files, await findLogFiles(pattern, before));
+      if (!isSteady) return await this.latest(after);
+      const cursors = [...missing, ...read.cursors];
+      if (lines.length > 0) return { sinceMs, cursors, lag, hasSeveral, record: await storeLines(lines) };
       // The first offset is stored even without lines, so that the start does not move.
-      if (next.lines.length > 0) return { sinceMs, cursors: next.cursors, record: await storeLines(next.lines) };
-      if (after === undefined) return { sinceMs, cursors: next.cursors };
-      idle = { after, cursors: next.cursors };
+      if (after === undefined) return { sinceMs, cursors };
+      idle = { after, cursors };
       return undefined;
     },
     async read(_after, { record }, batch) {
@@ -121,7 +131,7 @@ export function tailSource(
           return batch === undefined ? [one.row] : [];
         });
     },
-    backlog: ({ cursors }) => ({
+    backlog: ({ cursors, lag = 0, hasSeveral = false }) => ({
       lag,
       order: hasSeveral ? "by-partition" : undefined,
       offset: Object.fromEntries(cursors.map(({ log, position }) => [log, position])),
@@ -141,6 +151,21 @@ export function tailSource(
       await files.remove(name);
     },
   };
+}
+
+/** Gives each file its cursor. Looks again if a rotation interferes, because a file would seem to be lost, and later to be new. */
+async function lookAtLogs(
+  pattern: string,
+  cursors: readonly LogCursor[],
+  sinceMs: number,
+): Promise<{ files: readonly LogFile[]; placed: ReadonlyMap<LogFile, LogCursor>; missing: readonly LogCursor[] }> {
+  for (let files = await findLogFiles(pattern, cursors); ;) {
+    const { placed, unplaced } = await placeCursors(cursors, files);
+    await addNewFiles(placed, files, sinceMs);
+    const again = await findLogFiles(pattern, cursors);
+    if (isSameListing(files, again)) return { files, placed, missing: missingCursors(unplaced, files) };
+    files = again;
+  }
 }
 
 /** Returns the cursor after the last complete line. */

@@ -13,10 +13,10 @@ export function planAggregate(node: Plan<"aggregate">, input: Part, planner: Ste
   const eventTimes = eventTimesAmong(node.keys, input.eventTimes);
   // The mode complete never drops a group, so no row comes too late for it.
   const [eventTime] = mode === "complete" ? [] : eventTimes;
-  const { closed, live, open, expires } = storedTime(planner, eventTime && form.keys[eventTime.column], eventTime);
+  const { closed, live, open, expiry } = storedTime(planner, eventTime && form.keys[eventTime.column], eventTime);
   const news = once(form.partial(rowsInWindows(node, input, { planner, eventTime }), batch));
   const legacy = { schema: node.input.schema, convert: (rows: ResolvedPlan) => form.partial(rows, -1) };
-  const describe = (): StateLayout => ({ ...form.describe(), expires, legacy: form.wasRows ? legacy : undefined });
+  const describe = (): StateLayout => ({ ...form.describe(), ...expiry, legacy: form.wasRows ? legacy : undefined });
   const stored = live(storedRows(step, form.schema, describe));
   planner.change({ step, added: news, merged: (rows) => form.combined(open(rows)) });
   const all = unionOf(stored, news);

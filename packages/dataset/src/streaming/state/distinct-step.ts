@@ -30,7 +30,7 @@ export function planDistinct(node: Plan<"distinct">, input: Part, planner: StepP
     return {
       meaning: `distinct ${names.toSorted().join(", ")}${expiry === undefined ? "" : " within the watermark"}`,
       columns: [...names, ...(expiry === undefined ? [] : [expiryField.name])].map((exact) => ({ exact })),
-      expires: time.expires,
+      ...time.expiry,
     };
   };
   const seen = time.live(storedRows(step, schema, describe));

@@ -16,6 +16,8 @@ export interface EventTime extends Omit<TimeBound, "lagMicros"> {
    * be over an earlier time, such as the local time of a zone.
    */
   readonly lagMs: number;
+  /** The part of the lag that is due to the time of a window. Versions 1 and 2 of checkpoints have closed windows without it. */
+  readonly windowLagMs?: number;
 }
 
 /** Finds the event times among expressions over rows whose event times are known. Windows come first. */
@@ -43,11 +45,18 @@ function boundIn({ column, lagMs, widthMicros, originMicros }: EventTime): (inde
   return (index) => (index === column ? { lagMicros: lagMs * 1000, widthMicros, originMicros } : undefined);
 }
 
-function windowTime({ delayMs }: EventTime, column: number, bound: TimeBound | undefined): readonly EventTime[] {
+function windowTime(
+  { delayMs, lagMs: before, windowLagMs = 0 }: EventTime,
+  column: number,
+  bound: TimeBound | undefined,
+): readonly EventTime[] {
   if (bound === undefined) return [];
   const { lagMicros, ...window } = bound;
   // Times are above the bound and a window excludes its end, so one microsecond of lag has no effect.
-  return [{ ...window, column, delayMs, isWindow: true, lagMs: Math.max(0, Math.ceil((lagMicros - 1) / 1000)) }];
+  const lagMs = Math.max(0, Math.ceil((lagMicros - 1) / 1000));
+  return [
+    { ...window, column, delayMs, isWindow: true, lagMs, windowLagMs: Math.max(0, windowLagMs + lagMs - before) },
+  ];
 }
 
 /** Moves event times to the right side of a join. */

@@ -13,7 +13,7 @@ export function planJoin(node: Plan<"join">, left: Part, right: Part, planner: S
   const times = joinTimes(node, left.eventTimes, right.eventTimes);
   const { leftMs, rightMs } = times;
   const layoutOf = (side: ResolvedPlan, waitMs: number | undefined) => (): StateLayout => {
-    const both = [...meaningsOf(node.left), ...meaningsOf(node.right)];
+    const both = meaningsOf({ ...node, schema: [...node.left.schema, ...node.right.schema] });
     const condition = node.condition === undefined ? "" : ` on ${meaningOf(node.condition, both).exact}`;
     return { meaning: `${node.how} join${condition}`, columns: columnsOfRows(side), expires: waitMs !== undefined };
   };

@@ -1,4 +1,6 @@
 import { createHash } from "node:crypto";
+import { computedRowsOf, isStreamLeaf } from "../../frame/computed-rows.ts";
+import { isIntegral, typeText, type DataType } from "../../plan/data-type.ts";
 import { signatureOf } from "../../plan/functions/js-call.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { childrenOf } from "../../plan/walk-expression.ts";
@@ -17,14 +19,54 @@ export interface Meaning {
 
 /** Returns the meanings of the columns of a plan. */
 export function meaningsOf(plan: ResolvedPlan): readonly Meaning[] {
-  return foldPlan<readonly Meaning[]>(plan, (node, madeOf) => columnsOf(node, inputsOf(node).map(madeOf)), inputsOf);
+  const describe = (node: ResolvedPlan, madeOf: (input: ResolvedPlan) => Described): Described => {
+    const inputs = inputsOf(node).map(madeOf);
+    const isSource =
+      node.kind === "local" && (isStreamLeaf(node.attachment) || computedRowsOf(node.attachment) !== undefined);
+    const isStream = isSource || inputs.some((input) => input.isStream);
+    const [left, right] = inputs;
+    if (node.kind === "join" && left !== undefined && right !== undefined)
+      return { isStream, columns: joined(left, right).slice(0, node.schema.length) };
+    return {
+      isStream,
+      columns: columnsOf(
+        node,
+        inputs.map(({ columns }) => columns),
+      ),
+    };
+  };
+  return foldPlan(plan, describe, inputsOf).columns;
 }
 
-/** Returns the meaning of an expression over columns with these meanings. Ignores casts, which releases may place differently. */
+interface Described {
+  readonly columns: readonly Meaning[];
+  readonly isStream: boolean;
+}
+
+/** Tells the sides of a join apart. A stream keeps its meanings beside a static frame, so that such a join can be added. */
+function joined(left: Described, right: Described): readonly Meaning[] {
+  const under = (side: string, { columns }: Described): readonly Meaning[] =>
+    columns.map(({ exact, origins }) => ({
+      exact: `${side}.${exact}`,
+      origins: origins.map((one) => `${side}.${one}`),
+    }));
+  if (left.isStream === right.isStream) return [...under("left", left), ...under("right", right)];
+  const [stream, table] = left.isStream ? [left, right] : [right, left];
+  let columns = under("table", table);
+  const taken = new Set(stream.columns.map(({ exact }) => exact));
+  for (let count = 2; columns.some(({ exact }) => taken.has(exact)); count += 1)
+    columns = under(`table${count}`, table);
+  return left.isStream ? [...stream.columns, ...columns] : [...columns, ...stream.columns];
+}
+
+/** Returns the meaning of an expression over columns with these meanings. Ignores casts that lose nothing, which releases may place differently. */
 export function meaningOf(expression: Resolved, columns: readonly Meaning[]): Meaning {
   if (expression.kind === "column")
     return (expression.level === 0 && columns[expression.index]) || named(expression.name);
-  if (expression.kind === "cast") return meaningOf(expression.input, columns);
+  if (expression.kind === "cast") {
+    const input = meaningOf(expression.input, columns);
+    return cuts(expression.input.type, expression.type) ? applied(typeText(expression.type), [input]) : input;
+  }
   if (expression.kind === "literal") return { exact: literalOf(expression.value), origins: [] };
   const children = childrenOf(expression);
   const [first = named(""), ...others] = children.map((one) => meaningOf(one, columns));
@@ -47,6 +89,14 @@ export function meaningOf(expression: Resolved, columns: readonly Meaning[]): Me
   }
 }
 
+/** True if a cast gives the same result for different values. */
+function cuts(from: DataType, to: DataType): boolean {
+  const digitsOf = (type: DataType): number => (type.kind === "decimal" ? type.scale : isIntegral(type) ? 0 : Infinity);
+  if (from.kind === "string" || from.kind === "null" || from.kind === "boolean") return false;
+  if (to.kind === "date" || to.kind === "boolean" || to.kind === "float") return from.kind !== to.kind;
+  return digitsOf(to) < digitsOf(from);
+}
+
 /** Describes an expression by its own operations and the origins of its columns. Most changes of earlier operators keep this string. */
 export function outlineOf(expression: Resolved, columns: readonly Meaning[]): string {
   const outlines = columns.map(({ origins }) => ({ exact: origins.join(" & ") || "constant", origins }));
@@ -67,8 +117,6 @@ function columnsOf(node: ResolvedPlan, inputs: readonly (readonly Meaning[])[]):
         ...node.keys.map((one) => meaningOf(one, first)),
         ...node.aggregates.map((one) => ({ exact: meaningOf(one, first).exact, origins: [outlineOf(one, first)] })),
       ];
-    case "join":
-      return [...first, ...second].slice(0, node.schema.length);
     case "setOperation":
       return first.map((one, index) => eitherOf(one, second[index] ?? one));
     case "generate": {

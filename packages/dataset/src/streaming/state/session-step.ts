@@ -22,7 +22,7 @@ export function planSessions({ session = 0, ...node }: Plan<"aggregate">, input:
   const others = form.keys.filter((_, index) => index !== session);
   const grouped = (rows: ResolvedPlan): ResolvedPlan =>
     form.combined(window?.kind === "column" ? mergeSessions(rows, window.index, others) : rows);
-  const { closed, live, open, expires } = storedTime(planner, window, eventTime);
+  const { closed, live, open, expiry } = storedTime(planner, window, eventTime);
   const ofKeysIn = (rows: ResolvedPlan, found: ResolvedPlan): ResolvedPlan =>
     matched("semi", { plan: rows, keys: others }, { plan: found, keys: others });
   const latest = (rows: ResolvedPlan): ResolvedPlan => live(firstColumns(latestOf(rows, others), form.schema));
@@ -40,7 +40,7 @@ export function planSessions({ session = 0, ...node }: Plan<"aggregate">, input:
   };
   const stored = storedRows(step, numbered({ ...news, schema: form.schema }, batch).schema, (): StateLayout => {
     const { meaning, columns } = form.describe();
-    return { meaning, columns: [...columns, batchColumn], expires, legacy: form.wasRows ? legacy : undefined };
+    return { meaning, columns: [...columns, batchColumn], ...expiry, legacy: form.wasRows ? legacy : undefined };
   });
   const changed = once(grouped(unionOf(latest(ofKeysIn(stored, news)), news)));
   planner.change({

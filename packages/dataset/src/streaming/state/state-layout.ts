@@ -20,6 +20,8 @@ export interface StateLayout {
   readonly columns: readonly StateColumn[];
   /** True if the watermark removes rows. */
   readonly expires: boolean;
+  /** Removes the rows that a checkpoint of version 1 or 2 has closed at a watermark. Its older segments still have them. */
+  readonly withoutClosed?: (rows: ResolvedPlan, watermarkMs: number) => ResolvedPlan;
   /** The form of the state in checkpoints of versions 1 and 2. Default: the current one. */
   readonly legacy?: { readonly schema: Schema; readonly convert: (rows: ResolvedPlan) => ResolvedPlan } | undefined;
 }

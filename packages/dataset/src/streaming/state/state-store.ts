@@ -19,11 +19,15 @@ interface HeldSegment extends Segment {
 }
 
 /** How the stored rows of a step become rows with the columns of the query. */
-export interface StoredForm extends Pick<StateLayout, "legacy"> {
-  readonly schema: Schema;
-  /** The stored position of each column. undefined: the checkpoint has version 1 or 2. */
-  readonly positions: readonly (number | undefined)[] | undefined;
-}
+export type StoredForm = { readonly columns: Schema } & (
+  | {
+      /** The stored position of each column. undefined: it is new. */ readonly positions: readonly (
+        | number
+        | undefined
+      )[];
+    }
+  | NonNullable<StateLayout["legacy"]>
+);
 
 export interface StateStoreParts {
   readonly plans: BatchPlans;
@@ -50,31 +54,21 @@ export class StateStore {
   }
 
   /** Prepares the stored rows of a step. Nothing is read before a batch needs it. */
-  restore(step: string, segments: readonly Segment[], { schema, legacy, positions }: StoredForm): void {
+  restore(step: string, segments: readonly Segment[], form: StoredForm): void {
     const { plans } = this.#parts;
     if (segments.length === 0) return;
-    if (positions === undefined && legacy !== undefined) {
-      // A conversion can depend on rows of all segments.
-      const old = segments.map((one) => this.#scan(one, withUniqueNames(legacy.schema))).reduce(unionOf);
-      const rows = plans.lasting(legacy.convert(old));
-      this.#held.set(
-        step,
-        segments.map((one, index) => ({
-          ...one,
-          rows: index === 0 ? rows : plans.lasting(plans.inMemory([], schema)),
-        })),
-      );
-    } else {
-      const read = (one: Segment): ResolvedPlan =>
-        positions === undefined
-          ? this.#scan(one, withUniqueNames(schema))
-          : this.#scanPositions(one, schema, positions);
-      this.#held.set(
-        step,
-        segments.map((one) => ({ ...one, rows: plans.lasting(read(one)) })),
-      );
-    }
-    if (positions?.every((position, index) => position === index) !== true) this.#outdated.add(step);
+    const read = (segment: Segment, index: number): ResolvedPlan => {
+      if ("positions" in form) return this.#scanPositions(segment, form.columns, form.positions);
+      // The conversion of an earlier version can depend on rows of all segments, so the first one gets all rows.
+      if (index > 0) return plans.inMemory([], form.columns);
+      return form.convert(segments.map((one) => this.#scan(one, withUniqueNames(form.schema))).reduce(unionOf));
+    };
+    this.#held.set(
+      step,
+      segments.map((one, index) => ({ ...one, rows: plans.lasting(read(one, index)) })),
+    );
+    if (!("positions" in form) || form.positions.some((position, index) => position !== index))
+      this.#outdated.add(step);
   }
 
   /** Returns all stored rows of a step. */

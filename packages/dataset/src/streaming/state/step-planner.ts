@@ -3,6 +3,7 @@ import { columnAt } from "../../plan/analyze/scope.ts";
 import type { BatchInputs, StateChange } from "./batch-inputs.ts";
 import { isClosed, type EventTime } from "./event-time.ts";
 import type { RandomSeeds } from "./fix-random.ts";
+import type { StateLayout } from "./state-layout.ts";
 import { filtered, literalFalse, not } from "./plan-parts.ts";
 
 /** A part of the plan of a batch. `isStream`: its rows are only the new ones. */
@@ -38,8 +39,7 @@ export function inTime(planner: StepPlanner, rows: ResolvedPlan, eventTime: Even
 
 /** Conditions on the time of stored rows. */
 export interface StoredTime {
-  /** True if the watermark closes rows. */
-  readonly expires: boolean;
+  readonly expiry: Pick<StateLayout, "expires" | "withoutClosed">;
   /** True for rows that this batch closes. */
   readonly closed: Resolved;
   /** Removes rows that an earlier batch has closed. */
@@ -62,7 +62,10 @@ export function storedTime(
       condition === undefined ? rows : filtered(rows, not(condition));
   const closed = upTo(closedMs);
   return {
-    expires: time !== undefined && eventTime !== undefined,
+    expiry: {
+      expires: time !== undefined && eventTime !== undefined,
+      withoutClosed: (rows, ms) => without(upTo(ms + (eventTime?.windowLagMs ?? 0)))(rows),
+    },
     closed: closed ?? literalFalse,
     live: without(upTo(lateMs)),
     open: without(closed),

@@ -28,6 +28,12 @@ export function boundOf(expression: Resolved | undefined, ofColumn: ColumnBound)
     return bound === undefined || micros === undefined ? undefined : { lagMicros: bound.lagMicros + micros };
   };
   if (expression?.kind === "cast") return before(expression.input, lossOfCast(expression.input, expression));
+  if (expression?.kind === "case") {
+    const values = [...expression.branches.map(({ value }) => value), expression.otherwise];
+    const present = values.filter((one) => one !== undefined && !isNull(one));
+    const lagMicros = Math.max(...present.map((one) => boundOf(one, ofColumn)?.lagMicros ?? Infinity));
+    return Number.isFinite(lagMicros) ? { lagMicros } : undefined;
+  }
   if (expression?.kind !== "call") return undefined;
   const [first, second, third, fourth] = expression.args;
   switch (expression.name) {
@@ -157,6 +163,12 @@ function sampleOffsets(timeZone: string): ZoneOffsets {
     // The engine knows more names of zones.
     return anyZone;
   }
+}
+
+function isNull(expression: Resolved): boolean {
+  return expression.kind === "cast"
+    ? isNull(expression.input)
+    : expression.kind === "literal" && expression.value === null;
 }
 
 function argsOf(name: string, expression: Resolved | undefined): readonly Resolved[] {
