@@ -29,11 +29,11 @@ export const suites: readonly Suite[] = [
   {
     kind: "interop",
     name: "kafka",
-    about: "the same programs with five Kafka clients on our server and on Apache Kafka",
+    about: "the same programs with old and new Kafka clients, and random requests, on our server and on Apache Kafka",
     program: "packages/topics/test/clients/main.ts",
-    tools: [...java, "venv"],
+    tools: [...java, "venv", "go"],
     sample: "",
-    nightly: "--spark",
+    nightly: "--spark --requests 20000",
     short: "--spark --only spark",
   },
   {
