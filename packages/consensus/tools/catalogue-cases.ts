@@ -47,7 +47,9 @@ function caseOf(
       const { replayScenario } = await simulatorOf(isPlanted);
       const { plant, ...rest } = scenario;
       const isNamed = isPlanted && plant !== undefined;
-      return (await replayScenario(isNamed ? { ...rest, plant } : rest, settings)).violation;
+      // The scenario itself holds these two settings.
+      const { durationMs: _durationMs, reconfigures: _reconfigures, ...options } = settings;
+      return (await replayScenario(isNamed ? { ...rest, plant } : rest, options)).violation;
     },
   };
 }
@@ -58,7 +60,8 @@ export function catalogueCases(): readonly CatalogueCase[] {
   const coreCases = clean.plantedFaults.flatMap((fault) =>
     (fault.protocols ?? both).map((protocol) => {
       const { name, source, reconfigures = false } = fault;
-      return caseOf({ name, level: "A", protocol, source, seedsMin: 0 }, { reconfigures }, { fault });
+      // The rarest of them, sync-without-quorum in Paxos, is first found by seed 482.
+      return caseOf({ name, level: "A", protocol, source, seedsMin: 500 }, { reconfigures }, { fault });
     }),
   );
   // Mistakes of the core are tested at level A only. `npm run sim -- --level B --plant NAME` tests them at level B.

@@ -176,8 +176,8 @@ export async function runStackSimulation<M extends Machine>(options: StackOption
     stack.recorder.record({ act: "heal", node: 0 });
     stack.recorder.without(() => nemesis.heal(core));
     const endMs = span.endMs + (options.healMs ?? (slow ? 20_000 : 8000));
-    await (isStuck ? world.run(endMs) : healed(stack, core, endMs));
-    if (slow && !isStuck) await runSlowTrials(trialSceneOf(stack));
+    if (isStuck) await world.run(endMs);
+    else if ((await healed(stack, core, endMs)) && slow) await runSlowTrials(trialSceneOf(stack));
     violation = workload.judge?.(clients.history());
   } catch (thrown) {
     violation = thrown instanceof Error ? thrown.message : String(thrown);
@@ -212,8 +212,9 @@ export async function runStackSimulation<M extends Machine>(options: StackOption
 
 function trialSceneOf<M extends Machine>(stack: Stack<M>): TrialScene<M> {
   const { world, nodes, electorates } = stack;
-  const recovers = (ids: readonly NodeId[], limitMs: number): Promise<void> =>
-    healed(stack, ids, world.nowMs + limitMs);
+  const recovers = async (ids: readonly NodeId[], limitMs: number): Promise<void> => {
+    await healed(stack, ids, world.nowMs + limitMs);
+  };
   return { world, nodes, recovers, mayWipe: (id) => electorates.mayWipe(id) };
 }
 
@@ -355,13 +356,14 @@ function lookAtDisks<M extends Machine>(
 
 /**
  * Checks that the healed nodes recover: they are in step with one leader, a new proposal commits on all of them, and no
- * request stays open.
+ * request stays open. Returns false if they cannot, because a pending change gave a needed vote to a lost disk.
  */
 async function healed<M extends Machine>(
-  { world, nodes, clients, checker, isSlow }: Stack<M>,
+  { world, nodes, clients, checker, electorates, isSlow }: Stack<M>,
   core: readonly NodeId[],
   endMs: number,
-): Promise<void> {
+): Promise<boolean> {
+  const lastChange = checker.configurations.at(-1)?.position;
   // Removed members have no leader to follow.
   const members = (): readonly StackNode<M>[] => {
     const [current] = checker.configurations;
@@ -389,11 +391,14 @@ async function healed<M extends Machine>(
     isAlive = await world.run(untilMs, () => answered() > before && isInStep());
     if (!isAlive && untilMs === endMs) break;
   }
+  const hasChanged = checker.configurations.at(-1)?.position !== lastChange;
+  if (!isAlive && hasChanged && !electorates.suffices(world.ids)) return false;
   const live = members();
   const states = live.map((node) => `${node.running?.replica.toString() ?? `${node.id} down`}, ${node.open.size} open`);
   assert(isAlive, `a healed ensemble is in step within the bound; ${states.join("; ")}`);
   const digests = new Set(live.map((node) => node.digest));
   assert(digests.size === 1, "equal positions mean equal states");
+  return true;
 }
 
 /** Starts the initial members. Additional nodes start once there is an ensemble to join. */

@@ -48,3 +48,8 @@ test("slot-paxos, seed 400107: the rest of an abandoned answer is not part of th
   const options = { seed: 400_107, protocol: "slot-paxos", reconfigures: true } as const;
   expect((await simulateStack(options)).violation).toBeUndefined();
 });
+
+test("a change that is logged after the healing and makes a lost disk the only voter may stop an ensemble", async () => {
+  const options = { seed: 348, protocol: "slot-paxos", reconfigures: true, slow: true, durationMs: 2000 } as const;
+  expect((await simulateStack(options)).violation).toBeUndefined();
+});
