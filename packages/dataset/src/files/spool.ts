@@ -2,7 +2,9 @@ import { rmSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { Readable } from "node:stream";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
+import { encodingOf } from "../formats/text/text-encoding.ts";
 import { openFragmentDirectory, temporaryName } from "./fragment-directory.ts";
 import { chunksOfWhole } from "./read-file.ts";
 
@@ -13,10 +15,17 @@ export function isFileContent(value: unknown): value is FileContent {
   return value instanceof Uint8Array || (typeof value === "object" && value !== null && Symbol.asyncIterator in value);
 }
 
+interface SpoolOptions {
+  /** File name extension, without the dot. */
+  readonly ending: string;
+  /** The encoding in which the file is read. undefined: it is detected. */
+  readonly encoding: string | undefined;
+}
+
 /** Temporary files with the contents that the frames of one context read. */
 export interface Spools {
   /** Starts to store a content. Returns the paths of a scan for it. The file is removed when that array is collected. */
-  add(content: FileContent, ending: string): readonly string[];
+  add(content: FileContent, options: SpoolOptions): readonly string[];
   /** Resolves when the paths have their whole content. undefined: they are not from `add`. */
   whenStored(paths: readonly string[]): Promise<void> | undefined;
   close(): Promise<void>;
@@ -29,12 +38,12 @@ export function createSpools(): Spools {
   const removeNow = (): void => rmSync(root, removal);
   let count = 0;
   return {
-    add(content, ending) {
+    add(content, options) {
       if (count === 0) process.once("exit", removeNow);
       count += 1;
       const directory = path.join(root, String(count));
       const paths = Object.freeze([directory]);
-      const storing = store(content, { directory, ending });
+      const storing = store(content, { ...options, directory });
       // The first query reports the error.
       storing.catch(() => undefined);
       stored.set(paths, storing);
@@ -57,15 +66,16 @@ const signatures = { ".gz": "1f8b", ".zst": "28b52ffd" } as const;
 
 async function store(
   content: FileContent,
-  { directory, ending }: { readonly directory: string; readonly ending: string },
+  { directory, ending, encoding }: SpoolOptions & { readonly directory: string },
 ): Promise<void> {
   const isBytes = content instanceof Uint8Array;
-  // The caller may reuse its buffer, and a stream that fails before it is read must not end the process.
-  const source = isBytes ? Buffer.from(content) : content;
-  if (source instanceof Readable) source.on("error", () => undefined);
   const file = path.join(directory, `${isBytes ? "buffer" : "stream"}.${ending}`);
   try {
-    await mkdir(directory, { recursive: true, mode: 0o700 });
+    // The caller may reuse its buffer.
+    const [source] = await Promise.all([
+      isBytes ? Buffer.from(content) : startReading(content, encoding),
+      mkdir(directory, { recursive: true, mode: 0o700 }),
+    ]);
     await writeFile(file, source);
     for await (const start of chunksOfWhole(file)) {
       const [suffix] = Object.entries(signatures).find(([, hex]) => start.toString("hex", 0, 4).startsWith(hex)) ?? [];
@@ -77,6 +87,41 @@ async function store(
       cause: thrown,
     });
   }
+}
+
+type Chunks = AsyncIterable<Uint8Array | string>;
+
+/** The streams that frames read. A second reader would get only some of the chunks. */
+const taken = new WeakSet<Chunks>();
+
+/** Requests the first chunk synchronously, because a stream with a `data` listener or a pipe emits its chunks from the next tick on. */
+async function startReading(stream: Chunks, encoding: string | undefined): Promise<Chunks> {
+  const used = "it has already been read; reuse the first frame, or pass a new stream or a buffer";
+  if (taken.has(stream)) throw new Error(used);
+  // An iterable that is no stream may start again for each reader.
+  const isStream = stream instanceof Readable || stream instanceof ReadableStream || "next" in stream;
+  if (isStream) taken.add(stream);
+  const wasRead = isStream && Readable.isDisturbed(stream as Readable);
+  // A stream that fails between two reads must not end the process.
+  if (stream instanceof Readable) stream.on("error", () => undefined);
+  const chunks = (async function* () {
+    yield* stream;
+  })();
+  const first = await chunks.next();
+  if (first.done === true && wasRead) throw new Error(used);
+  if (typeof first.value === "string" && encoding !== undefined && encodingOf(encoding) !== "utf-8") {
+    warnOnce(
+      `the stream has strings, which are stored as UTF-8, but the option encoding is ${encoding}; remove the option, or pass a stream of bytes`,
+    );
+  }
+  return (async function* () {
+    try {
+      if (first.done !== true) yield first.value;
+      yield* chunks;
+    } finally {
+      await chunks.return();
+    }
+  })();
 }
 
 /** Returns a stream of the temporary file that `write` creates at the first read. `closed` aborts when the stream is destroyed. */

@@ -237,9 +237,9 @@ export function createFrameSession(host: FrameHost): FrameSession {
 
   return {
     host,
-    spool: (content, ending) => {
+    spool: (content, options) => {
       host.checkOpen();
-      return spools.add(content, ending);
+      return spools.add(content, options);
     },
     node,
     analyze: async (plan, signal) => {

@@ -114,12 +114,13 @@ export function createFrameReader(session: FrameSession, schema?: Schema, basePa
       // Other machines do not see the temporary file.
       ...(isContent && { isSpooled: true }),
     };
+    const { encoding } = options as { readonly encoding?: string };
     return createFrame<F>(
       session,
       session.node({
         kind: "scan",
         format,
-        paths: isContent ? session.spool(paths, format) : names,
+        paths: isContent ? session.spool(paths, { ending: format, encoding }) : names,
         options,
         ...(format === "text" ? { schema: textSchema } : schema === undefined ? {} : { schema }),
       }),
