@@ -1,4 +1,6 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { hideSecrets } from "../../base/hide-secrets.ts";
 import type { FoundFile } from "../../files/find-files.ts";
 import { isRemote } from "../../files/location.ts";
 import { reportingAbort } from "../../base/aborted.ts";
@@ -113,9 +115,9 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
       const filter = partitions.length === 0 ? undefined : filterOfPartitions(scan, { conditions, partitions });
       const excluded =
         filter === undefined ? new Set<string>() : await excludedBy(filter, { files, partitions, engine });
-      const found =
-        (await openOthers(scan, { files, engine, signal, open, excluded })) ??
-        (await open(scan, { files, engine, signal }));
+      const others = await openOthers(scan, { files, engine, signal, open, excluded });
+      if (others !== undefined) warnOfKeptTypes(scan);
+      const found = others ?? (await open(scan, { files, engine, signal }));
       if (isPinned) listings.set(scan, files);
       return schemaOfScan(found);
     },
@@ -145,6 +147,14 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
       clearCount += 1;
     },
   };
+}
+
+/** The types of text files are guessed from values, so other partitions can lead to other types. */
+function warnOfKeptTypes({ format, paths, options, schema }: ScanNode): void {
+  if ((format !== "csv" && format !== "json") || schema !== undefined || options["inferSchema"] === false) return;
+  const what =
+    "the column types are inferred from the files that the filter keeps, and may differ from those of the whole table";
+  warnOnce(hideSecrets(`${paths.join(", ")}: ${what}; declare them with read.schema`));
 }
 
 /** Opens the files of a scan, or `only` some of them. */
