@@ -1,4 +1,5 @@
 import type { Readable } from "node:stream";
+import { warnOnce } from "@tutti/stdx";
 import { streamOfFile } from "../files/spool.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { indexOfName } from "../plan/analyze/scope.ts";
@@ -19,7 +20,7 @@ import { checkTexts } from "./frame-arguments.ts";
 import { checkQueryOptions, checkTableOptions } from "./frame-options.ts";
 import { createEncoder } from "../formats/text/text-encoder.ts";
 import { encodingOf } from "../formats/text/text-encoding.ts";
-import { typeText } from "../plan/data-type.ts";
+import { typeText, type DataType, type Schema } from "../plan/data-type.ts";
 
 interface WriterState {
   readonly mode: SaveMode;
@@ -92,7 +93,12 @@ function checkSpelling(caller: string, format: FileFormat, options: WriteOptions
     if (value !== undefined && typeof value !== "string")
       throw invalid(`${name} must be a string, got ${shorten(value)}`);
   }
-  const { encoding, byteOrderMark } = options;
+  const { encoding, byteOrderMark, nullValue = "", separator = "," } = options;
+  const breaksRows = nullValue !== "" && [separator, '"', "\n", "\r"].some((one) => nullValue.includes(one));
+  if (breaksRows && nullValue !== '""')
+    throw invalid(
+      `nullValue must be one CSV field without separators, quotes or line breaks, got ${shorten(nullValue)}`,
+    );
   if (encoding === undefined) return;
   createEncoder(encoding);
   if (byteOrderMark === true && !encodingOf(encoding).startsWith("utf-")) {
@@ -200,6 +206,10 @@ async function writeFrame(
   const resolved = await session.resolve(plan, signal);
   const partitionBy = partitionNames(resolved, state);
   checkColumns(resolved, format, partitionBy);
+  warnOfNullValue(
+    resolved.schema.filter(({ name }) => !partitionBy.includes(name)),
+    options,
+  );
   const layout = layoutOfWrite(plan, resolved.schema);
   if (
     options.singleFile === true &&
@@ -244,6 +254,34 @@ function streamFrame(parts: WriteParts, options: WriteOptions): Readable {
       signal,
     });
   });
+}
+
+const wholeNumber = /^-?\d+$/;
+const fraction = /^(?:-?\d+[.,]\d+|nan|-?inf)$/;
+const timestamp = /^\d{4}-\d\d-\d\d \d\d:/;
+
+/** The default CSV spelling of the types other than strings. */
+const spellings: Partial<Record<DataType["kind"], RegExp>> = {
+  boolean: /^(?:true|false)$/,
+  byte: wholeNumber,
+  short: wholeNumber,
+  int: wholeNumber,
+  long: wholeNumber,
+  float: fraction,
+  double: fraction,
+  decimal: /^-?\d+(?:[.,]\d+)?$/,
+  date: /^\d{4}-\d\d-\d\d$/,
+  timestamp,
+  timestampNtz: timestamp,
+};
+
+/** Readers tell a value from the `nullValue` by its quotes only in columns of strings. */
+function warnOfNullValue(stored: Schema, { nullValue = "" }: WriteOptions): void {
+  const field = stored.find(({ type }) => spellings[type.kind]?.test(nullValue) === true);
+  if (field === undefined) return;
+  warnOnce(
+    `write.csv: nullValue ${shorten(nullValue)} is a possible value of column ${JSON.stringify(field.name)}, and such a value is read back as NULL; use a nullValue such as "NA"`,
+  );
 }
 
 function checkColumns({ schema }: ResolvedPlan, format: FileFormat, partitionBy: readonly string[]): void {
