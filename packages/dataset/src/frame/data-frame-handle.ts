@@ -82,7 +82,7 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   #sql(parts: readonly string[]): FrameHandle {
-    return this.derive({ kind: "sql", parts, holes: [{ kind: "frame", plan: this.plan }], views: [] });
+    return this.derive({ kind: "sql", parts, holes: [{ kind: "frame", plan: this.plan }], views: [], isNarrow: true });
   }
 
   withColumn(name: string, column: unknown): FrameHandle {
@@ -151,6 +151,11 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   repartition(...args: readonly (number | string)[]): FrameHandle {
+    if (args.some(isColumn))
+      throw new DatasetError(
+        "invalid-argument",
+        'repartition: columns must be given by name, as in repartition(8, "id"); add a computed key with withColumn first',
+      );
     const hasCount = typeof args[0] !== "string";
     const count = hasCount ? (args[0] as number) : this.session.host.slotCount();
     const keys = (hasCount ? args.slice(1) : args) as readonly string[];

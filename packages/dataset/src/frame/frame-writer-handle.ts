@@ -15,7 +15,7 @@ import type { FrameSession } from "./frame-host.ts";
 import type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame-writer.ts";
 import type { SaveMode } from "../files/save-mode.ts";
 import { checkCount } from "../base/check-argument.ts";
-import { layoutOfWrite } from "./row-layout.ts";
+import { layoutOf, layoutOfWrite } from "./row-layout.ts";
 import { checkTexts } from "./frame-arguments.ts";
 import { checkQueryOptions, checkTableOptions } from "./frame-options.ts";
 import { createEncoder } from "../formats/text/text-encoder.ts";
@@ -211,10 +211,7 @@ async function writeFrame(
     options,
   );
   const layout = layoutOfWrite(plan, resolved.schema);
-  if (
-    options.singleFile === true &&
-    (options.fileBytesMax !== undefined || (layout?.isMaximum === false && layout.count > 1))
-  ) {
+  if (options.singleFile === true && isDivided(plan, options)) {
     throw new DatasetError(
       "invalid-argument",
       "singleFile cannot be combined with fileBytesMax, or with repartition into several parts",
@@ -230,6 +227,12 @@ async function writeFrame(
   return { directory, rowCount };
 }
 
+/** True if the plan or the options ask for several files. */
+function isDivided(plan: PlanNode, { fileBytesMax }: WriteOptions): boolean {
+  const layout = layoutOf(plan);
+  return fileBytesMax !== undefined || (layout?.isMaximum === false && layout.count > 1);
+}
+
 const formats: readonly FileFormat[] = ["csv", "json", "text", "parquet"];
 
 function streamFrame(parts: WriteParts, options: WriteOptions): Readable {
@@ -243,6 +246,11 @@ function streamFrame(parts: WriteParts, options: WriteOptions): Readable {
     throw new DatasetError(
       "invalid-argument",
       "a stream or a buffer is a single file, so partitionBy and singleFile: false do not apply",
+    );
+  if (isDivided(parts.plan, options))
+    throw new DatasetError(
+      "invalid-argument",
+      "a stream or a buffer is a single file, so fileBytesMax and repartition do not apply; remove them, or call coalesce(1) last",
     );
   checkNames(`write.${format}`, options);
   checkWriteValues(`write.${format}`, format, options);

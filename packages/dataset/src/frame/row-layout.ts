@@ -23,21 +23,46 @@ const narrowKinds: ReadonlySet<PlanNode["kind"]> = new Set([
 
 /** Returns the layout of the last `repartition` or `coalesce`. undefined: there is none, or a later node divides the rows anew. */
 export function layoutOf(plan: PlanNode): RowLayout | undefined {
-  let node = plan;
-  while (narrowKinds.has(node.kind) && "input" in node) node = node.input;
-  return node.kind === "repartition" ? node.layout : undefined;
+  let node: PlanNode | undefined = plan;
+  while (node !== undefined && isNarrow(node)) [node] = inputsOf(node);
+  return node?.kind === "repartition" ? node.layout : undefined;
 }
+
+function isNarrow(node: PlanNode): boolean {
+  return node.kind === "sql" ? node.isNarrow === true : narrowKinds.has(node.kind);
+}
+
+function inputsOf(node: PlanNode): readonly PlanNode[] {
+  if (node.kind === "sql") {
+    const text = node.parts.join(" ").toLowerCase();
+    return [
+      ...node.holes.flatMap((hole) => (hole.kind === "frame" ? [hole.plan] : [])),
+      ...node.views.filter(({ name }) => text.includes(name.toLowerCase())).map((view) => view.plan),
+    ];
+  }
+  return "input" in node ? [node.input] : "left" in node ? [node.left, node.right] : [];
+}
+
+const operatorNames: Partial<Record<PlanNode["kind"], string>> = {
+  join: "a join",
+  setOperation: "a set operation",
+  sql: "a SQL query",
+};
 
 /** Returns the layout for a write, with the keys in the spelling of the schema. Warns if the engine divides the rows anew after it. */
 export function layoutOfWrite(plan: PlanNode, schema: Schema): RowLayout | undefined {
   const layout = layoutOf(plan);
   if (layout !== undefined) return withKeysOf(schema, layout);
-  let node = plan;
-  while (node.kind !== "repartition" && "input" in node) node = node.input;
-  if (node.kind === "repartition")
-    warnOnce(
-      "repartition and coalesce do not set the number of files if a sort, a limit or an aggregate follows; call them last",
-    );
+  // Maps each node to the last operator after it that divides the rows. The loop also visits the entries that it adds.
+  const dividers = new Map<PlanNode, PlanNode | undefined>([[plan, undefined]]);
+  for (const [node, divider] of dividers) {
+    if (node.kind === "repartition") {
+      const operator = operatorNames[(divider ?? node).kind] ?? "a sort, a limit or an aggregate";
+      warnOnce(`repartition and coalesce do not set the number of files if ${operator} follows; call them last`);
+      break;
+    }
+    for (const input of inputsOf(node)) dividers.set(input, divider ?? (isNarrow(node) ? undefined : node));
+  }
   return undefined;
 }
 

@@ -25,6 +25,8 @@ export type PlanShape =
       readonly holes: readonly SqlHole[];
       /** Views that the text can name. */
       readonly views: readonly { readonly name: string; readonly plan: PlanNode }[];
+      /** True if the text is a `filter` or a `selectExpr` of the frame in its only hole. */
+      readonly isNarrow?: true;
     }
   /** A cached result, by the id of its attachment. */
   | { readonly kind: "kept"; readonly attachment: string; readonly input: PlanNode }

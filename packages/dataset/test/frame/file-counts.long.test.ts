@@ -110,3 +110,35 @@ test("a count or a size that cannot apply is an error or a warning", async () =>
     expect.stringContaining("call them last"),
   ]);
 });
+
+test("repartition holds through filters and projections in SQL text", async () => {
+  const output = newOutput();
+  const rows = tutti.rangeFrame(100).repartition(3).filter("id > 5").selectExpr("id + 1 AS next");
+  await rows.write.csv(output);
+  expect([(await filesOf(output)).length, await rows.rdd.getNumPartitions()]).toEqual([3, 3]);
+});
+
+test("a join, a union or a SQL query after repartition causes a warning", async () => {
+  const rows = tutti.rangeFrame(10);
+  const divided = rows.repartition(3);
+  const { warnings } = await collectWarnings(async () => {
+    for (const frame of [divided.join(rows, "id"), rows.union(divided), tutti.sql`SELECT * FROM ${divided}`])
+      await frame.write.csv(newOutput());
+  });
+  expect(warnings).toEqual(["a join", "a set operation", "a SQL query"].map((one) => expect.stringContaining(one)));
+});
+
+test("files in UTF-16 stay below fileBytesMax", async () => {
+  const output = newOutput();
+  await tutti.rangeFrame(100_000).write.csv(output, { fileBytesMax: 300_000, encoding: "utf-16le" });
+  for (const name of await filesOf(output))
+    expect((await stat(path.join(output, name))).size).toBeLessThanOrEqual(300_000);
+});
+
+test("errors name the call that the program made, and a remedy", async () => {
+  const rows = tutti.rangeFrame(10);
+  await expect(rows.repartition(2).write.toBuffer("csv")).rejects.toThrow(/a buffer is a single file.*coalesce\(1\)/);
+  expect(() => rows.write.toStream("csv", { fileBytesMax: 10 })).toThrow("a buffer is a single file");
+  expect(() => rows.repartition(col("id") as never)).toThrow("columns must be given by name");
+  expect(() => rows.repartition(2, col("id") as never)).toThrow("columns must be given by name");
+});

@@ -66,6 +66,8 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
   });
   const clauses = formatClauses(format, recoding === undefined ? options : { ...options, compression: "none" });
   const { fileBytesMax } = options;
+  // The engine counts bytes of UTF-8, and UTF-16 needs at most twice as many.
+  const growth = encodingOf(encoding).startsWith("utf-16") ? 2 : 1;
   const slice = sliceOf(schema, target);
   const isDivided = slice !== undefined || fileBytesMax !== undefined;
   const folders = slice === undefined ? partitionBy : [...partitionBy, sliceColumn];
@@ -74,7 +76,7 @@ export function fileFormOf(schema: Schema, target: SaveTarget): FileForm {
     clauses: [
       ...clauses,
       ...(folders.length > 0 ? [`PARTITION_BY (${folders.map(sqlName).join(", ")})`] : []),
-      ...(fileBytesMax === undefined ? [] : sizeClauses(format, fileBytesMax)),
+      ...(fileBytesMax === undefined ? [] : sizeClauses(format, fileBytesMax / growth)),
       ...(folders.length > 0 || isDivided
         ? ["FILENAME_PATTERN 'part-{i}'", `FILE_EXTENSION '${ending}'`, "OVERWRITE_OR_IGNORE true"]
         : []),
