@@ -173,7 +173,7 @@ test("a timeout in a new ensemble names the missing voters and bootstrap", async
   await using ensemble = new Ensemble([1, 2, 3], { protocol: zab() });
   await ensemble.start(1);
   const { replica } = await ensemble.start(2);
-  await expect(replica.propose(bytesOf("1"), { timeoutMs: 20 })).rejects.toThrow(
-    /no link to 3; a new ensemble waits for all .*bootstrap/,
-  );
+  // The link to member 1 may take longer than one call.
+  const outcome = (): Promise<unknown> => replica.propose(bytesOf("1"), { timeoutMs: 20 }).catch(String);
+  await expect.poll(outcome).toMatch(/no link to 3; a new ensemble waits for all .*bootstrap/);
 });

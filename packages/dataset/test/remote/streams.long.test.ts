@@ -33,9 +33,7 @@ test("an outage of the store does not make a valid file a bad record", async () 
   await tutti.rangeFrame(3).write.parquet("s3://lake/valid");
   let failuresLeft = 1;
   store.fail = ({ key, headers }) =>
-    key.endsWith(".parquet") && headers.range !== undefined && failuresLeft-- > 0
-      ? 403
-      : undefined;
+    key.endsWith(".parquet") && headers.range !== undefined && failuresLeft-- > 0 ? 403 : undefined;
   const sink = memorySink();
   const ids = stream(tutti)
     .schema(struct({ id: t.long }))
