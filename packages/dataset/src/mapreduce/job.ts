@@ -34,7 +34,8 @@ export interface JobOptions<T, K extends Key & SortKey, V, K2, V2> extends Actio
   readonly input: Rdd<T>;
   readonly mapper: new () => Mapper<T, K, V>;
   readonly combiner?: new () => Reducer<K, V, K, V>;
-  readonly reducer: new () => Reducer<K, V, K2, V2>;
+  /** Required unless `reducers` is 0. */
+  readonly reducer?: new () => Reducer<K, V, K2, V2>;
   /** Number of output files. Default: 1. */
   readonly reducers?: number;
   readonly group?: (key: K) => Key;
@@ -71,7 +72,7 @@ export class Job<T, K extends Key & SortKey, V, K2, V2> {
   async run(tutti: Context): Promise<MapReduceResult> {
     const { mapper: MapperClass, combiner, reducer, ...others } = this.#options;
     checkFunction("Job: mapper", MapperClass);
-    checkFunction("Job: reducer", reducer);
+    if (others.reducers !== 0) checkFunction("Job: reducer", reducer);
     return await runJob(tutti, {
       ...others,
       openMapper: ({ emit, count }) => {
@@ -81,7 +82,7 @@ export class Job<T, K extends Key & SortKey, V, K2, V2> {
         return { take: (record) => mapper.map(record as T, context), end: () => mapper.cleanup?.(context) };
       },
       openCombiner: combiner && openClass(combiner),
-      openReducer: openClass(reducer),
+      openReducer: reducer && openClass(reducer),
     });
   }
 }

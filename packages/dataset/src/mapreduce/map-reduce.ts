@@ -1,9 +1,10 @@
-import { showValue } from "@tutti/stdx";
+import { showValue, warnOnce } from "@tutti/stdx";
 import { checkRdd } from "../rdd/rdd-handle.ts";
 import { checkFunction } from "../base/check-argument.ts";
 import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
+import { jsonOf } from "../formats/text/json-text.ts";
 import type { Accumulator } from "../rdd/accumulator.ts";
 import type { ActionOptions } from "../rdd/actions.ts";
 import type { ActionsHandle } from "../rdd/actions-handle.ts";
@@ -30,16 +31,16 @@ export interface MapReduceOptions<T, K extends Key & SortKey, V, K2, V2> extends
    * answer: a sum is right, an average is not.
    */
   readonly combine?: ReduceFunction<K, V, K, V>;
-  /** Receives each key once, in order, with all its values. */
-  readonly reduce: ReduceFunction<K, V, K2, V2>;
-  /** Number of output files. Default: 1. Hadoop: `setNumReduceTasks`. */
+  /** Receives each key once, in order, with all its values. Required unless `reducers` is 0. */
+  readonly reduce?: ReduceFunction<K, V, K2, V2>;
+  /** Number of output files. Default: 1. With 0, the pairs of each map task are written as they are, to `part-m-00000` … Hadoop: `setNumReduceTasks`. */
   readonly reducers?: number;
   /**
    * Keys with the same group go to one call of `reduce`, in the order of the whole keys. With keys such as `[user, time]` and the group
    * `([user]) => user`, a call has the values of a user in the order of time.
    */
   readonly group?: (key: K) => Key;
-  /** The directory for the files `part-r-00000` … with lines of a key, a tab and a value. */
+  /** The directory for the files `part-r-00000` … with lines of a key, a tab and a value. Objects are JSON, and null is left out with the tab. */
   readonly output: string;
 }
 
@@ -101,7 +102,7 @@ export async function mapReduce<T, K extends Key & SortKey, V, K2, V2>(
 ): Promise<MapReduceResult> {
   const { map, combine, reduce, ...others } = checkJobOptions("mapReduce", options);
   checkFunction("mapReduce: map", map);
-  checkFunction("mapReduce: reduce", reduce);
+  if (others.reducers !== 0) checkFunction("mapReduce: reduce", reduce);
   if (combine !== undefined) checkFunction("mapReduce: combine", combine);
   const openMapper: OpenMapper = ({ emit }) => ({
     take: (record) => map(record as T, emit as Emit<K, V>),
@@ -111,7 +112,7 @@ export async function mapReduce<T, K extends Key & SortKey, V, K2, V2>(
     ...others,
     openMapper,
     openCombiner: combine && openFunction(combine),
-    openReducer: openFunction(reduce),
+    openReducer: reduce && openFunction(reduce),
   });
 }
 
@@ -126,7 +127,7 @@ export interface JobParts extends ActionOptions {
   readonly input: Rdd<unknown>;
   readonly openMapper: OpenMapper;
   readonly openCombiner: OpenReducer | undefined;
-  readonly openReducer: OpenReducer;
+  readonly openReducer: OpenReducer | undefined;
   readonly reducers?: number;
   readonly group?: (key: never) => Key;
   readonly output: string;
@@ -135,31 +136,53 @@ export interface JobParts extends ActionOptions {
 /** Maps, sorts, reduces and writes. */
 export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduceResult> {
   const { input, openMapper, openCombiner, openReducer, reducers = 1, group, output, signal, timeoutMs } = parts;
-  if (!Number.isInteger(reducers) || reducers < 1) {
-    throw new DatasetError("invalid-argument", `reducers must be a positive integer, got ${showValue(reducers)}`);
+  if (!Number.isInteger(reducers) || reducers < 0) {
+    throw new DatasetError("invalid-argument", `reducers must be a non-negative integer, got ${showValue(reducers)}`);
   }
   checkRdd("the option input", input);
   if (!output)
     throw new DatasetError("invalid-argument", `output must be the path of a directory, got ${showValue(output)}`);
   const totals: Accumulator<Counters> = tutti.accumulator<Counters>({}, addCounters);
   const { add: report } = totals;
-  const mapped = operate(input, mapSide({ openMapper, openCombiner, report, bufferSize }));
-  const partitioner = group === undefined ? {} : { partitioner: partitionerOf(group, reducers) };
-  const sorted = mapped.repartitionAndSortWithinPartitions(reducers, partitioner);
-  const reduced = operate(sorted, reduceSide({ openReducer, group, report }));
-  const lines = reduced.map(([key, value]) => `${String(key)}\t${String(value)}`);
+  const isMapOnly = reducers === 0 || openReducer === undefined;
+  if (isMapOnly && [openReducer, openCombiner, group].some((one) => one !== undefined))
+    warnOnce("a job with reducers: 0 does not combine, group or reduce");
+  let pairs = operate(
+    input,
+    mapSide({ openMapper, openCombiner: isMapOnly ? undefined : openCombiner, report, bufferSize }),
+  );
+  if (!isMapOnly) {
+    const partitioner = group === undefined ? {} : { partitioner: partitionerOf(group, reducers) };
+    pairs = operate(
+      pairs.repartitionAndSortWithinPartitions(reducers, partitioner),
+      reduceSide({ openReducer, group, report }),
+    );
+  }
+  const lines = operate(pairs, () => ({
+    push: (some) => (some as readonly AnyPair[]).flatMap(linesOf),
+    end: () => [],
+  }));
+  const nameOf = (index: number): string => `part-${isMapOnly ? "m" : "r"}-${String(index).padStart(5, "0")}`;
   await (lines as unknown as ActionsHandle).saveTextAs(output, nameOf, { signal, timeoutMs });
   return { counters: totals.value(), output };
+}
+
+/** As Hadoop's `TextOutputFormat`: a pair of two nulls has no line. */
+function linesOf(pair: AnyPair): readonly string[] {
+  const parts = pair.filter((part) => part !== null && part !== undefined).map(textOf);
+  return parts.length === 0 ? [] : [parts.join("\t")];
+}
+
+function textOf(part: unknown): string {
+  const text =
+    typeof (part as { readonly toString?: unknown }).toString === "function" ? String(part) : "[object Object]";
+  return typeof part === "object" && /\[object \w+\]/.test(text) ? jsonOf(part) : text;
 }
 
 type AnyPair = readonly [key: string, value: unknown];
 
 function operate(rdd: Rdd<unknown>, open: () => PartitionOperator): Rdd<AnyPair> {
   return (rdd as unknown as TransformationsHandle).operate(open) as unknown as Rdd<AnyPair>;
-}
-
-function nameOf(index: number): string {
-  return `part-r-${String(index).padStart(5, "0")}`;
 }
 
 function addCounters(left: Counters, right: Counters): Counters {

@@ -1,5 +1,6 @@
 import { canonicalKey } from "../rdd/key.ts";
 import type { PartitionOperator } from "../rdd/partition-steps.ts";
+import { deepCopy } from "../base/deep-copy.ts";
 
 /** Passes a pair on. */
 export type Emit<K, V> = (key: K, value: V) => void;
@@ -46,8 +47,8 @@ export function mapSide({ openMapper, openCombiner, report, bufferSize }: MapSid
     const keep = (key: unknown, value: unknown): void => {
       const text = canonicalKey(key);
       const group = groups.get(text);
-      if (group === undefined) groups.set(text, { key, values: [value] });
-      else group.values.push(value);
+      if (group === undefined) groups.set(text, { key: deepCopy(key), values: [deepCopy(value)] });
+      else group.values.push(deepCopy(value));
       size += 1;
     };
     const combiner = openCombiner?.({ emit: keep, count });
@@ -55,7 +56,7 @@ export function mapSide({ openMapper, openCombiner, report, bufferSize }: MapSid
       count,
       emit(key, value) {
         count("mapOutputRecords", 1);
-        if (combiner === undefined) output.push([key, value]);
+        if (combiner === undefined) output.push([deepCopy(key), deepCopy(value)]);
         else keep(key, value);
       },
     });
@@ -118,7 +119,7 @@ export function reduceSide({ openReducer, group, report }: ReduceSide): () => Pa
       count,
       emit(key, value) {
         count("reduceOutputRecords", 1);
-        output.push([key, value]);
+        output.push([deepCopy(key), deepCopy(value)]);
       },
     });
     const finishGroup = (): void => {
