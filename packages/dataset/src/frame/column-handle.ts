@@ -1,7 +1,12 @@
+import { inspect } from "node:util";
+import { warnOnce } from "@tutti/stdx";
 import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Expression, LiteralValue, SortKeyExpression } from "../plan/expression.ts";
 import { shorten } from "../base/shorten.ts";
+import { literalText } from "../plan/expression-text.ts";
+import { callSite } from "./call-site.ts";
+import { noteCall, noteUse } from "./discarded-conditions.ts";
 import type { Column } from "./column.ts";
 import { planOf } from "./frame-plan.ts";
 import type { OrderKey } from "./order-key.ts";
@@ -14,10 +19,34 @@ type Methods = { readonly [K in Exclude<keyof Column<never>, symbol>]: (...args:
 
 /** The implementation of columns: an expression, and methods that wrap it. */
 class ColumnHandle implements Methods {
-  readonly expression: Expression;
+  readonly #expression: Expression;
 
   constructor(expression: Expression) {
-    this.expression = Object.freeze(expression);
+    this.#expression = Object.freeze(expression);
+    if (expression.kind === "call") noteCall(this, expression.name);
+  }
+
+  get expression(): Expression {
+    noteUse(this);
+    return this.#expression;
+  }
+
+  [Symbol.toPrimitive](hint: string): string {
+    const text = this[inspect.custom]();
+    if (hint !== "string") {
+      throw new DatasetError(
+        "invalid-argument",
+        `JavaScript's operators do not work on ${text}, which has no value yet; use methods such as plus, times and gt, or concat`,
+      );
+    }
+    warnOnce(
+      `${text} was converted to a string at ${callSite() ?? "an unknown place"}, which gives none of its values; use concat or formatString`,
+    );
+    return text;
+  }
+
+  [inspect.custom](): string {
+    return `Column(${writtenText(this.#expression)})`;
   }
 
   #call(name: string, ...others: readonly unknown[]): ColumnHandle {
@@ -212,6 +241,22 @@ warnOfSurplusArguments("column", ColumnHandle.prototype, {
   },
 });
 
+/** Describes an expression that has not been analyzed. */
+function writtenText(expression: Expression): string {
+  switch (expression.kind) {
+    case "column":
+      return expression.path.join(".");
+    case "literal":
+      return literalText(expression.value);
+    case "call":
+      return `${expression.name}(${expression.args.map(writtenText).join(", ")})`;
+    case "alias":
+      return `${writtenText(expression.input)} as ${expression.name}`;
+    default:
+      return "input" in expression ? `${expression.kind}(${writtenText(expression.input)})` : `${expression.kind}(…)`;
+  }
+}
+
 function bare(expression: Expression): Expression {
   return expression.kind === "alias" ? expression.input : expression;
 }
@@ -230,6 +275,11 @@ export function createColumn<V, N extends string = string>(expression: Expressio
 export function toExpression(value: unknown): Expression {
   if (value instanceof ColumnHandle) return bare(value.expression);
   return { kind: "literal", value: literalOf(value) };
+}
+
+/** Like {@link toExpression}, but a string is the name of a column. */
+export function toColumnExpression(value: unknown): Expression {
+  return typeof value === "string" ? { kind: "column", path: [value] } : toExpression(value);
 }
 
 /** Like {@link toExpression}, with the name of the column. */

@@ -30,6 +30,7 @@ import {
 import { computedPlan } from "./computed-rows.ts";
 import { createGroupedFrame, type GroupedHandle } from "./grouped-frame-handle.ts";
 import { layoutOf, withLayout } from "./row-layout.ts";
+import { buildColumns } from "./discarded-conditions.ts";
 import { columnsProxy } from "./columns-proxy.ts";
 import { callWith, checkTexts, itemExpression, namedColumns } from "./frame-arguments.ts";
 import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNames } from "./frame-options.ts";
@@ -66,7 +67,7 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   filter(condition: unknown): FrameHandle {
-    if (typeof condition === "string") return this.#sql(["SELECT * FROM ", ` WHERE ${condition}`]);
+    if (typeof condition === "string") return this.#sql(["SELECT * FROM ", ` WHERE ${condition}`], { isFilter: true });
     const predicate = callWith(condition);
     if (typeof condition === "function" && !isColumn(predicate)) {
       throw new DatasetError(
@@ -81,8 +82,9 @@ class FrameHandle extends FrameActions implements Methods {
     return this.filter(condition);
   }
 
-  #sql(parts: readonly string[]): FrameHandle {
-    return this.derive({ kind: "sql", parts, holes: [{ kind: "frame", plan: this.plan }], views: [], isNarrow: true });
+  #sql(parts: readonly string[], kind: { readonly isFilter?: true } = {}): FrameHandle {
+    const holes = [{ kind: "frame", plan: this.plan }] as const;
+    return this.derive({ kind: "sql", parts, holes, views: [], isNarrow: true, ...kind });
   }
 
   withColumn(name: string, column: unknown): FrameHandle {
@@ -474,9 +476,7 @@ function joinCondition(on: unknown): JoinNode["on"] {
     return { kind: "names", names: on as readonly string[] };
   }
   const condition: unknown =
-    typeof on === "function"
-      ? (on as (left: unknown, right: unknown) => unknown)(columnsProxy("left"), columnsProxy("right"))
-      : on;
+    typeof on === "function" ? buildColumns(on as () => unknown, columnsProxy("left"), columnsProxy("right")) : on;
   if (isColumn(condition)) return { kind: "condition", condition: toExpression(condition) };
   throw new DatasetError(
     "invalid-argument",

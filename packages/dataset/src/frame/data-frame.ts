@@ -65,8 +65,8 @@ export interface CollectOptions extends QueryOptions {
 export interface ShowOptions extends QueryOptions {
   /** Default: 20. */
   readonly rows?: number;
-  /** Longer values are cut to this number of characters. Default: 20; 0: no limit. */
-  readonly truncate?: number;
+  /** Longer values are cut to this number of characters. Default and true: 20; 0 and false: no limit. */
+  readonly truncate?: number | boolean;
   /** Receives the table. Default: `console.log`. */
   readonly print?: (text: string) => void;
 }
@@ -337,7 +337,7 @@ export interface DataFrame<S extends Shape = Row> extends AnyFrame, AsyncIterabl
   /** Describes the plan as text, before and after optimization. */
   explain(options?: ExplainOptions): Promise<string>;
   /** Prints the first rows as a table. */
-  show(options?: ShowOptions): Promise<void>;
+  show(options?: ShowOptions | number): Promise<void>;
   /** Returns all rows. They must fit into memory. */
   collect(options?: CollectOptions): Promise<RowOf<S>[]>;
   take(count: number, options?: QueryOptions): Promise<RowOf<S>[]>;

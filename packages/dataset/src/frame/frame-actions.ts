@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { typeText, type DataType, type Schema } from "../plan/data-type.ts";
@@ -78,8 +79,15 @@ export abstract class FrameActions {
     return parts.join("\n\n");
   }
 
-  async show(given?: ShowOptions): Promise<void> {
-    const { rows = 20, truncate = 20, print = console.log, ...options } = checkShowOptions("show", given);
+  [inspect.custom](): string {
+    const columns = this.session.knownSchemaOf(this.plan)?.map(({ name, type }) => `${name}: ${typeText(type)}`);
+    return `DataFrame[${columns?.join(", ") ?? "columns not read yet"}]`;
+  }
+
+  async show(given?: ShowOptions | number): Promise<void> {
+    const named = typeof given === "number" ? { rows: given } : given;
+    const { rows = 20, truncate: cut = true, print = console.log, ...options } = checkShowOptions("show", named);
+    const truncate = typeof cut === "boolean" ? Number(cut) * 20 : cut;
     checkCount("show: rows", rows);
     const { schema } = await this.session.analyze(this.plan);
     const found = await this.derive({ kind: "limit", input: this.plan, count: rows + 1, offset: 0 }).collect(options);

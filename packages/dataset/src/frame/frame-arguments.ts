@@ -4,6 +4,7 @@ import type { NamedExpression } from "../plan/plan-node.ts";
 import { shorten } from "../base/shorten.ts";
 import { isColumn, toExpression, toNamedExpression } from "./column-handle.ts";
 import { columnsProxy } from "./columns-proxy.ts";
+import { buildColumns } from "./discarded-conditions.ts";
 
 export function checkTexts(operation: string, texts: readonly unknown[]): void {
   const wrong = texts.find((text) => typeof text !== "string");
@@ -13,7 +14,7 @@ export function checkTexts(operation: string, texts: readonly unknown[]): void {
 
 /** Calls a function with the frame's columns. Returns other values unchanged. */
 export function callWith(value: unknown): unknown {
-  return typeof value === "function" ? (value as (c: unknown) => unknown)(columnsProxy(undefined)) : value;
+  return typeof value === "function" ? buildColumns(value as () => unknown, columnsProxy(undefined)) : value;
 }
 
 /** Converts a name, a column, or a function that returns a column. */

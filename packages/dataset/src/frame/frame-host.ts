@@ -58,6 +58,8 @@ export interface FrameSession {
   /** Looks up the files of a plan, and returns the analyzed and optimized plan. */
   readonly resolve: (plan: PlanNode, signal?: AbortSignal) => Promise<ResolvedPlan>;
   readonly analyze: (plan: PlanNode, signal?: AbortSignal) => Promise<ResolvedPlan>;
+  /** Returns the columns of a plan without reading anything. undefined: they depend on files or SQL text that no query has looked at. */
+  readonly knownSchemaOf: (plan: PlanNode) => Schema | undefined;
   /** Returns the rows in memory that a plan reads. */
   readonly rowsOf: (plan: ResolvedPlan) => ReadonlyMap<string, RowsInMemory>;
   /** The same without rows that a query would compute first. */
@@ -258,6 +260,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
     },
     rowsOf,
     presentRowsOf,
+    knownSchemaOf: (plan) => environment.known.get(plan)?.schema,
     keep,
     release,
     local: (held) => hold({ rows: held }, held),

@@ -163,7 +163,8 @@ function sqlNode(session: FrameSession, { parts, holes }: SqlText): PlanNode {
   const text = parts.join(" ").toLowerCase();
   return session.node({
     kind: "sql",
-    parts: [...parts],
+    // The text becomes a subquery, which cannot end with a semicolon.
+    parts: parts.map((part, index) => (index === holes.length ? part.replace(/;[\s;]*$/, "") : part)),
     holes: holes.map((hole): SqlHole => {
       const plan = findPlan(hole);
       return plan === undefined

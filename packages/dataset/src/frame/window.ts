@@ -2,7 +2,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { WindowBound, WindowSpec } from "../plan/expression.ts";
 import { intervalOf, spanOf, type IntervalLiteral } from "../plan/parse/interval-literal.ts";
 import { shorten } from "../base/shorten.ts";
-import { literalOf, toExpression, toSortKey } from "./column-handle.ts";
+import { literalOf, toColumnExpression, toSortKey } from "./column-handle.ts";
 import type { Valued } from "./column-types.ts";
 import type { OrderKey } from "./order-key.ts";
 import { isInterval, type Interval } from "./rows/values.ts";
@@ -11,12 +11,12 @@ import { isInterval, type Interval } from "./rows/values.ts";
 export interface Window {
   readonly spec: WindowSpec;
   /** Uses only rows with equal values in these columns. */
-  partitionBy(...columns: readonly Valued<unknown>[]): Window;
+  partitionBy(...columns: readonly (Valued<unknown> | string)[]): Window;
   /**
    * Sorts the rows. Without bounds, the window reaches from the first row to the last one that is equal to the current
    * row.
    */
-  orderBy(...keys: readonly (OrderKey | Valued<unknown>)[]): Window;
+  orderBy(...keys: readonly (OrderKey | Valued<unknown> | string)[]): Window;
   /**
    * Bounds the window by positions relative to the current row: `-2` is two rows before, `0` the row itself, and
    * `Infinity` all later rows.
@@ -75,7 +75,7 @@ function windowOf(spec: WindowSpec): Window {
   };
   return {
     spec,
-    partitionBy: (...columns) => windowOf({ ...spec, partitionBy: columns.map(toExpression) }),
+    partitionBy: (...columns) => windowOf({ ...spec, partitionBy: columns.map(toColumnExpression) }),
     orderBy: (...keys) => windowOf({ ...spec, orderBy: keys.map(toSortKey) }),
     rowsBetween: (start, end) => between("rows", start, end),
     rangeBetween: range,

@@ -23,6 +23,8 @@ export type PlanShape =
       readonly kind: "sql";
       readonly parts: readonly string[];
       readonly holes: readonly SqlHole[];
+      /** True if the text only filters its frame, so that it has the same columns. The engine's types say less than ours. */
+      readonly isFilter?: true;
       /** Views that the text can name. */
       readonly views: readonly { readonly name: string; readonly plan: PlanNode }[];
       /** True if the text is a `filter` or a `selectExpr` of the frame in its only hole. */

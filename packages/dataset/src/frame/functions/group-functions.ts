@@ -2,155 +2,181 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import { createColumn } from "../column-handle.ts";
 import type { Column } from "../column.ts";
-import type { SumOf, Valued } from "../column-types.ts";
+import type { SumOf } from "../column-types.ts";
 import type { Int } from "../schema.ts";
 import { call } from "./core-functions.ts";
-import { define, type Arg, type Numeric, type Whole, type Like } from "./signature.ts";
+import {
+  columnOf,
+  define,
+  defineOverColumns,
+  type Arg,
+  type ColumnOrName,
+  type Numeric,
+  type Whole,
+  type Like,
+} from "./signature.ts";
 
 /**
  * The standard deviation of a sample; NULL for fewer than two values.
  * @example stddev(c.x) // x = 2, 4, 6 => 2
  */
-export const stddev: (column: Valued<Numeric | null>) => Column<number | null> = define("stddev_samp");
+export const stddev: (column: ColumnOrName<Numeric | null>) => Column<number | null> = defineOverColumns("stddev_samp");
 /**
  * The standard deviation of the population.
  * @example stddevPop(c.x) // x = 1, 3 => 1
  */
-export const stddevPop: (column: Valued<Numeric | null>) => Column<number | null> = define("stddev_pop");
+export const stddevPop: (column: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("stddev_pop");
 /**
  * The variance of the sample.
  * @example variance(c.x) // x = 2, 4, 6 => 4
  */
-export const variance: (column: Valued<Numeric | null>) => Column<number | null> = define("var_samp");
+export const variance: (column: ColumnOrName<Numeric | null>) => Column<number | null> = defineOverColumns("var_samp");
 /**
  * The variance of the population.
  * @example variancePop(c.x) // x = 1, 3 => 1
  */
-export const variancePop: (column: Valued<Numeric | null>) => Column<number | null> = define("var_pop");
+export const variancePop: (column: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("var_pop");
 /**
  * The skewness.
  * @example skewness(c.x) // x = 1, 2, 3 => 0
  */
-export const skewness: (column: Valued<Numeric | null>) => Column<number | null> = define("skewness");
+export const skewness: (column: ColumnOrName<Numeric | null>) => Column<number | null> = defineOverColumns("skewness");
 /**
  * The excess kurtosis, which is 0 for the normal distribution.
  * @example kurtosis(c.x) // x = 1, 2, 3 => -1.5
  */
-export const kurtosis: (column: Valued<Numeric | null>) => Column<number | null> = define("kurtosis");
+export const kurtosis: (column: ColumnOrName<Numeric | null>) => Column<number | null> = defineOverColumns("kurtosis");
 /**
  * The median.
  * @example median(c.x) // x = 1, 2, 10 => 2
  */
-export const median: (column: Valued<Numeric | null>) => Column<number | null> = define("median");
+export const median: (column: ColumnOrName<Numeric | null>) => Column<number | null> = defineOverColumns("median");
 /**
  * The product.
  * @example product(c.x) // x = 2, 3, 4 => 24
  */
-export const product: (column: Valued<Numeric | null>) => Column<number | null> = define("product");
+export const product: (column: ColumnOrName<Numeric | null>) => Column<number | null> = defineOverColumns("product");
 /**
  * The value of the first row.
  * @example first(c.x) // x = 7, 8, 9 => 7
  */
-export const first: <V>(column: Valued<V>) => Column<V | null> = define("first");
+export const first: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("first");
 /**
  * The value of the last row.
  * @example last(c.x) // x = 7, 8, 9 => 9
  */
-export const last: <V>(column: Valued<V>) => Column<V | null> = define("last");
+export const last: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("last");
 /**
  * The first value that is not NULL.
  * @example firstIgnoreNulls(c.x) // x = null, 8, 9 => 8
  */
-export const firstIgnoreNulls: <V>(column: Valued<V>) => Column<V | null> = define("first_ignore_nulls");
+export const firstIgnoreNulls: <V>(column: ColumnOrName<V>) => Column<V | null> =
+  defineOverColumns("first_ignore_nulls");
 /**
  * The last value that is not NULL.
  * @example lastIgnoreNulls(c.x) // x = 7, 8, null => 8
  */
-export const lastIgnoreNulls: <V>(column: Valued<V>) => Column<V | null> = define("last_ignore_nulls");
+export const lastIgnoreNulls: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("last_ignore_nulls");
 /**
  * The value of any row.
  * @example anyValue(c.x) // x = 7, 7 => 7
  */
-export const anyValue: <V>(column: Valued<V>) => Column<V | null> = define("any_value");
+export const anyValue: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("any_value");
 /**
  * The value in the row in which another column is largest.
  * @example maxBy(c.x, c.y) // x = "a", "b"; y = 2, 1 => "a"
  */
-export const maxBy: <V>(column: Valued<V>, by: Valued<unknown>) => Column<V | null> = define("max_by");
+export const maxBy: <V>(column: ColumnOrName<V>, by: ColumnOrName<unknown>) => Column<V | null> = defineOverColumns(
+  "max_by",
+  2,
+);
 /**
  * The value in the row in which another column is smallest.
  * @example minBy(c.x, c.y) // x = "a", "b"; y = 2, 1 => "b"
  */
-export const minBy: <V>(column: Valued<V>, by: Valued<unknown>) => Column<V | null> = define("min_by");
+export const minBy: <V>(column: ColumnOrName<V>, by: ColumnOrName<unknown>) => Column<V | null> = defineOverColumns(
+  "min_by",
+  2,
+);
 /**
  * The most frequent value.
  * @example mode(c.x) // x = 1, 2, 2 => 2
  */
-export const mode: <V>(column: Valued<V>) => Column<V | null> = define("mode");
+export const mode: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("mode");
 /**
  * The number of rows that satisfy a condition.
  * @example countIf(c.x.gt(1)) // x = 1, 2, 3 => 2n
  */
-export const countIf: (condition: Valued<boolean | null>) => Column<bigint> = define("count_if");
+export const countIf: (condition: ColumnOrName<boolean | null>) => Column<bigint> = defineOverColumns("count_if");
 /**
  * True if all rows satisfy a condition.
  * @example every(c.x.gt(1)) // x = 1, 2, 3 => false
  */
-export const every: (condition: Valued<boolean | null>) => Column<boolean | null> = define("bool_and");
+export const every: (condition: ColumnOrName<boolean | null>) => Column<boolean | null> = defineOverColumns("bool_and");
 /**
  * True if at least one row satisfies a condition.
  * @example some(c.x.gt(1)) // x = 1, 2, 3 => true
  */
-export const some: (condition: Valued<boolean | null>) => Column<boolean | null> = define("bool_or");
+export const some: (condition: ColumnOrName<boolean | null>) => Column<boolean | null> = defineOverColumns("bool_or");
 /**
  * The bits that all values have.
  * @example bitAnd(c.x) // x = 6, 3 => 2
  */
-export const bitAnd: <V extends Whole | null>(column: Valued<V>) => Column<V | null> = define("bit_and");
+export const bitAnd: <V extends Whole | null>(column: ColumnOrName<V>) => Column<V | null> =
+  defineOverColumns("bit_and");
 /**
  * The bits that at least one value has.
  * @example bitOr(c.x) // x = 6, 3 => 7
  */
-export const bitOr: <V extends Whole | null>(column: Valued<V>) => Column<V | null> = define("bit_or");
+export const bitOr: <V extends Whole | null>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("bit_or");
 /**
  * The bits that an odd number of values has.
  * @example bitXor(c.x) // x = 6, 3 => 5
  */
-export const bitXor: <V extends Whole | null>(column: Valued<V>) => Column<V | null> = define("bit_xor");
+export const bitXor: <V extends Whole | null>(column: ColumnOrName<V>) => Column<V | null> =
+  defineOverColumns("bit_xor");
 /**
  * An array of all values except NULLs.
  * @example collectList(c.x) // x = 2, null, 2 => [2, 2]
  */
-export const collectList: <V>(column: Valued<V>) => Column<readonly NonNullable<V>[]> = define("collect_list");
+export const collectList: <V>(column: ColumnOrName<V>) => Column<readonly NonNullable<V>[]> =
+  defineOverColumns("collect_list");
 /**
  * An array of the distinct values, in no particular order.
  * @example collectSet(c.x) // x = 2, null, 2 => [2]
  */
-export const collectSet: <V>(column: Valued<V>) => Column<readonly NonNullable<V>[]> = define("collect_set");
+export const collectSet: <V>(column: ColumnOrName<V>) => Column<readonly NonNullable<V>[]> =
+  defineOverColumns("collect_set");
 /**
  * The approximate number of distinct values.
  * @example approxCountDistinct(c.x) // x = 1, 2, 2 => 2n
  */
-export const approxCountDistinct: (column: Valued<unknown>) => Column<bigint> = define("approx_count_distinct");
+export const approxCountDistinct: (column: ColumnOrName<unknown>) => Column<bigint> =
+  defineOverColumns("approx_count_distinct");
 /** A single share returns one value, and several shares return an array. */
 interface Percentile {
-  <V extends Numeric | null>(column: Valued<V>, share: number): Column<number | null>;
-  <V extends Numeric | null>(column: Valued<V>, shares: readonly number[]): Column<readonly number[] | null>;
+  <V extends Numeric | null>(column: ColumnOrName<V>, share: number): Column<number | null>;
+  <V extends Numeric | null>(column: ColumnOrName<V>, shares: readonly number[]): Column<readonly number[] | null>;
 }
 
 interface PercentileApprox {
-  <V extends Numeric | null>(column: Valued<V>, share: number): Column<V | null>;
-  <V extends Numeric | null>(column: Valued<V>, shares: readonly number[]): Column<readonly NonNullable<V>[] | null>;
+  <V extends Numeric | null>(column: ColumnOrName<V>, share: number): Column<V | null>;
+  <V extends Numeric | null>(
+    column: ColumnOrName<V>,
+    shares: readonly number[],
+  ): Column<readonly NonNullable<V>[] | null>;
 }
 
 const percentileOf =
   (name: string) =>
-  (column: Valued<unknown>, share: number | readonly number[]): Column<never> => {
+  (column: ColumnOrName<unknown>, share: number | readonly number[]): Column<never> => {
     const shares = [share].flat();
     if (shares.length === 0 || shares.some((one) => !(one >= 0 && one <= 1)))
       throw new DatasetError("invalid-argument", `a percentile must be a number from 0 to 1, got ${shorten(share)}`);
     const literals = shares.map((value) => createColumn({ kind: "literal", value, type: { kind: "double" } }));
-    return call(name, column, typeof share === "number" ? literals[0] : call("array", ...literals));
+    return call(name, columnOf(column), typeof share === "number" ? literals[0] : call("array", ...literals));
   };
 
 /**
@@ -168,12 +194,14 @@ export const percentileApprox: PercentileApprox = percentileOf("percentile_appro
  * Joins texts with a separator.
  * @example listAgg(c.x, ", ") // x = "a", "b" => "a, b"
  */
-export const listAgg: (column: Valued<string | null>, separator?: string) => Column<string | null> = define("listagg");
+export const listAgg: (column: ColumnOrName<string | null>, separator?: string) => Column<string | null> =
+  defineOverColumns("listagg");
 /**
  * Like `sum`, with NULL instead of an overflow error.
  * @example trySum(c.x) // x = 1, 2, 3 => 6n
  */
-export const trySum: <V extends Numeric | null>(column: Valued<V>) => Column<SumOf<V> | null> = define("try_sum");
+export const trySum: <V extends Numeric | null>(column: ColumnOrName<V>) => Column<SumOf<V> | null> =
+  defineOverColumns("try_sum");
 /**
  * 1 if a row of a rollup is a total over this key, otherwise 0.
  *
@@ -190,7 +218,7 @@ export const trySum: <V extends Numeric | null>(column: Valued<V>) => Column<Sum
  * await tutti.close();
  * ```
  */
-export const grouping: (key: Valued<unknown>) => Column<Int> = define("grouping");
+export const grouping: (key: ColumnOrName<unknown>) => Column<Int> = defineOverColumns("grouping");
 /**
  * The results of `grouping` for several keys, as the bits of a number.
  *
@@ -204,77 +232,84 @@ export const grouping: (key: Valued<unknown>) => Column<Int> = define("grouping"
  * await tutti.close();
  * ```
  */
-export const groupingId: (...keys: readonly Valued<unknown>[]) => Column<bigint> = define("grouping_id");
+export const groupingId: (...keys: readonly ColumnOrName<unknown>[]) => Column<bigint> = defineOverColumns(
+  "grouping_id",
+  Infinity,
+);
 /**
  * Pearson's correlation.
  * @example corr(c.x, c.y) // x = 1, 2, 3; y = 2, 4, 6 => 1
  */
-export const corr: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> = define("corr");
+export const corr: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("corr", 2);
 /**
  * The covariance of the population.
  * @example covarPop(c.x, c.y) // x = 1, 3; y = 2, 4 => 1
  */
-export const covarPop: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("covar_pop");
+export const covarPop: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("covar_pop", 2);
 /**
  * The covariance of the sample.
  * @example covarSamp(c.x, c.y) // x = 1, 3; y = 2, 4 => 2
  */
-export const covarSamp: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("covar_samp");
+export const covarSamp: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("covar_samp", 2);
 /**
  * The slope of the line through the points (b, a).
  * @example regrSlope(c.y, c.x) // x = 1, 2, 3; y = 3, 5, 7 => 2
  */
-export const regrSlope: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("regr_slope");
+export const regrSlope: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("regr_slope", 2);
 /**
  * The intercept of the regression line through the points (b, a).
  * @example regrIntercept(c.y, c.x) // x = 1, 2, 3; y = 3, 5, 7 => 1
  */
-export const regrIntercept: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("regr_intercept");
+export const regrIntercept: (
+  a: ColumnOrName<Numeric | null>,
+  b: ColumnOrName<Numeric | null>,
+) => Column<number | null> = defineOverColumns("regr_intercept", 2);
 /**
  * The coefficient of determination of the regression line through the points (b, a).
  * @example regrR2(c.y, c.x) // x = 1, 2, 3; y = 3, 5, 7 => 1
  */
-export const regrR2: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("regr_r2");
+export const regrR2: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("regr_r2", 2);
 /**
  * The mean of b.
  * @example regrAvgx(c.y, c.x) // x = 1, 2, 3; y = 3, 5, 7 => 2
  */
-export const regrAvgx: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("regr_avgx");
+export const regrAvgx: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("regr_avgx", 2);
 /**
  * The mean of a.
  * @example regrAvgy(c.y, c.x) // x = 1, 2, 3; y = 3, 5, 7 => 5
  */
-export const regrAvgy: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("regr_avgy");
+export const regrAvgy: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("regr_avgy", 2);
 /**
  * The sum of squared deviations of b from its mean.
  * @example regrSxx(c.y, c.x) // x = 1, 2, 3; y = 3, 5, 7 => 2
  */
-export const regrSxx: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("regr_sxx");
+export const regrSxx: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("regr_sxx", 2);
 /**
  * The sum of squared deviations of a from its mean.
  * @example regrSyy(c.y, c.x) // x = 1, 2, 3; y = 3, 5, 7 => 8
  */
-export const regrSyy: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("regr_syy");
+export const regrSyy: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("regr_syy", 2);
 /**
  * The sum of products of both deviations from their means.
  * @example regrSxy(c.y, c.x) // x = 1, 2, 3; y = 3, 5, 7 => 4
  */
-export const regrSxy: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<number | null> =
-  define("regr_sxy");
+export const regrSxy: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<number | null> =
+  defineOverColumns("regr_sxy", 2);
 /**
  * The number of points without NULL.
  * @example regrCount(c.y, c.x) // x = 1, 2, 3; y = 3, null, 7 => 2n
  */
-export const regrCount: (a: Valued<Numeric | null>, b: Valued<Numeric | null>) => Column<bigint> = define("regr_count");
+export const regrCount: (a: ColumnOrName<Numeric | null>, b: ColumnOrName<Numeric | null>) => Column<bigint> =
+  defineOverColumns("regr_count", 2);
 /**
  * The position of a row in its window, from 1.
  * @example rowNumber().over(window().orderBy(c.x)) // x = 5, 7, 7, 9 => 1, 2, 3, 4
@@ -309,24 +344,26 @@ export const ntile: (count: number) => Column<Int> = define("ntile");
  * The value of an earlier row in the window. Default: the previous row.
  * @example lag(c.x).over(window().orderBy(c.x)) // x = 5, 7, 9 => null, 5, 7
  */
-export const lag: <V>(column: Valued<V>, offset?: number, missing?: Arg<Like<V>>) => Column<V | null> = define("lag");
+export const lag: <V>(column: ColumnOrName<V>, offset?: number, missing?: Arg<Like<V>>) => Column<V | null> =
+  defineOverColumns("lag");
 /**
  * The value of a later row in the window. Default: the next row.
  * @example lead(c.x, 1, 0).over(window().orderBy(c.x)) // x = 5, 7, 9 => 7, 9, 0
  */
-export const lead: <V>(column: Valued<V>, offset?: number, missing?: Arg<Like<V>>) => Column<V | null> = define("lead");
+export const lead: <V>(column: ColumnOrName<V>, offset?: number, missing?: Arg<Like<V>>) => Column<V | null> =
+  defineOverColumns("lead");
 /**
  * The value of the n-th row of the window, from 1.
  * @example nthValue(c.x, 2).over(window().orderBy(c.x)) // x = 5, 7, 9 => null, 7, 7
  */
-export const nthValue: <V>(column: Valued<V>, n: number) => Column<V | null> = define("nth_value");
+export const nthValue: <V>(column: ColumnOrName<V>, n: number) => Column<V | null> = defineOverColumns("nth_value");
 /**
  * The value of the first row of the window.
  * @example firstValue(c.x).over(window().orderBy(c.x)) // x = 5, 7, 9 => 5, 5, 5
  */
-export const firstValue: <V>(column: Valued<V>) => Column<V | null> = define("first_value");
+export const firstValue: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("first_value");
 /**
  * The value of the last row of the window.
  * @example lastValue(c.x).over(window().orderBy(c.x)) // x = 5, 7, 9 => 5, 7, 9
  */
-export const lastValue: <V>(column: Valued<V>) => Column<V | null> = define("last_value");
+export const lastValue: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("last_value");

@@ -1,10 +1,14 @@
 import type { Column } from "../column.ts";
 import type { Moment, NullIn, Numeric, Valued } from "../column-types.ts";
 import type { Int } from "../schema.ts";
+import { createColumn, toColumnExpression } from "../column-handle.ts";
 import { call } from "./core-functions.ts";
 
 /** An argument: a column or a value. A text is a value, never the name of a column. */
 export type Arg<V> = V | Valued<V | null>;
+
+/** An argument of an aggregate or a window function: a column, or its name. */
+export type ColumnOrName<V> = Valued<V> | string;
 
 /** NULL if the argument can be NULL. */
 export type NullOf<A> = A extends Valued<infer V> ? NullIn<V> : A extends null ? null : never;
@@ -56,4 +60,15 @@ export type { Moment, Numeric };
 export function define<F>(name: string): F {
   const build = (...args: readonly unknown[]): Column<never> => call(name, ...args.filter((arg) => arg !== undefined));
   return build as unknown as F;
+}
+
+/** Like {@link define}, for a function whose first `count` arguments are columns, so that a string there is a name. */
+export function defineOverColumns<F>(name: string, count: number = 1): F {
+  const build = (...args: readonly unknown[]): Column<never> =>
+    call(name, ...args.filter((arg) => arg !== undefined).map((arg, index) => (index < count ? columnOf(arg) : arg)));
+  return build as unknown as F;
+}
+
+export function columnOf(columnOrName: unknown): Column<never> {
+  return createColumn(toColumnExpression(columnOrName));
 }

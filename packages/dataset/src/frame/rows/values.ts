@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
@@ -54,6 +55,10 @@ class DecimalValue implements Decimal {
     return Number(this.toString());
   }
 
+  [inspect.custom](): string {
+    return `Decimal(${this.toString()})`;
+  }
+
   toJSON(): string {
     return this.toString();
   }
@@ -78,6 +83,10 @@ class TimestampValue implements Timestamp {
     return `${whole}${fraction === "" ? "" : `.${fraction}`}Z`;
   }
 
+  [inspect.custom](): string {
+    return `Timestamp(${this.toString()})`;
+  }
+
   toJSON(): string {
     return this.toString();
   }
@@ -96,6 +105,10 @@ class IntervalValue implements Interval {
 
   toString(): string {
     return `${this.months} months ${this.days} days ${this.micros} microseconds`;
+  }
+
+  [inspect.custom](): string {
+    return `Interval(${this.toString()})`;
   }
 
   toJSON(): string {

@@ -39,6 +39,7 @@ export function analyzeAggregate(plan: AggregateNode, analysis: PlanAnalysis): R
   const by = analyzeExpression(plan.pivot.column, context);
   const columns = analysis
     .pivotValuesOf(plan)
+    .map((value) => asValueOf(by, value))
     .flatMap((value) =>
       aggregates.map((one, index): readonly [Resolved, string] => [
         onlyWhere(one, isValue(by, value)),
@@ -63,8 +64,24 @@ function checkSession({ groupingSets, pivot }: AggregateNode, keys: readonly Res
 }
 
 function pivotName(value: LiteralValue, aggregate: string | undefined): string {
-  const text = typeof value === "string" ? value : value === null ? "null" : literalText(value).replace(/L$/, "");
-  return aggregate === undefined ? text : `${text}_${aggregate}`;
+  return aggregate === undefined ? valueText(value) : `${valueText(value)}_${aggregate}`;
+}
+
+/** Timestamps are in UTC, because the analyzer does not know the zone of the context. */
+function valueText(value: LiteralValue): string {
+  if (typeof value !== "object" || value === null) return String(value);
+  if (value.tag !== "timestamp" && value.tag !== "timestampNtz") return literalText(value).replace(/^date |L$/g, "");
+  const micros = ((BigInt(value.micros) % 1_000_000n) + 1_000_000n) % 1_000_000n;
+  const whole = new Date(Number((BigInt(value.micros) - micros) / 1000n)).toISOString().slice(0, -5).replace("T", " ");
+  return `${whole}.${String(micros).padStart(6, "0")}`.replace(/\.?0*$/, "");
+}
+
+/** JavaScript has dates and local times as instants in UTC. They must not be converted with the zone of the context. */
+function asValueOf({ type }: Resolved, value: LiteralValue): LiteralValue {
+  if (typeof value !== "object" || value?.tag !== "timestamp") return value;
+  if (type.kind === "timestampNtz") return { ...value, tag: "timestampNtz" };
+  const days = Number(value.micros) / 86_400_000_000;
+  return type.kind === "date" && Number.isInteger(days) ? { tag: "date", days } : value;
 }
 
 function isValue(by: Resolved, value: LiteralValue): Resolved {

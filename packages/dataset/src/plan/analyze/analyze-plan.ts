@@ -265,7 +265,9 @@ function sqlOf(
       : ({ kind: "value", value: analyzeExpression(hole.value, contextOf([])) } as const),
   );
   const views = plan.views.map((view) => ({ name: view.name, plan: analyze(view.plan) }));
-  return { kind: "sql", parts: plan.parts, holes, views, schema };
+  const [first] = holes;
+  const filtered = plan.isFilter === true && first?.kind === "frame" ? first.plan.schema : undefined;
+  return { kind: "sql", parts: plan.parts, holes, views, schema: filtered ?? schema };
 }
 
 /** Returns the plan. Throws if it lacks one of the columns. */
