@@ -240,11 +240,18 @@ function readJson(
   const shared = [`format = '${form}'`, ...size, ...options];
   if (mode === "dropMalformed" && form === "newline_delimited") {
     // Only whole objects say which of them are malformed.
-    const columns = schema.map(
-      ({ name, type }) => `CAST(json->${sqlText(`$.${JSON.stringify(name)}`)} AS ${rawType(type)}) AS ${sqlName(name)}`,
-    );
+    const pathOf = (name: string): string => sqlText(`$.${JSON.stringify(name)}`);
+    const valueOf = ({ name, type }: Schema[number]): string =>
+      rawType(type) === "VARCHAR" ? `(json->>${pathOf(name)})` : `TRY_CAST(json->${pathOf(name)} AS ${rawType(type)})`;
+    const columns = schema.map((field) => `${valueOf(field)} AS ${sqlName(field.name)}`);
+    const fitting = schema
+      .filter(({ type }) => rawType(type) !== "VARCHAR")
+      .map(
+        (field) =>
+          ` AND ((json->>${pathOf(field.name)}) IS NULL OR json_type(json, ${pathOf(field.name)}) = '${field.type.kind === "array" ? "ARRAY" : "OBJECT"}')`,
+      );
     const objects = `read_json_objects(${[fileList(sources), ...shared, "ignore_errors = true"].join(", ")})`;
-    return `(SELECT ${[...columns, ...items].join(", ")} FROM ${objects} WHERE json IS NOT NULL)`;
+    return `(SELECT ${[...columns, ...items].join(", ")} FROM ${objects} WHERE json IS NOT NULL${fitting.join("")})`;
   }
   const columns = schema.map(({ name, type }) => `${sqlName(name)}: ${sqlText(rawType(type))}`);
   const isTolerant = (mode === "permissive" || mode === "dropMalformed") && form === "newline_delimited";
