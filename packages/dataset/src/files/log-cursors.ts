@@ -68,12 +68,16 @@ export async function findLogFiles(pattern: string, cursors: readonly LogCursor[
     );
     if (isLost) for (const name of names) if (!known.includes(name)) await look(name, undefined);
   }
-  // Rotation gives older files higher numbers.
-  const byNumber = (left: LogFile, right: LogFile): number =>
-    right.name.localeCompare(left.name, "en", { numeric: true });
+  // Rotation gives older files higher numbers. Compression can change the time of a file.
+  const numberOf = ({ name, log }: LogFile): number => Number(/^\.(\d{1,3})(\.gz)?$/.exec(name.slice(log.length))?.[1]);
+  const byName = (left: LogFile, right: LogFile): number =>
+    left.name.localeCompare(right.name, "en", { numeric: true });
   return files.sort(
     (left, right) =>
-      Number(isLive(left)) - Number(isLive(right)) || left.modifiedMs - right.modifiedMs || byNumber(left, right),
+      Number(isLive(left)) - Number(isLive(right)) ||
+      numberOf(right) - numberOf(left) ||
+      left.modifiedMs - right.modifiedMs ||
+      byName(left, right),
   );
 }
 

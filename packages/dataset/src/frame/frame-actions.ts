@@ -79,11 +79,6 @@ export abstract class FrameActions {
     return parts.join("\n\n");
   }
 
-  [inspect.custom](): string {
-    const columns = this.session.knownSchemaOf(this.plan)?.map(({ name, type }) => `${name}: ${typeText(type)}`);
-    return `DataFrame[${columns?.join(", ") ?? "columns not read yet"}]`;
-  }
-
   async show(given?: ShowOptions | number): Promise<void> {
     const named = typeof given === "number" ? { rows: given } : given;
     const { rows = 20, truncate: cut = true, print = console.log, ...options } = checkShowOptions("show", named);
@@ -267,6 +262,13 @@ export abstract class FrameActions {
     return this.session.host.toRdd(await this.collect(checkQueryOptions("toRdd", options)));
   }
 }
+
+Object.defineProperty(FrameActions.prototype, inspect.custom, {
+  value(this: FrameActions): string {
+    const columns = this.session.knownSchemaOf(this.plan)?.map(({ name, type }) => `${name}: ${typeText(type)}`);
+    return `DataFrame[${columns?.join(", ") ?? "columns not read yet"}]`;
+  },
+});
 
 function copy(column: ArrayLike<unknown>): ArrayLike<unknown> {
   return ArrayBuffer.isView(column) ? (column as unknown as Float64Array).slice() : column;

@@ -48,6 +48,8 @@ export function checkStreamOptions(options: StreamOptions): void {
     throw invalid('watermark must be "smallest" or "largest"', watermark);
   checkDuration("eventTimeAheadMsMax", options.eventTimeAheadMsMax);
   checkDuration("stopTimeoutMs", options.stopTimeoutMs);
+  if (options.signal !== undefined && typeof options.signal?.addEventListener !== "function" && options.signal !== null)
+    throw invalid("signal must be an AbortSignal", options.signal);
   checkBadRecords(options.badRecords);
   checkCloseWindows(options);
   if (trigger === undefined || trigger === "available-now") return;

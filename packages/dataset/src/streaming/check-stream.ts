@@ -61,7 +61,7 @@ export function checkStream(plan: StreamPlan, mode: OutputMode): void {
       if (aggregateCount > 0 && !isTimed) {
         refuse(
           "an aggregation in append mode requires a watermark: call withWatermark and group by the event time, or by a " +
-            "timeWindow of it, which may be shifted by an interval or a zone; or use update mode",
+            "timeWindow of it, which may be shifted by an interval or a zone within that call; or use update mode",
         );
       }
   }

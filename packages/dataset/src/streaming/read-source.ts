@@ -66,17 +66,17 @@ export async function readSource({ source, schema, name }: QuerySource, read: So
     return namesFiles && valid.length === 0 ? withFileName(local, plans, "") : plans.once(local);
   };
   try {
-    return inMemory(rows);
+    if (rows.every(isRow)) return inMemory(rows);
   } catch {
-    return inMemory(
-      rows.filter((row, index) => {
-        const error = errorIn(row, schema);
-        if (error !== undefined)
-          bad.reject({ place: `row ${index} of a batch of ${name}`, content: textOf(row), error });
-        return error === undefined;
-      }),
-    );
+    // Each row is checked below.
   }
+  return inMemory(
+    rows.filter((row, index) => {
+      const error = errorIn(row, schema);
+      if (error !== undefined) bad.reject({ place: `row ${index} of a batch of ${name}`, content: textOf(row), error });
+      return error === undefined;
+    }),
+  );
 }
 
 /** True if a source has new rows between two offsets. */
@@ -96,15 +96,19 @@ function withFileName(rows: ResolvedPlan, plans: BatchPlans, fileName: string | 
 
 /** Returns why a value is not a row with these columns. undefined: it is one. */
 export function errorIn(row: unknown, schema: StreamLeaf["schema"]): Error | undefined {
-  if (typeof row !== "object" || row === null)
+  if (!isRow(row))
     return new DatasetError("invalid-argument", `a row of a stream must be an object, got ${shorten(row)}`);
   try {
-    rowsInMemory([row as Record<string, unknown>], schema);
+    rowsInMemory([row], schema);
     return undefined;
   } catch (thrown) {
     if (!(thrown instanceof DatasetError)) throw thrown;
     return thrown;
   }
+}
+
+export function isRow(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function textOf(row: unknown): string {

@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import type { ComputedRows } from "../frame/computed-rows.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
 import { Groups, updateGroups } from "../frame/update-groups.ts";
@@ -21,6 +22,7 @@ import { planBatch, type BatchPlan } from "./state/plan-batch.ts";
 import { callOf, filtered, literalFalse } from "./state/plan-parts.ts";
 import { matchLayouts, storedLayoutOf, type StateLayout, type StoredLayouts } from "./state/state-layout.ts";
 import { StateStore } from "./state/state-store.ts";
+import { ownSourceName } from "./stream-leaves.ts";
 import { walkStream, type StreamPlan } from "./stream-plan.ts";
 import type { SourceProgress, StreamPhases } from "./stream-progress.ts";
 import type { StreamOptions } from "./stream-query.ts";
@@ -100,7 +102,12 @@ export class BatchRunner {
   }
 
   /** Continues after a finished batch. Throws `schema-mismatch` if its state has another meaning than the query needs. */
-  restore(checkpoint: string, log: BatchLog, { state, layouts }: BatchEnd): void {
+  restore(checkpoint: string, log: BatchLog, { state, layouts, timeZone }: BatchEnd): void {
+    const ownZone = this.#parts.session.host.timeZone;
+    if (timeZone !== undefined && timeZone !== ownZone && this.#steps.size > 0)
+      warnOnce(
+        `checkpoint ${checkpoint} has dates and local times of ${timeZone} in its state, but the query continues in ${ownZone}`,
+      );
     this.#finished = log.finished;
     const closedMs = log.started(log.finished)?.watermarkMs;
     const positions = layouts && matchLayouts(checkpoint, layouts, this.#layouts);
@@ -144,7 +151,8 @@ export class BatchRunner {
     const { counts, lateRows, wakeAtMs, seen } = await this.#measure(planned, [...news.values()], start);
     const state = await this.#states.store(number, planned.changes);
     await plans.endBatch();
-    const reports = Array.from(news, ([{ name }, { bad, backlog }], index): SourceProgress => {
+    const reports = Array.from(news, ([{ name: kind, source }, { bad, backlog }], index): SourceProgress => {
+      const name = kind === ownSourceName ? [source.location ?? kind].flat().join(", ") : kind;
       const endOffset = backlog?.offset ?? start.offsets[index] ?? null;
       const startOffset =
         this.#shownOffsets[index] ?? (backlog?.offset === undefined ? previous?.offsets[index] : null);
@@ -153,7 +161,13 @@ export class BatchRunner {
       return { name, inputRows: counts[index] ?? 0, startOffset: startOffset ?? null, endOffset, ...amounts };
     });
     return {
-      end: { ...nextWatermarks(seen, previousEnd), state, layouts: this.#layouts, wakeAtMs },
+      end: {
+        ...nextWatermarks(seen, previousEnd),
+        state,
+        layouts: this.#layouts,
+        timeZone: this.#parts.session.host.timeZone,
+        wakeAtMs,
+      },
       sources: reports,
       lateRows,
       hasTimes: seen.map(({ latestMs }) => latestMs !== undefined),

@@ -13,6 +13,9 @@ export interface StreamLeaf {
   readonly name: string;
 }
 
+/** The name of all sources that a program passes to `from`. */
+export const ownSourceName = "a source of the program";
+
 const leaves = new WeakMap<Attachment, StreamLeaf>();
 
 /** Creates a plan that stands for all rows of a source. Only queries with `writeTo` can run it. */

@@ -18,6 +18,8 @@ import type { Schema } from "../plan/data-type.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { isRemote, plainName } from "../files/location.ts";
+import { deepCopy } from "../base/deep-copy.ts";
+import { isRow } from "./read-source.ts";
 import { perQuery } from "./per-query.ts";
 import { fileSource } from "./sources/file-source.ts";
 import { iterableSource } from "./sources/iterable-source.ts";
@@ -27,7 +29,7 @@ import { tailSource, type TailOptions } from "./sources/tail-source.ts";
 import type { FileReading } from "./sources/read-files.ts";
 import { rateSource } from "./sources/rate-source.ts";
 import { socketLines, type SocketAddress } from "./sources/socket-lines.ts";
-import { streamPlan } from "./stream-leaves.ts";
+import { ownSourceName, streamPlan } from "./stream-leaves.ts";
 import type { StreamSource } from "./stream-source.ts";
 
 /** Options of streams from files. */
@@ -100,6 +102,16 @@ function checkLimit(name: string, limit: number | undefined): void {
 function checkChoice(name: string, value: unknown, choices: readonly [string, string]): void {
   if (value === undefined || choices.includes(value as string)) return;
   throw new DatasetError("invalid-argument", `${name} must be "${choices.join('" or "')}", got ${shorten(value)}`);
+}
+
+/** Rows wait for their batch, and a program may reuse its objects meanwhile. */
+function copierOf(columns: Schema): (row: object) => object {
+  return (row) => {
+    if (!isRow(row)) return row;
+    const copy = { ...row };
+    for (const { name } of columns) if (name in row) copy[name] = deepCopy(row[name]);
+    return copy;
+  };
 }
 
 interface RateOptions {
@@ -225,18 +237,19 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
     from(rows: AsyncIterable<object> | StreamSource) {
       const own = "columns" in rows ? (rows.columns as Struct<unknown> | undefined) : undefined;
       const columns = schema ?? own?.schema ?? declared("from");
-      if (Symbol.asyncIterator in rows) return frameOf(iterableSource(rows), "an iterable", columns);
-      return frameOf(rows, "a source of the program", columns);
+      if (Symbol.asyncIterator in rows) return frameOf(iterableSource(rows, copierOf(columns)), "an iterable", columns);
+      return frameOf(rows, ownSourceName, columns);
     },
     queue() {
       const queue = new RowQueue();
+      const copy = copierOf(declared("queue"));
       return {
         frame: frameOf(
           perQuery(() => queue.source()),
           "a queue",
           declared("queue"),
         ),
-        add: (...rows: readonly object[]) => queue.add(rows),
+        add: (...rows: readonly object[]) => queue.add(rows.flat().map(copy)),
         end: () => queue.end(),
       };
     },

@@ -20,7 +20,7 @@ describe("malformed records", () => {
     ["JSON lines", "json", '{"n":1}\n{"n":\n\n{"n":"x"}\n{}\n[3]\n{"n":2}', ['{"n":', '{"n":"x"}', "{}", "[3]"]],
     ["a JSON array", "json", '[{"n":1},\n{"n":"x"},{"n":2}]', ['{"n":"x"}']],
     ["compressed JSON", "json", gzipSync('{"n":1}\noops\n{"n":2}\n'), ["oops"]],
-    ["CSV", "csv", 'note;n\r\n"a\nb";1\r\nc;x\r\nd;3;4\r\ne;2\r\n', ["c;x", "d;3;4"]],
+    ["CSV", "csv", 'note;n\r\n"a\nb";1\r\nc;x\r\nd;3;4\r\n"q"x;5\r\ne;2\r\n', ["c;x", "d;3;4", '"q"x;5']],
   ])("of %s stop a query, which then continues with dead letters", async (name, format, content, bad) => {
     const folder = await newFolder(directory);
     const file = `${folder}/in/day=7/a.${format}${name.startsWith("compressed") ? ".gz" : ""}`;
@@ -40,6 +40,42 @@ describe("malformed records", () => {
     expect(deadLetters.rows.map(({ record }) => record)).toEqual(bad);
     expect(deadLetters.rows[0]?.place).toContain(file);
     expect(reports[0]?.sources).toMatchObject([{ badRecords: bad.length, inputRows: 3 }]);
+  });
+
+  test("the other rows of a JSON file keep their values, whatever their types are", async () => {
+    const Inner = t.struct({ x: t.string, at: t.timestamp.nullable(), n: t.long.nullable() });
+    const types = {
+      text: t.string,
+      at: t.timestamp,
+      day: t.date,
+      price: t.decimal(6, 2),
+      big: t.long,
+      list: t.array(t.string),
+      inner: Inner,
+      map: t.map(t.string, t.int),
+    };
+    const columns = struct(Object.fromEntries(Object.entries(types).map(([name, type]) => [name, type.nullable()])));
+    const lines = [
+      '{"text":"a \\"b\\"","at":"2024-01-01T00:00:00Z","day":"2024-01-02","price":1.25,"big":9007199254740993,"list":["c"],"map":{"k":1}}',
+      '{"text":null,"inner":{"x":"y","n":1,"other":true},"list":null}',
+      '{"text":17,"inner":{"at":"2024-01-01T00:00:00Z","x":""}}',
+    ];
+    const run = async (content: readonly string[]) => {
+      const folder = await newFolder(directory);
+      await deliver(`${folder}/in/a.json`, content.join("\n"));
+      return (await runOnce(stream(tutti).schema(columns).json(`${folder}/in`), { badRecords: "skip" })).rows;
+    };
+    const clean = await run(lines);
+    expect(clean).toHaveLength(3);
+    expect(await run(["oops", ...lines, '{"inner":"text"}', '{"list":5}'])).toEqual(clean);
+  });
+
+  test("a queue copies its rows, and takes an array of them", async () => {
+    const queue = stream(tutti).schema(Item).queue();
+    const row = { n: 0 };
+    for (; row.n < 2; row.n += 1) queue.add(row);
+    queue.add([{ n: 2 }, { n: 3 }] as never);
+    expect(numbersOf(await runOnce(queue.frame))).toEqual([0, 1, 2, 3]);
   });
 
   test("a Parquet file that cannot be read is one record", async () => {

@@ -102,15 +102,16 @@ describe("for await", () => {
   });
 
   test("ending the iterator of a quiet stream stops its query", async () => {
-    const closed = Promise.withResolvers<void>();
+    const [asked, closed] = [Promise.withResolvers<undefined>(), Promise.withResolvers<void>()];
     const source = {
       isReplayable: false,
-      latest: async () => undefined,
+      latest: async () => void asked.resolve(undefined),
       read: async () => [],
       close: async () => closed.resolve(),
     };
     const rows = items().from(source)[Symbol.asyncIterator]();
     const next = rows.next();
+    await asked.promise;
     await rows.return?.();
     await closed.promise;
     expect((await next).done).toBe(true);

@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Valued } from "../column-types.ts";
@@ -26,6 +27,8 @@ import { array, filterArray, namedStruct } from "./special-functions.ts";
  * ```
  */
 export function timeWindows(time: Valued<Moment | null>, width: string, slide: string): Column<readonly TimeWindow[]> {
+  if (arguments.length > 3)
+    warnOnce("timeWindows takes three arguments, and ignores a start time; its windows start at multiples of slide");
   const [size, step] = [microsOf(width), microsOf(slide)];
   const count = step <= 0n ? 0 : Number((size + step - 1n) / step);
   if (count < 1 || count > windowsMax) {

@@ -44,6 +44,8 @@ export interface BatchEnd {
   readonly state: StoredState;
   /** Describes the columns of each state. undefined: the batch is of version 1 or 2. */
   readonly layouts: StoredLayouts | undefined;
+  /** The zone in which the state was computed. undefined: the batch is of version 1 or 2. */
+  readonly timeZone?: string | undefined;
   /** The next timeout of a state by the clock; undefined: none. */
   readonly wakeAtMs?: number | undefined;
 }

@@ -7,8 +7,9 @@ import type { CheckpointOwner } from "./batch-log.ts";
 /** Throws `schema-mismatch` unless the offsets of a checkpoint belong to these sources. Their columns may differ. */
 export function checkSources(checkpoint: string, owner: CheckpointOwner, sources: readonly StreamLeaf[]): void {
   const stored = owner.sources ?? legacySources(owner.state ?? "");
+  const plain = (name: string = ""): string => name.replace(/[/\\]+$/, "");
   const names = sources.map(({ name }) => name);
-  if (stored.length === names.length && names.every((name, index) => stored[index] === name)) return;
+  if (stored.length === names.length && names.every((name, index) => plain(stored[index]) === plain(name))) return;
   throw new DatasetError(
     "schema-mismatch",
     `checkpoint ${checkpoint} belongs to a query on ${stored.join(" and ")}, but this query reads ${names.join(" and ")}; use another checkpoint directory`,

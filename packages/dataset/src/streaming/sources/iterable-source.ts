@@ -7,14 +7,17 @@ import { RowQueue } from "./queue-source.ts";
 const turnRows = 10_000;
 
 /** Reads rows from an async iterable while queries run. They end with the iterable. */
-export function iterableSource(rows: AsyncIterable<object>): StreamSource<number> {
+export function iterableSource(
+  rows: AsyncIterable<object>,
+  copy: (row: object) => object = (row) => row,
+): StreamSource<number> {
   const queue = new RowQueue();
   let iterator: AsyncIterator<object> | undefined;
   const pump = async (from: AsyncIterator<object>): Promise<void> => {
     for (let count = 1; iterator === from; count += 1) {
       const next = await from.next();
       if (next.done === true) return queue.end();
-      queue.add([next.value]);
+      queue.add([copy(next.value)]);
       if (queue.isFull) await queue.untilRoom();
       else if (count % turnRows === 0) await nextTurn();
     }

@@ -185,7 +185,18 @@ function csvRecords(lines: readonly Buffer[], { options: given, schema }: TextFo
   const starts = parseCsv(textOf(lines.slice(skipLines)), { separator, quote, escape, comment }).map(
     ({ line }) => skipLines + line - 1,
   );
-  const records = starts.map((first, index) => recordOf(lines.slice(first, starts[index + 1]), first));
+  // The engine loses track of the records after a misplaced quote.
+  const [mark, before, between] = [quote, escape, separator].map((text) => text.replaceAll(/[^\w]/g, "\\$&"));
+  const quoted = `${mark}(?:${escape === "" ? "" : `${before}${escape === quote ? mark : "[^]"}|`}[^${mark}${before}])*${mark}`;
+  const value = `(?:${quoted}|(?!${mark})(?:(?!${between})[^\\r\\n])*)`;
+  const wellQuoted = new RegExp(`^${value}(?:${between}${value})*(?:[\\r\\n]|$)`);
+  const records = starts.map((first, index): TextRecord => {
+    const record = recordOf(lines.slice(first, starts[index + 1]), first);
+    const text = String(record.content);
+    return quote === "" || !text.includes(quote) || wellQuoted.test(text)
+      ? record
+      : { ...record, fault: "misplaced quote" };
+  });
   return {
     records: records.slice(hasHeader ? 1 : 0),
     head: hasHeader ? `${numberColumn}${separator}${String(records[0]?.content ?? "")}\n` : "",

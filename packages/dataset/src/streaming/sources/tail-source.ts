@@ -67,7 +67,8 @@ export function tailSource(
   const begin = async (): Promise<TailOffset> => {
     const files = await findLogFiles(pattern, []);
     const sinceMs = Math.max(0, ...files.filter(isCompressed).map(({ modifiedMs }) => modifiedMs));
-    if (!files.some(isLive)) warnOnce(`tail waits for ${pattern}, which does not exist yet`);
+    if (!files.some(isLive))
+      warnOnce(`tail waits for ${pattern}, which is not a file yet; for the logs of a directory, use a glob`);
     const old = files.find(
       (file) => !isLive(file) && start === "earliest" && path.matchesGlob(file.name, path.resolve(pattern)),
     );
