@@ -1,47 +1,52 @@
+import { isTypedArray } from "node:util/types";
+
 /**
- * Returns a deep copy of a value that its owner may reuse, as mappers of Hadoop do. Instances keep their
- * class. Those with private fields cannot be copied, and are returned as they are.
+ * Returns a deep copy of a value that its owner may reuse, as mappers of Hadoop do. Instances keep their class. Those whose state is not in
+ * their properties cannot be copied, and are returned as they are.
  */
 export function deepCopy(value: unknown, copies?: Map<object, unknown>): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Buffer.isBuffer(value)) return Buffer.from(value);
-  if (value instanceof Date || ArrayBuffer.isView(value)) return structuredClone(value);
+  if (isTypedArray(value)) return value.slice();
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === Date.prototype) return new Date(value as Date);
   const known = copies?.get(value);
   if (known !== undefined) return known;
+  const copy = emptyLike(value, prototype);
+  if (copy === undefined) return value;
   let seen = copies;
-  const within =
-    (copy: object) =>
-    (part: unknown): unknown =>
-      typeof part === "object" && part !== null ? deepCopy(part, (seen ??= new Map()).set(value, copy)) : part;
-  if (value instanceof Map) {
-    const copy = new Map<unknown, unknown>();
-    for (const [key, part] of value) copy.set(within(copy)(key), within(copy)(part));
-    return copy;
-  }
-  if (value instanceof Set) {
-    const copy = new Set<unknown>();
-    for (const part of value) copy.add(within(copy)(part));
-    return copy;
-  }
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  if (!Array.isArray(value) && hasHiddenState(prototype)) return value;
-  const copy = (Array.isArray(value) ? [] : Object.create(prototype)) as Record<string, unknown>;
-  const copyPart = within(copy);
-  for (const [name, part] of Object.entries(value)) {
-    if (name === "__proto__") Object.defineProperty(copy, name, { value: copyPart(part), enumerable: true });
-    else copy[name] = copyPart(part);
+  const copyOf = (part: unknown): unknown =>
+    typeof part === "object" && part !== null ? deepCopy(part, (seen ??= new Map()).set(value, copy)) : part;
+  if (copy instanceof Map)
+    for (const [key, part] of value as Map<unknown, unknown>) copy.set(copyOf(key), copyOf(part));
+  else if (copy instanceof Set) for (const part of value as Set<unknown>) copy.add(copyOf(part));
+  else if (Array.isArray(copy)) (value as unknown[]).forEach((part, index) => (copy[index] = copyOf(part)));
+  else {
+    for (const name of Reflect.ownKeys(value)) {
+      const property = Object.getOwnPropertyDescriptor(value, name) as PropertyDescriptor;
+      if ("value" in property) property.value = copyOf(property.value);
+      Object.defineProperty(copy, name, property);
+    }
   }
   return copy;
 }
 
+function emptyLike(value: object, prototype: object | null): object | undefined {
+  if (prototype === Array.prototype) return new Array<unknown>((value as unknown[]).length);
+  if (prototype === Map.prototype) return new Map();
+  if (prototype === Set.prototype) return new Set();
+  return hasHiddenState(prototype) ? undefined : (Object.create(prototype) as object);
+}
+
+/** Private fields, the forms in which compilers and programs imitate them with a `WeakMap`, and built-in classes. */
+const hiddenState = /\.#[\w$]|classPrivateField|__privateAdd|\.set\(this\b|\[native code\]/;
 const hidden = new WeakMap<object, boolean>();
 
-/** True if a class or one of its parents has private fields, or is built in. */
 function hasHiddenState(prototype: object | null): boolean {
   if (prototype === null || prototype === Object.prototype) return false;
   const isHidden =
     hidden.get(prototype) ??
-    (/#[\w$]|\[native code\]/.test(String(prototype.constructor)) ||
+    (hiddenState.test(String(prototype.constructor)) ||
       hasHiddenState(Object.getPrototypeOf(prototype) as object | null));
   hidden.set(prototype, isHidden);
   return isHidden;

@@ -182,7 +182,7 @@ function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: S
         (range) => lagOf(range) === 0 || partitionsRead.has(`${range.topic} ${range.partition}`),
       );
       const offset = Object.fromEntries(topics.map((name) => [name, { ...positionIn(after, name).offsets }]));
-      return { lag, offset, order: ranges.length === 1 ? undefined : hasAll ? "by-partition" : "unknown" };
+      return { lag, offset, order: ranges.length === 1 ? "in-order" : hasAll ? "by-partition" : "unknown" };
     },
     async changed(signal) {
       await delay(lookMs, undefined, { signal }).catch(() => undefined);

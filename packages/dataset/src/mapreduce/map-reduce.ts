@@ -4,7 +4,6 @@ import { checkFunction } from "../base/check-argument.ts";
 import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import { jsonOf } from "../formats/text/json-text.ts";
 import type { Accumulator } from "../rdd/accumulator.ts";
 import type { ActionOptions } from "../rdd/actions.ts";
 import type { ActionsHandle } from "../rdd/actions-handle.ts";
@@ -13,7 +12,15 @@ import type { SortKey } from "../rdd/sort-order.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { TransformationsHandle } from "../rdd/transformations-handle.ts";
 import type { PartitionOperator } from "../rdd/partition-steps.ts";
-import { mapSide, reduceSide, type Counters, type Emit, type OpenMapper, type OpenReducer } from "./operators.ts";
+import {
+  mapSide,
+  outputText,
+  reduceSide,
+  type Counters,
+  type Emit,
+  type OpenMapper,
+  type OpenReducer,
+} from "./operators.ts";
 
 /** Emits any number of pairs for a record. */
 export type MapFunction<T, K, V> = (record: T, emit: Emit<K, V>) => void;
@@ -169,14 +176,8 @@ export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduce
 
 /** As Hadoop's `TextOutputFormat`: a pair of two nulls has no line. */
 function linesOf(pair: AnyPair): readonly string[] {
-  const parts = pair.filter((part) => part !== null && part !== undefined).map(textOf);
+  const parts = pair.flatMap((part) => outputText(part) ?? []);
   return parts.length === 0 ? [] : [parts.join("\t")];
-}
-
-function textOf(part: unknown): string {
-  const text =
-    typeof (part as { readonly toString?: unknown }).toString === "function" ? String(part) : "[object Object]";
-  return typeof part === "object" && /\[object \w+\]/.test(text) ? jsonOf(part) : text;
 }
 
 type AnyPair = readonly [key: string, value: unknown];

@@ -1,5 +1,6 @@
 import { canonicalKey } from "../rdd/key.ts";
 import type { PartitionOperator } from "../rdd/partition-steps.ts";
+import { jsonOf } from "../formats/text/json-text.ts";
 import { deepCopy } from "../base/deep-copy.ts";
 
 /** Passes a pair on. */
@@ -119,7 +120,7 @@ export function reduceSide({ openReducer, group, report }: ReduceSide): () => Pa
       count,
       emit(key, value) {
         count("reduceOutputRecords", 1);
-        output.push([deepCopy(key), deepCopy(value)]);
+        output.push([outputText(key), outputText(value)]);
       },
     });
     const finishGroup = (): void => {
@@ -153,4 +154,14 @@ export function reduceSide({ openReducer, group, report }: ReduceSide): () => Pa
       },
     };
   };
+}
+
+/** Formats a key or a value for the output. Objects without a string form of their own become JSON. undefined: it is left out. */
+export function outputText(part: unknown): string | undefined {
+  if (part === null || part === undefined) return undefined;
+  const text =
+    typeof (part as { readonly toString?: unknown }).toString === "function"
+      ? String(part as string)
+      : "[object Object]";
+  return typeof part === "object" && /\[object \w+\]/.test(text) ? jsonOf(part) : text;
 }

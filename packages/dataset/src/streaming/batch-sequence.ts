@@ -116,7 +116,10 @@ export class BatchSequence {
     const { end } = log;
     const latest = await Promise.all(
       sources.map(async ({ source }, index) => {
-        const isAsked = kind === "new" || (kind === "drain" && source.drainsOnStop === true);
+        // The first offset stores the start that a source has prepared.
+        const isUnstarted =
+          previous === undefined && source.prepare !== undefined && this.#controls.options.checkpoint !== undefined;
+        const isAsked = kind === "new" || (kind === "drain" && (source.drain !== undefined || isUnstarted));
         return isAsked ? await source.latest(previous?.offsets[index] ?? undefined) : undefined;
       }),
     );

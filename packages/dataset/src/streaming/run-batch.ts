@@ -186,7 +186,10 @@ export class BatchRunner {
     const policy = typeof options.badRecords === "object" ? "keep-dead-letters" : options.badRecords;
     const bad = new BadRecords(policy, one.name);
     const rows = await readSource(one, { session, plans: this.#plans, after, upTo, bad, namesFiles: this.#namesFiles });
-    return { rows, bad, backlog: upTo === null ? undefined : await one.source.backlog?.(upTo) };
+    const backlog = upTo === null ? undefined : await one.source.backlog?.(upTo);
+    if (backlog?.order !== "in-order") return { rows, bad, backlog };
+    // Several sources drift apart like partitions.
+    return { rows, bad, backlog: { ...backlog, order: this.#parts.sources.length > 1 ? "by-partition" : undefined } };
   }
 
   /** `describing` replaces the stored rows, and keeps the calls of the current time. */

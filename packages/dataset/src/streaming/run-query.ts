@@ -110,7 +110,7 @@ class RunningQuery {
     try {
       await this.#open();
       await (this.#options.trigger === "available-now" ? this.#runAvailable() : this.#runOnTriggers());
-      if (this.#stop.drains) await this.#batches.run("drain");
+      if (this.#stop.drains) await this.#drain();
     } catch (thrown) {
       // The first error is the one that explains the failure.
       await this.#close().catch(() => undefined);
@@ -186,6 +186,14 @@ class RunningQuery {
       else if (everyMs > 0) await this.#sleep((signal) => pause(startedMs + everyMs - performance.now(), signal));
       else if (!hasRun) await this.#sleep((signal) => this.#untilNews(signal));
     }
+  }
+
+  async #drain(): Promise<void> {
+    const { sources } = this.#parts;
+    const isEnded = sources.every(({ source }) => source.isEnded === true && source.drain !== undefined);
+    for (const { source } of sources) source.drain?.();
+    await this.#batches.run("drain");
+    if (isEnded && this.#options.closeWindows?.atEnd === true) await this.#batches.run("last");
   }
 
   async #endInput(): Promise<void> {

@@ -14,8 +14,6 @@ export interface StreamSource<Offset = unknown> {
   readonly location?: string | readonly string[];
   /** True if no more rows will follow. A query ends when all its sources have ended. Default: false. */
   readonly isEnded?: boolean;
-  /** True if rows wait in memory, so that a query runs a last batch for them when it is stopped. Default: false. */
-  readonly drainsOnStop?: boolean;
   /** Fixes where a new query starts. `writeTo` waits for it, so that the query gets all rows that arrive afterwards. */
   prepare?(): Promise<void>;
   /**
@@ -36,6 +34,8 @@ export interface StreamSource<Offset = unknown> {
   changed?(signal: AbortSignal): Promise<void>;
   /** Fixes the end of the source for the trigger `available-now`. Later rows belong to the next query. */
   freeze?(): Promise<void>;
+  /** Called when the query is stopped. A source whose rows wait in memory takes no more, and gets a last batch for them. */
+  drain?(): void;
   /** Called when rows up to this offset will never be read again. */
   forget?(upTo: Offset): Promise<void>;
   close?(): Promise<void>;
@@ -46,11 +46,12 @@ export interface SourceBacklog {
   /** The amount, in the unit of the source: records, files or bytes. */
   readonly lag: number;
   /**
-   * Says if the rest can be older than the rows so far, so that the watermark waits for it. `by-partition`: each partition is in order, and
+   * Says if the rest can be older than the rows so far, so that the watermark waits for it. `in-order`: the rest is newer, but maybe not than the rows of
+   * other sources. `by-partition`: each partition is in order, and
    * each batch has rows of all partitions that are behind. `unknown`: the batch says nothing about the rest. `none`: the same, and
-   * the rest belongs to this batch, so that the query continues without waiting for its trigger. Default: the rest is newer.
+   * the rest belongs to this batch, so that the query continues without waiting for its trigger. Default: the watermark does not wait.
    */
-  readonly order?: "by-partition" | "unknown" | "none" | undefined;
+  readonly order?: "in-order" | "by-partition" | "unknown" | "none" | undefined;
   /** The offset for progress reports, if the real one is large. */
   readonly offset?: unknown;
 }

@@ -19,6 +19,8 @@ describe("malformed records", () => {
   test.each<[string, "json" | "csv", string | Uint8Array, readonly string[]]>([
     ["JSON lines", "json", '{"n":1}\n{"n":\n\n{"n":"x"}\n{}\n[3]\n{"n":2}', ['{"n":', '{"n":"x"}', "{}", "[3]"]],
     ["a JSON array", "json", '[{"n":1},\n{"n":"x"},{"n":2}]', ['{"n":"x"}']],
+    ["objects of several lines", "json", '{\n"n":1, "x":NaN\n}\n{"n":"x"} {"n":2}', ['{"n":"x"}']],
+    ["CSV with backslashes", "csv", 'note,n\n"a \\"b\\" c",1\nc,x\n"e" ,2\n', ["c,x"]],
     ["compressed JSON", "json", gzipSync('{"n":1}\noops\n{"n":2}\n'), ["oops"]],
     ["CSV", "csv", 'note;n\r\n"a\nb";1\r\nc;x\r\nd;3;4\r\n"q"x;5\r\ne;2\r\n', ["c;x", "d;3;4", '"q"x;5']],
   ])("of %s stop a query, which then continues with dead letters", async (name, format, content, bad) => {
@@ -195,6 +197,26 @@ describe("topics", () => {
     const timed = records.filter("value NOT IN ('0', '1')").withWatermark("timestamp", "0 seconds");
     const windows = counted(timed.groupBy((c: Loose) => timeWindow(c.timestamp, "1 second")));
     expect((await runOnce(windows, { closeWindows: { atEnd: true } })).rows).toHaveLength(6);
+  });
+
+  test("a query that stops at once keeps its start, and a union of topics makes no ordered row late", async () => {
+    await using servers = await openTopics();
+    const topics = [await servers.openTopic("slow"), await servers.openTopic("fast")];
+    const read = (topic: string): Loose => stream(tutti).from(kafkaSource({ servers, topic, recordsPerBatch: 2 }));
+    const timed = read("slow").union(read("fast")).withWatermark("timestamp", "0 seconds");
+    const windows = counted(timed.groupBy((c: Loose) => timeWindow(c.timestamp, "1 second")));
+    const options = { checkpoint: await newFolder(directory), mode: "update" } as const;
+    await (await windows.writeTo(memorySink(), options)).stop();
+    for (const [index, topic] of topics.entries())
+      await topic.sendAll(
+        [0, 1, 2, 3, 4].map((at) => ({
+          value: "x",
+          timestampMs: second(100 * index + at)
+            .toDate()
+            .getTime(),
+        })),
+      );
+    expect((await runOnce(windows, options)).rows).toHaveLength(10);
   });
 
   test("a recreated topic fails the query, or is read from its start on request", async () => {

@@ -34,6 +34,19 @@ describe("stopping", () => {
     ]);
   });
 
+  test("stop() takes no more rows from an iterable during the last batch", async () => {
+    let pulled = 0;
+    async function* steady() {
+      for (;;) yield await nextTurn({ n: (pulled += 1) });
+    }
+    const sink = memorySink();
+    const query = await items().from(steady()).writeTo(sink);
+    await query.progress[Symbol.asyncIterator]().next();
+    await query.stop();
+    // The call that is in flight at the stop cannot be taken back.
+    expect(pulled - sink.rows.length).toBeLessThanOrEqual(1);
+  });
+
   test("a sink can await the stop of its own query", async () => {
     const queue = items().queue();
     const query: StreamQuery = await queue.frame.writeTo(() => query.stop());

@@ -7,7 +7,7 @@ import type { ScanNode } from "../../plan/plan-node.ts";
 import { createTypeGuess } from "../../formats/csv/guess-type.ts";
 import { quotesNullValue } from "../../formats/csv/quotes-null-value.ts";
 import { lineOfRow, type RowSyntax } from "../../formats/text/line-of-row.ts";
-import { sniffCsv, type CsvForm, type CsvHints } from "../../formats/csv/sniff-csv.ts";
+import { escapeIn, quoteIn, sniffCsv, type CsvForm, type CsvHints } from "../../formats/csv/sniff-csv.ts";
 import { groupedByPoints, hasDecimalCommas, hintFor } from "../../formats/text/text-hints.ts";
 import { textFormatOf, type TextFormat } from "../../formats/text/text-format.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
@@ -265,16 +265,6 @@ function hintsOf({ options, schema }: ScanNode, text: string): CsvHints {
     skipRows: Number(skipRows),
     declared: schema?.map(({ name }) => name),
   };
-}
-
-/** Apostrophes are quotes if they stand around all values of the first line. */
-function quoteIn(text: string): string {
-  return /^\ufeff?'[^'\r\n]*'(?:[,;\t|]'[^'\r\n]*')+\r?\n/.test(text) ? "'" : '"';
-}
-
-/** A backslash before a quote in the middle of a value is Spark's way to write it. Others double the quote. */
-function escapeIn(text: string, quote: string): string {
-  return quote === '"' && /\\"[^"\r\n,;|\t]/.test(text) ? "\\" : quote;
 }
 
 function noRows(scan: ScanNode, files: readonly ScanFile[]): FoundFormat {

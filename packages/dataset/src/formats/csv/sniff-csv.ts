@@ -248,3 +248,13 @@ function withoutLines(text: string, count: number): string {
 function count(number: number, what: string): string {
   return `${number} ${what}${number === 1 ? "" : "s"}`;
 }
+
+/** Apostrophes are quotes if they stand around all values of the first line. */
+export function quoteIn(text: string): string {
+  return /^\ufeff?'[^'\r\n]*'(?:[,;\t|]'[^'\r\n]*')+\r?\n/.test(text) ? "'" : '"';
+}
+
+/** A backslash before a quote in the middle of a value is Spark's way to write it. Others double the quote. */
+export function escapeIn(text: string, quote: string): string {
+  return quote === '"' && /\\"[^"\r\n,;|\t]/.test(text) ? "\\" : quote;
+}

@@ -47,7 +47,10 @@ export async function takeLease(checkpoint: string, isAlive: () => boolean): Pro
   const holder: Holder = { host: hostname(), pid: process.pid, token: randomUUID() };
   const [ownPath, beatPath] = [pathOf(last + 1), pathOf(`${last + 1}.beat`)];
   ownLeases.set(holder.token, isAlive);
-  if (!(await files.create(ownPath, JSON.stringify(holder)))) {
+  // While this query waited for a stalled holder, others may have used this number, and removed its file.
+  const isLatest = async (): Promise<boolean> =>
+    !(await files.list(directory)).some(({ name }) => Number(name) > last + 1);
+  if (!(await files.create(ownPath, JSON.stringify(holder))) || !(await isLatest())) {
     ownLeases.delete(holder.token);
     throw taken("another process");
   }

@@ -19,6 +19,9 @@ export interface DirectoryTarget extends Pick<WriteOptions, "compression" | "hea
   readonly format?: "parquet" | "csv" | "json" | "text";
 }
 
+/** Queries that append to one directory can choose the same number. */
+const numberAttemptsMax = 100;
+
 const formats = ["parquet", "csv", "json", "text"];
 
 /** The sink passes all options of `write` on, also those that its type does not list. */
@@ -76,10 +79,18 @@ export function directorySink(target: DirectoryTarget): StreamSink {
     async write({ batch, rows }) {
       if (owner === undefined) throw new TypeError("the sink is not open");
       if (await rows.isEmpty()) return;
-      const { name, isRepeated } = await owner.claim(batch, await rows.schema());
-      if (isRemote(directory))
-        await rows.write.mode(isRepeated ? "ignore" : "errorIfExists")[format](entryName(directory, name), options);
-      else if (!isRepeated || (await files.look(path.join(root, name))) === undefined) await writeLocal(rows, name);
+      for (let attempt = 1; ; attempt += 1) {
+        const { name, isRepeated, isShared } = await owner.claim(batch, await rows.schema());
+        try {
+          if (isRemote(directory))
+            await rows.write.mode(isRepeated ? "ignore" : "errorIfExists")[format](entryName(directory, name), options);
+          else if (!isRepeated || (await files.look(path.join(root, name))) === undefined) await writeLocal(rows, name);
+          return;
+        } catch (thrown) {
+          const isTaken = thrown instanceof DatasetError && thrown.code === "output-exists";
+          if (!isShared || !isTaken || attempt === numberAttemptsMax) throw thrown;
+        }
+      }
     },
   };
 }

@@ -8,8 +8,11 @@ import type { SinkQuery } from "../stream-sink.ts";
 
 /** Assigns the directories of an output to the batches of a query. */
 export interface OutputOwner {
-  /** Returns the directory of a batch. `isRepeated`: an earlier run of this query may have written it. */
-  claim(batch: number, columns: Schema): Promise<{ readonly name: string; readonly isRepeated: boolean }>;
+  /** Returns the directory of a batch. `isRepeated`: an earlier run of this query may have written it. `isShared`: other queries append, too. */
+  claim(
+    batch: number,
+    columns: Schema,
+  ): Promise<{ readonly name: string; readonly isRepeated: boolean; readonly isShared: boolean }>;
 }
 
 /** Start of the names of directories that are being written. */
@@ -69,7 +72,11 @@ export async function ownOutput(
       const isTaken = columns.some(({ name }) => name.toLowerCase() === "batch");
       const prefix = isTaken && !names.some((name) => name.startsWith("batch=")) ? "tutti_batch" : "batch";
       const number = isReplayable ? batch : Math.max(batch, lastBatchIn(await list()) + 1);
-      return { name: `${prefix}=${number}`, isRepeated: isReplayable && batch <= startedBatch };
+      return {
+        name: `${prefix}=${number}`,
+        isRepeated: isReplayable && batch <= startedBatch,
+        isShared: !isReplayable,
+      };
     },
   };
 }

@@ -16,7 +16,7 @@ export function iterableSource(
   const pump = async (from: AsyncIterator<object>): Promise<void> => {
     for (let count = 1; iterator === from; count += 1) {
       const next = await from.next();
-      if (next.done === true) return queue.end();
+      if (next.done === true) return iterator === from ? queue.end() : undefined;
       queue.add([copy(next.value)]);
       if (queue.isFull) await queue.untilRoom();
       else if (count % turnRows === 0) await nextTurn();

@@ -73,7 +73,7 @@ export class RowQueue {
     };
     return {
       isReplayable: false,
-      drainsOnStop: true,
+      drain: () => void (this.#readers.size === 1 && producer?.stop()),
       get isEnded() {
         return isEnded();
       },

@@ -1,8 +1,8 @@
 import { isUtf8 } from "node:buffer";
 import { gunzipSync, zstdDecompressSync } from "node:zlib";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { parseCsv } from "../../formats/csv/csv-records.ts";
-import { sniffCsv } from "../../formats/csv/sniff-csv.ts";
+import { parseCsv, type CsvText } from "../../formats/csv/csv-records.ts";
+import { escapeIn, quoteIn, sniffCsv } from "../../formats/csv/sniff-csv.ts";
 import type { AnyFrame } from "../../frame/column-types.ts";
 import { createFrame } from "../../frame/data-frame-handle.ts";
 import { rowsInMemory } from "../../frame/rows/rows-in-memory.ts";
@@ -32,6 +32,7 @@ interface TextRecord {
 interface SplitFile {
   readonly records: readonly TextRecord[];
   readonly head: string;
+  /** Returns a record with its number and its line end. */
   readonly numbered: (text: string, number: number) => string;
   readonly options: CsvReadOptions;
 }
@@ -52,11 +53,11 @@ export async function salvageFile(file: DamagedFile, format: TextFormat): Promis
   );
   const { session, schema } = format;
   const loose = [{ name: numberColumn, type: intType, nullable: true }, ...nullable(schema)];
-  const read = await withCopy(file, { name: "records", content: `${head}${lines.join("\n")}\n` }, (copy, basePath) => {
+  const read = await withCopy(file, { name: "records", content: `${head}${lines.join("")}` }, (copy, basePath) => {
     const reader = createFrameReader(session, loose, basePath);
     const frame: DataFrame = reader[format.format === "csv" ? "csv" : "json"](copy, {
       ...options,
-      mode: "dropMalformed",
+      mode: options.mode === "permissive" ? "permissive" : "dropMalformed",
     });
     return frame.collect();
   });
@@ -129,31 +130,46 @@ const splitters: Readonly<Record<TextFormat["format"], (lines: readonly Buffer[]
   text: (lines) => ({
     records: lines.map((line, index) => recordOf([line], index)),
     head: "",
-    numbered: (value, number) => JSON.stringify({ [numberColumn]: number, value }),
+    numbered: (value, number) => `${JSON.stringify({ [numberColumn]: number, value })}\n`,
     options: {},
   }),
   json: (lines, { options: { encoding: _encoding, ...options } }) => ({
     records: jsonRecords(lines).map((one) => ({ ...one, fault: one.fault ?? jsonFault(String(one.content)) })),
     head: "",
-    numbered: (text, number) => text.replace(/\{\s*(\}?)/, (_, end) => `{"${numberColumn}":${number}${end || ","}`),
+    numbered: (text, number) =>
+      `${text.replaceAll(/[\r\n]/g, " ")}\n`.replace(
+        /\{\s*(\}?)/,
+        (_, end) => `{"${numberColumn}":${number}${end || ","}`,
+      ),
     options,
   }),
   csv: csvRecords,
 };
 
-/** Returns the lines, or the elements if the file is one JSON document. */
+/** Returns the lines. If the brackets of the file match, and it is one array or has values of several lines, returns those values. */
 function jsonRecords(lines: readonly Buffer[]): readonly TextRecord[] {
-  const { rawJSON } = JSON as unknown as { readonly rawJSON: (text: string) => unknown };
-  const keepDigits = (_key: string, value: unknown, context?: { readonly source?: string }): unknown =>
-    typeof value === "number" && context?.source !== undefined ? rawJSON(context.source) : value;
-  try {
-    const text = new TextDecoder("utf-8", { fatal: true }).decode(Buffer.concat(lines));
-    const document: unknown = JSON.parse(text, keepDigits);
-    const elements: readonly unknown[] = Array.isArray(document) ? document : [document];
-    return elements.map((one, index) => ({ place: `element ${index + 1}`, content: Buffer.from(JSON.stringify(one)) }));
-  } catch {
+  const text = Buffer.concat(lines).toString("latin1");
+  const isArray = /^\s*\[/.test(text) && /\]\s*$/.test(text);
+  const values = valuesIn(isArray ? text.slice(text.indexOf("[") + 1, text.lastIndexOf("]")) : text);
+  if (values === undefined || !(isArray || values.some((value) => value.includes("\n"))))
     return lines.map((line, index) => recordOf([line], index)).filter(({ content }) => String(content).trim() !== "");
+  return values.map((value, index) => ({
+    ...recordOf([Buffer.from(value, "latin1")], 0),
+    place: `element ${index + 1}`,
+  }));
+}
+
+/** Cuts JSON into its outermost values. undefined: its brackets do not match. */
+function valuesIn(text: string): readonly string[] | undefined {
+  const values: string[] = [];
+  let [depth, start] = [0, 0];
+  for (const { 0: token, index } of text.matchAll(/"(?:[^"\\\n]|\\.)*"|[{}[\]]|[^\s,{}[\]"]+|"/g)) {
+    if (depth === 0) start = index;
+    depth += token === "{" || token === "[" ? 1 : token === "}" || token === "]" ? -1 : 0;
+    if (depth < 0 || token === '"') return undefined;
+    if (depth === 0) values.push(text.slice(start, index + token.length));
   }
+  return depth === 0 ? values : undefined;
 }
 
 function jsonFault(text: string): string | undefined {
@@ -168,8 +184,10 @@ function jsonFault(text: string): string | undefined {
 
 function csvRecords(lines: readonly Buffer[], { options: given, schema }: TextFormat): SplitFile {
   const { encoding: _encoding, skipRows = 0, ...options } = given;
-  const { quote = '"', escape = quote, comment = "", header: hasHeader = true } = options;
-  const textOf = (some: readonly Buffer[]) => ({ text: String(Buffer.concat(some)), isWhole: true });
+  const textOf = (some: readonly Buffer[]): CsvText => ({ text: String(Buffer.concat(some)), isWhole: true });
+  const { text: all } = textOf(lines);
+  const { quote = quoteIn(all), escape = escapeIn(all, quote), comment = "", header: hasHeader = true } = options;
+  const lineEnd = /\r\n?|\n/.exec(all)?.[0] ?? "\n";
   const declared = schema.map(({ name }) => name);
   const form = sniffCsv(textOf(lines), {
     quote,
@@ -188,7 +206,7 @@ function csvRecords(lines: readonly Buffer[], { options: given, schema }: TextFo
   // The engine loses track of the records after a misplaced quote.
   const [mark, before, between] = [quote, escape, separator].map((text) => text.replaceAll(/[^\w]/g, "\\$&"));
   const quoted = `${mark}(?:${escape === "" ? "" : `${before}${escape === quote ? mark : "[^]"}|`}[^${mark}${before}])*${mark}`;
-  const value = `(?:${quoted}|(?!${mark})(?:(?!${between})[^\\r\\n])*)`;
+  const value = `(?:${quoted} *|(?!${mark})(?:(?!${between})[^\\r\\n])*)`;
   const wellQuoted = new RegExp(`^${value}(?:${between}${value})*(?:[\\r\\n]|$)`);
   const records = starts.map((first, index): TextRecord => {
     const record = recordOf(lines.slice(first, starts[index + 1]), first);
@@ -199,8 +217,8 @@ function csvRecords(lines: readonly Buffer[], { options: given, schema }: TextFo
   });
   return {
     records: records.slice(hasHeader ? 1 : 0),
-    head: hasHeader ? `${numberColumn}${separator}${String(records[0]?.content ?? "")}\n` : "",
-    numbered: (text, number) => `${number}${separator}${text}`,
-    options: { ...options, separator },
+    head: hasHeader ? `${numberColumn}${separator}${String(records[0]?.content ?? "")}${lineEnd}` : "",
+    numbered: (text, number) => `${number}${separator}${text}${lineEnd}`,
+    options: { ...options, separator, quote, escape },
   };
 }

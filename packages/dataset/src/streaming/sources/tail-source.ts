@@ -134,7 +134,7 @@ export function tailSource(
     },
     backlog: ({ cursors, lag = 0, hasSeveral = false }) => ({
       lag,
-      order: hasSeveral ? "by-partition" : undefined,
+      order: hasSeveral ? "by-partition" : "in-order",
       offset: Object.fromEntries(cursors.map(({ log, position }) => [log, position])),
     }),
     async changed(signal) {
