@@ -147,3 +147,17 @@ describe("Hadoop's habits", () => {
     expect(await run("map-only", { reducers: 0 })).toEqual(["part-m-00000", 'a\t{"n":1}\na\t{"n":2}\n']);
   });
 });
+
+test("the names of other columns do not affect how timestamps are parsed", async () => {
+  const columns = struct({ at: t.timestamp, m: t.map(t.string, t.string), p: t.map(t.string, t.string) });
+  const read = (at: string, options = {}) =>
+    tutti.read
+      .schema(columns)
+      .json(Buffer.from(JSON.stringify({ at, m: {}, p: {} })), options)
+      .first();
+  const rows = [
+    await read("2024-01-05T22:00:00Z"),
+    await read("5 Jan 24 10:00 PM +0000", { timestampFormat: "d MMM yy h:mm a Z" }),
+  ];
+  expect(rows.map((row) => String(row?.at))).toEqual(["2024-01-05T22:00:00Z", "2024-01-05T22:00:00Z"]);
+});

@@ -91,17 +91,17 @@ const clockPattern =
 const zonePattern = "[zZ]|[+-][0-9:]+|[a-zA-Z][a-zA-Z_]+(?:[/+-][a-zA-Z0-9_:+-]+)*";
 const momentPattern = `${clockPattern} ?(?:${zonePattern})?|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}[ T]`;
 
-/** Reads a date with or without a time of day and a zone. What is missing is the first of its kind. */
+/** Reads a date with or without a time of day and a zone. Fields are read with brackets, because `m.zone` would prefer a column `m`. */
 function momentOf(text: string, to: DataType, isTry: boolean): string {
   const parts = `regexp_extract(${text}, '^(${clockPattern})[ T]?(${zonePattern}|)$', ['clock', 'zone'])`;
-  const hyphens = "strlen(m.clock) - strlen(replace(m.clock, '-', ''))";
-  const whole = `CASE WHEN ${hyphens} < 2 THEN m.clock || left('-01-01', 6 - 3 * (${hyphens})) WHEN regexp_matches(m.clock, '[ T][0-9]+$') THEN m.clock || ':00' ELSE m.clock END`;
+  const hyphens = "strlen(m['clock']) - strlen(replace(m['clock'], '-', ''))";
+  const whole = `CASE WHEN ${hyphens} < 2 THEN m['clock'] || left('-01-01', 6 - 3 * (${hyphens})) WHEN regexp_matches(m['clock'], '[ T][0-9]+$') THEN m['clock'] || ':00' ELSE m['clock'] END`;
   const clock = `${isTry ? "TRY_CAST" : "CAST"}(${whole} AS TIMESTAMP)`;
-  const instant = `tutti_instant(${clock}, m.zone)`;
+  const instant = `tutti_instant(${clock}, m['zone'])`;
   const moment =
     to.kind === "timestampNtz"
       ? clock
-      : `CASE WHEN m.zone = '' THEN tutti_here(${clock}) ELSE ${isTry ? `CASE WHEN tutti_offset(m.zone) IS NOT NULL OR tutti_js_is_zone(m.zone) THEN ${instant} END` : instant} END`;
+      : `CASE WHEN m['zone'] = '' THEN tutti_here(${clock}) ELSE ${isTry ? `CASE WHEN tutti_offset(m['zone']) IS NOT NULL OR tutti_js_is_zone(m['zone']) THEN ${instant} END` : instant} END`;
   return `list_extract(list_transform([${parts}], lambda m: ${moment}), 1)`;
 }
 

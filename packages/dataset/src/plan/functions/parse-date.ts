@@ -106,7 +106,7 @@ export function parseDate(value: string, java: string, type: "DATE" | "TIMESTAMP
   const clock = clockOf(new Set(roles));
   const moment = momentOf(clock, roles.includes("zone"), type);
   // A text that does not match has empty groups only, and the first group of a match is never empty.
-  const isMatch = roles.map((role) => `p.${role} <> ''`).join(" OR ");
+  const isMatch = roles.map((role) => `p['${role}'] <> ''`).join(" OR ");
   return `list_extract(list_transform([${fields}], lambda p: CASE WHEN ${isMatch} THEN ${moment} END), 1)`;
 }
 
@@ -138,30 +138,30 @@ function fixedWidth(parts: readonly PatternPart[]): { readonly format: string; r
 
 function clockOf(roles: ReadonlySet<string>): string {
   const field = (role: string, missing: string): string =>
-    roles.has(role) ? `coalesce(nullif(p.${role}, ''), '${missing}')` : `'${missing}'`;
+    roles.has(role) ? `coalesce(nullif(p['${role}'], ''), '${missing}')` : `'${missing}'`;
   const given = field("year", "1970");
   const year = roles.has("shortYear")
-    ? `('20' || p.shortYear)`
+    ? `('20' || p['shortYear'])`
     : `lpad(${given}, greatest(4, length(${given}))::INTEGER, '0')`;
   const month = roles.has("monthName")
-    ? `((strpos('janfebmaraprmayjunjulaugsepoctnovdec', lower(left(p.monthName, 3))) + 2) // 3)::VARCHAR`
+    ? `((strpos('janfebmaraprmayjunjulaugsepoctnovdec', lower(left(p['monthName'], 3))) + 2) // 3)::VARCHAR`
     : field("month", "1");
   const time = `${hourOf(roles, field)} || ':' || ${field("minute", "0")} || ':' || ${field("second", "0")} || '.' || ${field("fraction", "0")}`;
   if (!roles.has("dayOfYear"))
     return `TRY_CAST(${year} || '-' || ${month} || '-' || ${field("day", "1")} || ' ' || ${time} AS TIMESTAMP)`;
-  const day = `(make_date(${year}::BIGINT, 1, 1) + p.dayOfYear::INTEGER - 1)`;
+  const day = `(make_date(${year}::BIGINT, 1, 1) + p['dayOfYear']::INTEGER - 1)`;
   return `CASE WHEN year(${day}) = ${year}::BIGINT THEN TRY_CAST(${day} || ' ' || ${time} AS TIMESTAMP) END`;
 }
 
 function hourOf(roles: ReadonlySet<string>, field: (role: string, missing: string) => string): string {
-  if (roles.has("hour24")) return `(p.hour24::INTEGER % 24)::VARCHAR`;
+  if (roles.has("hour24")) return `(p['hour24']::INTEGER % 24)::VARCHAR`;
   if (!roles.has("half")) return field("hour", "0");
-  const noon = roles.has("afternoon") ? ` + CASE WHEN lower(p.afternoon) = 'pm' THEN 12 ELSE 0 END` : "";
-  return `(p.half::INTEGER % 12${noon})::VARCHAR`;
+  const noon = roles.has("afternoon") ? ` + CASE WHEN lower(p['afternoon']) = 'pm' THEN 12 ELSE 0 END` : "";
+  return `(p['half']::INTEGER % 12${noon})::VARCHAR`;
 }
 
 function momentOf(clock: string, hasZone: boolean, type: "DATE" | "TIMESTAMPTZ" | "TIMESTAMP"): string {
   if (type === "TIMESTAMP" || !hasZone) return type === "TIMESTAMPTZ" ? `tutti_here(${clock})` : `${clock}::${type}`;
-  const instant = `tutti_instant(${clock}, p.zone)`;
+  const instant = `tutti_instant(${clock}, p['zone'])`;
   return type === "DATE" ? `${instant}::TIMESTAMP::DATE` : instant;
 }
