@@ -16,7 +16,9 @@ export async function* matchByListing(
   const levels = end < 0 ? parts : parts.slice(0, end);
   const pending = [""];
   for (let below = pending.pop(); below !== undefined; below = pending.pop()) {
-    for (const { name, kind } of await files.list((files.join ?? path.posix.join)(directory, below))) {
+    for (const { name, kind } of await files.list(
+      files.join?.(directory, below) ?? path.posix.join(directory, below),
+    )) {
       const whole = path.posix.join(below, name);
       // A pattern that ends with a slash matches only directories.
       if (path.posix.matchesGlob(kind === "directory" && pattern.endsWith("/") ? `${whole}/` : whole, pattern))

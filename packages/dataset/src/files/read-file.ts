@@ -79,3 +79,13 @@ export async function* chunksOfWhole(name: string, open: OpenFile = openReader):
     await file.close();
   }
 }
+
+/** Writes a whole file. Replaces one of this name. */
+export async function writeWhole(name: string, content: string | Uint8Array): Promise<void> {
+  const writer = await openWriter(name);
+  try {
+    await writer.append(content);
+  } finally {
+    await writer.close();
+  }
+}

@@ -14,7 +14,7 @@ export type ListingRoot = Pick<Location, "path" | "nameOf"> & {
 
 /** Returns the path of a name below a directory. */
 export function pathIn({ files, path: directory }: Omit<ListingRoot, "nameOf">, name: string): string {
-  return (files.join ?? path.join)(directory, name);
+  return files.join?.(directory, name) ?? path.join(directory, name);
 }
 
 /**

@@ -181,7 +181,9 @@ function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: S
       const hasAll = ranges.every(
         (range) => lagOf(range) === 0 || partitionsRead.has(`${range.topic} ${range.partition}`),
       );
-      const offset = Object.fromEntries(topics.map((name) => [name, { ...positionIn(after, name).offsets }]));
+      const offset = Object.fromEntries(
+        topics.map((name) => [name, Object.fromEntries(positionIn(after, name).offsets.entries())]),
+      );
       return { lag, offset, order: ranges.length === 1 ? "in-order" : hasAll ? "by-partition" : "unknown" };
     },
     async changed(signal) {

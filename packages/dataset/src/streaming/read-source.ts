@@ -47,7 +47,10 @@ export async function readSource({ source, schema, name }: QuerySource, read: So
   };
   const loaded = new Map<unknown, ResolvedPlan>();
   const batch: SourceBatch = {
-    ...bad,
+    skipsBadRecords: bad.skipsBadRecords,
+    reject: bad.reject,
+    tolerates: bad.tolerates,
+    skipFile: bad.skipFile,
     timeZone: session.host.timeZone ?? "UTC",
     async load(frame, fileName) {
       const rows = await keep(planOf("load", frame), fileName);

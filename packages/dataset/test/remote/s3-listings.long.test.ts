@@ -109,7 +109,9 @@ test("objects below a directory without a name cause a warning", async () => {
   onTestFinished(() => warn.mockRestore());
   putFiles("flat/a", "flat//b", "deep/k=1/a", "deep/k=2/a", "deep/k=2//b");
   expect([await linesOf("flat"), await linesOf("deep")]).toEqual([["flat/a"], ["deep/k=1/a", "deep/k=2/a"]]);
-  expect(warn.mock.calls.join("\n")).toMatch(/s3:\/\/lake\/flat\/\/ .*s3:\/\/lake\/deep\/k=2\/\/ /s);
+  expect(warn.mock.calls.map(([message]) => String(message)).join("\n")).toMatch(
+    /s3:\/\/lake\/flat\/\/ .*s3:\/\/lake\/deep\/k=2\/\/ /s,
+  );
 });
 
 test("a directory exists although the first page of its listing is empty", async () => {

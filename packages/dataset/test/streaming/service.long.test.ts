@@ -115,10 +115,10 @@ describe("for await", () => {
   });
 
   test("ending the iterator of a quiet stream stops its query", async () => {
-    const [asked, closed] = [Promise.withResolvers<undefined>(), Promise.withResolvers<void>()];
+    const [asked, closed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const source = {
       isReplayable: false,
-      latest: async () => void asked.resolve(undefined),
+      latest: async () => asked.resolve(),
       read: async () => [],
       close: async () => closed.resolve(),
     };

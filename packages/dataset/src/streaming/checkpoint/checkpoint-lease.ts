@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, isRemote, locate } from "../../files/location.ts";
-import { readWhole } from "../../files/read-file.ts";
+import { readWhole, writeWhole } from "../../files/read-file.ts";
 
 /** The right of one query to write a checkpoint. */
 export interface CheckpointLease {
@@ -45,7 +45,7 @@ export async function takeLease(checkpoint: string, isAlive: () => boolean): Pro
   const other = last === -1 ? undefined : await runningHolder(entryName(owners, String(last)), everyMs);
   if (other !== undefined) throw taken(`process ${other.pid} on ${other.host}`);
   const holder: Holder = { host: hostname(), pid: process.pid, token: randomUUID() };
-  const [ownPath, beatPath] = [pathOf(last + 1), pathOf(`${last + 1}.beat`)];
+  const ownPath = pathOf(last + 1);
   ownLeases.set(holder.token, isAlive);
   // While this query waited for a stalled holder, others may have used this number, and removed its file.
   const isLatest = async (): Promise<boolean> =>
@@ -59,10 +59,7 @@ export async function takeLease(checkpoint: string, isAlive: () => boolean): Pro
   let beating = Promise.resolve();
   const beat = (text: string): Promise<void> =>
     (beating = beating
-      .then(async () => {
-        const writer = await files.openWrite(beatPath);
-        await writer.append(text).finally(() => writer.close());
-      })
+      .then(() => writeWhole(entryName(owners, `${last + 1}.beat`), text))
       // Without heartbeats the query can be replaced, which `check` reports.
       .catch(() => undefined));
   const release = async (): Promise<void> => {

@@ -3,7 +3,7 @@ import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
 import { baseName, locate } from "../../files/location.ts";
-import { readWhole } from "../../files/read-file.ts";
+import { readWhole, writeWhole } from "../../files/read-file.ts";
 import type { AnyFrame } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { withRemedy } from "../bad-records.ts";
@@ -104,8 +104,7 @@ export async function withCopy<T>(
       basePath === undefined ? "" : path.dirname(path.relative(locate(basePath).path, locate(name).path));
     const target = path.join(directory.path, partition, copy.name);
     await localFiles.makeDirectory(path.dirname(target));
-    const writer = await localFiles.openWrite(target);
-    await writer.append(copy.content).finally(() => writer.close());
+    await writeWhole(target, copy.content);
     return await use(target, directory.path);
   } finally {
     await directory.remove();
