@@ -1,4 +1,4 @@
-import { showValue, warnOnce } from "@tutti/stdx";
+import { showValue } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Apply } from "../core/effects.ts";
 import { type Entry, type Snapshot, unnamedClient } from "../core/entry.ts";
@@ -9,9 +9,10 @@ import type { SnapshotHead } from "../log/snapshot-file.ts";
 import type { SnapshotReader } from "../log/snapshot-reader.ts";
 import type { Wal } from "../log/wal.ts";
 import { type Answer, AnswerTable } from "./answer-table.ts";
-import { type Applied, applyOn, isPromise, messageOf, ownBytes } from "./call-machine.ts";
+import { type Applied, applyOn, isPromise, ownBytes } from "./call-machine.ts";
 import type { AsyncMachine } from "./machine.ts";
 import { chunksOf, isSynchronous, ownChunk, readChunks } from "./read-chunks.ts";
+import { resetMachine } from "./reset-machine.ts";
 import { type SnapshotLimits, SnapshotSchedule } from "./snapshot-schedule.ts";
 import { writeSnapshot } from "./write-snapshot.ts";
 
@@ -53,13 +54,21 @@ export class MachineRunner {
   #busy: Promise<void> | undefined;
   readonly #between: (() => void)[] = [];
   #writing: Promise<void> | undefined;
+  #closingReaders: Promise<unknown> | undefined;
   /** Number of times that a snapshot replaced the state of the machine. */
   #loads = 0;
+  /** Snapshots that wait for their restore. They are open, because a later install removes their files. */
+  readonly #opened = new Map<Snapshot, Promise<SnapshotReader | undefined>>();
+  /** True while only a snapshot could bring back the initial state after a restart. */
+  #needsSnapshot = false;
+  /** True if `apply` is an async function, or has returned a promise. */
+  #isAsynchronous: boolean;
   #isStopped = false;
 
   constructor(options: RunnerOptions) {
     this.#options = options;
     this.#machine = options.machine;
+    this.#isAsynchronous = options.machine.apply?.constructor.name === "AsyncFunction";
     this.#schedule = new SnapshotSchedule(options.limits);
   }
 
@@ -85,8 +94,20 @@ export class MachineRunner {
     }
     this.#held = held > end ? 0n : held;
     if (snapshot.position > 0n) await this.#load(snapshot);
-    else if (this.#held === 0n) await this.#reset({ isNeeded: held > 0n });
+    else if (this.#held === 0n) {
+      const reset = await resetMachine(this.#machine, { isNeeded: held > 0n, isLogEmpty: end === 0n });
+      this.#needsSnapshot = reset === "kept";
+    }
     this.applied = snapshot.position;
+  }
+
+  /** Announces work that `run` gets later. */
+  expect(apply: Apply): void {
+    if (apply.kind === "commit" || !this.isStreamed || this.#isStopped || this.#opened.has(apply.snapshot)) return;
+    const opening = this.#options.wal.openSnapshot(apply.snapshot.position);
+    // The restore reports the error.
+    opening.catch(() => undefined);
+    this.#opened.set(apply.snapshot, opening);
   }
 
   /** Applies an entry or restores a snapshot. The caller waits while the runner is busy. */
@@ -108,6 +129,15 @@ export class MachineRunner {
     else this.#between.push(run);
   }
 
+  /** Runs a query. An asynchronous machine waits for its promise. Call it from `between`. */
+  query<Result>(query: () => Result): Result {
+    const result = query();
+    if (!this.#isAsynchronous || !isPromise(result) || this.isBusy) return result;
+    const settling = Promise.resolve(result);
+    this.#hold(settling.catch(() => undefined));
+    return settling as Result;
+  }
+
   /** Returns the digest of the state. Call it from `between`. */
   digest(): Promise<{ readonly position: Zxid; readonly digest: string }> {
     const digesting = (async () => {
@@ -120,7 +150,9 @@ export class MachineRunner {
   }
 
   snapshotIfDue(members: { readonly ofSnapshot: Pick<SnapshotHead, "configuration"> }): void {
-    if (!this.#schedule.isDue || this.#writing !== undefined || this.isBusy || this.applied < this.#held) return;
+    const isDue = this.#schedule.isDue || (this.#needsSnapshot && this.applied > 0n);
+    if (!isDue || this.#writing !== undefined || this.isBusy || this.applied < this.#held) return;
+    this.#needsSnapshot = false;
     this.#schedule.begun();
     const machine = this.#machine;
     const table = this.table.encode();
@@ -162,6 +194,8 @@ export class MachineRunner {
     this.#isStopped = true;
     await this.#busy;
     await this.#writing;
+    this.#closingReaders ??= Promise.allSettled([...this.#opened.values()].map(async (open) => (await open)?.close()));
+    await this.#closingReaders;
   }
 
   #taken({ snapshot, bytes }: { readonly snapshot: Snapshot; readonly bytes: number }): void {
@@ -189,6 +223,7 @@ export class MachineRunner {
     if (entry.kind !== "txn") return this.#record(entry, { answer: entry.payload });
     if (entry.zxid <= this.#held) return this.#record(entry, undefined);
     const applied = applyOn(this.#machine, entry);
+    this.#isAsynchronous ||= applied instanceof Promise;
     if (applied instanceof Promise) this.#hold(applied.then((later) => this.#record(entry, later)));
     else this.#record(entry, applied);
   }
@@ -215,10 +250,11 @@ export class MachineRunner {
   /** Loads a snapshot. Returns a promise if that takes time. A machine that holds a later state keeps it. */
   #load(snapshot: Snapshot): unknown {
     this.#loads += 1;
+    this.#needsSnapshot &&= snapshot.position === 0n;
     this.#schedule.begun();
     this.#schedule.measure(snapshot);
     const isNeeded = snapshot.position > this.#held;
-    if (this.isStreamed) return this.#loadStream(snapshot.position, isNeeded);
+    if (this.isStreamed) return this.#loadStream(snapshot, isNeeded);
     const [table = nothing, ...chunks] = snapshot.chunks;
     this.table.decode(table);
     if (!isNeeded) return undefined;
@@ -228,10 +264,13 @@ export class MachineRunner {
     return this.#machine.restore(chunks.map((chunk) => ownBytes(this.#machine, chunk)));
   }
 
-  async #loadStream(position: Zxid, isNeeded: boolean): Promise<void> {
+  async #loadStream(snapshot: Snapshot, isNeeded: boolean): Promise<void> {
+    const { position } = snapshot;
+    const opening = this.#opened.get(snapshot);
+    this.#opened.delete(snapshot);
     let reader: SnapshotReader | undefined;
     try {
-      reader = await this.#options.wal.openSnapshot(position);
+      reader = await (opening ?? this.#options.wal.openSnapshot(position));
     } catch (thrown) {
       throw ConsensusError.from(thrown, "storage-failed");
     }
@@ -257,20 +296,6 @@ export class MachineRunner {
       }
     } catch (thrown) {
       throw ConsensusError.from(thrown, "storage-failed");
-    }
-  }
-
-  /** Gives the machine its initial state, because it may keep data outside the process. */
-  async #reset({ isNeeded }: { readonly isNeeded: boolean }): Promise<void> {
-    const machine = this.#machine;
-    if (machine.restoreStream !== undefined) return machine.restoreStream(readChunks(machine, []), { position: 0n });
-    try {
-      if (machine.restore === undefined) throw new Error("the machine has no restore");
-      await machine.restore([]);
-    } catch (thrown) {
-      if (isNeeded) throw thrown;
-      const risk = "a state that outlives the process gets its transactions twice";
-      warnOnce(`openReplica: restore([]) must load the initial state, but failed (${messageOf(thrown)}); ${risk}`);
     }
   }
 }

@@ -259,8 +259,9 @@ export class ReplicaDriver implements Replica {
     const change = members === undefined ? {} : { members };
     const made: ProposalRequest = { ...name, payload: copyBytes(request), ...change };
     const end = (): void => {
+      // A refused duplicate has no entries. The one under its key belongs to the first call.
+      if (this.#proposals.get(proposal) !== undefined) this.#byKey.delete(requestKey(made));
       this.#proposals.delete(proposal);
-      this.#byKey.delete(requestKey(made));
       this.#core.step({ kind: "forget", proposal });
     };
     return this.#wait<ProposeResult>({ ...options, maybeApplied: true }, end, (waiting) => {
@@ -303,7 +304,7 @@ export class ReplicaDriver implements Replica {
   }
 
   read<Result>(query: () => Result, options: CallOptions = {}): Promise<Result> {
-    return this.#read("replica.read", query, options);
+    return this.#read("replica.read", () => this.#runner.query(query), options);
   }
 
   async digest(options: CallOptions = {}): Promise<{ readonly position: Zxid; readonly digest: string }> {
@@ -419,6 +420,7 @@ export class ReplicaDriver implements Replica {
       if (send.after > this.#writer.durable) this.#held.push(send);
       else this.#links.send(send);
     }
+    for (const apply of applies) this.#runner.expect(apply);
     const restCount = applies.length + reads.length + outcomes.length + events.length;
     if (restCount > 0) this.#backlog.push(effects);
     return writes.length + sends.length + restCount > 0;

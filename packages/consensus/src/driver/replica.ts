@@ -110,6 +110,9 @@ export interface Replica extends AsyncDisposable {
   /**
    * Runs `query` once this replica has applied everything that was committed anywhere before the call: a linearizable
    * read. The leader answers only after a quorum has confirmed that it still leads.
+   *
+   * If the machine's `apply` is asynchronous and `query` returns a promise, nothing is applied until it settles. Such a
+   * query must not wait for another call of this replica.
    */
   read<Result>(query: () => Result, options?: CallOptions): Promise<Result>;
   status(): ReplicaStatus;

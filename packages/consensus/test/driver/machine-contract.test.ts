@@ -268,3 +268,96 @@ test("digests differ if apply is not deterministic", async () => {
   expect(here.position).toBe(there.position);
   expect(here.digest).not.toBe(there.digest);
 });
+
+test("openReplica rejects if an asynchronous restore cannot reset the state", async () => {
+  const machine = { ...inPlace(), restore: () => Promise.reject(new Error("database is locked")) };
+  await expect(open(machine)).rejects.toThrow(/machine-failed.*database is locked/);
+});
+
+test("a machine whose restore([]) loses its initial state keeps that state, with a warning", async () => {
+  const storage = createMemoryDisk();
+  const warnings = await collectWarnings(async () => {
+    for (const expected of [101, 102]) {
+      const machine = Object.assign(inPlace(), { bytes: Uint8Array.of(100) });
+      const replica = await open(machine, { storage });
+      expect((await replica.propose(one)).answer).toEqual(Uint8Array.of(expected));
+      // This write follows that of the early snapshot.
+      await replica.propose(Uint8Array.of(0));
+      await replica.close();
+    }
+  });
+  expect(warnings.join("\n")).toMatch(/restore\(\[\]\) must load the initial state, but changed it/);
+});
+
+test("an asynchronous machine applies nothing until an asynchronous query has ended", async () => {
+  const machine = new SlowCounter();
+  const replica = await open(machine);
+  let proposal: Promise<unknown> | undefined;
+  const seen = await replica.read(async () => {
+    proposal = replica.propose(one);
+    for (let turn = 0; turn < 50; turn += 1) await nextTurn();
+    return machine.count;
+  });
+  await proposal;
+  expect([seen, machine.count]).toEqual([0, 1]);
+});
+
+test("the query of a synchronous machine may wait for a proposal", async () => {
+  const replica = await open(inPlace());
+  expect((await replica.read(() => replica.propose(one))).answer).toEqual(one);
+});
+
+test("a proposal is answered although its duplicate was refused", async () => {
+  const replica = await open(inPlace());
+  const options = { request: { client: 7n, sequence: 1 }, timeoutMs: 3000 };
+  const first = replica.propose(one, options);
+  await expect(replica.propose(one, options)).rejects.toMatchObject({ code: "overloaded" });
+  expect((await first).answer).toEqual(one);
+});
+
+test("a busy machine gets two streamed snapshots, although the second removes the file of the first", async () => {
+  const gated = (): AsyncMachine & { count: number; gate?: Promise<void> } => ({
+    count: 0,
+    async apply() {
+      await this.gate;
+      this.count += 1;
+      return undefined;
+    },
+    snapshot() {
+      return [Uint8Array.of(this.count)];
+    },
+    async restoreStream(chunks) {
+      for await (const [count = 0] of chunks) this.count = count;
+    },
+  });
+  const network = createMemoryNetwork();
+  const members = { voters: [1], observers: [2] };
+  const shared = {
+    protocol: zab({ retainedEntriesMax: 0 }),
+    members,
+    transport: network.transport,
+    snapshotEntries: 10,
+  };
+  const [machine, gate] = [gated(), Promise.withResolvers<void>()];
+  const leader = await open(gated(), shared);
+  const busy = await open(machine, { ...shared, id: 2 });
+  await busy.read(() => undefined);
+  let isWaiting = false;
+  Object.defineProperty(machine, "gate", { get: () => ((isWaiting = true), gate.promise) });
+  try {
+    await propose(leader, 1);
+    await expect.poll(() => isWaiting, { interval: 1 }).toBe(true);
+    for (let round = 0; round < 2; round += 1) {
+      const before = leader.status().applied;
+      network.cut(1, 2);
+      await propose(leader, 25);
+      await expect.poll(() => leader.status().snapshot, { interval: 1 }).toBeGreaterThan(before);
+      network.mend(1, 2);
+      await expect.poll(() => busy.status().snapshot, { interval: 1 }).toBeGreaterThan(before);
+      for (let turn = 0; turn < 50; turn += 1) await nextTurn();
+    }
+  } finally {
+    gate.resolve();
+  }
+  expect(await busy.read(() => machine.count)).toBe(51);
+});

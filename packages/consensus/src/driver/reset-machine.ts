@@ -1,0 +1,76 @@
+import { copyBytes, warnOnce } from "@tutti/stdx";
+import { ConsensusError } from "../consensus-error.ts";
+import { isPromise, messageOf } from "./call-machine.ts";
+import type { AsyncMachine } from "./machine.ts";
+import { isSynchronous, readChunks } from "./read-chunks.ts";
+
+const rule = "openReplica: restore([]) must load the initial state";
+
+/**
+ * Gives the machine its initial state, because it may keep data outside the process.
+ *
+ * Earlier releases did not do this, so a synchronous `restore` may mishandle an empty list. Where that is evident, the
+ * machine gets its previous state back, and the result is `kept`.
+ */
+export async function resetMachine(
+  machine: AsyncMachine,
+  { isNeeded, isLogEmpty }: { readonly isNeeded: boolean; readonly isLogEmpty: boolean },
+): Promise<"reset" | "kept"> {
+  if (machine.restoreStream !== undefined) {
+    await machine.restoreStream(readChunks(machine, []), { position: 0n });
+    return "reset";
+  }
+  const before = await stateOf(machine);
+  let restoring: unknown;
+  let failure: string | undefined;
+  try {
+    if (machine.restore === undefined) throw new Error("the machine has no restore");
+    restoring = machine.restore([]);
+  } catch (thrown) {
+    if (isNeeded) throw thrown;
+    failure = messageOf(thrown);
+    warnOnce(`${rule}, but failed (${failure}); a state that outlives the process gets its transactions twice`);
+  }
+  if (isPromise(restoring)) {
+    await Promise.resolve(restoring).catch((thrown: unknown) => {
+      throw ConsensusError.from(thrown, "machine-failed");
+    });
+    return "reset";
+  }
+  if (before === undefined) return "reset";
+  const after = await stateOf(machine);
+  if (after !== undefined && isSame(before, after)) return "reset";
+  if (failure === undefined && after !== undefined && !isLogEmpty) {
+    // Here a state that outlived the process looks the same as an initial state that `restore` has lost.
+    warnOnce(`${rule}, and has replaced another state; if that state is kept on disk, add storedPosition`);
+    return "reset";
+  }
+  if (failure === undefined) warnOnce(`${rule}, but changed it; the machine keeps the state that it had before`);
+  await machine.restore?.(before);
+  return "kept";
+}
+
+/** Returns a copy of the state. undefined if it may be large, or cannot be read at once. */
+async function stateOf(machine: AsyncMachine): Promise<Uint8Array[] | undefined> {
+  if (machine.view !== undefined || machine.storedPosition !== undefined) return undefined;
+  try {
+    const chunks = machine.snapshot?.();
+    if (isPromise(chunks)) await chunks;
+    if (chunks === undefined || !isSynchronous(chunks)) return undefined;
+    const copies = Array.from(chunks, (chunk) => (chunk instanceof Uint8Array ? copyBytes(chunk) : undefined));
+    return copies.every((copy) => copy !== undefined) ? copies : undefined;
+  } catch {
+    // The first real snapshot reports the error.
+    return undefined;
+  }
+}
+
+function isSame(left: readonly Uint8Array[], right: readonly Uint8Array[]): boolean {
+  return (
+    left.length === right.length &&
+    left.every((chunk, index) => {
+      const other = right[index];
+      return chunk.length === other?.length && chunk.every((byte, at) => byte === other[at]);
+    })
+  );
+}
