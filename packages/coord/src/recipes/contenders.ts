@@ -53,8 +53,8 @@ export async function listContenders(
   const known = all.filter(({ isKnown }) => isKnown);
   if (known.length === all.length) return all;
   const issued = (await session.exists(parent, options))?.cversion ?? 0;
-  const doubtful = all.filter(({ isKnown, kind, sequence }) => {
-    return !isKnown && !/\d$/.test(kind) && (issued < 0 || (sequence >= 0 && sequence < issued));
+  const doubtful = all.filter(({ isKnown, sequence }) => {
+    return !isKnown && (issued < 0 || (sequence >= 0 && sequence < issued));
   });
   for (let start = 0; start < doubtful.length; start += readsMax) {
     const reads = doubtful.slice(start, start + readsMax).map(async (contender) => {

@@ -68,23 +68,25 @@ function limitsOf({ signal, timeoutMs }: CallOptions): CallOptions {
 }
 
 /**
- * Creates the missing nodes of a path as containers, which the server removes when their last child is gone. That may
- * happen at any time, so the caller must be ready for `no-node` afterwards.
+ * Creates a container, which the server removes when its last child is gone. That may happen at any time, so the caller
+ * must be ready for `no-node` afterwards. Missing ancestors become persistent, because the program may keep data in them.
  */
-async function createContainers(session: Session, path: string, limits: CallOptions): Promise<void> {
-  try {
-    await retry(() => session.create(path, null, { ...limits, mode: "container" }));
-  } catch (thrown) {
-    if (hasCode(thrown, "unimplemented")) return retry(() => session.ensurePath(path, limits));
-    if (hasCode(thrown, "node-exists")) return;
-    // The root is missing only if it is the chroot.
-    if (!hasCode(thrown, "no-node") || parentOf(path) === "/") throw thrown;
-    await createContainers(session, parentOf(path), limits);
-    await createContainers(session, path, limits);
+async function createContainer(session: Session, path: string, limits: CallOptions): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      if (attempt > 1) await retry(() => session.ensurePath(parentOf(path), limits));
+      await retry(() => session.create(path, null, { ...limits, mode: "container" }));
+      return;
+    } catch (thrown) {
+      if (hasCode(thrown, "unimplemented")) return retry(() => session.ensurePath(path, limits));
+      if (hasCode(thrown, "node-exists")) return;
+      // The root is missing only if it is the chroot. An ancestor may be the container of another recipe, and vanish.
+      if (!hasCode(thrown, "no-node") || parentOf(path) === "/" || attempt === attemptsMax) throw thrown;
+    }
   }
 }
 
-/** Creates a marked node, and its parents as containers if they are missing. */
+/** Creates a marked node, and its parent as a container if it is missing. */
 export async function createMarkedWithParents(
   session: Session,
   node: { readonly parent: string; readonly mark: string; readonly name: string },
@@ -96,7 +98,7 @@ export async function createMarkedWithParents(
       return await createMarked(session, node, data, options);
     } catch (thrown) {
       if (!hasCode(thrown, "no-node") || attempt === attemptsMax) throw thrown;
-      await createContainers(session, node.parent, limitsOf(options));
+      await createContainer(session, node.parent, limitsOf(options));
     }
   }
 }

@@ -15,16 +15,18 @@ import { aborted, atEnd, codeOf, reaches, World } from "./world.ts";
 
 const often = { interval: 2 };
 
-test("the paths of released locks, semaphores and elections are removed, but not those that existed", async () => {
+test("released locks, semaphores and elections remove their own nodes, but no ancestors or nodes that existed", async () => {
   await using own = await startTestServer({ reapIntervalMs: 2 });
   await using session = await connect(own.server);
   await session.ensurePath("/kept/lock");
   await createLock(session, "/kept/lock").hold(async () => undefined);
-  for (let order = 0; order < 20; order += 1)
-    await createLock(session, `/orders/${order}/lock`).hold(async () => undefined);
+  for (let order = 0; order < 20; order += 1) await createLock(session, `/orders/${order}`).hold(async () => undefined);
   await (await createSemaphore(session, "/permits", { permitsMax: 1 }).acquire()).release();
   await (await createElection(session, "/kept/leader").campaign()).release();
-  await expect.poll(async () => (await session.children("/")).toSorted(), often).toEqual(["kept", "zookeeper"]);
+  await createLock(session, "/app/locks/a").hold(() => session.set("/app", "settings"));
+  for (const path of ["/orders", "/permits", "/app/locks"])
+    await expect.poll(() => session.children(path), often).toEqual([]);
+  expect(new TextDecoder().decode((await session.get("/app")).data)).toBe("settings");
   await expect.poll(() => session.children("/kept"), often).toEqual(["lock"]);
 });
 
@@ -33,7 +35,7 @@ test("children that only end with ten digits do not contend, but those of other 
   const hash = "0123456789abcdef".repeat(2);
   for (const name of ["4155550123", "0000000000", "block-0000000001", `${hash}0000000002`])
     await session.ensurePath(`/l/${name}`);
-  for (const name of ["run-1700000000000", "host-1700000000"])
+  for (const name of ["run-1701234567890", "host-1700000000"])
     await session.create(`/l/${name}`, "", { mode: "ephemeral" });
   const lock = createLock(session, "/l");
   expect(await lock.contenders()).toEqual([]);
@@ -41,6 +43,13 @@ test("children that only end with ten digits do not contend, but those of other 
   await session.create("/l/x-17-", "other", { mode: "ephemeralSequential" });
   expect(await lock.contenders()).toEqual(["other"]);
   expect(await lock.tryAcquire()).toBeUndefined();
+});
+
+test("a contender of another library blocks a lock even if its prefix ends with a digit", async () => {
+  const session = await (await World.open()).session();
+  await session.ensurePath("/l");
+  await session.create("/l/worker1", "", { mode: "ephemeralSequential" });
+  expect(await createLock(session, "/l").tryAcquire()).toBeUndefined();
 });
 
 describe("hold", () => {
