@@ -10,7 +10,7 @@ import { kafkaSink, kafkaSource, readKafka, writeKafka } from "../src/kafka/inde
 import { Job, mapReduce } from "../src/mapreduce/index.ts";
 import * as ml from "../src/ml/index.ts";
 import { connectSpark } from "../src/spark/index.ts";
-import { memorySink, stream } from "../src/streaming/index.ts";
+import { memorySink, stream, streamRows } from "../src/streaming/index.ts";
 import { znodeSink, znodeSource } from "../src/znodes/index.ts";
 import { openWithFolder } from "./open-with-folder.ts";
 import { playServer } from "./spark/played-server.ts";
@@ -128,6 +128,8 @@ function frameCalls(): Calls {
       unpivot: [[], ["name"]],
     }),
     "DataFrame.show": (unknown) => frame.show({ print: nothing, ...unknown }),
+    "DataFrame.mapAsync": (unknown) => frame.mapAsync(() => ({ n: 1 }), struct({ n: t.int }), unknown),
+    "DataFrame.mapBatchesAsync": (unknown) => frame.mapBatchesAsync(async () => [], struct({ n: t.int }), unknown),
     "DataFrame.writeTo": (unknown) => runStream(unknown),
     ...methodsOf(
       "FrameReader",
@@ -161,6 +163,9 @@ function streamCalls(): Calls {
     ),
     "StreamReader.rate": (unknown) => reader.rate({ rowsPerSecond: 1, ...unknown }),
     "StreamReader.socket": (unknown) => reader.socket({ host: "127.0.0.1", port: 1, ...unknown }),
+    streamRows: (unknown) =>
+      streamRows(stream(tutti).rate({ rowsPerSecond: 1 }), { trigger: "available-now", ...unknown }).next(),
+    "writeTo's closeWindows": (unknown) => runStream({ closeWindows: { atEnd: false, ...unknown } }),
     "writeTo's trigger": (unknown) => runStream({ trigger: { everyMs: 1, ...unknown } }),
     "writeTo's target": (unknown) => runStream({}, { directory: output(), ...unknown }),
     StreamingContext: (unknown) => new StreamingContext(tutti, { everyMs: 1, ...unknown }),
