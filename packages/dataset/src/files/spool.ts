@@ -4,7 +4,6 @@ import path from "node:path";
 import { Readable } from "node:stream";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import { encodingOf } from "../formats/text/text-encoding.ts";
 import { openFragmentDirectory, temporaryName } from "./fragment-directory.ts";
 import { chunksOfWhole } from "./read-file.ts";
 
@@ -18,7 +17,7 @@ export function isFileContent(value: unknown): value is FileContent {
 interface SpoolOptions {
   /** File name extension, without the dot. */
   readonly ending: string;
-  /** The encoding in which the file is read. undefined: it is detected. */
+  /** The standard name of the encoding in which the file is read. undefined: it is detected. */
   readonly encoding: string | undefined;
 }
 
@@ -109,7 +108,7 @@ async function startReading(stream: Chunks, encoding: string | undefined): Promi
   })();
   const first = await chunks.next();
   if (first.done === true && wasRead) throw new Error(used);
-  if (typeof first.value === "string" && encoding !== undefined && encodingOf(encoding) !== "utf-8") {
+  if (typeof first.value === "string" && encoding !== undefined && encoding !== "utf-8") {
     warnOnce(
       `the stream has strings, which are stored as UTF-8, but the option encoding is ${encoding}; remove the option, or pass a stream of bytes`,
     );

@@ -120,7 +120,7 @@ export function createFrameReader(session: FrameSession, schema?: Schema, basePa
       session.node({
         kind: "scan",
         format,
-        paths: isContent ? session.spool(paths, { ending: format, encoding }) : names,
+        paths: isContent ? session.spool(paths, { ending: format, encoding: encoding && encodingOf(encoding) }) : names,
         options,
         ...(format === "text" ? { schema: textSchema } : schema === undefined ? {} : { schema }),
       }),

@@ -56,7 +56,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
         if (!isGlob(path) && !hasLooked) throw thrown;
       }
     }
-    const { files, path: base } = locate(path.replace(/[^/\\]*[*?[{].*$/s, "") || ".");
+    const { files, path: base } = locate(baseOf(path));
     if (isGlob(path) && (await files.look(base)) !== undefined) return [];
     warnOnce(`the stream waits for files in ${path}, but the directory ${base} does not exist`);
     return undefined;
@@ -66,9 +66,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
     const listed = await list();
     hasLooked = true;
     if (listed === undefined) return;
-    const near = ownOutputs.filter((output) =>
-      isWithin(fileLocation(path.replace(/[^/\\]*[*?[{].*$/s, "") || "."), output),
-    );
+    const near = ownOutputs.filter((output) => isWithin(fileLocation(baseOf(path)), output));
     const present = listed.filter((file) => !near.some((output) => isWithin(output, fileLocation(file.path))));
     const before = versions;
     versions = new Map(present.map(({ path: name, bytes, modifiedMs }) => [name, { bytes, modifiedMs }]));
@@ -126,4 +124,9 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
 
 function isGlob(path: string): boolean {
   return /[*?[{]/.test(path);
+}
+
+/** Returns the directory before the first wildcard of a glob, or the path itself. */
+function baseOf(path: string): string {
+  return path.replace(/[^/\\]*[*?[{].*$/s, "") || ".";
 }

@@ -6,13 +6,15 @@ const [read, write, create, remove, alter, describe, clusterAction, describeConf
   3, 4, 5, 6, 7, 8, 9, 10, 11, 12,
 ] as const;
 
-const operations = {
+type Resource = "topic" | "group" | "cluster";
+
+const operations: Readonly<Record<Resource, readonly number[]>> = {
   topic: [read, write, create, remove, alter, describe, describeConfigs, alterConfigs],
   group: [read, remove, describe, describeConfigs, alterConfigs],
   cluster: [create, alter, describe, clusterAction, describeConfigs, alterConfigs, idempotentWrite],
-} as const;
+};
 
 /** Returns the operations that a client may perform on a resource, as a bit set. */
-export function allowedOperations(resource: keyof typeof operations, isWanted: boolean): number {
-  return isWanted ? operations[resource].reduce<number>((bits, operation) => bits | (1 << operation), 0) : noOperations;
+export function allowedOperations(resource: Resource, isWanted: boolean): number {
+  return isWanted ? operations[resource].reduce((bits, operation) => bits | (1 << operation), 0) : noOperations;
 }
