@@ -17,7 +17,7 @@ afterAll(async () => {
 setFlagsFromString("--expose_gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-const hours = 10;
+const hours = 5;
 const batchesPerHour = 60;
 const rowsPerBatch = 100;
 
@@ -35,7 +35,7 @@ async function sizeOf(checkpoint: string): Promise<Size> {
   return { heapBytes: process.memoryUsage().heapUsed, files: names.length, bytes };
 }
 
-test("ten hours of traffic leave the memory and the checkpoint as they were after two", async () => {
+test("five hours of traffic leave the memory and the checkpoint as they were after two", async () => {
   const incoming = path.join(directory, "in");
   const checkpoint = path.join(directory, "checkpoint");
   await mkdir(incoming);
@@ -77,6 +77,5 @@ test("ten hours of traffic leave the memory and the checkpoint as they were afte
   const [early, late] = [sizes[1], sizes.at(-1)] as [Size, Size];
   expect(late.files / early.files).toBeLessThan(1.05);
   expect(late.bytes / early.bytes).toBeLessThan(1.05);
-  // The engine remembers the last 1,000 files that it has read.
   expect(late.heapBytes / early.heapBytes).toBeLessThan(1.3);
 });

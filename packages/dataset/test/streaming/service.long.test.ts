@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { getEventListeners } from "node:events";
+import { getEventListeners, on } from "node:events";
 import { Writable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { connect } from "@tutti/coord";
@@ -45,6 +45,16 @@ describe("stopping", () => {
     await query.stop();
     // The call that is in flight at the stop cannot be taken back.
     expect(pulled - sink.rows.length).toBeLessThanOrEqual(1);
+  });
+
+  test("a program can abort its iterable and then stop the query", async () => {
+    const ending = new AbortController();
+    const query = await items()
+      .from(on(new EventTarget(), "row", { signal: ending.signal }) as never)
+      .writeTo(memorySink());
+    await query.processAllAvailable();
+    ending.abort();
+    await expect(query.stop()).resolves.toBeUndefined();
   });
 
   test("a sink can await the stop of its own query", async () => {

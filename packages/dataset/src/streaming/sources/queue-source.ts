@@ -64,6 +64,7 @@ export class RowQueue {
   /** Creates the source for one query. The producer runs while any query does. */
   source(producer?: QueueProducer): StreamSource<number> {
     const reader: QueueReader = { position: 0, news: new News() };
+    let isDraining = false;
     const isEnded = (): boolean => this.#isEnded;
     const count = (): number => this.#first + this.#rows.length;
     const join = async (): Promise<void> => {
@@ -73,7 +74,10 @@ export class RowQueue {
     };
     return {
       isReplayable: false,
-      drain: () => void (this.#readers.size === 1 && producer?.stop()),
+      drain: () => {
+        isDraining = true;
+        if (this.#readers.size === 1) producer?.stop();
+      },
       get isEnded() {
         return isEnded();
       },
@@ -85,7 +89,8 @@ export class RowQueue {
       latest: async (after = reader.position) => {
         reader.news.clear();
         if (count() > after) return count();
-        if (this.#failure !== undefined) throw this.#failure.error;
+        // A program that stops its query may also abort the producer.
+        if (this.#failure !== undefined && !isDraining) throw this.#failure.error;
         return undefined;
       },
       read: async (after = reader.position, upTo, batch) =>
