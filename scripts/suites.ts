@@ -60,7 +60,6 @@ export const suites: readonly Suite[] = [
     name: "s3",
     about: "files on an S3 server that verifies signatures, and the bytes that queries transfer",
     program: "packages/dataset/test/remote/main-s3.ts",
-    sample: "--sample",
     nightly: "",
     short: "--sample",
   },
