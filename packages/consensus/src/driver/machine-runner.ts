@@ -7,6 +7,7 @@ import { formatZxid, laterOf, type Zxid } from "../core/zxid.ts";
 import { crc32 } from "../log/crc32.ts";
 import type { SnapshotHead } from "../log/snapshot-file.ts";
 import type { SnapshotReader } from "../log/snapshot-reader.ts";
+import type { ResetMark } from "../log/reset-mark.ts";
 import type { Wal } from "../log/wal.ts";
 import { type Answer, AnswerTable } from "./answer-table.ts";
 import { type Applied, applyOn, isPromise, ownBytes } from "./call-machine.ts";
@@ -81,7 +82,10 @@ export class MachineRunner {
   }
 
   /** Brings the machine to the recovered snapshot, unless it reports a later state. */
-  async start(log: RecoveredLog, { isDamaged }: { readonly isDamaged: boolean }): Promise<void> {
+  async start(
+    log: RecoveredLog,
+    { isDamaged, mark }: { readonly isDamaged: boolean; readonly mark: ResetMark },
+  ): Promise<void> {
     const { snapshot } = log;
     const held = typeof this.#machine.storedPosition === "function" ? await this.#machine.storedPosition() : 0n;
     if (typeof held !== "bigint") {
@@ -95,7 +99,7 @@ export class MachineRunner {
     this.#held = held > end ? 0n : held;
     if (snapshot.position > 0n) await this.#load(snapshot);
     else if (this.#held === 0n) {
-      const reset = await resetMachine(this.#machine, { isNeeded: held > 0n, isLogEmpty: end === 0n });
+      const reset = await resetMachine(this.#machine, { isNeeded: held > 0n, isLogEmpty: end === 0n, mark });
       this.#needsSnapshot = reset === "kept";
     }
     this.applied = snapshot.position;

@@ -2,6 +2,7 @@ import { checkOptions, type OptionNames, showValue } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
 import { type Members, membersOf } from "../core/configuration.ts";
 import { ConsensusError } from "../consensus-error.ts";
+import { resetMarkOn } from "../log/reset-mark.ts";
 import { checkCluster } from "../log/cluster-name.ts";
 import { openWal, type WalOptions } from "../log/wal.ts";
 import type { Clock } from "../ports/clock.ts";
@@ -138,7 +139,7 @@ async function openOn(
       limits: settings,
       primaryOrder: protocol.capabilities.primaryOrder,
     });
-    await runner.start(recovered.log, { isDamaged: wal.report.damage !== undefined });
+    await runner.start(recovered.log, { isDamaged: wal.report.damage !== undefined, mark: resetMarkOn(disk) });
     return new ReplicaDriver(options, settings, { wal: { ...wal, recovered, close }, runner, activity });
   } catch (thrown) {
     await wal.close();

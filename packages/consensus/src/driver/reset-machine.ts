@@ -1,5 +1,6 @@
 import { copyBytes, warnOnce } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
+import type { ResetMark } from "../log/reset-mark.ts";
 import { isPromise, messageOf } from "./call-machine.ts";
 import type { AsyncMachine } from "./machine.ts";
 import { isSynchronous, readChunks } from "./read-chunks.ts";
@@ -14,7 +15,11 @@ const rule = "openReplica: restore([]) must load the initial state";
  */
 export async function resetMachine(
   machine: AsyncMachine,
-  { isNeeded, isLogEmpty }: { readonly isNeeded: boolean; readonly isLogEmpty: boolean },
+  {
+    isNeeded,
+    isLogEmpty,
+    mark,
+  }: { readonly isNeeded: boolean; readonly isLogEmpty: boolean; readonly mark: ResetMark },
 ): Promise<"reset" | "kept"> {
   if (machine.restoreStream !== undefined) {
     await machine.restoreStream(readChunks(machine, []), { position: 0n });
@@ -39,13 +44,18 @@ export async function resetMachine(
   }
   if (before === undefined) return "reset";
   const after = await stateOf(machine);
-  if (after !== undefined && isSame(before, after)) return "reset";
-  if (failure === undefined && after !== undefined && !isLogEmpty) {
-    // Here a state that outlived the process looks the same as an initial state that `restore` has lost.
-    warnOnce(`${rule}, and has replaced another state; if that state is kept on disk, add storedPosition`);
+  if (after !== undefined && isSame(before, after)) {
+    if (failure === undefined && !(await mark.isSet())) await mark.set();
     return "reset";
   }
-  if (failure === undefined) warnOnce(`${rule}, but changed it; the machine keeps the state that it had before`);
+  // A state that outlived the process looks the same as an initial state that `restore` has lost. Only the mark tells them apart.
+  if (failure === undefined && after !== undefined && !isLogEmpty && (await mark.isSet())) return "reset";
+  if (failure === undefined) {
+    const remedy = isLogEmpty
+      ? ""
+      : ", and the log is applied to it; if that state is kept on disk, remove it before the start";
+    warnOnce(`${rule}, but changed it; the machine keeps the state that it had before${remedy}`);
+  }
   await machine.restore?.(before);
   return "kept";
 }

@@ -289,6 +289,18 @@ test("a machine whose restore([]) loses its initial state keeps that state, with
   expect(warnings.join("\n")).toMatch(/restore\(\[\]\) must load the initial state, but changed it/);
 });
 
+test("a log of a release that never called restore([]) is applied to the state that its machine starts with", async () => {
+  const storage = createMemoryDisk();
+  const first = await open(inPlace(), { storage });
+  await propose(first, 3);
+  await first.close();
+  await storage.remove("begins-with-reset");
+  await collectWarnings(async () => {
+    const seeded = await open(Object.assign(inPlace(), { bytes: Uint8Array.of(100) }), { storage });
+    expect((await seeded.propose(one)).answer).toEqual(Uint8Array.of(104));
+  });
+});
+
 test("an asynchronous machine applies nothing until an asynchronous query has ended", async () => {
   const machine = new SlowCounter();
   const replica = await open(machine);
