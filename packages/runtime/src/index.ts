@@ -6,8 +6,16 @@ export type { ModuleReference } from "./closure/graph.ts";
 export { reviveClosures } from "./closure/revive.ts";
 export { withBindings } from "./closure/bindings.ts";
 export { createExecutor, type ExecutorOptions } from "./executor/create-executor.ts";
+export { reportProgress } from "./calls/call-notes.ts";
 export { move, type Movable } from "./calls/moved.ts";
-export type { Awaitable, CallOptions, MapOptions, MapProgress, Submitter } from "./calls/submitter.ts";
+export type {
+  Awaitable,
+  CallOptions,
+  MapOptions,
+  MapProgress,
+  Submitter,
+  TaskProgressSource,
+} from "./calls/submitter.ts";
 export { createInProcessExecutor } from "./executor/in-process.ts";
 export { createThreadExecutor, type ThreadExecutorOptions } from "./executor/threads.ts";
 export type { EventSource, Executor, JobResult, RunOptions } from "./executor/executor.ts";

@@ -1,7 +1,9 @@
 import type { AnyFunction } from "../core/job.ts";
+import type { BatchPlace } from "./batch-leases.ts";
+import type { CallNote, WantedNotes } from "./call-notes.ts";
 
 /** An attempt at a call. */
-export interface Call<Code> {
+export interface Call<Code> extends WantedNotes {
   readonly code: Code;
   readonly args: readonly unknown[];
   /** Buffers that are moved instead of copied. */
@@ -17,6 +19,11 @@ export interface BatchEnd {
   readonly answers: readonly CallAnswer[];
   /** How long the calls ran, without their way to the worker and back. undefined: the worker is older and does not say. */
   readonly ranMs: number | undefined;
+}
+
+/** The place of a batch, and the receiver of the notes of its calls. */
+export interface BatchStart extends BatchPlace {
+  readonly onNote: (note: CallNote) => void;
 }
 
 /** A batch that runs on a worker. */
@@ -39,6 +46,6 @@ export interface CallLane<Code> {
   forget(code: Code): void;
   /** Returns how many of the first calls one batch can hold: at least 1. undefined: batches have no limit of bytes. */
   readonly countFitting?: (calls: readonly Call<Code>[]) => number;
-  /** Runs calls on one worker, one after another. At most `slotCount` batches run at once. */
-  run(batch: readonly Call<Code>[]): RunningBatch;
+  /** Runs calls on one worker, one after another. At most `slotCount` batches run at once, and those beside them. */
+  run(batch: readonly Call<Code>[], start: BatchStart): RunningBatch;
 }

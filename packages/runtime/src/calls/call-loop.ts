@@ -5,6 +5,7 @@ import type { JobEvents } from "../core/job-events.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { Call, CallAnswer, CallLane, RunningBatch } from "./call-lane.ts";
 import { checkTravels } from "../codec/serialized-values.ts";
+import type { CallNote } from "./call-notes.ts";
 import { claimTransfers } from "./moved.ts";
 import type { CallOptions } from "./submitter.ts";
 
@@ -17,7 +18,28 @@ const defaultAttemptsMax = 4;
 /** A canceled call that does not end within this time loses its thread. */
 const stopGraceMs = 1_000;
 
-type OpenCall<Code> = Call<Code> & { readonly done: PromiseWithResolvers<unknown> };
+/** A call to start. */
+export interface NewCall<Code> {
+  readonly code: Code;
+  readonly args: readonly unknown[];
+  /** Position among the items of a map. */
+  readonly index: number;
+  /** Calls of one group may share a thread while they wait for I/O. undefined: the call has its thread alone. */
+  readonly overlapGroup?: object | undefined;
+}
+
+interface OpenCall<Code> extends Call<Code>, NewCall<Code>, Pick<CallOptions, "onTaskProgress"> {
+  readonly done: PromiseWithResolvers<unknown>;
+}
+
+/** A thread, or a slot of a worker, that runs batches. */
+interface Slot {
+  readonly overlapGroup: object | undefined;
+  /** Ids of its batches. */
+  readonly batches: Set<string>;
+  /** Id of the batch that has not begun to wait for I/O. undefined: all wait, so the slot can take another one. */
+  computing: string | undefined;
+}
 
 export interface StartedCall {
   readonly result: Promise<unknown>;
@@ -27,10 +49,7 @@ export interface StartedCall {
 
 export interface CallLoop<Code> {
   /** Queues a call. */
-  start(
-    call: { readonly code: Code; readonly args: readonly unknown[] },
-    options: Pick<CallOptions, "attemptsMax" | "retriesMax">,
-  ): StartedCall;
+  start(call: NewCall<Code>, options: Pick<CallOptions, "attemptsMax" | "retriesMax" | "onTaskProgress">): StartedCall;
   /** Ends all calls with `executor-closed`. */
   close(): void;
 }
@@ -41,6 +60,8 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
   const open = new ChurningMap<number, OpenCall<Code>>();
   /** Calls of each running batch that are not canceled. */
   const running = new Map<RunningBatch, Set<number>>();
+  const slots = new Set<Slot>();
+  let batchCount = 0;
   let callCount = 0;
   let isClosed = false;
   let isWaking = false;
@@ -51,26 +72,54 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
     isWaking = true;
     queueMicrotask(() => {
       isWaking = false;
-      while (running.size < lane.slotCount()) {
-        const batch = queue.next();
+      for (;;) {
+        const isFree = slots.size < lane.slotCount();
+        const shared = isFree ? undefined : waitingSlot();
+        const batch = isFree || shared !== undefined ? queue.next() : undefined;
         if (batch === undefined) return;
-        launch(batch);
+        launch(batch, shared);
       }
     });
   };
 
-  const launch = (offered: CallBatch): void => {
+  /** Returns the slot with the fewest batches among those that can take the next batch. */
+  const waitingSlot = (): Slot | undefined => {
+    const waiting = [...slots].filter(({ computing }) => computing === undefined);
+    const group = waiting.length === 0 ? undefined : queue.nextOverlapGroup();
+    if (group === undefined) return undefined;
+    return waiting.filter((slot) => slot.overlapGroup === group).sort((a, b) => a.batches.size - b.batches.size)[0];
+  };
+
+  const launch = (offered: CallBatch, shared: Slot | undefined): void => {
     const calls = offered.calls.map(({ id }) => {
       const call = open.get(id);
       assert(call !== undefined, "a queued call is open");
       return call;
     });
-    const batch = queue.shorten(offered, lane.countFitting?.(calls) ?? calls.length);
+    let batch = queue.shorten(offered, lane.countFitting?.(calls) ?? calls.length);
     const startedAtMs = performance.now();
-    const sent = lane.run(calls.slice(0, batch.calls.length));
-    running.set(sent, new Set(batch.calls.map(({ id }) => id)));
+    const id = `b${(batchCount += 1)}`;
+    const slot = shared ?? { overlapGroup: calls[0]?.overlapGroup, batches: new Set(), computing: id };
+    const beside = [...slot.batches].at(-1);
+    slot.computing = id;
+    slot.batches.add(id);
+    slots.add(slot);
+    const onNote = (note: CallNote): void => {
+      if (!slot.batches.has(id)) return;
+      if (note.kind === "progress") return passProgress(batch.calls[note.index], note.value);
+      const left = batch.calls.slice(note.index + 1);
+      batch = queue.shorten(batch, note.index + 1);
+      for (const call of left) running.get(sent)?.delete(call.id);
+      if (slot.computing === id) slot.computing = undefined;
+      wake();
+    };
+    const sent = lane.run(calls.slice(0, batch.calls.length), { id, beside, onNote });
+    running.set(sent, new Set(batch.calls.map((call) => call.id)));
     const finish = (ran: CallBatch, ranMs: number | undefined): void => {
       running.delete(sent);
+      slot.batches.delete(id);
+      if (slot.computing === id) slot.computing = undefined;
+      if (slot.batches.size === 0) slots.delete(slot);
       queue.finished(ran, ranMs ?? performance.now() - startedAtMs);
     };
     sent.end.then(
@@ -86,6 +135,17 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
         wake();
       },
     );
+  };
+
+  /** An error of the listener ends the call. */
+  const passProgress = (from: CallBatch["calls"][number] | undefined, value: unknown): void => {
+    if (from === undefined) return;
+    const call = open.get(from.id);
+    try {
+      call?.onTaskProgress?.(value, { index: call.index, attempt: from.attempt });
+    } catch (cause) {
+      cancel(from.id, new RuntimeError("canceled", `onTaskProgress failed: ${String(cause)}`, { cause }));
+    }
   };
 
   const settleOne = ({ id, attempt }: { id: number; attempt: number }, answer: CallAnswer | undefined): void => {
@@ -132,21 +192,22 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
   };
 
   return {
-    start({ code, args }, { attemptsMax = defaultAttemptsMax, retriesMax = 0 }) {
+    start({ code, args, index, overlapGroup }, { attemptsMax = defaultAttemptsMax, retriesMax = 0, onTaskProgress }) {
       if (isClosed) throw new RuntimeError("executor-closed", "the executor is closed");
       for (const arg of args) checkTravels(arg, lane);
       const transfers = claimTransfers(args);
       const id = callCount++;
       // A moved buffer is not available for a second attempt.
       const limits = transfers.length === 0 ? { attemptsMax, retriesMax } : { attemptsMax: 1, retriesMax: 0 };
-      if (!queue.add({ id, ...limits })) {
+      if (!queue.add({ id, ...limits, overlapGroup })) {
         throw new RuntimeError(
           "queue-full",
           `too many pending calls (limit ${callsMax}); await some before submitting more`,
         );
       }
       const done = Promise.withResolvers<unknown>();
-      open.set(id, { code, args, transfers, done });
+      const [wantsWaiting, wantsProgress] = [overlapGroup !== undefined, onTaskProgress !== undefined];
+      open.set(id, { code, args, index, overlapGroup, transfers, done, onTaskProgress, wantsWaiting, wantsProgress });
       wake();
       return { result: done.promise, cancel: (error) => cancel(id, error) };
     },

@@ -3,11 +3,18 @@ import type { AnyFunction } from "../core/job.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { CallLane } from "./call-lane.ts";
 import type { CallLoop, StartedCall } from "./call-loop.ts";
+import { isThenable } from "./call-notes.ts";
 import { followSignals } from "./follow-signals.ts";
 import { mapItems } from "./map-items.ts";
 import type { CallOptions, MapOptions, Submitter } from "./submitter.ts";
 
-const callNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true, retriesMax: true, attemptsMax: true };
+const callNames: OptionNames<CallOptions> = {
+  signal: true,
+  timeoutMs: true,
+  retriesMax: true,
+  attemptsMax: true,
+  onTaskProgress: true,
+};
 const mapNames: OptionNames<MapOptions> = { ...callNames, concurrency: true, onProgress: true };
 const callRules: OptionRules<CallOptions> = {
   foreign: { transferList: { remedy: "wrap the argument in move()" } },
@@ -32,8 +39,8 @@ export function createSubmitter<Code>(
       checkFunction("submit", fn);
       const code = lane.prepare(fn as AnyFunction);
       try {
-        const ready = args.some(isPromise) ? await Promise.all(args) : args;
-        return (await endOf(loop.start({ code, args: ready }, options), options)) as never;
+        const ready = args.some(isThenable) ? await Promise.all(args) : args;
+        return (await endOf(loop.start({ code, args: ready, index: 0 }, options), options)) as never;
       } finally {
         lane.forget(code);
       }
@@ -44,6 +51,7 @@ export function createSubmitter<Code>(
       mapOptions ??= {};
       checkValues(mapOptions);
       const own = { ...options, ...mapOptions };
+      const overlapGroup = mapOptions.concurrency === undefined ? undefined : own;
       const code = lane.prepare(fn as AnyFunction);
       try {
         return (await mapItems(items, {
@@ -51,7 +59,7 @@ export function createSubmitter<Code>(
           onProgress: mapOptions.onProgress,
           inFlightMax: mapOptions.concurrency ?? lane.slotCount() * itemsAhead,
           start: (item, index) => {
-            const started = loop.start({ code, args: [item, index] }, own);
+            const started = loop.start({ code, args: [item, index], index, overlapGroup }, own);
             if (own.timeoutMs === undefined) return started;
             return { ...started, result: endOf(started, { timeoutMs: own.timeoutMs }) };
           },
@@ -83,17 +91,16 @@ async function endOf({ result, cancel }: StartedCall, { signal, timeoutMs }: Cal
   }
 }
 
-function isPromise(value: unknown): boolean {
-  return typeof value === "object" && value !== null && typeof (value as { then?: unknown }).then === "function";
-}
-
 function checkFunction(operation: string, fn: unknown): void {
   if (typeof fn !== "function") {
     throw new RuntimeError("invalid-argument", `${operation}: fn must be a function, got ${typeof fn}`);
   }
 }
 
-function checkValues({ concurrency, retriesMax, attemptsMax, timeoutMs }: MapOptions): void {
+function checkValues({ concurrency, retriesMax, attemptsMax, timeoutMs, onTaskProgress }: MapOptions): void {
+  if (onTaskProgress !== undefined && typeof onTaskProgress !== "function") {
+    throw new RuntimeError("invalid-argument", `onTaskProgress must be a function, got ${showValue(onTaskProgress)}`);
+  }
   checkCount("concurrency", concurrency, 1);
   checkCount("retriesMax", retriesMax, 0);
   checkCount("attemptsMax", attemptsMax, 1);

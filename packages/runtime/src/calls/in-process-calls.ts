@@ -3,6 +3,7 @@ import { checkClosuresWherePossible } from "../closure/check-where-possible.ts";
 import type { AnyFunction } from "../core/job.ts";
 import { checkTravels } from "../codec/serialized-values.ts";
 import type { BatchEnd, CallAnswer, CallLane } from "./call-lane.ts";
+import { callWithNotes, type CallNote } from "./call-notes.ts";
 
 /** A batch yields to the event loop after this time. */
 const yieldAfterMs = 12;
@@ -17,13 +18,20 @@ export function createInProcessCalls(): CallLane<AnyFunction> {
       return fn;
     },
     forget: () => undefined,
-    run(batch) {
+    run(batch, { onNote }) {
       const runAll = async (): Promise<BatchEnd> => {
         const startedAtMs = performance.now();
         const answers: CallAnswer[] = [];
         let turnStartedAtMs = performance.now();
-        for (const { code, args } of batch) {
-          answers.push(await answerOf(code, args));
+        let hasWaited = false;
+        const send = (note: CallNote): void => {
+          hasWaited ||= note.kind === "waiting";
+          onNote(note);
+        };
+        for (const [index, call] of batch.entries()) {
+          const fn = call.code as (...all: readonly unknown[]) => unknown;
+          answers.push(await answerOf(() => callWithNotes(() => fn(...call.args), call, { index, send })));
+          if (hasWaited) break;
           if (performance.now() - turnStartedAtMs <= yieldAfterMs) continue;
           await setImmediate();
           turnStartedAtMs = performance.now();
@@ -36,9 +44,9 @@ export function createInProcessCalls(): CallLane<AnyFunction> {
   };
 }
 
-async function answerOf(fn: AnyFunction, args: readonly unknown[]): Promise<CallAnswer> {
+async function answerOf(call: () => unknown): Promise<CallAnswer> {
   try {
-    const value: unknown = await (fn as (...all: readonly unknown[]) => unknown)(...args);
+    const value: unknown = await call();
     checkTravels(value, { isSerialized: false });
     return { kind: "value", value };
   } catch (error) {

@@ -13,11 +13,24 @@ export interface CallOptions {
    * How often a call may be started if its thread ends. Default: 4. Set it to 1 for a function that must not run twice.
    */
   readonly attemptsMax?: number;
+  /** Called with each value that the function passes to `reportProgress`, in order, and before the call ends. */
+  readonly onTaskProgress?: ((value: unknown, source: TaskProgressSource) => void) | undefined;
+}
+
+/** The call that reported progress. */
+export interface TaskProgressSource {
+  /** Index of the item of `map`. 0 for `submit`. */
+  readonly index: number;
+  /** Number of earlier attempts. A repeated call reports from its start again. */
+  readonly attempt: number;
 }
 
 /** Options of `map`. */
 export interface MapOptions extends CallOptions {
-  /** Maximum number of items in progress. Default: as many as keep all workers busy. */
+  /**
+   * Maximum number of items in progress. While a call waits for I/O, its thread starts the next one, so this may exceed the number of
+   * threads. Default: each thread runs one call at a time.
+   */
   readonly concurrency?: number;
   /** Called after each item. */
   readonly onProgress?: (progress: MapProgress) => void;

@@ -1,38 +1,40 @@
 import { reviveError } from "../executor/portable-error.ts";
-import type { SentAnswer } from "../executor/thread-messages.ts";
+import { sentCall, type SentAnswer } from "../executor/thread-messages.ts";
 import type { Thread } from "../executor/thread.ts";
 import type { ThreadPool } from "../executor/thread-pool.ts";
-import type { BatchEnd, Call, CallAnswer, CallLane, RunningBatch } from "./call-lane.ts";
+import { createBatchLeases, type WithLease } from "./batch-leases.ts";
+import type { BatchEnd, BatchStart, Call, CallAnswer, CallLane, RunningBatch } from "./call-lane.ts";
 import { createFunctionTable, type SentFunction } from "./function-table.ts";
 
 /** Runs calls on the threads of a pool that jobs use, too. */
 export function createThreadCalls(pool: ThreadPool, slotCount: number): CallLane<SentFunction> {
+  const withThread = createBatchLeases(pool);
   return {
     ...createFunctionTable((keys) => pool.forget(keys)),
     isSerialized: true,
     slotCount: () => slotCount,
-    run: (batch) => runOnThread(pool, batch),
+    run: (batch, start) => runOnThread(withThread, batch, start),
   };
 }
 
-function runOnThread(pool: ThreadPool, batch: readonly Call<SentFunction>[]): RunningBatch {
+function runOnThread(
+  withThread: WithLease<Thread>,
+  batch: readonly Call<SentFunction>[],
+  start: BatchStart,
+): RunningBatch {
   let isAbandoned = false;
   let thread: Thread | undefined;
-  const run = async (): Promise<BatchEnd> => {
-    thread = await pool.borrow();
+  const run = async (borrowed: Thread): Promise<BatchEnd> => {
+    thread = borrowed;
     if (isAbandoned) void thread.terminate();
-    try {
-      for (const { code } of batch) announce(thread, code);
-      const calls = batch.map(({ code, args }) => ({ key: code.key, args }));
-      const transfers = batch.flatMap((call) => call.transfers);
-      const { answers, ranMs } = await thread.runCalls({ calls }, transfers);
-      return { answers: answers.map(received), ranMs };
-    } finally {
-      pool.giveBack(thread);
-    }
+    for (const { code } of batch) announce(thread, code);
+    const calls = batch.map((call) => sentCall(call.code.key, call));
+    const transfers = batch.flatMap((call) => call.transfers);
+    const { answers, ranMs } = await thread.runCalls({ calls }, transfers, start.onNote);
+    return { answers: answers.map(received), ranMs };
   };
   return {
-    end: run(),
+    end: withThread(start, run),
     abandon() {
       isAbandoned = true;
       void thread?.terminate();

@@ -1,5 +1,5 @@
 import type { AnyFunction } from "../core/job.ts";
-import type { FunctionNode } from "./graph.ts";
+import type { FunctionNode, SourcePlace } from "./graph.ts";
 import { ownProperty } from "./properties.ts";
 
 /** The captured names of a function at its evaluation. */
@@ -28,18 +28,32 @@ const input = "__tuttiInput";
 /** Evaluates the source text of a function with its captured names in scope. */
 export function evaluateFunction(node: FunctionNode, environment: Environment): Evaluated {
   const { constants, selfNames, lateNames } = environment;
-  const late = lateNames.map((name) => `let ${name};\n`).join("");
+  const late = lateNames.map((name) => `let ${name}; `).join("");
   const setters = lateNames.map((name) => `${JSON.stringify(name)}: (${input}) => { ${name} = ${input}; }`).join(", ");
-  const expression = node.form === "expression" ? `(${node.source}\n)` : `({${node.source}\n})`;
+  const [open, close] = node.form === "expression" ? ["(", ")"] : ["({", "})"];
   const [self = subject, ...aliases] = selfNames;
   const selves = aliases.map((name) => `const ${name} = ${self};\n`).join("");
-  const body = `${node.strict ? '"use strict";\n' : ""}${late}const ${self} = ${expression};\n${selves}return [${self}, {${setters}}];`;
-  // oxlint-disable-next-line typescript/no-implied-eval -- evaluating what was sent is the purpose; who may send is for the transport to decide
-  const factory = new Function(...constants.keys(), body) as Factory;
+  const head = `(function (${[...constants.keys()].join(", ")}) { ${node.strict ? '"use strict"; ' : ""}${late}const ${self} = ${open}`;
+  const tail = `\n${close};\n${selves}return [${self}, {${setters}}]; })`;
+  const factory = evaluateGlobally(atPlace(head, node.source + tail, node.place)) as Factory;
   const [value, assigners] = factory(...constants.values());
   const fn = node.form === "expression" ? (value as AnyFunction) : onlyMemberOf(value as object);
   restoreName(fn, node);
   return { fn, assign: (name, one) => assigners[name]?.(one) };
+}
+
+// oxlint-disable-next-line no-eval -- evaluating what was sent is the purpose; who may send is for the transport to decide
+const evaluateGlobally: (script: string) => unknown = globalThis.eval;
+
+/** The line of a minified bundle may be longer than all functions together. */
+const columnMax = 1000;
+
+/** Joins a script so that `rest` has the file, line and column of the original, which stack traces then show. */
+function atPlace(head: string, rest: string, place: SourcePlace | undefined): string {
+  if (place === undefined) return head + rest;
+  const padding = "\n".repeat(place.line) + " ".repeat(place.line === 0 ? 0 : Math.min(place.column, columnMax));
+  const url = place.url.replaceAll(/[\s"']/g, (one) => (one === "'" ? "%27" : encodeURIComponent(one)));
+  return `${head}${padding}${rest}\n//# sourceURL=${url}`;
 }
 
 function onlyMemberOf(holder: object): AnyFunction {

@@ -2,11 +2,12 @@ import { types } from "node:util";
 import type { AnyFunction } from "../core/job.ts";
 import { bindingsOf, type Bindings } from "./bindings.ts";
 import { analyzeFunction, type FunctionAnalysis } from "./free-variables.ts";
-import { importLoaderName } from "./graph.ts";
+import { importLoaderName, type SourcePlace } from "./graph.ts";
 import type { FunctionInspector, FunctionInternals, LiveScope } from "./inspector-session.ts";
 import { isStandardGlobal } from "./intrinsics.ts";
 import { importedValueOf, readScript, type ImportedValue, type ScriptFacts } from "./module-imports.ts";
 import { refuse } from "./refusal.ts";
+import { placeOf } from "./source-place.ts";
 
 /** The value of a free variable. */
 export type Captured =
@@ -22,6 +23,7 @@ export type FunctionReading =
       readonly kind: "source";
       readonly analysis: FunctionAnalysis;
       readonly isStrict: boolean;
+      readonly place?: SourcePlace | undefined;
       readonly captures: readonly (readonly [name: string, captured: Captured])[];
       /**
        * Functions and namespaces that the file imports, even if this function does not use them, so that none is sent
@@ -34,13 +36,20 @@ export type FunctionReading =
 const manyElements = 1000;
 
 const scriptsMax = 10_000;
-const noFacts: ScriptFacts = { url: "", isStrict: true, bindings: new Map() };
+
+interface Script extends ScriptFacts {
+  readonly source: string;
+  /** Places of the functions that were read, by V8's location. */
+  readonly places: Map<string, SourcePlace | undefined>;
+}
+
+const noFacts: Script = { url: "", isStrict: true, bindings: new Map(), source: "", places: new Map() };
 const noImports: ReadonlyMap<unknown, ImportedValue> = new Map();
 
 /** Reads functions, and caches facts about their files. */
 export class FunctionReader {
   readonly #inspector: FunctionInspector | undefined;
-  readonly #scripts = new Map<string, ScriptFacts>();
+  readonly #scripts = new Map<string, Script>();
   readonly #imports = new Map<string, ReadonlyMap<unknown, ImportedValue>>();
   readonly #builtins = new WeakMap<AnyFunction, boolean>();
 
@@ -69,7 +78,17 @@ export class FunctionReader {
     const analysis = analyzed(text, path);
     const captures = capturesOf(analysis, { scopes: internals.scopes, script, path });
     const fileImports = this.#importsOf(internals.scriptId, script, internals.scopes);
-    return { kind: "source", analysis, isStrict: script.isStrict, captures, fileImports };
+    const { location } = internals;
+    const key = `${location.line}:${location.column}`;
+    if (!script.places.has(key)) script.places.set(key, placeOf(text, script, location));
+    return {
+      kind: "source",
+      analysis,
+      isStrict: script.isStrict,
+      place: script.places.get(key),
+      captures,
+      fileImports,
+    };
   }
 
   /** Returns the own keys of a typed array that are not elements. */
@@ -93,12 +112,13 @@ export class FunctionReader {
     return scriptId === undefined || isNodeUrl(this.#inspector.urlOf(scriptId));
   }
 
-  #scriptOf(scriptId: string, isModule: boolean): ScriptFacts {
+  #scriptOf(scriptId: string, isModule: boolean): Script {
     const known = this.#scripts.get(scriptId);
     if (known !== undefined || this.#inspector === undefined) return known ?? noFacts;
     if (this.#scripts.size >= scriptsMax) this.#forget();
     const url = this.#inspector.urlOf(scriptId) ?? "";
-    const facts = readScript(url, this.#inspector.sourceOf(scriptId), isModule);
+    const source = this.#inspector.sourceOf(scriptId);
+    const facts: Script = { ...readScript(url, source, isModule), source, places: new Map() };
     this.#scripts.set(scriptId, facts);
     return facts;
   }

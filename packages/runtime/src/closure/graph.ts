@@ -90,11 +90,20 @@ export interface ContainerNode {
   readonly lock?: Lock;
 }
 
+/** A position in a file. Lines and columns count from 0. */
+export interface SourcePlace {
+  readonly url: string;
+  readonly line: number;
+  readonly column: number;
+}
+
 export interface FunctionNode {
   readonly kind: "function";
   /** An expression, or a method, getter or setter that needs an object literal around it. */
   readonly form: "expression" | "member";
   readonly source: string;
+  /** The start of `source` in the user's program, for stack traces. Absent if it is unknown. */
+  readonly place?: SourcePlace;
   readonly strict: boolean;
   /** A class runs code when it is evaluated (static blocks, `extends`), so it is evaluated after what it captures. */
   readonly isClass: boolean;

@@ -12,6 +12,8 @@ export interface LiveScope {
 export interface FunctionInternals {
   /** Absent for native functions. */
   readonly scriptId: string | undefined;
+  /** Position of the parameters in the script, from 0. */
+  readonly location: { readonly line: number; readonly column: number };
   readonly scopes: readonly LiveScope[];
   readonly bound:
     | { readonly target: AnyFunction; readonly receiver: unknown; readonly args: readonly unknown[] }
@@ -185,10 +187,13 @@ class ThreadInspector implements FunctionInspector {
       ownProperties: true,
     });
     const internals = new Map(answer.internalProperties?.map((property) => [property.name, property.value]));
-    const location = internals.get("[[FunctionLocation]]")?.value as { scriptId: string } | undefined;
+    const location = internals.get("[[FunctionLocation]]")?.value as
+      | { scriptId: string; lineNumber: number; columnNumber: number }
+      | undefined;
     const scopes = internals.get("[[Scopes]]");
     return {
       scriptId: location?.scriptId,
+      location: { line: location?.lineNumber ?? 0, column: location?.columnNumber ?? 0 },
       scopes: scopes === undefined ? [] : Array.from(this.#fetch(scopes) as ArrayLike<LiveScope>),
       bound: this.#readBound(internals),
     };

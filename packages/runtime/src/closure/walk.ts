@@ -173,7 +173,7 @@ export class GraphWriter {
     }
   }
 
-  #sourceNode(id: NodeId, fn: AnyFunction, { analysis, isStrict, captures }: SourceReading): FunctionNode {
+  #sourceNode(id: NodeId, fn: AnyFunction, { analysis, isStrict, captures, place }: SourceReading): FunctionNode {
     const slots = captures.map(([name, captured]) => [name, this.#capturedSlot(id, name, captured)] as const);
     const base = analysis.hasBase
       ? this.#slot(Object.getPrototypeOf(fn), { holder: id, label: "base class" })
@@ -184,6 +184,7 @@ export class GraphWriter {
       kind: "function",
       form: analysis.form,
       source: analysis.source,
+      ...(place === undefined ? {} : { place }),
       strict: isStrict,
       isClass: analysis.isClass,
       ...nameOf(fn),

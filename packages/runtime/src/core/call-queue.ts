@@ -23,6 +23,8 @@ export interface QueuedCall {
   readonly attemptsMax: number;
   /** How often the call may be repeated if its function fails. */
   readonly retriesMax: number;
+  /** Calls of one group may overlap on a worker. A batch has calls of one group only. undefined: the call runs alone. */
+  readonly overlapGroup?: object | undefined;
 }
 
 /** Calls that run on one worker, one after the other. */
@@ -45,6 +47,8 @@ export interface CallQueue {
   remove(id: number): void;
   /** Returns the next batch for a free worker. undefined: no call waits. */
   next(): CallBatch | undefined;
+  /** Returns the group of the batch that `next` would return. undefined: it has none, or it must run alone. */
+  nextOverlapGroup(): object | undefined;
   /** Returns the first calls of a batch. The others have not run, and take their places in the queue again. */
   shorten(batch: CallBatch, count: number): CallBatch;
   /** Reports that a batch has ended, and how long its calls ran. */
@@ -78,6 +82,7 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
     state.attempt += 1;
     return { id, attempt: state.attempt - 1 };
   };
+  const groupOf = (id: number): object | undefined => states.get(id)?.overlapGroup;
   const nextWaiting = (): number | undefined => {
     for (let id = returned.pop(); id !== undefined; id = returned.pop()) if (states.has(id)) return id;
     while (head < waiting.length) {
@@ -102,14 +107,14 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
   };
 
   return {
-    add({ id, attemptsMax, retriesMax }) {
+    add({ id, attemptsMax, retriesMax, overlapGroup }) {
       if (states.size >= callsMax) return false;
       // Removed calls are skipped when their turn comes. This keeps them from piling up if no turn comes.
       if (waiting.length - head > 2 * states.size + batchCallsMax) {
         waiting = waiting.slice(head).filter((one) => states.has(one));
         head = 0;
       }
-      states.set(id, { id, attemptsMax, retriesMax, attempt: 0, retryCount: 0, lossCount: 0 });
+      states.set(id, { id, attemptsMax, retriesMax, overlapGroup, attempt: 0, retryCount: 0, lossCount: 0 });
       waiting.push(id);
       return true;
     },
@@ -123,10 +128,21 @@ export function createCallQueue({ slotCount, callsMax }: CallQueueOptions): Call
       while (calls.length < size) {
         const id = nextWaiting();
         if (id === undefined) break;
+        if (calls[0] !== undefined && groupOf(id) !== groupOf(calls[0].id)) {
+          returned.push(id);
+          break;
+        }
         calls.push(take(id));
       }
       compact();
       return calls.length === 0 ? undefined : { calls };
+    },
+    nextOverlapGroup() {
+      if (suspects.some((id) => states.has(id))) return undefined;
+      const id = nextWaiting();
+      if (id === undefined) return undefined;
+      returned.push(id);
+      return groupOf(id);
     },
     shorten(batch, count) {
       if (count >= batch.calls.length) return batch;

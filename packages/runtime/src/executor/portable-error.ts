@@ -1,38 +1,97 @@
+import { deserialize, serialize } from "node:v8";
 import { RuntimeError, type RuntimeErrorCode } from "../runtime-error.ts";
 import type { PortableError } from "./thread-messages.ts";
 
 /** Longer chains of causes are cut, because they may be cyclic. */
 const causesMax = 8;
 
+/** Errors of an `AggregateError` that are kept. */
+const errorsMax = 16;
+
+/** Size of the fields of one error. Masters store errors in znodes, and a field may hold a whole response. */
+const fieldBytesMax = 16 * 1024;
+
+const builtInClasses = { EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError };
+
+/** Describes a thrown value as plain data. */
 export function portError(thrown: unknown, depth: number = 0): PortableError {
   if (!(thrown instanceof Error)) {
-    return { name: "Error", message: textOf(thrown), stack: undefined, code: undefined, cause: undefined };
+    const fields = typeof thrown === "object" && thrown !== null ? fieldsOf(thrown) : {};
+    return { name: "Error", message: textOf(thrown), stack: undefined, code: undefined, cause: undefined, ...fields };
   }
   const { code } = thrown as { readonly code?: unknown };
+  const base = Object.entries({ ...builtInClasses, AggregateError, DOMException }).find(
+    ([, one]) => thrown instanceof one,
+  )?.[0];
+  // Errors among the errors are not followed, because their number would multiply.
+  const errors =
+    thrown instanceof AggregateError && Array.isArray(thrown.errors) && depth < causesMax ? thrown.errors : [];
   return {
     name: thrown.name,
     message: thrown.message,
     stack: thrown.stack,
     code: typeof code === "string" ? code : undefined,
     cause: thrown.cause === undefined || depth >= causesMax ? undefined : portError(thrown.cause, depth + 1),
+    ...(base === undefined ? {} : { base }),
+    ...(errors.length === 0 ? {} : { errors: errors.slice(0, errorsMax).map((one) => portError(one, causesMax)) }),
+    ...fieldsOf(thrown),
   };
 }
 
-/** Rebuilds the error with its name, message, stack and code. A RuntimeError gets its class back. */
+/** Serializes the enumerable fields. One that cannot be serialized, or does not fit, becomes a string that says so. */
+function fieldsOf(thrown: object): Pick<PortableError, "fields"> {
+  let bytesLeft = fieldBytesMax;
+  const fields = Object.keys(thrown)
+    .filter((name) => !["name", "message", "stack", "cause"].includes(name))
+    .map((name): readonly [string, string] => {
+      let bytes: Buffer;
+      try {
+        bytes = serialize(Reflect.get(thrown, name));
+        if (bytes.length > bytesLeft) bytes = serialize(`[omitted: ${bytes.length} bytes]`);
+      } catch {
+        bytes = serialize("[omitted: cannot be serialized]");
+      }
+      bytesLeft -= bytes.length;
+      return [name, bytes.toString("base64")];
+    });
+  return fields.length === 0 ? {} : { fields };
+}
+
+/** Rebuilds the error with its name, message, stack, fields and built-in class. A RuntimeError gets its class back, too. */
 export function reviveError(ported: PortableError): Error {
-  const cause = ported.cause === undefined ? undefined : { cause: reviveError(ported.cause) };
-  const error =
-    ported.name === "RuntimeError"
-      ? new RuntimeError(ported.code as RuntimeErrorCode, ported.message.replace(/^\[[a-z-]+\] /, ""), cause)
-      : new Error(ported.message, cause);
+  const error = construct(ported);
   if (error.name !== ported.name) Object.defineProperty(error, "name", { value: ported.name, configurable: true });
   if (ported.stack !== undefined) error.stack = ported.stack;
   if (ported.code !== undefined && !(error instanceof RuntimeError)) Object.assign(error, { code: ported.code });
+  for (const [name, bytes] of ported.fields ?? []) {
+    Object.defineProperty(error, name, { value: fieldOf(bytes), writable: true, enumerable: true, configurable: true });
+  }
   return error;
+}
+
+function construct({ name, message, code, cause, base, errors = [] }: PortableError): Error {
+  const options = cause === undefined ? undefined : { cause: reviveError(cause) };
+  if (name === "RuntimeError") {
+    return new RuntimeError(code as RuntimeErrorCode, message.replace(/^\[[a-z-]+\] /, ""), options);
+  }
+  if (base === "AggregateError") return new AggregateError(errors.map(reviveError), message, options);
+  if (base === "DOMException") return new DOMException(message, { name, ...options } as never);
+  const Class = Object.entries(builtInClasses).find(([one]) => one === base)?.[1] ?? Error;
+  return new Class(message, options);
+}
+
+function fieldOf(bytes: string): unknown {
+  try {
+    return deserialize(Buffer.from(bytes, "base64"));
+  } catch {
+    return "[omitted: serialized by a newer Node.js]";
+  }
 }
 
 function textOf(thrown: unknown): string {
   try {
+    const { message } = Object(thrown) as { readonly message?: unknown };
+    if (typeof message === "string") return message;
     return typeof thrown === "string" ? thrown : `a thrown ${typeof thrown}: ${String(thrown)}`;
   } catch {
     // A value whose toString throws is named by its type, because the second error would hide the first.

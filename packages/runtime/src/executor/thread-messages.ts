@@ -1,4 +1,5 @@
 import type { BroadcastShipment } from "../broadcast/broadcast.ts";
+import type { CallNote, WantedNotes } from "../calls/call-notes.ts";
 import type { Relocation } from "../closure/relocation.ts";
 import type { TaskNote } from "../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "./announcement.ts";
@@ -24,16 +25,21 @@ export type ToThread =
     }
   /** A function for `calls`. Sent once to each thread. */
   | (AnnouncedFunction & Relocated)
-  | ({ readonly kind: "calls" } & SentBatch)
+  | ({ readonly kind: "calls"; readonly id: number } & SentBatch)
   | { readonly kind: "forget"; readonly keys: readonly string[] };
 
 interface Relocated {
   readonly relocation?: Relocation | undefined;
 }
 
-export interface SentCall {
+export interface SentCall extends WantedNotes {
   readonly key: string;
   readonly args: readonly unknown[];
+}
+
+/** Returns a call in the form of a message. Most calls want no notes, and stay small. */
+export function sentCall(key: string, { args, wantsWaiting, wantsProgress }: Omit<SentCall, "key">): SentCall {
+  return wantsWaiting === true || wantsProgress === true ? { key, args, wantsWaiting, wantsProgress } : { key, args };
 }
 
 /** Calls that run one after another, and are answered together. */
@@ -50,7 +56,7 @@ export type SentAnswer =
 export type DoneMessage = Extract<FromThread, { kind: "done" }>;
 export type CalledMessage = Extract<FromThread, { kind: "called" }>;
 
-/** Messages from a thread. It runs one task or one batch of calls at a time, so an answer needs no id. */
+/** Messages from a thread. It runs one task at a time, so only batches of calls have an id. */
 export type FromThread =
   | {
       readonly kind: "done";
@@ -59,16 +65,23 @@ export type FromThread =
       readonly sliceRows: readonly number[] | undefined;
       readonly notes: readonly TaskNote[];
     }
-  | { readonly kind: "called"; readonly answers: readonly SentAnswer[]; readonly ranMs: number }
+  | { readonly kind: "note"; readonly id: number; readonly note: CallNote }
+  | { readonly kind: "called"; readonly id: number; readonly answers: readonly SentAnswer[]; readonly ranMs: number }
   | { readonly kind: "failed"; readonly error: PortableError }
   /** An error that nothing in the thread caught. The thread must be ended. */
   | { readonly kind: "crashed"; readonly error: PortableError };
 
-/** An error that crosses threads. The class name survives, the class does not. */
+/** An error that crosses threads. A class of the user arrives as its built-in base class, with its name. */
 export interface PortableError {
   readonly name: string;
   readonly message: string;
   readonly stack: string | undefined;
   readonly code: string | undefined;
   readonly cause: PortableError | undefined;
+  /** Name of the built-in class that it extends. Absent for `Error`. */
+  readonly base?: string;
+  /** The errors of an `AggregateError`. */
+  readonly errors?: readonly PortableError[];
+  /** Its enumerable fields, each serialized by V8 and in base64, so that the whole error is JSON. */
+  readonly fields?: readonly (readonly [name: string, value: string])[];
 }

@@ -4,8 +4,10 @@ import { checkThreadsStart, startThread, type Thread, type ThreadOptions } from 
 /** Starts threads when they are needed, lends each to one task at a time, and replaces threads that ended. */
 export interface ThreadPool {
   /** Waits for a free thread, first come, first served. Rejects with `executor-closed` after `close`. */
-  borrow(): Promise<Thread>;
-  giveBack(thread: Thread): void;
+  readonly borrow: () => Promise<Thread>;
+  readonly giveBack: (thread: Thread) => void;
+  /** True if a call of `borrow` waits. */
+  readonly hasWaiters: () => boolean;
   /** Ends idle threads. New ones start when they are needed. */
   endIdle(): void;
   /** Makes all threads forget what was announced under these keys. */
@@ -53,6 +55,7 @@ export function createThreadPool({ threadsMax, ...limits }: ThreadPoolOptions): 
       if (waiter === undefined) idle.push(thread);
       else waiter.resolve(thread);
     },
+    hasWaiters: () => waiting.length > 0,
     endIdle() {
       for (const thread of [...idle]) void thread.terminate();
     },

@@ -5,14 +5,16 @@ import { reviveWith } from "../closure/revive.ts";
 import type { AnyFunction } from "../core/job.ts";
 import type { TaskFunction } from "../core/task.ts";
 import { RuntimeError } from "../runtime-error.ts";
+import { callWithNotes, isThenable, type CallNote } from "../calls/call-notes.ts";
 import { transfersOf } from "../calls/moved.ts";
 import { checkTravels, estimateBytes } from "../codec/serialized-values.ts";
+import { restoreBuffers, withBuffers } from "./keep-buffers.ts";
 import { loadTask } from "./load-task.ts";
 import { portError } from "./portable-error.ts";
 import { openAttemptBlocks } from "./attempt-blocks.ts";
 import { isNativePending, runNative } from "./native-calls.ts";
 import { readBlock, readingBlocks } from "./stored-block.ts";
-import type { FromThread, SentAnswer, SentBatch, SentCall, ToThread } from "./thread-messages.ts";
+import type { FromThread, SentAnswer, SentCall, ToThread } from "./thread-messages.ts";
 
 type StageMessage = Extract<ToThread, { kind: "stage" }>;
 type TaskMessage = Extract<ToThread, { kind: "task" }>;
@@ -80,11 +82,12 @@ async function loadFunction({
   return fn;
 }
 
-async function answerCall({ key, args }: SentCall): Promise<SentAnswer> {
+async function answerCall(call: SentCall, index: number, send: (note: CallNote) => void): Promise<SentAnswer> {
+  const { key, args } = call;
   try {
     const fn = await functions.get(key);
     if (fn === undefined) throw new RuntimeError("invalid-argument", `the function ${key} was never announced`);
-    const result = (fn as (...all: readonly unknown[]) => unknown)(...args);
+    const result = callWithNotes(() => (fn as (...all: readonly unknown[]) => unknown)(...args), call, { index, send });
     const value: unknown = isThenable(result) ? await result : result;
     checkTravels(value, { isSerialized: true });
     return { kind: "value", value };
@@ -93,31 +96,36 @@ async function answerCall({ key, args }: SentCall): Promise<SentAnswer> {
   }
 }
 
-function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === "object" && value !== null && "then" in value;
-}
-
-async function runCalls({ calls, resultBytesMax }: SentBatch): Promise<void> {
+async function runCalls({ id, calls, resultBytesMax }: Extract<ToThread, { kind: "calls" }>): Promise<void> {
   const startedAtMs = performance.now();
   const answers: SentAnswer[] = [];
   const seen = new Set<object>();
   let resultBytes = 0;
+  let hasWaited = false;
+  const send = (note: CallNote): void => {
+    hasWaited ||= note.kind === "waiting";
+    parentPort?.postMessage(withBuffers({ kind: "note", id, note } satisfies FromThread, [note]));
+  };
   for (const call of calls) {
-    const answer = await answerCall(call);
+    const answer = await answerCall(call, answers.length, send);
     answers.push(answer);
+    if (hasWaited) break;
     if (resultBytesMax === undefined) continue;
     resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
     if (resultBytes > resultBytesMax) break;
   }
   const ranMs = performance.now() - startedAtMs;
-  const transfers = transfersOf(answers.map((answer) => (answer.kind === "value" ? answer.value : undefined)));
+  const values = answers.map((answer) => (answer.kind === "value" ? answer.value : undefined));
   try {
-    parentPort?.postMessage({ kind: "called", answers, ranMs } satisfies FromThread, transfers);
+    parentPort?.postMessage(
+      withBuffers({ kind: "called", id, answers, ranMs } satisfies FromThread, values),
+      transfersOf(values),
+    );
   } catch (thrown) {
     // An answer cannot be cloned. Node.js does not say which one, so all of them fail.
     const error = portError(thrown);
     const failed = answers.map(() => ({ kind: "error", error }) as const);
-    parentPort?.postMessage({ kind: "called", answers: failed, ranMs } satisfies FromThread);
+    parentPort?.postMessage({ kind: "called", id, answers: failed, ranMs } satisfies FromThread);
   }
 }
 
@@ -133,6 +141,7 @@ process.on("exit", () => {
 });
 
 parentPort?.on("message", (message: ToThread) => {
+  restoreBuffers(message);
   switch (message.kind) {
     case "stage": {
       // Modules may load native addons.
@@ -144,7 +153,7 @@ parentPort?.on("message", (message: ToThread) => {
     case "task":
       void runTask(message)
         .catch((thrown: unknown): FromThread => ({ kind: "failed", error: portError(thrown) }))
-        .then((answer) => parentPort?.postMessage(answer));
+        .then((answer) => parentPort?.postMessage(withBuffers(answer, answer.kind === "done" ? answer.notes : [])));
       break;
     case "function": {
       const loading = runNative(() => loadFunction(message));

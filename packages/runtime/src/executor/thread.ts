@@ -1,9 +1,11 @@
 import { availableParallelism } from "node:os";
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import type { CapturedBroadcast } from "../broadcast/broadcast.ts";
+import type { CallNote } from "../calls/call-notes.ts";
 import { readableFormat } from "../closure/wire.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { endThread } from "./end-thread.ts";
+import { restoreBuffers, withBuffers } from "./keep-buffers.ts";
 import { checkModuleFile, urlBeside } from "./module-file.ts";
 import { reviveError } from "./portable-error.ts";
 import { joinProcessEnd } from "./process-end.ts";
@@ -36,8 +38,12 @@ export interface Thread {
   forget(keys: readonly string[]): void;
   /** Runs one task. Call it again only after the answer. Rejects with `worker-lost` if the thread ends. */
   runTask(message: Extract<ToThread, { kind: "task" }>): Promise<DoneMessage>;
-  /** Runs calls. `transfers` are moved to the thread. */
-  runCalls(batch: SentBatch, transfers: readonly ArrayBuffer[]): Promise<CalledMessage>;
+  /** Runs calls. `transfers` are moved to the thread. Another batch may follow once this one waits for I/O. */
+  runCalls(
+    batch: SentBatch,
+    transfers: readonly ArrayBuffer[],
+    onNote: (note: CallNote) => void,
+  ): Promise<CalledMessage>;
   /** Returns the size of the thread's heap and buffers. 0 if the thread cannot answer. */
   heldBytes(): Promise<number>;
   /**
@@ -48,6 +54,14 @@ export interface Thread {
 }
 
 type Answer = DoneMessage | CalledMessage;
+
+/** A task or a batch of calls without an answer. */
+interface Asked extends PromiseWithResolvers<Answer> {
+  readonly onNote: ((note: CallNote) => void) | undefined;
+}
+
+/** Batches count from 1. */
+const taskId = 0;
 
 export interface ThreadOptions {
   /** undefined: V8's own limit. */
@@ -81,20 +95,21 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
   const announced = new Set<string>();
   /** Broadcasts that this thread has, by id, each with the function that stops waiting for its release. */
   const shared = new Map<string, () => void>();
-  let waiting: PromiseWithResolvers<Answer> | undefined;
+  const asked = new Map<number, Asked>();
+  let batchCount = 0;
   let endedBy: RuntimeError | undefined;
 
-  const settle = (): PromiseWithResolvers<Answer> | undefined => {
-    const settled = waiting;
-    waiting = undefined;
-    worker.unref();
+  const settle = (id: number): Asked | undefined => {
+    const settled = asked.get(id);
+    asked.delete(id);
+    if (asked.size === 0) worker.unref();
     return settled;
   };
   const endWith = (reason: RuntimeError): void => {
     if (endedBy !== undefined) return;
     endedBy = reason;
     for (const stop of shared.values()) stop();
-    settle()?.reject(endedBy);
+    for (const id of [...asked.keys()]) settle(id)?.reject(endedBy);
     onEnd();
   };
   const end = (why: string, cause?: unknown): void => {
@@ -110,21 +125,23 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
         : new RuntimeError("worker-lost", `the thread ended: ${why}`, { cause });
     endWith(error);
   };
-  const ask = (message: ToThread, transfers: readonly ArrayBuffer[]): Promise<Answer> => {
+  const ask = (message: ToThread, transfers: readonly ArrayBuffer[], onNote?: Asked["onNote"]): Promise<Answer> => {
     if (endedBy !== undefined) return Promise.reject(endedBy);
-    const asked = Promise.withResolvers<Answer>();
+    const answer = { ...Promise.withResolvers<Answer>(), onNote };
     // This throws if a value cannot be cloned. Nothing was sent then.
     worker.postMessage(message, transfers);
-    waiting = asked;
+    asked.set(message.kind === "calls" ? message.id : taskId, answer);
     worker.ref();
-    return asked.promise;
+    return answer.promise;
   };
   worker.on("message", (message: FromThread) => {
+    restoreBuffers(message);
     if (message.kind === "crashed") {
       end(message.error.message, reviveError(message.error));
       void endThread(worker, words);
-    } else if (message.kind === "failed") settle()?.reject(reviveError(message.error));
-    else settle()?.resolve(message);
+    } else if (message.kind === "failed") settle(taskId)?.reject(reviveError(message.error));
+    else if (message.kind === "note") asked.get(message.id)?.onNote?.(message.note);
+    else settle(message.kind === "called" ? message.id : taskId)?.resolve(message);
   });
   worker.on("messageerror", (cause) => end("its response could not be deserialized", cause));
   worker.on("error", (cause) => end(cause instanceof Error ? cause.message : String(cause), cause));
@@ -134,7 +151,8 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
     announce(key, describe) {
       if (announced.has(key)) return;
       announced.add(key);
-      worker.postMessage(describe());
+      const message = describe();
+      worker.postMessage(withBuffers(message, message.kind === "stage" ? [message.args] : []));
     },
     share({ shipment, onRelease }) {
       if (shared.has(shipment.id)) return;
@@ -150,8 +168,18 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
       const known = keys.filter((key) => announced.delete(key));
       if (known.length > 0) worker.postMessage({ kind: "forget", keys: known } satisfies ToThread);
     },
-    runTask: (message) => ask(message, []) as Promise<DoneMessage>,
-    runCalls: (batch, transfers) => ask({ ...batch, kind: "calls" }, transfers) as Promise<CalledMessage>,
+    runTask: (message) => ask(withBuffers(message, [message.partitionArgs]), []) as Promise<DoneMessage>,
+    runCalls(batch, transfers, onNote) {
+      const message = { ...batch, kind: "calls", id: (batchCount += 1) } as const;
+      return ask(
+        withBuffers(
+          message,
+          batch.calls.flatMap(({ args }) => args),
+        ),
+        transfers,
+        onNote,
+      ) as Promise<CalledMessage>;
+    },
     async heldBytes() {
       try {
         const { used_heap_size: heap, external_memory: buffers } = await worker.getHeapStatistics();

@@ -1,6 +1,8 @@
+import { execFileSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { broadcast, createExecutor, move, RuntimeError, type Executor } from "../../src/index.ts";
 import { square } from "./square.ts";
+import { testTaskContract } from "./task-contract.ts";
 
 async function refusal(call: Promise<unknown>): Promise<RuntimeError> {
   const thrown = await call.then(
@@ -22,6 +24,8 @@ describe.each([
     executor = createExecutor({ threads });
   });
   afterAll(() => executor.close());
+
+  testTaskContract(() => executor);
 
   test("a function is called with its arguments, and a promise that it returns is awaited", async () => {
     expect(await executor.submit(add, 1, 2)).toBe(3);
@@ -237,6 +241,41 @@ describe("on threads", () => {
     await executor.close();
   });
 });
+
+test("a stack trace has the same lines and columns on a thread as in process", () => {
+  const program = `${import.meta.dirname}/throw-on-thread.mjs`;
+  const printed = execFileSync(process.execPath, ["--conditions=@tutti/source", program], { encoding: "utf8" });
+  const [here, there] = JSON.parse(printed) as string[][];
+  expect(here?.length).toBeGreaterThanOrEqual(4);
+  expect(there).toEqual(here?.slice(0, 4));
+});
+
+test("a job gets a thread while a long map overlaps its calls on all threads", async () => {
+  await using executor = createExecutor({ threads: 1 });
+  let job: Promise<unknown> | undefined;
+  let isDone = false;
+  function* items(): Generator<number> {
+    for (let index = 0; !isDone; index += 1) {
+      if (index === 8) job = executor.run({ name: "one", stages: [classStage] }).finally(() => (isDone = true));
+      yield index;
+    }
+  }
+  await executor.map(items(), (index) => new Promise((resolve) => setTimeout(resolve, 1 + (index % 3))), {
+    concurrency: 4,
+  });
+  await expect(job).resolves.toMatchObject({ partitions: [["Buffer"]] });
+});
+
+const classStage = {
+  id: 0,
+  name: "one",
+  partitionCount: 1,
+  inputs: [],
+  module: { specifier: "./square.ts", url: new URL("square.ts", import.meta.url).href },
+  exportName: "classOfArgs",
+  args: Buffer.from("a"),
+  closures: [],
+};
 
 const emptyStage = {
   id: 0,

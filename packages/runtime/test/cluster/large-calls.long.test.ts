@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startClusterExecutor, startWorker } from "../../src/cluster/index.ts";
 import type { Executor } from "../../src/index.ts";
+import { testTaskContract } from "../calls/task-contract.ts";
 import { startLocalCluster } from "./local-cluster.ts";
 
 const mebibyte = 1024 * 1024;
@@ -34,6 +35,8 @@ describe.each([
     ({ executor, close } = await start());
   });
   afterAll(() => close());
+
+  testTaskContract(() => executor);
 
   /** Makes the driver expect short calls, so that it sends the next ones in one batch. */
   const runShortCalls = () => executor.map(indexes(5000), (index) => index);

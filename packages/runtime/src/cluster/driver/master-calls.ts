@@ -1,4 +1,4 @@
-import type { CallLane } from "../../calls/call-lane.ts";
+import type { BatchStart, CallLane } from "../../calls/call-lane.ts";
 import type { SentFunction } from "../../calls/function-table.ts";
 import type { Announcer } from "../wire/announcer.ts";
 import { batchEndOf } from "../wire/batch-end.ts";
@@ -12,9 +12,8 @@ export interface MasterCallsParts {
   readonly driver: string;
   readonly announcer: Announcer;
   readonly slotCount: () => number;
-  readonly newId: () => string;
   /** Waits for a master and then sends the message from `prepare`, which may announce to that master. */
-  readonly ask: (id: string, prepare: () => FromDriver) => Promise<WorkerAnswer>;
+  readonly ask: (start: BatchStart, prepare: () => FromDriver) => Promise<WorkerAnswer>;
   readonly cancel: (id: string) => void;
 }
 
@@ -28,10 +27,9 @@ export function createMasterCalls(parts: MasterCallsParts): CallLane<SentFunctio
     isSerialized: true,
     slotCount: () => Math.max(1, parts.slotCount()),
     countFitting,
-    run(batch) {
-      const id = parts.newId();
-      const answer = parts.ask(id, () => batchMessage(id, functions.announce(announcer, batch)));
-      return { end: answer.then(batchEndOf), abandon: () => parts.cancel(id) };
+    run(batch, start) {
+      const answer = parts.ask(start, () => batchMessage(start, functions.announce(announcer, batch)));
+      return { end: answer.then(batchEndOf), abandon: () => parts.cancel(start.id) };
     },
   };
 }

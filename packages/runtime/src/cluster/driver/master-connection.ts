@@ -1,6 +1,6 @@
 import type { EventEmitter } from "eventemitter3";
 import type { Link } from "@tutti/link";
-import type { CallLane } from "../../calls/call-lane.ts";
+import type { BatchStart, CallLane } from "../../calls/call-lane.ts";
 import type { SentFunction } from "../../calls/function-table.ts";
 import { processClock, type Clock } from "../../clock.ts";
 import type { JobEvents } from "../../core/job-events.ts";
@@ -75,7 +75,7 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
   const { driver, emitter, masterWaitMs, clock = processClock } = options;
   const jobs = new Map<string, OpenJob>();
   const detaching = new Map<string, Detaching>();
-  const batches = new Map<string, PromiseWithResolvers<WorkerAnswer>>();
+  const batches = new Map<string, PromiseWithResolvers<WorkerAnswer> & Pick<BatchStart, "onNote">>();
   const slotWaiters = new Set<() => void>();
   /** Released keys that no master knows about yet. */
   const unreleased = new Set<string>();
@@ -191,6 +191,9 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
         if ("job" in message) detaching.get(message.request)?.named.resolve(message.job);
         else detaching.get(message.request)?.named.reject(reviveError(message.error));
         break;
+      case "note":
+        batches.get(message.id)?.onNote(message.note);
+        break;
       case "called":
       case "failed":
         batches.get(message.id)?.resolve(message);
@@ -208,14 +211,13 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
     driver,
     announcer,
     slotCount: () => slots,
-    newId: () => `b${(idCount += 1)}`,
     cancel: (id) => send({ kind: "cancel", ids: [id] }),
-    async ask(id, prepare) {
+    async ask({ id, onNote }, prepare) {
       if (isClosed) throw new RuntimeError("executor-closed", "the executor is closed");
       const asked = Promise.withResolvers<WorkerAnswer>();
       while (!welcomed) await linked.promise;
       send(prepare());
-      batches.set(id, asked);
+      batches.set(id, { ...asked, onNote });
       return await asked.promise;
     },
   });

@@ -56,13 +56,17 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
       return held;
     });
 
-  const runCalls = async ({ id, ...batch }: Extract<FromDriver, { kind: "calls" }>): Promise<void> => {
+  const withWorker = pool.leasesOf(driver);
+  /** Ids on workers must differ from those of other drivers and masters. */
+  const prefix = `calls ${pool.newId()} `;
+
+  const runCalls = async (batch: Extract<FromDriver, { kind: "calls" }>): Promise<void> => {
     const asked = channel;
+    const { id } = batch;
     try {
-      const worker = await pool.borrow(driver);
-      const ownId = `calls ${pool.newId()}`;
-      calls.set(id, () => worker.channel.send({ kind: "cancel", ids: [ownId] }));
-      try {
+      await withWorker(batch, async (worker, isShared) => {
+        const place = { id: prefix + id, beside: isShared ? prefix + batch.beside : undefined };
+        calls.set(id, () => worker.channel.send({ kind: "cancel", ids: [place.id] }));
         for (const { key } of batch.calls) {
           const fn = functions.get(key);
           if (fn === undefined) throw new RuntimeError("invalid-argument", `the function ${key} was not announced`);
@@ -70,10 +74,11 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
           worker.bring(fn.bundle === undefined ? undefined : bundles.get(fn.bundle));
           worker.announce(key, () => fn);
         }
-        asked?.send({ ...(await worker.ask(ownId, { ...batch, id: ownId })), id });
-      } finally {
-        pool.giveBack(worker, driver);
-      }
+        const answer = await worker.ask(place.id, { ...batch, ...place }, (note) =>
+          asked?.send({ kind: "note", id, note }),
+        );
+        asked?.send({ ...answer, id });
+      });
     } catch (thrown) {
       asked?.send({ kind: "failed", id, error: portError(thrown), lost: [] });
     } finally {

@@ -1,3 +1,4 @@
+import type { CallNote } from "../../calls/call-notes.ts";
 import type { WorkerLoad } from "../../core/placement.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { createAnnouncer, type Announcer } from "../wire/announcer.ts";
@@ -7,11 +8,14 @@ import {
   stageKeyOf,
   type FileRange,
   type HeldBlock,
+  type NoteMessage,
   type Registration,
   type TaskDone,
   type ToWorker,
   type WorkerAnswer,
 } from "../wire/messages.ts";
+
+type OnNote = (note: CallNote) => void;
 
 /** A registered worker. Messages that are sent while its link is down are lost. */
 export interface WorkerHandle extends WorkerLoad, Omit<Announcer, "reset" | "close"> {
@@ -24,7 +28,7 @@ export interface WorkerHandle extends WorkerLoad, Omit<Announcer, "reset" | "clo
   /** Deletes the files of these ranges. */
   dropFiles(ranges: readonly FileRange[]): void;
   /** Sends a task or calls under an id. Rejects with `worker-lost` if the worker is lost. */
-  ask(id: string, message: Extract<ToWorker, { kind: "task" | "calls" }>): Promise<WorkerAnswer>;
+  ask(id: string, message: Extract<ToWorker, { kind: "task" | "calls" }>, onNote?: OnNote): Promise<WorkerAnswer>;
   /** Waits for a task that an earlier master sent. undefined: the worker does not know it. */
   adopt(id: string): Promise<WorkerAnswer> | undefined;
 }
@@ -63,7 +67,7 @@ export interface PoolWorker extends WorkerHandle {
   forgetInherited(stageKeys: ReadonlySet<string | undefined>): void;
   /** Replaces the link of the worker, which has registered again. */
   attach(channel: Channel, registration: Registration): void;
-  answer(answer: WorkerAnswer): void;
+  answer(answer: WorkerAnswer | NoteMessage): void;
   /** Declares the worker lost. */
   lose(reason: RuntimeError): void;
 }
@@ -76,7 +80,7 @@ export function createWorkerHandle(
   let channel = first;
   let lostBy: RuntimeError | undefined;
   const announcer = createAnnouncer((part) => channel.send(part));
-  const asked = new Map<string, PromiseWithResolvers<WorkerAnswer>>();
+  const asked = new Map<string, PromiseWithResolvers<WorkerAnswer> & { readonly onNote?: OnNote | undefined }>();
   /** Running tasks of earlier masters. Each uses a slot. */
   const inheritedRunning = new Set(registration.running);
   const inheritedDone = new Map<string, TaskDone>(registration.done.map((done) => [done.id, done]));
@@ -119,11 +123,11 @@ export function createWorkerHandle(
       const files = [...new Set(ranges.map((range) => range.file))];
       if (files.length > 0) channel.send({ kind: "dropFiles", files });
     },
-    ask(id, message) {
+    ask(id, message, onNote) {
       if (lostBy !== undefined) return Promise.reject(lostBy);
       const answer = Promise.withResolvers<WorkerAnswer>();
       channel.send(message);
-      asked.set(id, answer);
+      asked.set(id, { ...answer, onNote });
       return answer.promise;
     },
     adopt(id) {
@@ -166,7 +170,7 @@ export function createWorkerHandle(
         answer.reject(new RuntimeError("worker-lost", `the link to ${about.id} was lost before ${id} was delivered`));
       }
     },
-    answer: settle,
+    answer: (answer) => (answer.kind === "note" ? asked.get(answer.id)?.onNote?.(answer.note) : settle(answer)),
     lose(reason) {
       lostBy = reason;
       worker.isUp = false;

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { EventEmitter } from "eventemitter3";
 import type { Link } from "@tutti/link";
+import { createBatchLeases, type WithLease } from "../../calls/batch-leases.ts";
 import { processClock, type Clock } from "../../clock.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import { jobOf } from "../../core/master-state.ts";
@@ -40,6 +41,8 @@ export interface WorkerPool {
    */
   borrow(job: string, wish?: BorrowWish): Promise<WorkerHandle>;
   giveBack(worker: WorkerHandle, job: string): void;
+  /** Returns the slots for the calls of one job or driver. */
+  leasesOf(job: string): WithLease<WorkerHandle>;
   /** Records how long a task ran. */
   ended(stageKey: string, ranMs: number): void;
   /** Records a task failure caused by a worker. Repeated failures exclude it from the stage, then from all stages. */
@@ -280,7 +283,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
   };
 
   scheduleExpiry();
-  return {
+  const pool: WorkerPool = {
     slotCount: () => slotCountOf(workers),
     register(link) {
       if (isClosed) return link.destroy();
@@ -332,6 +335,12 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       worker.busySlotCount -= 1;
       assignSlots();
     },
+    leasesOf: (job) =>
+      createBatchLeases({
+        borrow: () => pool.borrow(job),
+        giveBack: (worker) => pool.giveBack(worker, job),
+        hasWaiters: () => queue.size > 0,
+      }),
     ended: (stageKey, ranMs) => pace.ended(stageKey, ranMs),
     drop(blocks) {
       const held = blocks.filter((block) => block.kind === "held");
@@ -381,4 +390,5 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       for (const worker of [...workers.values()]) lose(worker.id, "the executor was closed");
     },
   };
+  return pool;
 }

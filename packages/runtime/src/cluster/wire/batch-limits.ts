@@ -1,3 +1,4 @@
+import type { BatchPlace } from "../../calls/batch-leases.ts";
 import type { Call } from "../../calls/call-lane.ts";
 import { estimateBytes } from "../../codec/serialized-values.ts";
 import type { SentCall } from "../../executor/thread-messages.ts";
@@ -10,8 +11,11 @@ import { messageBytesMax, type ToWorker } from "./messages.ts";
 const batchBytesMax = 1024 * 1024;
 
 /** Asks for a batch that ends early if its results are large. */
-export function batchMessage(id: string, calls: readonly SentCall[]): Extract<ToWorker, { kind: "calls" }> {
-  return { kind: "calls", id, calls, resultBytesMax: batchBytesMax };
+export function batchMessage(
+  { id, beside }: BatchPlace,
+  calls: readonly SentCall[],
+): Extract<ToWorker, { kind: "calls" }> {
+  return { kind: "calls", id, beside, calls, resultBytesMax: batchBytesMax };
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Call, CallLane } from "../../calls/call-lane.ts";
 import { createFunctionTable, type SentFunction } from "../../calls/function-table.ts";
 import { bundleModules, type ModuleBundle } from "../../closure/module-bundle.ts";
-import type { SentCall } from "../../executor/thread-messages.ts";
+import { sentCall, type SentCall } from "../../executor/thread-messages.ts";
 import type { Announcer } from "./announcer.ts";
 
 type Peer = Pick<Announcer, "announce" | "bring" | "share">;
@@ -28,7 +28,8 @@ export function createClusterFunctions(
     },
     forget: (code) => functions.forget(code),
     announce: (peer, calls) =>
-      calls.map(({ code, args }) => {
+      calls.map((call) => {
+        const { code } = call;
         const key = keyPrefix + code.key;
         const bundle = bundles.get(code);
         peer.bring(bundle);
@@ -37,7 +38,7 @@ export function createClusterFunctions(
           const broadcastIds = code.broadcasts.map((one) => one.shipment.id);
           return { kind: "function", key, closures: code.bytes, broadcastIds, bundle: bundle?.hash };
         });
-        return { key, args };
+        return sentCall(key, call);
       }),
   };
 }

@@ -1,5 +1,7 @@
 import { deserialize, serialize } from "node:v8";
 import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
+import type { BatchPlace } from "../../calls/batch-leases.ts";
+import type { CallNote } from "../../calls/call-notes.ts";
 import type { ModuleBundle } from "../../closure/module-bundle.ts";
 import type { TaskNote } from "../../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "../../executor/announcement.ts";
@@ -45,7 +47,7 @@ export type ToWorker =
       readonly partitionArgs: unknown;
       readonly inputs: readonly (readonly ClusterBlock[])[];
     }
-  | ({ readonly kind: "calls"; readonly id: string } & SentBatch)
+  | ({ readonly kind: "calls" } & BatchPlace & SentBatch)
   | { readonly kind: "broadcast"; readonly shipment: BroadcastShipment }
   /** Sent once to each worker. */
   | { readonly kind: "bundle"; readonly bundle: ModuleBundle }
@@ -75,11 +77,20 @@ interface Bundled {
 export type ToMaster =
   | Registration
   | WorkerAnswer
+  | NoteMessage
   | { readonly kind: "leave" }
   | { readonly kind: "drain" }
   /** The worker takes no new tasks because it is short of memory, or takes them again. */
   | { readonly kind: "pause"; readonly isPaused: boolean; readonly residentBytes: number }
   | WorkerBeat;
+
+/** A note of a running call. Only batches that ask for notes get them, so older members never do. */
+export interface NoteMessage {
+  readonly kind: "note";
+  /** Id of the batch. */
+  readonly id: string;
+  readonly note: CallNote;
+}
 
 /** Periodic report of a worker. */
 export interface WorkerBeat {

@@ -4,6 +4,7 @@ import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
 import { sharePayload } from "../../broadcast/payload.ts";
+import { createBatchLeases, type BatchPlace } from "../../calls/batch-leases.ts";
 import { processClock } from "../../clock.ts";
 import type { ModuleBundle } from "../../closure/module-bundle.ts";
 import { captureClosures } from "../../closure/capture.ts";
@@ -23,6 +24,7 @@ import {
   stageKeyOf,
   type FileRange,
   type HeldBlock,
+  type NoteMessage,
   type Registration,
   type StageAnnouncement,
   type TaskDone,
@@ -54,7 +56,7 @@ export interface WorkerTasksParts {
   readonly allowClosures: boolean;
   readonly directory: string;
   /** Sends an answer over the current link. Without a link it is lost, and the next registration reports it. */
-  readonly send: (message: WorkerAnswer) => void;
+  readonly send: (message: WorkerAnswer | NoteMessage) => void;
 }
 
 export type WorkerOrder = Exclude<ToWorker, { kind: "registered" | "reset" }>;
@@ -137,17 +139,20 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     return one;
   };
 
-  const onThread = async <T>(id: string, run: (thread: Thread, one: Running) => Promise<T>): Promise<T> => {
-    const one = running.get(id) ?? start(id);
-    const thread = await pool.borrow();
-    one.thread = thread;
-    try {
-      if (isOver(one)) throw new RuntimeError("canceled", "the job has ended");
-      return await run(thread, one);
-    } finally {
-      running.delete(id);
-      pool.giveBack(thread);
-    }
+  // The master has decided whether a batch may share a thread.
+  const withThread = createBatchLeases({ ...pool, hasWaiters: () => false });
+
+  const onThread = <T>(place: BatchPlace, run: (thread: Thread) => Promise<T>): Promise<T> => {
+    const one = running.get(place.id) ?? start(place.id);
+    return withThread(place, async (thread) => {
+      one.thread = thread;
+      try {
+        if (isOver(one)) throw new RuntimeError("canceled", "the job has ended");
+        return await run(thread);
+      } finally {
+        running.delete(place.id);
+      }
+    });
   };
 
   const runTask = async (task: Extract<ToWorker, { kind: "task" }>): Promise<WorkerAnswer> => {
@@ -163,7 +168,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     try {
       const { inputs, fetchedBytes, lost } = await fetchInputs(task.inputs, source, fetchPath);
       if (lost.length > 0) return failed(new RuntimeError("block-lost", `cannot fetch ${lost.length} blocks`), lost);
-      return await onThread(id, async (thread) => {
+      return await onThread({ id }, async (thread) => {
         announce(thread, key);
         const place = { spillPath, workBytesMax, codec: parts.codec, isTight: memory.isTight };
         const what = {
@@ -200,15 +205,24 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     }
   };
 
-  const runCalls = async ({ id, ...batch }: Extract<ToWorker, { kind: "calls" }>): Promise<WorkerAnswer> => {
+  const runCalls = async ({ id, beside, ...batch }: Extract<ToWorker, { kind: "calls" }>): Promise<WorkerAnswer> => {
     try {
-      return await onThread(id, async (thread) => {
+      return await onThread({ id, beside }, async (thread) => {
         for (const { key } of batch.calls) announce(thread, key);
-        const { answers, ranMs } = await thread.runCalls(batch, []);
+        const { answers, ranMs } = await thread.runCalls(batch, [], (note) => sendNote({ kind: "note", id, note }));
         return { kind: "called", id, answers, ranMs };
       });
     } catch (thrown) {
       return { kind: "failed", id, error: portError(thrown), lost: [] };
+    }
+  };
+
+  /** A report that is too large to send fails its batch. */
+  const sendNote = (message: NoteMessage): void => {
+    try {
+      send(message);
+    } catch (thrown) {
+      void running.get(message.id)?.thread?.terminate(RuntimeError.from(thrown));
     }
   };
 

@@ -1,0 +1,63 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { checkTravels } from "../codec/serialized-values.ts";
+
+/** A message of a running call to its caller. `index` is the position of the call in its batch. */
+export type CallNote =
+  /** The call waits for I/O, and its batch ends with it. Its thread can take another batch meanwhile. */
+  | { readonly kind: "waiting"; readonly index: number }
+  | { readonly kind: "progress"; readonly index: number; readonly value: unknown };
+
+/** The notes that the caller wants. */
+export interface WantedNotes {
+  readonly wantsWaiting?: boolean | undefined;
+  readonly wantsProgress?: boolean | undefined;
+}
+
+type Report = (value: unknown) => void;
+
+/** The store is on the global object, because a function in a thread may see another copy of this module than the thread itself. */
+const storeName: unique symbol = Symbol.for("tutti.progress") as never;
+const holder = globalThis as { [storeName]?: AsyncLocalStorage<Report> };
+const reports: AsyncLocalStorage<Report> = (holder[storeName] ??= new AsyncLocalStorage());
+
+/**
+ * Sends a value from a function of `submit` or `map` to the `onTaskProgress` of its caller, while the function goes on. Each report is a
+ * message, so report a few times a second. Does nothing if the caller has no `onTaskProgress`. Throws `cannot-travel` for a value that
+ * could not be a result.
+ *
+ * ```ts
+ * import { createExecutor, reportProgress } from "@tutti/runtime";
+ *
+ * const executor = createExecutor({ threads: 1 });
+ * const seen: unknown[] = [];
+ * await executor.withOptions({ onTaskProgress: (percent) => seen.push(percent) }).submit(() => {
+ *   for (const percent of [50, 100]) reportProgress(percent);
+ * });
+ * console.log(seen); // => [ 50, 100 ]
+ * await executor.close();
+ * ```
+ */
+export function reportProgress(value: unknown): void {
+  reports.getStore()?.(value);
+}
+
+/** Calls a function, and passes the notes that its caller wants to `send`. Returns the result of the function. */
+export function callWithNotes(
+  call: () => unknown,
+  { wantsWaiting, wantsProgress }: WantedNotes,
+  { index, send }: { readonly index: number; readonly send: (note: CallNote) => void },
+): unknown {
+  const report: Report = (value) => {
+    checkTravels(value, { isSerialized: true });
+    send({ kind: "progress", index, value });
+  };
+  const result = wantsProgress === true ? reports.run(report, call) : call();
+  if (wantsWaiting !== true || !isThenable(result)) return result;
+  // A promise that settles without a turn of the event loop has not waited for I/O.
+  const turn = setImmediate(() => send({ kind: "waiting", index }));
+  return Promise.resolve(result).finally(() => clearImmediate(turn));
+}
+
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof value === "object" && value !== null && typeof (value as { then?: unknown }).then === "function";
+}

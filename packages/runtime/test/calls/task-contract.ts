@@ -1,0 +1,110 @@
+import { createServer } from "node:http";
+import { expect, test } from "vitest";
+import { reportProgress, type Executor } from "../../src/index.ts";
+
+const causeOf = (call: Promise<unknown>): Promise<unknown> =>
+  call.then(
+    () => "no error",
+    (error: Error) => error.cause,
+  );
+
+/** Declares the tests of values, errors, progress and overlap that every executor passes. */
+export function testTaskContract(executorOf: () => Executor): void {
+  test("a Buffer stays a Buffer at any depth, and a Uint8Array stays a Uint8Array", async () => {
+    const given = { all: new Map([["a", [Buffer.from("hi")]]]), plain: Uint8Array.of(1) };
+    const { seen, back } = await executorOf().submit((value: typeof given) => {
+      return {
+        seen: [String(value.all.get("a")?.[0]), String(value.plain)],
+        back: new Set([Buffer.from("ho"), value.plain]),
+      };
+    }, given);
+    expect(seen).toEqual(["hi", "1"]);
+    expect([...back].map((one) => one.constructor.name)).toEqual(["Buffer", "Uint8Array"]);
+  });
+
+  test("an error keeps its built-in class, its fields and its causes", async () => {
+    const cause = await causeOf(
+      executorOf().submit(() => {
+        class HttpError extends RangeError {
+          override name = "HttpError";
+        }
+        const inner = new AggregateError([new TypeError("one"), new DOMException("late", "TimeoutError")], "all");
+        const fields = { status: 404, code: 7, body: { bytes: Buffer.from("x"), id: 1n }, retry: () => 1 };
+        throw Object.assign(new HttpError("no such user", { cause: inner }), fields);
+      }),
+    );
+    expect(cause).toBeInstanceOf(RangeError);
+    expect(cause).toMatchObject({ name: "HttpError", status: 404, code: 7, body: { bytes: Buffer.from("x"), id: 1n } });
+    const { errors } = (cause as Error).cause as AggregateError;
+    expect(errors).toEqual([expect.any(TypeError), expect.any(DOMException)]);
+    expect(errors[1]).toMatchObject({ name: "TimeoutError", code: 23 });
+  });
+
+  test("a thrown object keeps its fields", async () => {
+    const thrown = executorOf().submit(() => Promise.reject({ status: 503, message: "busy" } as unknown as Error));
+    expect(await causeOf(thrown)).toMatchObject({ status: 503, message: "busy" });
+  });
+
+  test("the stack of an error names the file of the function", async () => {
+    const cause = await causeOf(executorOf().submit(() => Promise.reject(new Error("made"))));
+    expect((cause as Error).stack).toMatch(/task-contract\.ts:\d+:\d+/);
+  });
+
+  test("reports of progress arrive in order, with their item, before the call ends", async () => {
+    const seen: string[] = [];
+    const onTaskProgress = (value: unknown, { index }: { index: number }) => seen.push(`${index} ${String(value)}`);
+    const report = async (name: string) => {
+      reportProgress(Buffer.from(`${name} begun`));
+      await new Promise((resolve) => setImmediate(resolve));
+      reportProgress(`${name} done`);
+    };
+    await executorOf().map(["a", "b", "c"], report, { onTaskProgress, concurrency: 3 });
+    for (const [index, name] of ["a", "b", "c"].entries()) {
+      expect(seen.filter((one) => one.startsWith(`${index}`))).toEqual([
+        `${index} ${name} begun`,
+        `${index} ${name} done`,
+      ]);
+    }
+    await expect(executorOf().submit(report, "unheard")).resolves.toBeUndefined();
+  });
+
+  test("an error of the listener of progress ends the call", async () => {
+    const onTaskProgress = () => {
+      throw new Error("enough");
+    };
+    const call = executorOf()
+      .withOptions({ onTaskProgress })
+      .submit(async () => {
+        reportProgress(1);
+        await new Promise((resolve) => setImmediate(resolve));
+      });
+    await expect(call).rejects.toMatchObject({ code: "canceled", cause: { message: "enough" } });
+  });
+
+  test("map overlaps as many waiting calls as its concurrency allows, and a slow call holds back no other", async () => {
+    const held: (() => void)[] = [];
+    let [arrivedCount, heldMax] = [0, 0];
+    const server = createServer((_, response) => {
+      arrivedCount += 1;
+      held.push(() => response.end());
+      heldMax = Math.max(heldMax, held.length);
+      // The first request is answered last, and the others only while five are open.
+      if (arrivedCount === 12) for (const answer of held.splice(0)) answer();
+      else if (held.length === 5) held.splice(1, 1)[0]?.();
+    });
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    const { port } = server.address() as { port: number };
+    const items = Array.from({ length: 12 }, (_, index) => index);
+    const get = (item: number) =>
+      fetch(`http://127.0.0.1:${port}`).then((response) => response.text().then(() => item));
+    try {
+      // Short calls make the executor send the next ones in batches.
+      await executorOf().map(items, (item) => item);
+      expect(await executorOf().map(items, get, { concurrency: 5 })).toEqual(items);
+      expect(heldMax).toBe(5);
+    } finally {
+      server.closeAllConnections();
+      server.close();
+    }
+  });
+}
