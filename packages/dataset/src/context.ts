@@ -18,7 +18,8 @@ import type { RddHost } from "./rdd/rdd-handle.ts";
 import type { Rdd } from "./rdd/rdd.ts";
 import { openEmbeddedEngine } from "./embedded-engine.ts";
 import { engineSettings, type PartitionedPlans } from "./engine-settings.ts";
-import { createFrameSource, type Frames, type FrameSource } from "./frame/frame-source.ts";
+import type { SqlDialect } from "./frame/frame-host.ts";
+import { checkSqlDialect, createFrameSource, type Frames, type FrameSource } from "./frame/frame-source.ts";
 import { shorten } from "./base/shorten.ts";
 import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
 import { cutRange } from "./rdd/number-range.ts";
@@ -77,6 +78,8 @@ export interface ContextOptions {
   readonly skewedRowsMin?: number;
   /** True if SQL texts may read files. By default they can read only frames and views. */
   readonly sqlReadsFiles?: boolean;
+  /** With `spark`, `sql`, `selectExpr` and `filter("…")` take Spark SQL, as `sparkSql` does. Default: `duckdb`. */
+  readonly sqlDialect?: SqlDialect;
 }
 
 /** Options of sources that are split into partitions. */
@@ -121,6 +124,7 @@ const checkContextOptions: OptionChecker<ContextOptions> = optionChecker<Context
     broadcastBytesMax: true,
     skewedRowsMin: true,
     sqlReadsFiles: true,
+    sqlDialect: true,
   },
   { bare: "threads", flags: ["sqlReadsFiles"], aliases: { master: "threads" } },
 );
@@ -200,6 +204,7 @@ export interface Context extends FrameSource, AsyncDisposable {
 export function createContext(options: ContextOptions = {}): Context {
   options ??= {};
   checkContextOptions("createContext", options);
+  checkSqlDialect(options.sqlDialect);
   checkFlag("createContext: ownsExecutor", options.ownsExecutor);
   const executor = executorFor(options);
   const ownsExecutor = options.ownsExecutor ?? true;
@@ -233,6 +238,8 @@ export function createContext(options: ContextOptions = {}): Context {
     createRdd: (lineage) => createRdd(host, lineage),
     slotCount: () => executor.slotCount,
     timeZone: settings.timeZone,
+    sqlDialect: options.sqlDialect,
+    sqlAccess: { readsFiles: settings.sqlReadsFiles, hasCatalog: false },
     startStream: async (...call) => (await import("./streaming/start-query.ts")).startQuery(...call),
     reportStream: (report) => executor.reportStream?.(report),
     toRdd: (rows) => createRdd(host, { kind: "rows", partitions: cutEvenly(rows, executor.slotCount) }),

@@ -24,6 +24,7 @@ export type { StorageLevel } from "./rdd/storage-level.ts";
 export type { SortKey } from "./rdd/sort-order.ts";
 export type { Widen } from "./rdd/widen.ts";
 export type { PartitionedPlans } from "./engine-settings.ts";
+export type { SqlDialect } from "./frame/frame-host.ts";
 export type { Catalog, FrameSource, SqlParameters } from "./frame/frame-source.ts";
 export type {
   CollectOptions,

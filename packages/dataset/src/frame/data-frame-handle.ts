@@ -34,6 +34,7 @@ import { buildColumns } from "./discarded-conditions.ts";
 import { columnsProxy } from "./columns-proxy.ts";
 import { callWith, checkTexts, itemExpression, namedColumns } from "./frame-arguments.ts";
 import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNames } from "./frame-options.ts";
+import { sparkFilter, sparkSelect } from "./spark-sql-clauses.ts";
 
 const dayMs = 86_400_000;
 
@@ -63,10 +64,15 @@ class FrameHandle extends FrameActions implements Methods {
 
   selectExpr(...expressions: readonly string[]): FrameHandle {
     checkTexts("selectExpr", expressions);
+    const { host } = this.session;
+    if (host.sqlDialect === "spark") return this.derive(sparkSelect(host, this.plan, expressions));
     return this.#sql([`SELECT ${expressions.join(", ")} FROM `, ""]);
   }
 
   filter(condition: unknown): FrameHandle {
+    const { host } = this.session;
+    if (typeof condition === "string" && host.sqlDialect === "spark")
+      return this.derive(sparkFilter(host, this.plan, condition));
     if (typeof condition === "string") return this.#sql(["SELECT * FROM ", ` WHERE ${condition}`], { isFilter: true });
     const predicate = callWith(condition);
     if (typeof condition === "function" && !isColumn(predicate)) {

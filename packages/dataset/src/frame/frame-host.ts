@@ -20,12 +20,16 @@ import { throwIfAborted } from "../base/aborted.ts";
 import { createSpools, type Spools } from "../files/spool.ts";
 import { untilAborted } from "./query-signal.ts";
 import { withOwnScan, withWholeScans, type ScanConditions } from "./scan-schemas.ts";
+import type { QueryInput } from "../plan/parse/syntax-tree.ts";
 
 export type StartStream = (
   session: FrameSession,
   plan: PlanNode,
   call: { readonly target: unknown; readonly options: StreamOptions },
 ) => Promise<StreamQuery>;
+
+/** The SQL that `sql`, `selectExpr` and `filter("…")` take. `duckdb` is the SQL of the engine, which on Spark is Spark's. */
+export type SqlDialect = "duckdb" | "spark";
 
 /** The parts of the context that frames use. */
 export interface FrameHost {
@@ -36,6 +40,9 @@ export interface FrameHost {
   readonly checkOpen: () => void;
   readonly newKey: () => string;
   readonly views: Map<string, { readonly name: string; readonly plan: PlanNode }>;
+  readonly sqlDialect: SqlDialect;
+  /** Returns the plan of a relation that a text in Spark SQL names. */
+  readonly planOfInput: (input: QueryInput, sql: string) => PlanNode;
   readonly toRdd: (rows: readonly unknown[]) => Rdd<unknown>;
   readonly createRdd: (lineage: Lineage) => Rdd<unknown>;
   /** Number of tasks that run at once. */

@@ -8,13 +8,16 @@ import type { AnyFrame, Literal, Row, Shape, ShapeOfRows } from "./column-types.
 import type { DataFrame } from "./data-frame.ts";
 import type { FrameEngine } from "./frame-engine.ts";
 import { createFrame, frameOfRdd } from "./data-frame-handle.ts";
-import { createFrameSession, type FrameHost, type FrameSession } from "./frame-host.ts";
+import { createFrameSession, type FrameHost, type FrameSession, type SqlDialect } from "./frame-host.ts";
 import { findPlan } from "./frame-plan.ts";
 import { createFrameReader, type FrameReader } from "./frame-reader.ts";
 import { rowsInMemory } from "./rows/rows-in-memory.ts";
 import { sqlParts } from "./sql-parameters.ts";
 import type { RowOf } from "./column-types.ts";
 import type { Struct } from "./schema.ts";
+import { planOfInput, type SqlAccess } from "./spark-sql-inputs.ts";
+import { planOfStatement } from "./spark-sql-statements.ts";
+import { parseSparkSql } from "./spark-sql-text.ts";
 
 /** The views of a context. */
 export interface Catalog {
@@ -47,7 +50,25 @@ export interface FrameSource {
   /** Returns a view by its name. */
   table(name: string): DataFrame;
   /**
-   * Runs SQL of the engine on frames. `${frame}` inserts a relation, and any other `${value}` inserts a value, never
+   * Runs a statement in Spark SQL. It has the same meaning in this process, on workers, on streams and on Spark. `${frame}` inserts
+   * a relation, and any other `${value}` inserts a value, never text of the query. The text can also name views.
+   *
+   * ```ts
+   * import { createContext } from "@tutti/dataset";
+   *
+   * const tutti = createContext();
+   * const sales = tutti.createDataFrame([{ shop: "north", units: 2 }, { shop: "north", units: 3 }]);
+   * const totals = tutti.sparkSql`select shop, sum(units) as units from ${sales} where units > ${1} group by shop`;
+   * console.log(await totals.first()); // => { shop: 'north', units: 5 }
+   * await tutti.close();
+   * ```
+   */
+  sparkSql<S extends Shape = Row>(parts: TemplateStringsArray, ...holes: readonly (Literal | AnyFrame)[]): DataFrame<S>;
+  /** The same for a string. `:name` is a value or a frame of `parameters`; with an array, each `?` is the next one. */
+  sparkSql<S extends Shape = Row>(text: string, parameters?: SqlParameters): DataFrame<S>;
+  /**
+   * Runs SQL of the engine on frames, or Spark SQL if the context has `sqlDialect: "spark"`.
+   * `${frame}` inserts a relation, and any other `${value}` inserts a value, never
    * text of the query. The text can also name views. It cannot read anything else.
    */
   sql<S extends Shape = Row>(parts: TemplateStringsArray, ...holes: readonly (Literal | AnyFrame)[]): DataFrame<S>;
@@ -64,6 +85,8 @@ interface SourceParts extends Pick<
 > {
   /** Called once, when a frame first needs the engine. */
   readonly openEngine: () => Promise<FrameEngine>;
+  readonly sqlDialect: SqlDialect | undefined;
+  readonly sqlAccess: SqlAccess;
 }
 
 /** The frames of a context, and what the context must call. */
@@ -75,14 +98,23 @@ export interface Frames {
 }
 
 /** Creates the frames of one context. */
-export function createFrameSource({ openEngine, ...parts }: SourceParts): Frames {
+export function createFrameSource({ openEngine, sqlDialect = "duckdb", sqlAccess, ...parts }: SourceParts): Frames {
   const views: FrameHost["views"] = new Map();
   let loading: Promise<FrameEngine> | undefined;
   const engine = async (): Promise<FrameEngine> => {
     parts.checkOpen();
     return await (loading ??= openEngine());
   };
-  const session = createFrameSession({ ...parts, engine, loadedEngine: () => loading, views });
+  const session: FrameSession = createFrameSession({
+    ...parts,
+    engine,
+    loadedEngine: () => loading,
+    views,
+    sqlDialect,
+    planOfInput: (input, sql) => planOfInput(input, { sql, session, access: sqlAccess }),
+  });
+  const sparkSql = <F>(texts: unknown, ...holes: readonly unknown[]): F =>
+    createFrame<F>(session, planOfStatement(session, parseSparkSql(texts, holes)));
   const fromRows = <F>(rows: Iterable<unknown>, schema: Struct<unknown> | undefined): F => {
     if (rows === null || typeof rows !== "object" || !(Symbol.iterator in rows)) {
       throw new DatasetError(
@@ -118,8 +150,12 @@ export function createFrameSource({ openEngine, ...parts }: SourceParts): Frames
         `view ${JSON.stringify(name)} not found; ${suggest(String(name), names)}`,
       );
     },
-    sql: (texts: unknown, ...holes: readonly unknown[]) =>
-      createFrame(session, sqlNode(session, sqlTextOf(texts, holes))),
+    sparkSql,
+    sql:
+      sqlDialect === "spark"
+        ? sparkSql
+        : <F>(texts: unknown, ...holes: readonly unknown[]): F =>
+            createFrame<F>(session, sqlNode(session, sqlTextOf(texts, holes))),
   };
   return {
     source,
@@ -127,6 +163,12 @@ export function createFrameSource({ openEngine, ...parts }: SourceParts): Frames
     rddToFrame: (rdd, schema) => frameOfRdd(session, rdd, schema),
     close: () => session.close(),
   };
+}
+
+/** Throws `invalid-argument` unless the option `sqlDialect` is valid or missing. */
+export function checkSqlDialect(dialect: unknown): void {
+  if (dialect === undefined || dialect === "duckdb" || dialect === "spark") return;
+  throw new DatasetError("invalid-argument", `sqlDialect must be "duckdb" or "spark", got ${shorten(dialect)}`);
 }
 
 function wholeText(value: number | bigint): string {

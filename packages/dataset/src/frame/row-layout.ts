@@ -29,7 +29,7 @@ export function layoutOf(plan: PlanNode): RowLayout | undefined {
 }
 
 function isNarrow(node: PlanNode): boolean {
-  return node.kind === "sql" ? node.isNarrow === true : narrowKinds.has(node.kind);
+  return node.kind === "sql" || node.kind === "sparkSql" ? node.isNarrow === true : narrowKinds.has(node.kind);
 }
 
 function inputsOf(node: PlanNode): readonly PlanNode[] {
@@ -40,6 +40,7 @@ function inputsOf(node: PlanNode): readonly PlanNode[] {
       ...node.views.filter(({ name }) => text.includes(name.toLowerCase())).map((view) => view.plan),
     ];
   }
+  if (node.kind === "sparkSql") return node.inputs;
   return "input" in node ? [node.input] : "left" in node ? [node.left, node.right] : [];
 }
 
@@ -47,6 +48,7 @@ const operatorNames: Partial<Record<PlanNode["kind"], string>> = {
   join: "a join",
   setOperation: "a set operation",
   sql: "a SQL query",
+  sparkSql: "a SQL query",
 };
 
 /** Returns the layout for a write, with the keys in the spelling of the schema. Warns if the engine divides the rows anew after it. */

@@ -64,6 +64,7 @@ const depthMax = 256;
 
 function isPositional(node: PlanNode): boolean {
   if (node.kind === "sql") return node.parts.some((part) => /\b(union|intersect|except)\b/i.test(part));
+  if (node.kind === "sparkSql") return node.isNarrow !== true;
   return node.kind === "renameAll" || (node.kind === "setOperation" && !node.byName);
 }
 
@@ -84,6 +85,7 @@ function mapInputs(node: PlanNode, map: (input: PlanNode) => PlanNode): PlanNode
   const inputs = {
     ...("input" in node && { input: mapped(node.input) }),
     ...("left" in node && { left: mapped(node.left), right: mapped(node.right) }),
+    ...(node.kind === "sparkSql" && { inputs: node.inputs.map(mapped) }),
     ...(node.kind === "sql" && {
       holes: node.holes.map((hole) => (hole.kind === "frame" ? { ...hole, plan: mapped(hole.plan) } : hole)),
       views: node.views.map((view) => ({ ...view, plan: mapped(view.plan) })),

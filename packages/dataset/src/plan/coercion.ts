@@ -13,6 +13,7 @@ import {
   type TypeKind,
 } from "./data-type.ts";
 import type { Resolved } from "./resolved-plan.ts";
+import { microsPerDay } from "./parse/parse-interval.ts";
 
 const integralWidth: readonly TypeKind[] = ["byte", "short", "int", "long"];
 
@@ -144,8 +145,6 @@ export function adaptLiteral(literal: Resolved, type: DataType): Resolved | unde
 function isWide({ kind }: DataType): boolean {
   return kind === "long" || kind === "decimal" || kind === "double";
 }
-
-const microsPerDay = 86_400_000_000n;
 
 /** Converts an instant at midnight in UTC to a date. undefined: it is another time of day. */
 function dateOf(literal: Resolved, type: DataType): Resolved | undefined {

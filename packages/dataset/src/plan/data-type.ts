@@ -5,6 +5,8 @@ export type DataType =
   | { readonly kind: "long"; readonly asNumber?: true }
   /** A day of the calendar. `plain`: rows have texts such as `2001-02-03`. */
   | { readonly kind: "date"; readonly plain?: true }
+  /** An interval of Spark SQL, with its largest and its smallest unit: either of years and months, or of days and time. */
+  | { readonly kind: "interval"; readonly units?: IntervalUnits }
   | { readonly kind: "decimal"; readonly precision: number; readonly scale: number }
   | { readonly kind: "array"; readonly element: DataType; readonly containsNull: boolean }
   | { readonly kind: "map"; readonly key: DataType; readonly value: DataType; readonly valueContainsNull: boolean }
@@ -25,6 +27,17 @@ export type SimpleKind =
   /** Date and time of day without a time zone. */
   | "timestampNtz"
   | "interval";
+
+export type IntervalUnit = "year" | "month" | "day" | "hour" | "minute" | "second";
+
+export const intervalUnits: readonly IntervalUnit[] = ["year", "month", "day", "hour", "minute", "second"];
+
+export type IntervalUnits = readonly [largest: IntervalUnit, smallest: IntervalUnit];
+
+/** Returns the units of an interval type. undefined: another type, or an interval that can mix months and days. */
+export function unitsOf(type: DataType): IntervalUnits | undefined {
+  return "units" in type ? type.units : undefined;
+}
 
 export type TypeKind = DataType["kind"];
 

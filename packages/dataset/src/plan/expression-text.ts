@@ -24,6 +24,7 @@ export function expressionText(expression: Expression): string {
       const order = expression.spec.orderBy.map(sortKeyText).join(", ");
       return `${expressionText(expression.input)} over (${[partition && `partition by ${partition}`, order && `order by ${order}`].filter(Boolean).join(" ")})`;
     }
+    case "sqlSubquery":
     case "subquery":
       return `${expression.mode}(subquery)`;
     case "inSubquery":

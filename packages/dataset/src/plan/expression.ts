@@ -1,11 +1,24 @@
 import type { DataType } from "./data-type.ts";
+import type { Query } from "./parse/syntax-tree.ts";
 import type { PlanNode } from "./plan-node.ts";
 
 /**
  * An expression as the program wrote it, with names that are not resolved and types that are unknown. It is frozen,
  * plain data. Values without a JSON form have a tag.
  */
-export type Expression =
+export type Expression = { readonly written?: Written } & ExpressionShape;
+
+/** Marks an expression that was written in Spark SQL. It gets Spark's implicit casts. */
+export interface Written {
+  /** Offset in the text. */
+  readonly at: number;
+  readonly label?: Label;
+}
+
+/** Spark's name for an expression without an alias: strings, and operands that contribute their own names. */
+export type Label = readonly (string | Expression)[];
+
+export type ExpressionShape =
   | { readonly kind: "column"; readonly path: readonly string[]; readonly side?: "left" | "right" | "outer" }
   | { readonly kind: "literal"; readonly value: LiteralValue; readonly type?: DataType }
   | {
@@ -22,7 +35,15 @@ export type Expression =
   | { readonly kind: "inSubquery"; readonly input: Expression; readonly plan: PlanNode }
   | { readonly kind: "lambda"; readonly parameters: readonly string[]; readonly body: Expression }
   | { readonly kind: "lambdaVariable"; readonly name: string }
-  | { readonly kind: "star" };
+  /** A subquery in Spark SQL. `values` are the left side of `IN`. */
+  | {
+      readonly kind: "sqlSubquery";
+      readonly mode: "scalar" | "exists" | "in";
+      readonly query: Query;
+      readonly values: readonly Expression[];
+    }
+  /** All columns. In Spark SQL, `path` names a relation or a struct, and `except` the columns to leave out. */
+  | { readonly kind: "star"; readonly path?: readonly string[]; readonly except?: readonly (readonly string[])[] };
 
 export interface CaseBranch {
   readonly when: Expression;
@@ -33,6 +54,10 @@ export interface CaseBranch {
 export interface AggregateParts {
   readonly isDistinct?: boolean;
   readonly filter?: Expression;
+  /** `WITHIN GROUP (ORDER BY …)` of Spark SQL. */
+  readonly orderBy?: readonly SortKeyExpression[];
+  /** `IGNORE NULLS` of Spark SQL. */
+  readonly ignoresNulls?: boolean;
 }
 
 export interface SortKeyExpression {

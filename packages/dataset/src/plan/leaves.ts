@@ -27,6 +27,8 @@ export function leavesOf(plan: PlanNode): readonly Leaf[] {
 /** Returns the objects in an object, in reverse order. The files of an analyzed plan are known. */
 function partsOf(value: object): object[] {
   if ((value as { readonly kind?: unknown }).kind === "analyzed") return [];
+  if ((value as PlanNode).kind === "sparkSql")
+    return (value as Extract<PlanNode, { kind: "sparkSql" }>).inputs.toReversed();
   return Object.values(value)
     .filter((part): part is object => typeof part === "object" && part !== null)
     .reverse();

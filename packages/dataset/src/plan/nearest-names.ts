@@ -1,5 +1,5 @@
-/** Returns the names that are most similar to a wrong one, best first. Returns all names if none is similar. */
-function nearestNames(wrong: string, names: readonly string[]): readonly string[] {
+/** Returns the names that are most similar to a wrong one, best first. Empty: none is similar. */
+export function nearestNames(wrong: string, names: readonly string[]): readonly string[] {
   const near = names
     .map((name) => ({ name, distance: editDistance(wrong.toLowerCase(), name.toLowerCase()) }))
     .filter(({ name, distance }) => distance <= Math.max(2, Math.floor(name.length / 3)))

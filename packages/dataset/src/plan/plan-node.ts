@@ -1,6 +1,7 @@
 import type { Schema } from "./data-type.ts";
 import type { ResolvedPlan } from "./resolved-plan.ts";
 import type { Expression, LiteralValue, SortKeyExpression } from "./expression.ts";
+import type { Query } from "./parse/syntax-tree.ts";
 
 /** Names something that a plan cannot contain, such as rows in memory. That lives as long as a plan has this object. */
 export interface Attachment {
@@ -28,6 +29,16 @@ export type PlanShape =
       /** Views that the text can name. */
       readonly views: readonly { readonly name: string; readonly plan: PlanNode }[];
       /** True if the text is a `filter` or a `selectExpr` of the frame in its only hole. */
+      readonly isNarrow?: true;
+    }
+  /** A query in Spark SQL. The analyzer lowers it, because it needs the columns of the inputs. */
+  | {
+      readonly kind: "sparkSql";
+      readonly sql: string;
+      readonly query: Query;
+      /** The frames, views and files that the query reads. */
+      readonly inputs: readonly PlanNode[];
+      /** True if the text is a `filter` or a `selectExpr` of the first input. */
       readonly isNarrow?: true;
     }
   /** A cached result, by the id of its attachment. */

@@ -5,7 +5,8 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { createFrame } from "../frame/data-frame-handle.ts";
 import type { Row, Shape } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import { createFrameSource, type FrameSource } from "../frame/frame-source.ts";
+import type { SqlDialect } from "../frame/frame-host.ts";
+import { checkSqlDialect, createFrameSource, type FrameSource } from "../frame/frame-source.ts";
 import type { Struct } from "../frame/schema.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
@@ -30,6 +31,8 @@ export interface SparkOptions {
   readonly settings?: Readonly<Record<string, string>>;
   /** How long a broken connection is tried again before a query ends with `connection-lost`. Default: 60 000. */
   readonly reconnectMs?: number;
+  /** With `spark`, `sql`, `selectExpr` and `filter("…")` work as `sparkSql` does. Default: their text goes to the cluster as it is. */
+  readonly sqlDialect?: SqlDialect;
 }
 
 /** Options for reading a source of the cluster. */
@@ -58,7 +61,7 @@ export interface Spark extends FrameSource, ClusterFunctions, AsyncDisposable {
 }
 
 const checkSparkOptions: OptionChecker<SparkOptions> = optionChecker<SparkOptions>(
-  { token: true, tls: true, timeZone: true, settings: true, reconnectMs: true },
+  { token: true, tls: true, timeZone: true, settings: true, reconnectMs: true, sqlDialect: true },
   { aliases: { config: "settings", conf: "settings" } },
 );
 
@@ -82,6 +85,7 @@ export async function connectSpark(
   options ??= {};
   const { tls } = checkSparkOptions("connectSpark", options);
   if (typeof tls === "object") checkTls("the option tls of connectSpark", tls);
+  checkSqlDialect(options.sqlDialect);
   if (address === "")
     throw new DatasetError(
       "invalid-argument",
@@ -91,7 +95,7 @@ export async function connectSpark(
   const session = openSession(parsed, options);
   try {
     const version = await startSession(session, options);
-    return createSpark(session, version);
+    return createSpark(session, version, options);
   } catch (thrown) {
     await session.close();
     throw thrown;
@@ -135,7 +139,7 @@ async function startSession(session: SparkSession, { timeZone = "UTC", settings 
   return version;
 }
 
-function createSpark(session: SparkSession, version: string): Spark {
+function createSpark(session: SparkSession, version: string, { sqlDialect }: SparkOptions): Spark {
   const refuse = (what: string) => (): never => {
     throw new DatasetError("cannot-travel", what);
   };
@@ -146,6 +150,8 @@ function createSpark(session: SparkSession, version: string): Spark {
     toRdd: refuse(noRdds),
     createRdd: refuse(noRdds),
     slotCount: () => 1,
+    sqlDialect,
+    sqlAccess: { readsFiles: true, hasCatalog: true },
     startStream: refuse(
       "writeTo is not supported on Spark; run the stream with createContext(), or use Spark's Structured Streaming",
     ),

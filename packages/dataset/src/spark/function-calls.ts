@@ -37,6 +37,11 @@ const swapped =
   ({ args: [value = none, characters] }) =>
     characters === undefined ? call(name, value) : call(name, characters, value);
 
+const skippingNulls =
+  (name: string): Form =>
+  ({ args: [value = none, offset = integer(1), otherwise = none] }) =>
+    call(name, value, offset, otherwise, literal(true, { kind: "boolean" }));
+
 /** Functions that Spark knows by another name or in another form. All others have Spark's own names. */
 const forms: Readonly<Record<string, Form>> = {
   add: "+",
@@ -73,6 +78,14 @@ const forms: Readonly<Record<string, Form>> = {
   },
   first_ignore_nulls: ({ args: [value = none] }) => call("first", value, literal(true, { kind: "boolean" })),
   last_ignore_nulls: ({ args: [value = none] }) => call("last", value, literal(true, { kind: "boolean" })),
+  lag_ignore_nulls: skippingNulls("lag"),
+  lead_ignore_nulls: skippingNulls("lead"),
+  nth_value_ignore_nulls: ({ args }) => call("nth_value", ...args, literal(true, { kind: "boolean" })),
+  interval_months: ({ args: [value = none] }) => sumOfFields(value, { year: 12n, month: 1n }),
+  interval_micros: ({ args: [value = none] }) =>
+    sumOfFields(value, { day: 86_400_000_000n, hour: 3_600_000_000n, minute: 60_000_000n, second: 1_000_000n }),
+  interval_of_months: ({ args: [months = none] }) => call("make_interval", integer(0), cast(months, { kind: "int" })),
+  interval_of_micros: intervalOfMicros,
   time_window: timeWindow,
   engine_call: ({ args, given }) => ({
     exprType: {
@@ -109,6 +122,22 @@ function subtractMoments({ args: [a = none, b = none], given }: SparkCall): Expr
   if (given.every(({ type }) => type.kind === "date"))
     return call("make_interval", ...zeros(3), call("datediff", a, b), ...zeros(3));
   return call("make_interval", ...zeros(6), secondsOf(call("-", a, b)));
+}
+
+const long = (value: bigint): ExpressionInit => literal({ tag: "bigint", text: String(value) }, { kind: "long" });
+
+/** Adds up fields of an interval, each times its size. */
+function sumOfFields(interval: ExpressionInit, sizes: Readonly<Record<string, bigint>>): ExpressionInit {
+  return Object.entries(sizes)
+    .map(([field, size]) => cast(call("*", call("date_part", text(field), interval), long(size)), { kind: "long" }))
+    .reduce((a, b) => call("+", a, b));
+}
+
+function intervalOfMicros({ args: [micros = none] }: SparkCall): ExpressionInit {
+  const day = long(86_400_000_000n);
+  const rest = cast(call("%", micros, day), { kind: "decimal", precision: 11, scale: 0 });
+  const [days, zero] = [cast(call("div", micros, day), { kind: "int" }), integer(0)];
+  return call("make_interval", zero, zero, zero, days, zero, zero, call("/", rest, integer(1_000_000)));
 }
 
 /** Converts an interval of days and time to seconds with their fraction. */

@@ -27,6 +27,8 @@ const frames = createFrameSource({
   newKey: host.newKey,
   createRdd: (lineage) => createRdd(host, lineage),
   toRdd: (rows) => createRdd(host, { kind: "rows", partitions: [rows] }),
+  sqlDialect: undefined,
+  sqlAccess: { readsFiles: false, hasCatalog: false },
   slotCount: () => 2,
   startStream: () => Promise.reject(new Error("no streams here")),
 });

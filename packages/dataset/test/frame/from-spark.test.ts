@@ -59,7 +59,7 @@ test("an expression in SQL means what the same columns mean", async () => {
     ),
   ).toBe(1n);
   await expect(value("1 / 0")).rejects.toThrow(/\[division-by-zero\]/);
-  expect(() => expr("amount +")).toThrow(/\[invalid-argument\].*expected a value, got end of input/);
+  expect(() => expr("amount +")).toThrow(/\[invalid-argument\].*expected an expression, got end of input/);
   expect(() => expr("amount; drop table x")).toThrow(/\[invalid-argument\]/);
 });
 

@@ -91,6 +91,10 @@ export function openSession(place: PlanPlace): FrameSession {
     views: new Map(),
     toRdd: noRdds,
     createRdd: noRdds,
+    sqlDialect: "duckdb",
+    planOfInput: () => {
+      throw new Error("the plans have no Spark SQL");
+    },
     slotCount: () => 1,
     startStream: () => Promise.reject(new Error("no streams here")),
   });

@@ -8,6 +8,7 @@ import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../resolved-plan.t
 import { resolveColumn, type Scope } from "./scope.ts";
 import { checkCast } from "../cast-rules.ts";
 import { functionOf } from "../functions/catalogue.ts";
+import { analyzeSqlExpression, type StatementContext } from "../sql/expressions/analyze-sql-expression.ts";
 
 /** Analyses the plan of a subquery. Its expressions can name columns of `outer`. */
 export type AnalyzeSubquery = (plan: PlanNode, outer: Scope) => ResolvedPlan;
@@ -15,10 +16,17 @@ export type AnalyzeSubquery = (plan: PlanNode, outer: Scope) => ResolvedPlan;
 export interface ExpressionContext {
   readonly scope: Scope;
   readonly analyzeSubquery: AnalyzeSubquery;
+  /** undefined: the expression is not in a statement of Spark SQL. */
+  readonly statement?: StatementContext;
 }
 
 /** Resolves the names, types and nullability of an expression. Drops aliases: see `nameOf`. */
 export function analyzeExpression(expression: Expression, context: ExpressionContext): Resolved {
+  if (expression.written === undefined) return analyzeTyped(expression, context);
+  return analyzeSqlExpression(expression, context, { analyze: analyzeExpression, analyzeTyped, windowOver });
+}
+
+function analyzeTyped(expression: Expression, context: ExpressionContext): Resolved {
   const analyze = (one: Expression): Resolved => analyzeExpression(one, context);
   switch (expression.kind) {
     case "column":
@@ -38,7 +46,7 @@ export function analyzeExpression(expression: Expression, context: ExpressionCon
     case "case":
       return analyzeCase(expression, analyze);
     case "window":
-      return analyzeWindow(expression.input, expression.spec, context);
+      return windowOver(analyze(expression.input), expression.spec, context);
     case "subquery":
       return analyzeSubquery(expression, context);
     case "inSubquery":
@@ -53,6 +61,8 @@ export function analyzeExpression(expression: Expression, context: ExpressionCon
         "invalid-plan",
         "a lambda is only allowed as an argument of a higher-order function such as transform",
       );
+    case "sqlSubquery":
+      throw new DatasetError("invalid-plan", "a subquery in Spark SQL must be in a statement");
     case "star":
       throw new DatasetError("invalid-plan", "* is only allowed in select and count");
   }
@@ -126,9 +136,8 @@ function meet(what: string, values: readonly Resolved[]): DataType {
   throw new DatasetError("type-mismatch", `${what} have incompatible types: ${types}; cast one of them`);
 }
 
-function analyzeWindow(input: Expression, spec: WindowSpec, context: ExpressionContext): Resolved {
+function windowOver(call: Resolved, spec: WindowSpec, context: ExpressionContext): Resolved {
   const analyze = (one: Expression): Resolved => analyzeExpression(one, context);
-  const call = analyze(input);
   const kind = call.kind === "call" ? functionOf(call.name)?.kind : undefined;
   if (kind !== "aggregate" && kind !== "window") {
     throw new DatasetError(

@@ -42,7 +42,7 @@ export function analyzeGenerator(
   const made = generatedFields(generator, { isOuter, withPosition });
   const schema = [...input.schema, ...made];
   const plan: ResolvedPlan = { kind: "generate", input, generator, isOuter, withPosition, schema };
-  if (call.name.startsWith("inline"))
+  if (call.name.startsWith("inline") || rowFunctions.has(call.name))
     return { expression, plan, columns: fieldsOf(columnAt(schema, input.schema.length)) };
   const columns = made.map(({ name }, index) => {
     const isAliased = index === made.length - 1 && expression.kind === "alias";
@@ -61,9 +61,15 @@ export function singleColumnOf({ columns }: Generated, method: string): readonly
   );
 }
 
+/** Functions of Spark SQL that are rewritten to `inline`. */
+const rowFunctions: ReadonlySet<string> = new Set(["stack", "json_tuple"]);
+
 function generatorOf(expression: Expression): Extract<Expression, { kind: "call" }> | undefined {
   if (expression.kind === "alias") return generatorOf(expression.input);
-  return expression.kind === "call" && functionOf(expression.name)?.kind === "generator" ? expression : undefined;
+  if (expression.kind !== "call") return undefined;
+  return functionOf(expression.name)?.kind === "generator" || rowFunctions.has(expression.name)
+    ? expression
+    : undefined;
 }
 
 function fieldsOf(struct: Resolved): (readonly [Resolved, string])[] {
@@ -71,7 +77,8 @@ function fieldsOf(struct: Resolved): (readonly [Resolved, string])[] {
   return struct.type.fields.map(({ name }) => [fieldOf(struct, name), name]);
 }
 
-function generatedFields(
+/** Returns the columns that a generator adds for an array or a map. */
+export function generatedFields(
   collection: Resolved,
   { isOuter, withPosition }: { readonly isOuter: boolean; readonly withPosition: boolean },
 ): Schema {

@@ -15,6 +15,8 @@ import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { someExpression } from "../walk-expression.ts";
 import { indexOfName, type Scope } from "./scope.ts";
 import { lowerUnpivot } from "./lower-unpivot.ts";
+import { hasPosition } from "../parse/sql-error.ts";
+import { bindStatement } from "../sql/queries/bind-query.ts";
 
 /** Facts that the analyzer needs in addition to the plan. */
 export interface AnalyzerEnvironment {
@@ -76,6 +78,7 @@ function inputsOf(plan: PlanNode): PlanNode[] {
     const frames = plan.holes.flatMap((hole) => (hole.kind === "frame" ? [hole.plan] : []));
     return [...frames, ...plan.views.map((view) => view.plan)];
   }
+  if (plan.kind === "sparkSql") return [...plan.inputs];
   if ("left" in plan) return [plan.left, plan.right];
   return "input" in plan ? [plan.input] : [];
 }
@@ -110,6 +113,7 @@ const locatedErrors = new WeakSet<object>();
 /** Adds the line of the caller's method to an error, once. */
 function located(thrown: unknown, { kind, site }: PlanNode): unknown {
   if (!(thrown instanceof DatasetError) || site === undefined || locatedErrors.has(thrown)) return thrown;
+  if (hasPosition(thrown)) return thrown;
   const message = thrown.message.replace(/^\[[a-z-]+\] /, "");
   const error = new DatasetError(thrown.code, `${message} (in ${kind}, ${site})`, { cause: thrown });
   locatedErrors.add(error);
@@ -122,16 +126,13 @@ function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: Analyz
     case "scan":
       return scanOf(plan, plan.schema ?? environment.schemaOf(plan));
     case "local":
-      return {
-        kind: "local",
-        attachment: plan.attachment,
-        columns: plan.schema.map((_, index) => index),
-        schema: plan.schema,
-      };
+      return localOf(plan);
     case "range":
       return { ...plan, schema: [{ name: "id", type: longType, nullable: false }] };
     case "sql":
       return sqlOf(withEngineParts(plan, environment), analysis, environment.schemaOf(plan));
+    case "sparkSql":
+      return bindStatement(plan.query, { sql: plan.sql, inputs: plan.inputs.map(analyze) });
     case "kept": {
       const input = analyze(plan.input);
       return { kind: "kept", attachment: plan.attachment, input, schema: input.schema };
@@ -198,6 +199,10 @@ function distinctOf(
     ...(on === undefined ? {} : { on }),
     ...(isWithinWatermark === undefined ? {} : { isWithinWatermark }),
   };
+}
+
+function localOf({ attachment, schema }: Extract<PlanNode, { kind: "local" }>): ResolvedPlan {
+  return { kind: "local", attachment, columns: schema.map((_, index) => index), schema };
 }
 
 function limitOf({ count, offset }: Extract<PlanNode, { kind: "limit" }>, input: ResolvedPlan): ResolvedPlan {

@@ -1,11 +1,12 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { adaptLiteral, castTo, commonType, implicitCast } from "../coercion.ts";
-import { isIntegral, isNumeric, typeText, type DataType } from "../data-type.ts";
+import { isIntegral, isNumeric, typeText, unitsOf, type DataType } from "../data-type.ts";
 import type { Expression } from "../expression.ts";
 import { functionNames, functionOf } from "../functions/catalogue.ts";
 import type { Accepts, FunctionRow, Parameter } from "../functions/function-row.ts";
 import { resolveLambdas, lambdaFunctions, type AnalyzeBody } from "../functions/lambdas.ts";
-import { foldInterval } from "../parse/interval-literal.ts";
+import { foldInterval, intervalOf } from "../parse/interval-literal.ts";
+import { microsPerDay } from "../parse/parse-interval.ts";
 import { suggest } from "../nearest-names.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { fieldOf } from "./scope.ts";
@@ -58,7 +59,16 @@ function dateArithmetic(name: string, [a, b]: readonly Resolved[]): Resolved | u
   }
   if (b.type.kind !== "interval") return undefined;
   const amount = name === "add" ? b : callWith("negative", [b]);
-  return callWith(a.type.kind === "interval" ? "interval_add" : "add_interval", [a, amount]);
+  const start = a.type.kind === "date" && hasTimeOfDay(b) ? castTo(a, { kind: "timestamp" }) : a;
+  return callWith(a.type.kind === "interval" ? "interval_add" : "add_interval", [start, amount]);
+}
+
+/** True if an interval is known to have hours, minutes or seconds. Its sum with a date is a timestamp, as in Spark. */
+function hasTimeOfDay(interval: Resolved): boolean {
+  const units = unitsOf(interval.type);
+  if (units !== undefined) return ["hour", "minute", "second"].includes(units[1]);
+  const value = interval.kind === "literal" ? intervalOf(interval.value) : undefined;
+  return value !== undefined && BigInt(value.micros) % microsPerDay !== 0n;
 }
 
 function isMoment({ kind }: DataType): boolean {

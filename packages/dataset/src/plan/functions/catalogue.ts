@@ -12,6 +12,7 @@ import { regexFunctions } from "./regex-functions.ts";
 import { streamStates } from "./stream-states.ts";
 import { stringFunctions } from "./string-functions.ts";
 import { windowFunctions } from "./window-functions.ts";
+import { loweredFunctions } from "./sql-functions.ts";
 
 const groups: readonly (readonly FunctionRow[])[] = [
   operators,
@@ -31,7 +32,7 @@ const rows: readonly FunctionRow[] = groups.flat();
 
 /** All functions by name, including those that only the planner calls. */
 const byName: ReadonlyMap<string, FunctionRow> = new Map(
-  [...rows, averageOfParts, sessionOfRow, ...streamStates].map((row) => [row.name, row]),
+  [...rows, averageOfParts, sessionOfRow, ...streamStates, ...loweredFunctions].map((row) => [row.name, row]),
 );
 
 /** Returns the function of a name, in Spark's spelling. */

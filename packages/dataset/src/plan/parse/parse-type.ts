@@ -1,4 +1,5 @@
-import { arrayOf, mapOf, type DataType } from "../data-type.ts";
+import { arrayOf, intervalUnits, mapOf, unitsOf, type DataType } from "../data-type.ts";
+import { isOfMonths, unitsText } from "./parse-interval.ts";
 
 /** Spark's names of types. */
 const simple: Readonly<Record<string, DataType>> = {
@@ -26,10 +27,10 @@ const simple: Readonly<Record<string, DataType>> = {
 /** Reads a type such as `int`, `decimal(10,2)`, `array<string>` or `struct<a:int>`. undefined: it is none. */
 export function parseType(text: string): DataType | undefined {
   const name = text.trim().toLowerCase();
-  const known = simple[name];
-  if (known !== undefined) return known;
-  if (/^(?:var)?char\(\d+\)$/.test(name)) return { kind: "string" };
-  const decimal = /^(?:decimal|dec|numeric)(?:\((\d+)(?:,\s*(\d+))?\))?$/.exec(name);
+  if (Object.hasOwn(simple, name)) return simple[name];
+  if (/^interval\s/.test(name)) return intervalOf(name);
+  if (/^(?:var)?char\s*\(\s*\d+\s*\)$/.test(name)) return { kind: "string" };
+  const decimal = /^(?:decimal|dec|numeric)\s*(?:\(\s*(\d+)\s*(?:,\s*(\d+)\s*)?\))?$/.exec(name);
   if (decimal !== null) {
     const [precision, scale] = [Number(decimal[1] ?? 10), Number(decimal[2] ?? 0)];
     return precision >= 1 && precision <= 38 && scale <= precision ? { kind: "decimal", precision, scale } : undefined;
@@ -48,11 +49,20 @@ export function parseType(text: string): DataType | undefined {
   }
 }
 
+function intervalOf(name: string): DataType | undefined {
+  const [, from, to = from] = /^interval\s+(\w+)(?:\s+to\s+(\w+))?$/.exec(name) ?? [];
+  const [first, last] = [from, to].map((word) => intervalUnits.find((unit) => unit === word));
+  if (first === undefined || last === undefined || isOfMonths(first) !== isOfMonths(last)) return undefined;
+  return intervalUnits.indexOf(first) > intervalUnits.indexOf(last)
+    ? undefined
+    : { kind: "interval", units: [first, last] };
+}
+
 function structOf(parts: readonly string[]): DataType | undefined {
   const fields = parts.map((part) => {
-    const [, name = "", type = ""] = /^\s*`?([^`:\s]+)`?\s*[:\s]\s*([^]+)$/.exec(part) ?? [];
-    const parsed = parseType(type);
-    return parsed && { name, type: parsed, nullable: true };
+    const [, quoted, plain = "", type = ""] = /^\s*(?:`([^`]+)`\s*:?|([^`:\s]+)\s*[:\s])([^]+)$/.exec(part) ?? [];
+    const parsed = parseType(type.replace(/\snot null\s*$/i, ""));
+    return parsed && { name: quoted ?? plain, type: parsed, nullable: true };
   });
   const known = fields.filter((field) => field !== undefined);
   return known.length === fields.length && known.length > 0 ? { kind: "struct", fields: known } : undefined;
@@ -71,6 +81,10 @@ export function sparkTypeText(type: DataType): string {
       return "bigint";
     case "timestampNtz":
       return "timestamp_ntz";
+    case "interval": {
+      const units = unitsOf(type);
+      return units === undefined ? "interval" : `interval ${unitsText(units)}`;
+    }
     case "decimal":
       return `decimal(${type.precision},${type.scale})`;
     case "array":

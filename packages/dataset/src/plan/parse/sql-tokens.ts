@@ -1,53 +1,117 @@
-import { DatasetError } from "../../base/dataset-error.ts";
+import { errorAt } from "./sql-error.ts";
 
-/** A piece of an expression in SQL. Words are in lower case in `text`, and as written in `name`. */
+/** A token of Spark SQL. */
 export interface SqlToken {
-  readonly kind: "word" | "name" | "number" | "text" | "symbol" | "end";
+  /** `name`: an identifier in back quotes. `text`: a string literal. `hole`: an interpolation of a tagged template. */
+  readonly kind: "word" | "name" | "number" | "text" | "symbol" | "hole" | "end";
+  /** Words are in lower case. Names and strings have no quotes and no escapes. */
   readonly text: string;
+  /** Like `text`, but words are as written. */
   readonly name: string;
   readonly at: number;
+  readonly end: number;
 }
 
-const pattern =
-  /\s+|--[^\n]*|\/\*[^]*?\*\/|(`(?:[^`]|``)+`)|([A-Za-z_][A-Za-z0-9_]*)|((?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?(?:BD|[LlDdFfSsYy])?(?![A-Za-z0-9_]))|('(?:[^'\\]|\\[^]|'')*'|"(?:[^"\\]|\\[^]|"")*")|(<=>|->|::|\|\||<>|!=|<=|>=|==|[-+*/%(),.<>=!&|^~[\]])/y;
+export interface TokenOptions {
+  /** Offsets of the characters that stand for the interpolations of a tagged template. */
+  readonly holes?: ReadonlySet<number>;
+  /** True if two quotes in a string are one quote. Spark 4.0 reads them as the border between two adjacent strings. */
+  readonly doublesQuotes?: boolean;
+}
 
-/** Cuts an expression into tokens. The last one is `end`. */
-export function sqlTokens(sql: string): readonly SqlToken[] {
+const wordPattern = /[\p{L}\p{N}_]+/uy;
+const numberPattern = /(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?(?:bd|[ldfsy])?(?![\p{L}\p{N}_])/iuy;
+const symbolPattern = /<=>|->|=>|::|\|\||\|>|<>|<<|!=|!<|!>|<=|>=|==|[-+*/%(),.<>=!&|^~[\]:;?]/y;
+const spacePattern = /\s+|--[^\n]*/y;
+
+/** Cuts a text into tokens. The last one is `end`. */
+export function sqlTokens(sql: string, { holes, doublesQuotes = false }: TokenOptions = {}): readonly SqlToken[] {
   const tokens: SqlToken[] = [];
-  let at = 0;
-  while (at < sql.length) {
-    pattern.lastIndex = at;
-    const found = pattern.exec(sql);
-    if (found === null) {
-      throw new DatasetError(
-        "invalid-argument",
-        `syntax error in the expression ${JSON.stringify(sql)} near ${JSON.stringify(sql.slice(at, at + 20))}`,
-      );
-    }
-    const [whole, quoted, word, number, text, symbol] = found;
-    const add = (kind: SqlToken["kind"], value: string, name: string = value): void => {
-      tokens.push({ kind, text: value, name, at: found.index });
-    };
-    if (quoted !== undefined) add("name", quoted.slice(1, -1).replaceAll("``", "`"));
-    else if (word !== undefined) add("word", word.toLowerCase(), word);
-    else if (number !== undefined) add("number", number);
-    else if (text !== undefined) add("text", unescaped(text));
-    else if (symbol !== undefined) add("symbol", symbol);
-    at += whole.length;
+  for (let at = skipSpace(sql, 0); at < sql.length;) {
+    const token: SqlToken =
+      holes?.has(at) === true
+        ? { kind: "hole", text: "?", name: "?", at, end: at + 1 }
+        : tokenAt(sql, at, doublesQuotes);
+    tokens.push(token);
+    at = skipSpace(sql, token.end);
   }
-  return [...tokens, { kind: "end", text: "", name: "", at }];
+  const at = tokens.at(-1)?.end ?? 0;
+  tokens.push({ kind: "end", text: "", name: "", at, end: at });
+  return tokens;
+}
+
+function matchAt(pattern: RegExp, sql: string, at: number): string | undefined {
+  pattern.lastIndex = at;
+  return pattern.exec(sql)?.[0];
+}
+
+/** Skips white space and comments. Hints are comments, because they never change a result. */
+function skipSpace(sql: string, start: number): number {
+  for (let at = start; ;) {
+    const end = sql.startsWith("/*", at) ? commentEnd(sql, at) : at + (matchAt(spacePattern, sql, at)?.length ?? 0);
+    if (end === undefined) throw errorAt("invalid-argument", "syntax error: the comment is not closed", { sql, at });
+    if (end === at) return at;
+    at = end;
+  }
+}
+
+/** Returns the offset after a block comment. Comments nest. undefined: it is not closed. */
+export function commentEnd(sql: string, start: number): number | undefined {
+  let depth = 0;
+  for (let at = start; at < sql.length; at += 1) {
+    const step = sql.startsWith("/*", at) ? 1 : sql.startsWith("*/", at) ? -1 : 0;
+    if (step === 0) continue;
+    depth += step;
+    at += 1;
+    if (depth === 0) return at + 1;
+  }
+  return undefined;
+}
+
+/** Returns the offset after the string or the name that starts with a quote at `start`. undefined: it is not closed. */
+export function quotedEnd(sql: string, start: number, doublesQuotes: boolean = false): number | undefined {
+  const mark = sql[start];
+  const isRaw = mark === "`" || /(?:^|[^\w])r$/i.test(sql.slice(Math.max(0, start - 2), start));
+  for (let at = start + 1; at < sql.length; at += 1) {
+    if (sql[at] === "\\" && !isRaw) at += 1;
+    else if (sql[at] !== mark) continue;
+    else if (sql[at + 1] === mark && (mark === "`" || doublesQuotes)) at += 1;
+    else return at + 1;
+  }
+  return undefined;
+}
+
+function tokenAt(sql: string, at: number, doublesQuotes: boolean): SqlToken {
+  const isRaw = /^r['"]/i.test(sql.slice(at, at + 2));
+  const start = isRaw ? at + 1 : at;
+  const mark = sql[start] ?? "";
+  if ("'\"`".includes(mark)) {
+    const end = quotedEnd(sql, start, doublesQuotes);
+    if (end === undefined)
+      throw errorAt("invalid-argument", `syntax error: the quote ${mark} is not closed`, { sql, at });
+    const inner = sql.slice(start + 1, end - 1);
+    const text = mark === "`" ? inner.replaceAll("``", "`") : isRaw ? inner : unescaped(inner, mark);
+    return { kind: mark === "`" ? "name" : "text", text, name: text, at, end };
+  }
+  const number = matchAt(numberPattern, sql, at);
+  if (number !== undefined) return { kind: "number", text: number, name: number, at, end: at + number.length };
+  const word = matchAt(wordPattern, sql, at);
+  if (word !== undefined) return { kind: "word", text: word.toLowerCase(), name: word, at, end: at + word.length };
+  const symbol = matchAt(symbolPattern, sql, at);
+  if (symbol !== undefined) return { kind: "symbol", text: symbol, name: symbol, at, end: at + symbol.length };
+  const character = JSON.stringify(String.fromCodePoint(sql.codePointAt(at) ?? 0));
+  throw errorAt("invalid-argument", `syntax error: unexpected character ${character}`, { sql, at });
 }
 
 const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", "0": "\0", Z: "\u001A" };
 
-/** Spark reads backslashes in texts, but keeps them before the wildcards of `like`. */
-function unescaped(text: string): string {
-  const mark = text[0] ?? "";
-  return text
-    .slice(1, -1)
-    .replaceAll(mark + mark, mark)
-    .replaceAll(/\\(u[0-9a-fA-F]{4}|[^])/g, (whole, letter: string) => {
-      if (letter.length > 1) return String.fromCodePoint(Number.parseInt(letter.slice(1), 16));
-      return letter === "%" || letter === "_" ? whole : (escapes[letter] ?? letter);
-    });
+/** Resolves the escapes of a string. A backslash stays before the wildcards of `like`. */
+function unescaped(text: string, mark: string): string {
+  const pattern = /\\(u[0-9a-fA-F]{4}|U00(?:0[0-9a-fA-F]|10)[0-9a-fA-F]{4}|[01][0-7]{2}|[^])|''|""/g;
+  return text.replaceAll(pattern, (whole, code: string | undefined) => {
+    if (code === undefined) return whole === mark + mark ? mark : whole;
+    if (code.length === 3) return String.fromCodePoint(Number.parseInt(code, 8));
+    if (code.length > 3) return String.fromCodePoint(Number.parseInt(code.slice(1), 16));
+    return code === "%" || code === "_" ? whole : (escapes[code] ?? code);
+  });
 }

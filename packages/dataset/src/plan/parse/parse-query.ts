@@ -1,0 +1,107 @@
+import type { WindowSpec } from "../expression.ts";
+import { parseStar } from "./parse-call.ts";
+import { parseGroupBy } from "./parse-group-by.ts";
+import { parseAlias, parseFrom, parseSource, withAlias } from "./parse-relation.ts";
+import { parseSortKey, parseWindowClause, resolveWindows } from "./parse-window.ts";
+import type { Parser } from "./parser.ts";
+import { selectAll, type CommonTable, type Query, type Select, type SelectItem } from "./syntax-tree.ts";
+
+/** The named windows of a `SELECT`, which its `ORDER BY` can use too. */
+const windowsOf = new WeakMap<Query, ReadonlyMap<string, WindowSpec>>();
+
+export function parseQuery(parser: Parser): Query {
+  const [visibleCount, outerReferences] = [parser.commonTables.length, parser.windowReferences];
+  parser.windowReferences = [];
+  const definitions = parser.take("with") ? parseCommonTables(parser) : [];
+  const body = parseOrganization(parser, parseSetOperations(parser));
+  parser.commonTables.length = visibleCount;
+  parser.windowReferences = outerReferences;
+  return definitions.length === 0 ? body : { kind: "with", definitions, body };
+}
+
+function parseCommonTables(parser: Parser): readonly CommonTable[] {
+  if (parser.sees("recursive") && !parser.isAt(1, "as")) throw parser.unsupported("WITH RECURSIVE");
+  const names = new Set<string>();
+  return parser.list(() => {
+    const { at } = parser.next;
+    const name = parser.name();
+    if (names.has(name.toLowerCase())) throw parser.error(`WITH defines ${JSON.stringify(name)} twice`, at);
+    names.add(name.toLowerCase());
+    const columns = parser.sees("(") && !parser.startsQuery(1) ? { columns: parser.names() } : {};
+    parser.take("as");
+    const query = parser.parenthesized(() => parser.query());
+    parser.commonTables.push({ name: name.toLowerCase(), id: at });
+    return { id: at, alias: { name, at, ...columns }, query };
+  });
+}
+
+/** Reads `ORDER BY`, `LIMIT` and the other clauses at the end of a query. */
+function parseOrganization(parser: Parser, body: Query): Query {
+  const { at } = parser.next;
+  let query = body;
+  const sortBy = (): void => {
+    const orderBy = parser.list(() => parseSortKey(parser));
+    const isOpen = query.kind === "select" && query.orderBy === undefined;
+    query = { ...(isOpen ? (query as Select) : selectAll({ kind: "subquery", query, at })), orderBy };
+  };
+  if (parser.take("order", "by")) sortBy();
+  // These clauses arrange rows within partitions. A total order is one of the arrangements that they allow.
+  if (parser.take("cluster", "by")) sortBy();
+  if (parser.take("distribute", "by")) sortBy();
+  if (parser.take("sort", "by")) sortBy();
+  resolveWindows(parser, windowsOf.get(body) ?? new Map());
+  const count = parser.take("limit") && !parser.take("all") ? parser.expression() : undefined;
+  const offset = parser.take("offset") ? parser.expression() : undefined;
+  if (parser.sees("|>")) throw parser.unsupported("the pipe operator |>");
+  if (parser.sees("fetch")) throw parser.unsupported("FETCH", "use LIMIT");
+  if (count === undefined && offset === undefined) return query;
+  return { kind: "limit", input: query, ...(count && { count }), ...(offset && { offset }) };
+}
+
+/** Reads a chain of set operations. `INTERSECT` binds tighter than the others. */
+function parseSetOperations(parser: Parser, isTight: boolean = false): Query {
+  const operand = (): Query => (isTight ? parsePrimary(parser) : parseSetOperations(parser, true));
+  let left = operand();
+  for (let length = 1; ; length += 1) {
+    parser.checkChain(length);
+    const { at } = parser.next;
+    const word = isTight ? parser.takeOne("intersect") : parser.takeOne("union", "except", "minus");
+    if (word === undefined) return left;
+    const isAll = parser.takeOne("all", "distinct") === "all";
+    left = { kind: "setOperation", operation: word === "minus" ? "except" : word, isAll, left, right: operand(), at };
+  }
+}
+
+function parsePrimary(parser: Parser): Query {
+  if (parser.sees("(")) return parser.parenthesized(() => parser.query());
+  if (parser.take("table")) return selectAll(parseSource(parser));
+  if (parser.sees("values")) return selectAll(withAlias(parser, parseSource(parser)));
+  const { at } = parser.next;
+  const leading = parser.take("from") ? parseFrom(parser) : undefined;
+  if (leading !== undefined && !parser.sees("select")) return selectAll(leading);
+  if (!parser.take("select")) throw parser.expected("SELECT");
+  if (parser.sees("transform", "(") && parser.isAt(parser.offsetAfterParentheses(1) ?? 0, "using"))
+    throw parser.unsupported("SELECT TRANSFORM");
+  const isDistinct = parser.takeOne("distinct", "all") === "distinct";
+  const items = parser.list(() => parseSelectItem(parser));
+  const from = leading ?? (parser.take("from") ? parseFrom(parser) : undefined);
+  const where = parser.take("where") ? parser.expression() : undefined;
+  const groupBy = parser.take("group") ? (parser.need("by"), parseGroupBy(parser)) : undefined;
+  const having = parser.take("having") ? parser.expression() : undefined;
+  const windows = parseWindowClause(parser);
+  if (parser.sees("qualify")) throw parser.unsupported("QUALIFY", "filter the window function in an outer query");
+  resolveWindows(parser, windows);
+  const select: Select = { kind: "select", at, isDistinct, items, from, where, groupBy, having };
+  windowsOf.set(select, windows);
+  return select;
+}
+
+export function parseSelectItem(parser: Parser): SelectItem {
+  const star = parseStar(parser);
+  if (star !== undefined) return star;
+  const expression = parser.expression();
+  if (parser.sees("as", "(")) parser.advance();
+  if (parser.sees("(")) return { kind: "expression", expression, aliases: parser.names() };
+  const alias = parseAlias(parser);
+  return { kind: "expression", expression, aliases: alias === undefined ? [] : [alias] };
+}

@@ -1,0 +1,142 @@
+import type { Expression, Label, LiteralValue, WindowSpec } from "../expression.ts";
+import type { TokenOptions } from "./sql-tokens.ts";
+import type { Query, QueryInput } from "./syntax-tree.ts";
+import { TokenCursor } from "./token-cursor.ts";
+
+/** Maximum length of a statement in UTF-16 code units. */
+export const sqlLengthMax = 1_000_000;
+/** Maximum depth of parentheses, calls and subqueries in a statement. */
+export const sqlNestingMax = 100;
+/** Maximum number of operands of one chain of arithmetic, joins or set operations. `AND`, `OR` and lists have no limit. */
+export const sqlChainMax = 500;
+
+/** Supplies the values of the parameters of a text. */
+export interface SqlBindings {
+  /** Returns the value of `:name`, or of the next `?` or interpolation if there is no name. */
+  readonly take: (marker: { readonly name?: string; readonly at: number }) => unknown;
+  /** Converts a value that stands in an expression. */
+  readonly literalOf: (value: unknown) => LiteralValue;
+}
+
+export interface ParserOptions extends TokenOptions {
+  /** The rules that refer to each other. They are passed in, so that their files need not import each other. */
+  readonly grammar: {
+    readonly expression: (parser: Parser) => Expression;
+    /** An expression without comparisons and logic. */
+    readonly value: (parser: Parser) => Expression;
+    /** undefined: the text is the argument of `expr()`. */
+    readonly query?: (parser: Parser) => Query;
+  };
+  readonly bindings?: SqlBindings;
+}
+
+/** `OVER name`. The `WINDOW` clause comes later in the text, and fills `spec`. */
+export interface WindowReference {
+  readonly name: string;
+  readonly at: number;
+  readonly spec: WindowSpec;
+}
+
+/** The state that all rules of the grammar share. */
+export class Parser extends TokenCursor {
+  /** False for `expr()`, whose columns keep the names that typed columns have. */
+  readonly isStatement: boolean;
+  readonly bindings: SqlBindings | undefined;
+  readonly inputs: QueryInput[] = [];
+  /** Variables of the enclosing lambdas in lower case. The position of a variable gives its name in the plan. */
+  readonly variables: string[] = [];
+  /** Visible queries of `WITH`, with their names in lower case. */
+  readonly commonTables: { readonly name: string; readonly id: number }[] = [];
+  windowReferences: WindowReference[] = [];
+  readonly #grammar: ParserOptions["grammar"];
+  #depth = 0;
+
+  constructor(sql: string, options: ParserOptions) {
+    super(sql, options);
+    this.#grammar = options.grammar;
+    this.isStatement = options.grammar.query !== undefined;
+    this.bindings = options.bindings;
+  }
+
+  expression(): Expression {
+    return this.nested(() => this.#grammar.expression(this));
+  }
+
+  value(): Expression {
+    return this.nested(() => this.#grammar.value(this));
+  }
+
+  query(): Query {
+    const { query } = this.#grammar;
+    if (query === undefined) throw this.unsupported("a subquery in expr()", "use sparkSql, or a frame as the subquery");
+    return this.nested(() => query(this));
+  }
+
+  /** Runs a rule that can contain itself. */
+  nested<T>(rule: () => T): T {
+    this.#depth += 1;
+    if (this.isStatement && this.#depth > sqlNestingMax)
+      throw this.error(`a statement must be nested at most ${sqlNestingMax} levels deep; move parts of it into views`);
+    const made = rule();
+    this.#depth -= 1;
+    return made;
+  }
+
+  checkChain(length: number): void {
+    if (this.isStatement && length > sqlChainMax)
+      throw this.error(`a chain of operators, joins or set operations must have at most ${sqlChainMax} operands`);
+  }
+
+  /** True if a query starts at an offset, maybe inside of parentheses. */
+  startsQuery(offset: number = 0): boolean {
+    let first = offset;
+    for (; this.isAt(first, "("); first += 1) {
+      if (first - offset > sqlNestingMax) return false;
+      const after = this.offsetAfterParentheses(first) ?? first;
+      if (!queryContinuations.some((word) => this.isAt(after, word))) return false;
+    }
+    if (this.isAt(first, "select")) return this.isStatement || !this.isAt(first + 1, ")");
+    if (this.isAt(first, "with") || this.isAt(first, "table") || this.isAt(first, "from"))
+      return this.isName(first + 1);
+    const { kind } = this.peek(first + 1);
+    return this.isAt(first, "values") && this.isStatement && (kind !== "symbol" || this.isAt(first + 1, "("));
+  }
+
+  /** Reads `:name`, `?` or an interpolation. undefined: none comes next. */
+  parameter(): { readonly value: unknown } | undefined {
+    const { at, kind } = this.next;
+    if (this.bindings === undefined) return undefined;
+    if (this.sees(":") && this.isName(1)) {
+      this.advance();
+      return { value: this.bindings.take({ name: this.name(), at }) };
+    }
+    if (kind !== "hole" && !this.sees("?")) return undefined;
+    this.advance();
+    return { value: this.bindings.take({ at }) };
+  }
+
+  /** Marks an expression as SQL text. The label is Spark's name for it. */
+  written<E extends Expression>(expression: E, at: number, label?: Label): E {
+    return { ...expression, written: this.isStatement && label !== undefined ? { at, label } : { at } };
+  }
+
+  call(name: string, args: readonly Expression[], at: number, label?: Label): Expression {
+    return this.written({ kind: "call", name, args }, at, label);
+  }
+}
+
+const queryContinuations = [")", "union", "intersect", "except", "minus", "order", "limit", "offset"];
+
+/** Builds a label from a template whose holes are strings, expressions or labels. */
+export function label(parts: TemplateStringsArray, ...holes: readonly (Label | Label[number])[]): Label {
+  return parts.flatMap((part, index) => [part, holes[index] ?? []].flat());
+}
+
+/** Builds the label of a list. */
+export function labelOfList(items: Label): Label {
+  return items.flatMap((item, index) => (index === 0 ? [item] : [", ", item]));
+}
+
+export function literal(value: LiteralValue): Expression {
+  return { kind: "literal", value };
+}

@@ -1,0 +1,38 @@
+import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
+
+/** A position in an SQL text. */
+export interface SqlPosition {
+  readonly sql: string;
+  /** Offset in UTF-16 code units. */
+  readonly at: number;
+}
+
+/** Characters that an excerpt shows on each side of the caret. */
+const excerptRadius = 60;
+const positioned = new WeakSet<object>();
+
+/** Creates an error that ends with the line, the column and the line's text with a caret. */
+export function errorAt(code: DatasetErrorCode, message: string, { sql, at }: SqlPosition): DatasetError {
+  const start = at === 0 ? 0 : sql.lastIndexOf("\n", at - 1) + 1;
+  const lineEnd = sql.indexOf("\n", at);
+  const end = lineEnd === -1 ? sql.length : lineEnd;
+  const line = sql.slice(0, start).split("\n").length;
+  const [from, to] = [Math.max(start, at - excerptRadius), Math.min(end, at + excerptRadius)];
+  const before = `${from > start ? "…" : ""}${sql.slice(from, at)}`;
+  const excerpt = `${before}${sql.slice(at, to).trimEnd()}${to < end ? "…" : ""}`.replaceAll("\t", " ");
+  const caret = `${" ".repeat(Array.from(before).length)}^`;
+  const error = new DatasetError(code, `${message} (line ${line}, column ${at - start + 1})\n${excerpt}\n${caret}`);
+  positioned.add(error);
+  return error;
+}
+
+/** Adds a position to an error of this package, unless it has one. */
+export function withPosition(thrown: unknown, position: SqlPosition): unknown {
+  if (!(thrown instanceof DatasetError) || hasPosition(thrown)) return thrown;
+  return errorAt(thrown.code, thrown.message.replace(/^\[[a-z-]+\] /, ""), position);
+}
+
+/** True if the error shows a position in an SQL text. */
+export function hasPosition(error: DatasetError): boolean {
+  return positioned.has(error);
+}
