@@ -4,7 +4,7 @@ import { batchEndOf } from "../wire/batch-end.ts";
 import { batchMessage, countFitting } from "../wire/batch-limits.ts";
 import { createClusterFunctions } from "../wire/cluster-functions.ts";
 import type { WorkerHandle } from "./worker-handle.ts";
-import type { WorkerPool } from "./worker-pool.ts";
+import { leasesOf, type WorkerPool } from "./worker-pool.ts";
 
 /** Runs calls on the workers that jobs use, too. */
 export function createClusterCalls(pool: WorkerPool): CallLane<SentFunction> {
@@ -12,7 +12,7 @@ export function createClusterCalls(pool: WorkerPool): CallLane<SentFunction> {
     for (const worker of pool.all()) worker.forget(keys);
   });
   // The queue treats all calls as one job.
-  const withWorker = pool.leasesOf("calls");
+  const withWorker = leasesOf(pool, "calls");
   /** Ids on workers must differ from those of other masters. */
   const prefix = `calls ${pool.newId()} `;
   return {

@@ -10,7 +10,7 @@ import type { Channel } from "../wire/channel.ts";
 import type { DetachAnswer, DriverEvent, FromDriver, JobEnd, SentJob } from "../wire/driver-messages.ts";
 import { holdBroadcast, type HeldBroadcast } from "../wire/held-broadcast.ts";
 import type { ClusterBlock, FunctionAnnouncement } from "../wire/messages.ts";
-import type { WorkerPool } from "./worker-pool.ts";
+import { leasesOf, type WorkerPool } from "./worker-pool.ts";
 
 /** A driver, over all its links. Its broadcasts, functions and kept outputs stay for as long as it may reconnect. */
 export interface DriverConnection {
@@ -56,7 +56,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
       return held;
     });
 
-  const withWorker = pool.leasesOf(driver);
+  const withWorker = leasesOf(pool, driver);
   /** Ids on workers must differ from those of other drivers and masters. */
   const prefix = `calls ${pool.newId()} `;
 

@@ -41,8 +41,8 @@ export interface WorkerPool {
    */
   borrow(job: string, wish?: BorrowWish): Promise<WorkerHandle>;
   giveBack(worker: WorkerHandle, job: string): void;
-  /** Returns the slots for the calls of one job or driver. */
-  leasesOf(job: string): WithLease<WorkerHandle>;
+  /** True if a call of `borrow` waits. */
+  hasWaiters(): boolean;
   /** Records how long a task ran. */
   ended(stageKey: string, ranMs: number): void;
   /** Records a task failure caused by a worker. Repeated failures exclude it from the stage, then from all stages. */
@@ -89,6 +89,15 @@ export interface WorkerPoolOptions {
   readonly onExcluded?: (exclusion: Exclusion) => void;
   /** For simulators. Default: {@link processClock}. */
   readonly clock?: Clock;
+}
+
+/** Lends slots to the batches of calls of one job or driver. */
+export function leasesOf(pool: WorkerPool, job: string): WithLease<WorkerHandle> {
+  return createBatchLeases({
+    borrow: () => pool.borrow(job),
+    giveBack: (worker) => pool.giveBack(worker, job),
+    hasWaiters: () => pool.hasWaiters(),
+  });
 }
 
 const noLocalBytes: ReadonlyMap<string, number> = new Map();
@@ -283,7 +292,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
   };
 
   scheduleExpiry();
-  const pool: WorkerPool = {
+  return {
     slotCount: () => slotCountOf(workers),
     register(link) {
       if (isClosed) return link.destroy();
@@ -335,12 +344,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       worker.busySlotCount -= 1;
       assignSlots();
     },
-    leasesOf: (job) =>
-      createBatchLeases({
-        borrow: () => pool.borrow(job),
-        giveBack: (worker) => pool.giveBack(worker, job),
-        hasWaiters: () => queue.size > 0,
-      }),
+    hasWaiters: () => queue.size > 0,
     ended: (stageKey, ranMs) => pace.ended(stageKey, ranMs),
     drop(blocks) {
       const held = blocks.filter((block) => block.kind === "held");
@@ -390,5 +394,4 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       for (const worker of [...workers.values()]) lose(worker.id, "the executor was closed");
     },
   };
-  return pool;
 }
