@@ -236,10 +236,6 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     if (!isClosed) assignSlots();
   };
 
-  const unclaim = (keys: readonly string[]): void => {
-    for (const key of keys) claimed.delete(key);
-  };
-
   const isClaimed = (stageKey: string): boolean => claimed.has(stageKey) || claimed.has(jobOf(stageKey));
 
   const dropUnclaimed = (channel: Channel, ids: Iterable<string>): void => {
@@ -353,9 +349,11 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     claim(keys) {
       for (const key of keys) claimed.add(key);
     },
-    unclaim,
+    unclaim(keys) {
+      for (const key of keys) claimed.delete(key);
+    },
     dropStages(stageKeys) {
-      unclaim(stageKeys);
+      for (const key of stageKeys) claimed.delete(key);
       health.forgetStages(stageKeys);
       pace.forget(stageKeys);
       const dropped = new Set(stageKeys);
