@@ -19,6 +19,7 @@ afterAll(() => rm(directory, { recursive: true }));
 /** `npm run test:stress -- endings` runs all scenarios many times, next to busy processes. */
 const sentences = {
   "endless-function": "a query that waits for an endless function is ended by its timeout, and the process lives on",
+  "garbage-collection": "a query that calls JavaScript continues after a garbage collection",
   exit: "process.exit() while threads read files ends the process with its status",
   "uncaught-error": "an uncaught error while threads read files ends the process and is printed",
   "exit-in-process": "process.exit() while a query calls JavaScript ends the process with its status",

@@ -1,5 +1,7 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { startLocalCluster, type LocalOptions } from "../../../runtime/test/cluster/local-cluster.ts";
-import { createContext, struct, t, udf, type Context } from "../../src/index.ts";
+import { createContext, max, struct, t, udf, type Context } from "../../src/index.ts";
 
 /** A program that stops a query, and how the program must end. */
 export interface Scenario {
@@ -120,6 +122,30 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
           .catch(codeOf),
       );
       await tutti.close();
+    },
+  },
+  "garbage-collection": {
+    says: "done",
+    async run(file) {
+      setFlagsFromString("--expose-gc");
+      const collectGarbage = runInNewContext("gc") as () => void;
+      const collecting = udf([t.long], t.long, (value) => {
+        if (value % 25_000n === 0n) collectGarbage();
+        return value;
+      });
+      const tutti = createContext({ partitionedPlans: "never" });
+      const ids = tutti.read
+        .schema(struct({ id: t.long }))
+        .parquet(file)
+        .limit(100_000);
+      const frame = ids.select((c) => collecting(c.id).as("id"));
+      await frame.collect();
+      await frame.select(max("id")).collect();
+      await tutti.sql`select * from ${frame}`.collect();
+      await frame.write.mode("overwrite").csv(`${file}-${process.pid}`);
+      await frame.cache().count();
+      await tutti.close();
+      say("done");
     },
   },
   worker: {

@@ -84,10 +84,15 @@ export function createEngineConnection(
       await prepare(sql);
       return await native(async () => {
         const statement = await connection.prepare(sql);
-        return Array.from({ length: statement.columnCount }, (_, index) => ({
-          name: statement.columnName(index),
-          type: statement.columnType(index),
-        }));
+        try {
+          return Array.from({ length: statement.columnCount }, (_, index) => ({
+            name: statement.columnName(index),
+            type: statement.columnType(index),
+          }));
+        } finally {
+          // A statement's finalizer locks the connection, so it would deadlock with a query that waits for JavaScript.
+          statement.destroySync();
+        }
       });
     },
     async open(sql, { isShort } = { isShort: false }) {
