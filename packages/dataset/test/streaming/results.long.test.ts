@@ -142,6 +142,12 @@ const numbers = (batchCount: number, size: number): Loose =>
     .schema(struct({ id: t.long }))
     .from(ranges(batchCount, size));
 
+test("a limit keeps the first rows of a batch", async () => {
+  const { rows } = await runOnce(numbers(2, 5_000).limit(7_000));
+  const ids = rows.map(({ id }) => Number(id));
+  expect(ids.toSorted((a, b) => a - b)).toEqual(Array.from({ length: 7_000 }, (_, id) => id));
+});
+
 test("random values differ between batches, and are the same in a repeated batch", async () => {
   const checkpoint = await newFolder(directory);
   const frame = numbers(2, 20)

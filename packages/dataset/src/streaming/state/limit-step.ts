@@ -1,6 +1,17 @@
 import { columnAt } from "../../plan/analyze/scope.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { callOf, filtered, firstColumns, intLiteral, nullOf, numbered, projected, unionOf } from "./plan-parts.ts";
+import {
+  callOf,
+  filtered,
+  firstColumns,
+  intLiteral,
+  longLiteral,
+  nullOf,
+  projected,
+  rowNumberIn,
+  unionOf,
+  withColumns,
+} from "./plan-parts.ts";
 import type { Part, Plan, StepPlanner } from "./step-planner.ts";
 
 /** Plans the first rows of the stream. The state has a constant row for each one that was emitted. */
@@ -14,8 +25,9 @@ export function planLimit(node: Plan<"limit">, input: Part, planner: StepPlanner
     expires: false,
     legacy: { schema, convert: marks },
   }));
-  const old = projected(stored, [...schema.map(({ type }) => nullOf(type)), intLiteral(0)]);
-  const both = unionOf(old, numbered(input.plan, 1));
+  const old = projected(stored, [...schema.map(({ type }) => nullOf(type)), longLiteral(0n)]);
+  // A sort is not stable, so each new row has its own number.
+  const both = unionOf(old, withColumns(input.plan, [rowNumberIn(1)]));
   const order = columnAt(both.schema, schema.length);
   const sorted: ResolvedPlan = {
     kind: "sort",
@@ -24,7 +36,7 @@ export function planLimit(node: Plan<"limit">, input: Part, planner: StepPlanner
     schema: both.schema,
   };
   const all: ResolvedPlan = { ...node, input: sorted, schema: both.schema };
-  const news = planner.once(firstColumns(filtered(all, callOf("eq", [order, intLiteral(1)])), schema));
+  const news = planner.once(firstColumns(filtered(all, callOf("gt", [order, longLiteral(0n)])), schema));
   planner.change({ step, added: marks(news), merged: (rows) => rows });
   return { plan: news, isStream: true, eventTimes: input.eventTimes };
 }
