@@ -69,7 +69,7 @@ export const suites: readonly Suite[] = [
     about: "files on an HDFS cluster",
     program: "packages/dataset/test/remote/main-hdfs.ts",
     tools: java,
-    sample: "",
+    nightly: "",
   },
   {
     kind: "interop",
@@ -95,7 +95,6 @@ export const suites: readonly Suite[] = [
     about: "Curator's own tests with our servers",
     program: "packages/coord/test/curator/main.ts",
     tools: java,
-    sample: "--only TestCreate,TestTransactionsNew,TestTtlNodes,TestDistributedAtomicLong,TestLockACLs",
     nightly: "--all",
     short: "",
   },
