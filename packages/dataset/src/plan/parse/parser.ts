@@ -6,9 +6,9 @@ import { TokenCursor } from "./token-cursor.ts";
 /** Maximum length of a statement in UTF-16 code units. */
 export const sqlLengthMax = 1_000_000;
 /** Maximum depth of parentheses, calls and subqueries in a statement. */
-export const sqlNestingMax = 100;
+const sqlNestingMax = 100;
 /** Maximum number of operands of one chain of arithmetic, joins or set operations. `AND`, `OR` and lists have no limit. */
-export const sqlChainMax = 500;
+const sqlChainMax = 500;
 
 /** Supplies the values of the parameters of a text. */
 export interface SqlBindings {

@@ -56,7 +56,7 @@ function skipSpace(sql: string, start: number): number {
 }
 
 /** Returns the offset after a block comment. Comments nest. undefined: it is not closed. */
-export function commentEnd(sql: string, start: number): number | undefined {
+function commentEnd(sql: string, start: number): number | undefined {
   let depth = 0;
   for (let at = start; at < sql.length; at += 1) {
     const step = sql.startsWith("/*", at) ? 1 : sql.startsWith("*/", at) ? -1 : 0;
@@ -69,7 +69,7 @@ export function commentEnd(sql: string, start: number): number | undefined {
 }
 
 /** Returns the offset after the string or the name that starts with a quote at `start`. undefined: it is not closed. */
-export function quotedEnd(sql: string, start: number, doublesQuotes: boolean = false): number | undefined {
+function quotedEnd(sql: string, start: number, doublesQuotes: boolean = false): number | undefined {
   const mark = sql[start];
   const isRaw = mark === "`" || /(?:^|[^\w])r$/i.test(sql.slice(Math.max(0, start - 2), start));
   for (let at = start + 1; at < sql.length; at += 1) {
