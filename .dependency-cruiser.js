@@ -67,6 +67,12 @@ export default {
       to: { path: "^packages/(consensus|coord|runtime/src/cluster)/" },
     },
     {
+      name: "only-kafka-sees-topics",
+      severity: "error",
+      from: { path: "^packages/dataset/src", pathNot: "^packages/dataset/src/kafka/" },
+      to: { path: "^packages/topics/" },
+    },
+    {
       name: "files-are-touched-in-one-place",
       comment: "so that another place for files is one more implementation of FileAccess",
       severity: "error",

@@ -171,12 +171,12 @@ importers:
 
   examples/durable-queue:
     dependencies:
+      '@platformatic/kafka':
+        specifier: 2.15.0
+        version: 2.15.0(supports-color@7.2.0)
       '@tutti/topics':
         specifier: workspace:*
         version: link:../../packages/topics
-      kafkajs:
-        specifier: 2.2.4
-        version: 2.2.4
 
   examples/flights:
     dependencies:
@@ -376,6 +376,9 @@ importers:
       '@tutti/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@tutti/topics':
+        specifier: workspace:*
+        version: link:../topics
       aws4fetch:
         specifier: 1.0.20
         version: 1.0.20

@@ -1,14 +1,24 @@
 export { openTopics } from "./client/open-topics.ts";
 export { bytes, json, type RecordCodec, text } from "./client/record-codec.ts";
 export {
+  type Compression,
   type ConsumeOptions,
   type Consumer,
+  type HandlerConsumer,
+  type HandlerOptions,
   type Header,
   type NewRecord,
+  type OffsetOptions,
+  type PartitionLag,
   type PartitionOffsets,
+  type PortableTopic,
+  type PortableTopics,
   type ProducerOptions,
   type ReadOptions,
+  type RecordFailure,
+  type RecordHandler,
   type RecordPosition,
+  type RetryOptions,
   type Topic,
   type TopicDescription,
   type TopicOptions,
@@ -20,4 +30,5 @@ export {
 } from "./client/topics.ts";
 export { type TopicSettingName } from "./core/setting-rows.ts";
 export { type TopicSettings } from "./core/topic-settings.ts";
+export { type ConnectOptions, connectTopics, type SaslLogin, type SaslSecret } from "./remote/connect-topics.ts";
 export { TopicsError, type TopicsErrorCode } from "./topics-error.ts";

@@ -15,6 +15,13 @@
  * - `closed`: the topics, the consumer or the transaction are closed.
  * - `aborted`: the signal of the call was aborted.
  *
+ * Connections:
+ * - `client-missing`: `@platformatic/kafka` is not installed, or does not run on this Node.js.
+ * - `connection-lost`: no server has responded in time. A write may have been applied.
+ * - `not-authorized`: the server has rejected the login, or an ACL of Kafka forbids the call.
+ * - `tls-failed`: a certificate was rejected, or only one side uses TLS.
+ * - `request-failed`: the server has responded with another of Kafka's errors. The message has its number.
+ *
  * Records:
  * - `malformed-record`: a key or a value is not what the codec of the topic expects.
  * - `corrupt-batch`: the checksum or the structure of a batch is wrong. Nothing was appended.
@@ -45,6 +52,7 @@
  * - `rebalance-in-progress`: the member must join again.
  * - `group-not-empty`, `unknown-group`: a group can only be deleted if it exists and has no members.
  * - `metadata-too-large`: the text beside a committed offset is too long.
+ * - `handler-failed`: the handler of a consumer without `deadLetterTopic` has failed in its last attempt. `cause` has its error.
  * - `unstable-offsets`: a transaction that commits these offsets is open. Try again.
  *
  * Server and storage:
@@ -70,6 +78,12 @@ export type TopicsErrorCode =
   | "too-few-copies"
   | "closed"
   | "aborted"
+  | "client-missing"
+  | "connection-lost"
+  | "not-authorized"
+  | "tls-failed"
+  | "request-failed"
+  | "handler-failed"
   | "malformed-record"
   | "corrupt-batch"
   | "invalid-record"
@@ -133,4 +147,12 @@ export function reasonOf({ code, message }: TopicsError): string {
 export function errorAt(place: string, error: TopicsError, remedy?: string): TopicsError {
   const message = `${place}: ${reasonOf(error)}${remedy === undefined ? "" : `; ${remedy}`}`;
   return new TopicsError(error.code, message, { cause: error.cause ?? error });
+}
+
+export function unknownTopic(name: string): TopicsError {
+  return new TopicsError("unknown-topic", `topic ${name} does not exist`);
+}
+
+export function closedError(): TopicsError {
+  return new TopicsError("closed", "the topics are closed");
 }

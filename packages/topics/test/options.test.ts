@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { collectWarnings, uncheckedOptions } from "@tutti/testkit";
 import { expect, onTestFinished, test } from "vitest";
-import { openTopics } from "../src/index.ts";
+import { connectTopics, openTopics } from "../src/index.ts";
 import { startKafkaMember, startKafkaServer } from "../src/server/index.ts";
 import { startTestServer } from "../src/testing/index.ts";
 
@@ -20,13 +20,16 @@ test("every function that takes options reports an unknown one once", async () =
   const servers = new Map([[1, { host: "127.0.0.1", port: 0, clientPort: 0 }]]);
   const problems = await uncheckedOptions("topics", {
     openTopics: async (unknown) => (await openTopics(unknown)).close(),
+    connectTopics: (unknown) => connectTopics("127.0.0.1:1", unknown),
+    "PortableTopic.fetchOffsets": (unknown) => topic.fetchOffsets(unknown),
+    "PortableTopics.openTopic": (unknown) => topics.openTopic("t", unknown),
     "Topics.openTopic": (unknown) => topics.openTopic("t", unknown),
-    "Topics.alterTopic": (unknown) => topics.alterTopic("t", unknown),
-    "Topics.openProducer": (unknown) => topics.openProducer("q", unknown),
-    "Topic.read": (unknown) => topic.read(unknown).next(),
-    "Topic.consume": (unknown) => topic.consume({ group: "g", ...unknown }).close(),
-    "Topic.send": (unknown) => topic.send({ value: "1", ...unknown }),
-    "Topic.sendAll": (unknown) =>
+    "PortableTopics.alterTopic": (unknown) => topics.alterTopic("t", unknown),
+    "PortableTopics.openProducer": (unknown) => topics.openProducer("q", unknown),
+    "PortableTopic.read": (unknown) => topic.read(unknown).next(),
+    "PortableTopic.consume": (unknown) => topic.consume({ group: "g", ...unknown }).close(),
+    "PortableTopic.send": (unknown) => topic.send({ value: "1", ...unknown }),
+    "PortableTopic.sendAll": (unknown) =>
       topic.sendAll([
         { value: "1", ...unknown },
         { value: "2", ...unknown },
@@ -42,12 +45,12 @@ test("every function that takes options reports an unknown one once", async () =
 });
 
 test.each<[unknown, string]>([
-  ["127.0.0.1:9092", "use a Kafka client, or kafkaSource and kafkaSink of @tutti/dataset/kafka"],
-  ["localhost", "use a Kafka client"],
-  [new URL("kafka://127.0.0.1:9092"), "use a Kafka client"],
-  [["127.0.0.1:9092"], "use a Kafka client"],
-  [{ address: "127.0.0.1:9092" }, "no option address (to reach a server, use a Kafka client"],
-  [{ brokers: ["127.0.0.1:9092"] }, "no option brokers (to reach a server, use a Kafka client"],
+  ["127.0.0.1:9092", "use connectTopics"],
+  ["localhost", "use connectTopics"],
+  [new URL("kafka://127.0.0.1:9092"), "use connectTopics"],
+  [["127.0.0.1:9092"], "use connectTopics"],
+  [{ address: "127.0.0.1:9092" }, "no option address (to reach a server, use connectTopics"],
+  [{ brokers: ["127.0.0.1:9092"] }, "no option brokers (to reach a server, use connectTopics"],
   [{ dataDir: "data" }, "no option dataDir (use directory)"],
   ["data", "use { directory }"],
   ["./data", "use { directory }"],

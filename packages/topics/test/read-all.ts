@@ -1,8 +1,8 @@
-import type { ReadOptions, Topic, TopicRecord } from "../src/index.ts";
+import type { PortableTopic, ReadOptions, TopicRecord } from "../src/index.ts";
 
 /** Returns the records that a topic has at present. */
 export async function readAll<Value, Key>(
-  topic: Topic<Value, Key>,
+  topic: PortableTopic<Value, Key>,
   options: ReadOptions = {},
 ): Promise<readonly TopicRecord<Value, Key>[]> {
   const records: TopicRecord<Value, Key>[] = [];
@@ -10,6 +10,6 @@ export async function readAll<Value, Key>(
   return records;
 }
 
-export async function valuesOf<Value, Key>(topic: Topic<Value, Key>): Promise<readonly (Value | null)[]> {
+export async function valuesOf<Value, Key>(topic: PortableTopic<Value, Key>): Promise<readonly (Value | null)[]> {
   return (await readAll(topic)).map(({ value }) => value);
 }

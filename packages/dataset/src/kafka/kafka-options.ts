@@ -1,5 +1,8 @@
 import type { ConnectionOptions } from "node:tls";
-import type { EmbeddedTopics } from "./embedded/embedded-topics.ts";
+import type { PortableTopics } from "@tutti/topics";
+
+/** Topics of `@tutti/topics`: from `openTopics`, from `connectTopics`, or of a server. */
+export type EmbeddedTopics = PortableTopics;
 
 /** A secret, or a function that returns it when a connection needs it. */
 export type KafkaSecret = string | (() => string | Promise<string>);
@@ -18,7 +21,7 @@ export interface KafkaOptions {
   /**
    * Addresses of brokers, such as `kafka-1:9092,kafka-2:9092`. One that answers is enough. Spark: `kafka.bootstrap.servers`.
    *
-   * Or topics of `@tutti/topics` in this process, which need no client and no other option.
+   * Or the result of `openTopics` or `connectTopics` of `@tutti/topics`, which needs no other option.
    */
   readonly servers: string | readonly string[] | EmbeddedTopics;
   readonly sasl?: KafkaSignOn;

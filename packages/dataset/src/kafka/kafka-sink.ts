@@ -3,7 +3,6 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import { lastMarked, markOf } from "./batch-marks.ts";
-import { isTransient } from "./client/broker-retries.ts";
 import { writerOptionsIn } from "./compression.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";
@@ -89,5 +88,5 @@ export function topicSink(log: TopicLog, { batchTopic = "tutti-batches", ...opti
 
 /** Brokers also refuse a transaction as replaced after they have aborted it because it took too long. `reset` tells these apart. */
 function isWorthRepeating(thrown: unknown): boolean {
-  return isTransient(thrown) || (thrown instanceof DatasetError && thrown.code === "output-exists");
+  return thrown instanceof DatasetError && (thrown.code === "connection-lost" || thrown.code === "output-exists");
 }

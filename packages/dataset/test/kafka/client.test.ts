@@ -1,7 +1,8 @@
+import { connectTopics } from "@tutti/topics";
 import { startKafkaServer, type KafkaServer } from "@tutti/topics/server";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createContext, struct, t, type Context } from "../../src/index.ts";
-import { kafkaLog } from "../../src/kafka/client/kafka-log.ts";
+import { kafkaLog } from "../../src/kafka/topics/kafka-log.ts";
 import { kafkaSink, readKafka, writeKafka } from "../../src/kafka/index.ts";
 import type { NewRecord } from "../../src/kafka/topic-log.ts";
 
@@ -52,4 +53,14 @@ test.concurrent("an address without a broker is named soon, and secrets are not"
   const { inspect } = await import("node:util");
   expect(inspect(error, { depth: 20 })).not.toContain("secret-word");
   expect(inspect(kafkaSink(options), { depth: 20 })).not.toContain("secret-word");
+});
+
+test.concurrent("the result of connectTopics can be read and written, and stays open", async () => {
+  await using topics = await connectTopics(server.address);
+  const topic = await topics.openTopic("connected", { partitions: 2 });
+  const rows = tutti.createDataFrame([{ value: "a" }], struct({ value: t.string }));
+  await writeKafka(rows, { servers: topics, topic: "connected", compression: "zstd" });
+  await topic.send({ value: "b" });
+  const values = readKafka(tutti, { servers: topics, topic: "connected" }).select("value").orderBy("value");
+  expect(await values.collect()).toEqual([{ value: "a" }, { value: "b" }]);
 });

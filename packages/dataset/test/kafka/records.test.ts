@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { decimal, struct, t, timestamp } from "../../src/index.ts";
-import { loadClient } from "../../src/kafka/client/load-client.ts";
 import { kafkaSink, kafkaSource } from "../../src/kafka/index.ts";
 import { recordRows } from "../../src/kafka/record-format.ts";
 import { recordOfRow } from "../../src/kafka/record-of-row.ts";
@@ -99,12 +98,4 @@ test("wrong options are refused when they are given", () => {
   );
   expect(() => kafkaSink({ servers, topic: "a/b" })).toThrow(/the option topic/);
   expect(() => kafkaSink({ servers, compression: "rar" as never })).toThrow(/compression must .*, got 'rar'/);
-});
-
-test("versions of Node.js that the client does not support are named", async () => {
-  for (const version of ["22.18.0", "23.5.0", "24.5.1"])
-    await expect(loadClient(version)).rejects.toThrow(
-      `requires Node.js 22.22, 24.6 or newer, got ${version}; update Node.js`,
-    );
-  for (const version of ["22.22.0", "24.6.0", "26.0.0"]) expect(await loadClient(version)).toHaveProperty("Producer");
 });

@@ -3,7 +3,7 @@ import { readHeader } from "../core/record-batch.ts";
 import { acceptBatch, type BatchOrigin } from "./accept-batch.ts";
 import { changeSettings, parseSettings, type GivenSettings } from "../core/topic-settings.ts";
 import { isSamePartition, type TopicPartition } from "../core/transaction.ts";
-import { errorAt, TopicsError } from "../topics-error.ts";
+import { closedError, errorAt, TopicsError, unknownTopic } from "../topics-error.ts";
 import type { Changes } from "./changes.ts";
 import { GroupCoordinator } from "./group-coordinator.ts";
 import type { JournalEntry } from "../core/journal-entry.ts";
@@ -110,7 +110,7 @@ export class Broker {
 
   #topic(name: string): Topic {
     const topic = this.table.find(name);
-    if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${name} does not exist`);
+    if (topic === undefined) throw unknownTopic(name);
     return topic;
   }
 
@@ -240,7 +240,7 @@ export class Broker {
   }
 
   /** Ends all calls. `reason`: the error that later ones get. */
-  async close(reason: TopicsError = new TopicsError("closed", "the topics are closed")): Promise<void> {
+  async close(reason: TopicsError = closedError()): Promise<void> {
     if (this.#closed !== undefined) return;
     this.#closed = reason;
     this.#stopCleaning();

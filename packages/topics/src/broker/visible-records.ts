@@ -1,10 +1,16 @@
+import type { AbortedTransaction } from "../core/partition-state.ts";
 import { type BatchHeader, hasLogAppendTime, isIntact } from "../core/record-batch.ts";
 import type { BatchRecord } from "../core/records.ts";
 import { batchesIn } from "../log/batches-in.ts";
 import { repairRemedy } from "../log/find-damage.ts";
 import { readRecords } from "../log/read-records.ts";
 import { errorAt, TopicsError } from "../topics-error.ts";
-import type { Fetched } from "./partition.ts";
+
+/** Whole batches of a partition, and the aborted transactions that have records in them. */
+export interface FetchedBatches {
+  readonly bytes: Uint8Array;
+  readonly aborted: readonly Pick<AbortedTransaction, "producerId" | "firstOffset" | "lastOffset">[];
+}
 
 /** A record with its place and time. */
 export interface VisibleRecord extends Pick<BatchRecord, "key" | "value" | "headers"> {
@@ -22,7 +28,11 @@ export interface VisibleRecords {
 }
 
 /** Returns the records of fetched batches from an offset on, without those of aborted transactions. */
-export function visibleRecords({ bytes, aborted }: Fetched, offset: number, partitionName: string): VisibleRecords {
+export function visibleRecords(
+  { bytes, aborted }: FetchedBatches,
+  offset: number,
+  partitionName: string,
+): VisibleRecords {
   const batches = [...batchesIn(bytes)];
   const nextOffset = Math.max(offset, (batches.at(-1)?.header.lastOffset ?? -1) + 1);
   const isHidden = ({ isControl, isTransactional, producerId, baseOffset }: BatchHeader): boolean =>

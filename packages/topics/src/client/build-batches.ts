@@ -2,38 +2,43 @@ import { showValue } from "@tutti/stdx";
 import { murmur2 } from "../core/murmur2.ts";
 import { buildBatch } from "../core/record-batch.ts";
 import { type BatchRecord, encodeRecords } from "../core/records.ts";
-import { TopicsError } from "../topics-error.ts";
-import type { RecordCodec } from "./record-codec.ts";
-import type { Header, NewRecord } from "./topics.ts";
+import type { ProducerIdentity, TopicPartition } from "../core/transaction.ts";
+import { compress, compressions } from "../log/compression.ts";
+import { TopicsError, unknownTopic } from "../topics-error.ts";
+import type { Backend } from "./backend.ts";
+import { type RecordCodec, text } from "./record-codec.ts";
+import type { Compression, Header, NewRecord } from "./topics.ts";
 
-/** A batch for one partition. */
-export interface BuiltBatch {
-  readonly partition: number;
-  readonly bytes: Uint8Array;
-  /** Positions of its records in the list that was given. */
-  readonly indexes: readonly number[];
+/** Records for one partition that fit one batch. */
+export interface PendingBatch extends TopicPartition {
+  readonly records: readonly EncodedRecord[];
+  /** Upper bound of the batch's size. */
+  readonly byteCount: number;
+  readonly compression: Compression | undefined;
 }
 
 export interface BatchTarget<Value, Key> {
   readonly topic: string;
-  readonly partitionCount: number;
   /** Partition for records without a key. */
   readonly spare: number;
-  /** Limit of a batch. A single larger record gets a batch of its own, which the topic then refuses. */
-  readonly bytesMax: number;
   readonly key: RecordCodec<Key>;
   readonly value: RecordCodec<Value>;
-  readonly nowMs: number;
-  /** Producer of a transaction. */
-  readonly producer?: { readonly producerId: number; readonly producerEpoch: number } | undefined;
+  readonly compression: Compression | undefined;
+}
+
+/** An idempotent or transactional producer, and the place of a batch in its sequence. */
+export interface BatchProducer extends ProducerIdentity {
+  readonly isTransactional: boolean;
+  /** -1: the batch has no sequence. */
+  readonly baseSequence: number;
 }
 
 interface EncodedRecord extends Omit<BatchRecord, "offsetDelta" | "timestampDelta"> {
+  /** Position in the list that was given. */
   readonly index: number;
   readonly timestampMs: number;
 }
 
-const encoder = new TextEncoder();
 /** More than the lengths and numbers of a record and of a header take. */
 const recordOverheadBytes = 40;
 const batchOverheadBytes = 100;
@@ -41,7 +46,8 @@ const batchOverheadBytes = 100;
 function encode<Value, Key>(
   record: NewRecord<Value, Key>,
   index: number,
-  { key, value, nowMs }: BatchTarget<Value, Key>,
+  { key, value }: BatchTarget<Value, Key>,
+  nowMs: number,
 ): EncodedRecord {
   const { timestampMs = nowMs, headers = {} } = record;
   if (!Number.isSafeInteger(timestampMs) || timestampMs < 0) {
@@ -55,27 +61,36 @@ function encode<Value, Key>(
   return {
     index,
     timestampMs,
-    key: record.key === undefined || record.key === null ? null : checkBytes(key.encode(record.key), "an encoded key"),
-    value: record.value === null ? null : checkBytes(value.encode(record.value), "an encoded value"),
+    key: record.key === undefined || record.key === null ? null : encodeWith(key, record.key, "an encoded key"),
+    value: record.value === null ? null : encodeWith(value, record.value, "an encoded value"),
     headers: listOf(headers).map((one) => ({
       key: one.key,
       value:
         typeof one.value === "string"
-          ? encoder.encode(one.value)
-          : checkBytes(one.value, `the header ${one.key}, if it is no string,`),
+          ? Buffer.from(one.value)
+          : checkedCopy(one.value, `the header ${one.key}, if it is no string,`),
     })),
   };
 }
 
-/** Untyped code may pass other values, which would be stored as zeros. An array of numbers works as bytes do. */
-function checkBytes(value: Uint8Array | null, what: string): Uint8Array | null {
+function encodeWith<Value>(codec: RecordCodec<Value>, value: Value, what: string): Uint8Array | null {
+  // `Buffer.from` takes small buffers from a pool, which is several times as fast as the codec.
+  if (typeof value === "string" && (codec as RecordCodec<unknown>) === text) return Buffer.from(value);
+  return checkedCopy(codec.encode(value), what);
+}
+
+/**
+ * Copies bytes, because the program may change them while their batch waits. Untyped code may pass other values, which would be stored
+ * as zeros. An array of numbers works as bytes do.
+ */
+function checkedCopy(value: Uint8Array | null, what: string): Uint8Array | null {
   const given: unknown = value;
   if (
     given === null ||
     (ArrayBuffer.isView(given) && "length" in given) ||
     (Array.isArray(given) && given.every(Number.isInteger))
   )
-    return value;
+    return value && Buffer.from(value);
   throw new TopicsError("invalid-options", `${what} must be a Uint8Array, got ${typeof given}`);
 }
 
@@ -107,10 +122,11 @@ function partitionOf(key: Uint8Array, partitionCount: number): number {
   return (murmur2(key) & 0x7fff_ffff) % partitionCount;
 }
 
-function choosePartition<Value, Key>(
+function choosePartition(
   given: number | undefined,
   key: Uint8Array | null,
-  { topic, partitionCount, spare }: BatchTarget<Value, Key>,
+  { topic, spare }: { readonly topic: string; readonly spare: number },
+  partitionCount: number,
 ): number {
   if (given === undefined) return key === null ? spare % partitionCount : partitionOf(key, partitionCount);
   if (Number.isInteger(given) && given >= 0 && given < partitionCount) return given;
@@ -120,60 +136,67 @@ function choosePartition<Value, Key>(
   );
 }
 
-/** Encodes records, and groups them into batches by partition. Keeps their order within each. */
+/**
+ * Encodes records, and groups them into batches by partition. Keeps their order within each. A record above the topic's limit gets a
+ * batch of its own, which the topic then rejects.
+ */
 export function buildBatches<Value, Key>(
   records: readonly NewRecord<Value, Key>[],
+  backend: Pick<Backend, "partitionCountOf" | "batchBytesMaxOf" | "nowMs">,
   target: BatchTarget<Value, Key>,
-): readonly BuiltBatch[] {
-  const open = new Map<number, { readonly records: EncodedRecord[]; bytes: number }>();
-  const batches: BuiltBatch[] = [];
+): readonly PendingBatch[] {
+  const { topic, compression } = target;
+  const partitionCount = backend.partitionCountOf(topic);
+  if (partitionCount === undefined) throw unknownTopic(topic);
+  const [bytesMax, nowMs] = [backend.batchBytesMaxOf(topic), backend.nowMs()];
+  const open = new Map<number, { readonly records: EncodedRecord[]; byteCount: number }>();
+  const batches: PendingBatch[] = [];
   for (const [index, record] of records.entries()) {
-    const encoded = encode(record, index, target);
-    const partition = choosePartition(record.partition, encoded.key, target);
+    const encoded = encode(record, index, target, nowMs);
+    const partition = choosePartition(record.partition, encoded.key, target, partitionCount);
     const size = sizeOf(encoded);
     const batch = open.get(partition);
-    if (batch !== undefined && batch.bytes + size <= target.bytesMax) {
+    if (batch !== undefined && batch.byteCount + size <= bytesMax) {
       batch.records.push(encoded);
-      batch.bytes += size;
+      batch.byteCount += size;
       continue;
     }
-    if (batch !== undefined) batches.push(finish(partition, batch.records, target));
-    open.set(partition, { records: [encoded], bytes: batchOverheadBytes + size });
+    const next = { topic, partition, compression, records: [encoded], byteCount: batchOverheadBytes + size };
+    open.set(partition, next);
+    batches.push(next);
   }
-  for (const [partition, batch] of open) batches.push(finish(partition, batch.records, target));
   return batches;
 }
 
-function finish<Value, Key>(
-  partition: number,
-  records: readonly EncodedRecord[],
-  { producer }: BatchTarget<Value, Key>,
-): BuiltBatch {
+/** Returns the bytes of a batch. */
+export function encodeBatch(
+  { records, compression: name }: Pick<PendingBatch, "records" | "compression">,
+  producer: BatchProducer | undefined,
+): Uint8Array {
   const firstTimestampMs = records[0]?.timestampMs ?? 0;
+  const compression = compressions[name ?? "none"];
   const encoded = encodeRecords(
-    records.map(({ timestampMs, ...record }, offsetDelta) => ({
-      ...record,
+    records.map(({ timestampMs, key, value, headers }, offsetDelta) => ({
+      key,
+      value,
+      headers,
       offsetDelta,
       timestampDelta: timestampMs - firstTimestampMs,
     })),
   );
-  const bytes = buildBatch(
-    {
-      baseOffset: 0,
-      lastOffsetDelta: records.length - 1,
-      compression: 0,
-      hasLogAppendTime: false,
-      isTransactional: producer !== undefined,
-      isControl: false,
-      firstTimestampMs,
-      timestampMsMax: records.reduce((max, { timestampMs }) => Math.max(max, timestampMs), 0),
-      producerId: producer?.producerId ?? -1,
-      producerEpoch: producer?.producerEpoch ?? -1,
-      // The calls are in this process, so none is repeated and none needs a sequence.
-      baseSequence: -1,
-      recordCount: records.length,
-    },
-    encoded,
-  );
-  return { partition, bytes, indexes: records.map(({ index }) => index) };
+  const fields = {
+    baseOffset: 0,
+    lastOffsetDelta: records.length - 1,
+    compression,
+    hasLogAppendTime: false,
+    isTransactional: producer?.isTransactional ?? false,
+    isControl: false,
+    firstTimestampMs,
+    timestampMsMax: records.reduce((max, { timestampMs }) => Math.max(max, timestampMs), 0),
+    producerId: producer?.producerId ?? -1,
+    producerEpoch: producer?.producerEpoch ?? -1,
+    baseSequence: producer?.baseSequence ?? -1,
+    recordCount: records.length,
+  };
+  return buildBatch(fields, compress(encoded, compression));
 }

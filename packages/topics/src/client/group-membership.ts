@@ -1,5 +1,5 @@
-import type { Broker } from "../broker/broker.ts";
 import { assignPartitions, strategyNames } from "../core/assign-partitions.ts";
+import type { MemberRequest, SyncRequest } from "../core/group.ts";
 import {
   decodeAssignment,
   decodeSubscription,
@@ -7,6 +7,7 @@ import {
   encodeSubscription,
 } from "../protocol/consumer-protocol.ts";
 import { TopicsError, type TopicsErrorCode } from "../topics-error.ts";
+import type { Backend, GroupChannel, Positions } from "./backend.ts";
 
 export interface MembershipOptions {
   readonly group: string;
@@ -15,77 +16,62 @@ export interface MembershipOptions {
   readonly rebalanceTimeoutMs: number;
 }
 
-/** Answers after which a member joins again. */
-const rejoinCodes: ReadonlySet<TopicsErrorCode> = new Set([
+/** Errors after which a member joins again. */
+export const rejoinCodes: ReadonlySet<TopicsErrorCode> = new Set([
   "rebalance-in-progress",
   "illegal-generation",
   "unknown-member",
   "member-id-required",
 ]);
 
-/**
- * A member of a group in this process. It speaks the same protocol as Kafka's clients, without a socket, so both can be in
- * one group.
- */
+/** A member of a group, in Kafka's classic protocol. */
 export class GroupMembership {
-  readonly #broker: Broker;
+  readonly #backend: Backend;
+  readonly #channel: GroupChannel;
   readonly #options: MembershipOptions;
   #memberId = "";
   #generation = -1;
-  /** Partitions of the topic when they were assigned. The leader joins again if there are more. */
-  #assignedCount = 0;
-  #isLeader = false;
-  #stopHeartbeats: (() => void) | undefined;
+  /** Partitions of the topic when this member assigned them. It joins again if there are more. undefined: it does not lead. */
+  #assignedCount: number | undefined;
 
-  constructor(broker: Broker, options: MembershipOptions) {
-    this.#broker = broker;
+  constructor(backend: Backend, options: MembershipOptions) {
+    this.#backend = backend;
+    this.#channel = backend.openGroup(options.group);
     this.#options = options;
   }
 
-  get #identity(): { readonly memberId: string; readonly instanceId: null; readonly generation: number } {
+  get #identity(): MemberRequest {
     return { memberId: this.#memberId, instanceId: null, generation: this.#generation };
   }
 
-  #partitionCount(topic: string): number {
-    return this.#broker.findTopic(topic)?.partitions.length ?? 0;
-  }
-
-  /** True if the member must commit its offsets and join again. Counts as a sign of life. */
+  /** True if the member must commit its offsets and join again. */
   mustJoin(): boolean {
-    if (this.#generation < 0 || this.#broker.groups.heartbeat(this.#options.group, this.#identity) !== undefined)
-      return true;
-    return this.#isLeader && this.#partitionCount(this.#options.topic) !== this.#assignedCount;
+    if (this.#generation < 0 || this.#channel.mustJoin(this.#identity)) return true;
+    const count = this.#assignedCount;
+    return count !== undefined && (this.#backend.partitionCountOf(this.#options.topic) ?? 0) !== count;
   }
 
   /** Joins the group, or joins it again. Resolves with the partitions of this member. */
   async join(signal: AbortSignal): Promise<readonly number[]> {
-    const { group, topic, sessionTimeoutMs, rebalanceTimeoutMs } = this.#options;
-    const { groups } = this.#broker;
-    this.#stopHeartbeats ??= this.#broker.every(sessionTimeoutMs / 3, () => void this.mustJoin());
+    const { topic, sessionTimeoutMs, rebalanceTimeoutMs } = this.#options;
+    const channel = this.#channel;
+    channel.keepAlive(() => this.#identity, sessionTimeoutMs);
     const metadata = encodeSubscription([topic]);
+    const protocols = strategyNames.map((name) => ({ name, metadata }));
+    const request = { sessionTimeoutMs, rebalanceTimeoutMs, protocolType: "consumer", protocols };
     while (!signal.aborted) {
-      const joined = await groups.join(group, {
-        memberId: this.#memberId,
-        needsKnownId: false,
-        instanceId: null,
-        clientId: "tutti",
-        clientHost: "in-process",
-        sessionTimeoutMs,
-        rebalanceTimeoutMs,
-        protocolType: "consumer",
-        protocols: strategyNames.map((name) => ({ name, metadata })),
-      });
+      const joined = await channel.join({ ...request, memberId: this.#memberId }, signal);
       if (joined.error !== undefined) {
+        if (joined.error === "member-id-required") this.#memberId = joined.memberId;
         this.#reactTo(joined.error);
         continue;
       }
       const { memberId, generation, leaderId, members, protocol } = joined;
       this.#memberId = memberId;
       this.#generation = generation;
-      this.#isLeader = leaderId === memberId;
-      this.#assignedCount = this.#partitionCount(topic);
-      const assignments = this.#isLeader ? this.#assign(protocol, members) : [];
-      const synced = await groups.sync(group, { ...this.#identity, assignments });
+      this.#assignedCount = undefined;
+      const assignments = leaderId === memberId ? await this.#assign(protocol, members) : [];
+      const synced = await channel.sync({ ...this.#identity, assignments }, signal);
       if (synced.error === undefined) {
         return decodeAssignment(synced.assignment).find((one) => one.topic === topic)?.partitions ?? [];
       }
@@ -94,12 +80,15 @@ export class GroupMembership {
     return [];
   }
 
-  #assign(
+  async #assign(
     strategy: string,
     members: readonly { readonly memberId: string; readonly metadata: Uint8Array }[],
-  ): readonly { readonly memberId: string; readonly assignment: Uint8Array }[] {
+  ): Promise<SyncRequest["assignments"]> {
     const subscribed = members.map(({ memberId, metadata }) => ({ memberId, topics: decodeSubscription(metadata) }));
-    const assigned = assignPartitions(strategy, subscribed, (topic) => this.#partitionCount(topic));
+    const described = await this.#backend.describeTopics([...new Set(subscribed.flatMap(({ topics }) => topics))]);
+    const counts = new Map(described.map(({ name, partitionCount }) => [name, partitionCount]));
+    this.#assignedCount = this.#backend.partitionCountOf(this.#options.topic) ?? 0;
+    const assigned = assignPartitions(strategy, subscribed, (topic) => counts.get(topic) ?? 0);
     return [...assigned].map(([memberId, topics]) => ({
       memberId,
       assignment: encodeAssignment([...topics].map(([topic, partitions]) => ({ topic, partitions }))),
@@ -110,34 +99,34 @@ export class GroupMembership {
   #reactTo(code: TopicsErrorCode): void {
     if (code === "unknown-member") this.#memberId = "";
     this.#generation = -1;
-    if (!rejoinCodes.has(code)) {
-      throw new TopicsError(
-        code,
-        `a consumer of ${this.#options.topic} cannot join consumer group ${this.#options.group}`,
-      );
-    }
+    if (rejoinCodes.has(code)) return;
+    const { topic, group, sessionTimeoutMs } = this.#options;
+    const remedies: Partial<Record<TopicsErrorCode, string>> = {
+      "invalid-session-timeout": `: sessionTimeoutMs must be within the server's limits (Kafka: 6000 to 1800000), got ${sessionTimeoutMs}`,
+      "inconsistent-protocol": ": its members use another protocol or assignor",
+    };
+    throw new TopicsError(code, `a consumer of ${topic} cannot join consumer group ${group}${remedies[code] ?? ""}`);
+  }
+
+  /** Makes `mustJoin` true, after a join whose result could not be used. */
+  forgetAssignment(): void {
+    this.#generation = -1;
   }
 
   /** Commits offsets. Returns the reason if the member may not; undefined: they are stored. */
-  async commit(offsets: ReadonlyMap<number, number>): Promise<TopicsErrorCode | undefined> {
-    const { group, topic } = this.#options;
-    const refused = this.#broker.groups.checkCommit(group, this.#identity);
-    if (refused !== undefined) return refused;
-    const commits = [...offsets].map(([partition, offset]) => ({ topic, partition, offset, metadata: "" }));
-    await this.#broker.groups.commit(group, commits);
-    return undefined;
+  commit(offsets: Positions): Promise<TopicsErrorCode | undefined> {
+    return this.#channel.commit(this.#identity, this.#options.topic, offsets);
   }
 
   /** Calls `wake` once when the group rebalances. Returns a function that cancels it. */
   onceRebalancing(wake: () => void): () => void {
-    return this.#broker.groups.onceRebalancing(this.#options.group, wake);
+    return this.#channel.onceRebalancing(wake);
   }
 
-  leave(): void {
-    this.#stopHeartbeats?.();
-    this.#stopHeartbeats = undefined;
-    if (this.#memberId !== "") this.#broker.groups.leave(this.#options.group, this.#memberId, null);
+  leave(): Promise<void> {
+    const memberId = this.#memberId;
     this.#memberId = "";
     this.#generation = -1;
+    return this.#channel.leave(memberId);
   }
 }

@@ -6,20 +6,11 @@ import { createMemoryStore } from "../log/memory-store.ts";
 import { idleClock } from "../node/idle-clock.ts";
 import type { LogStore } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
-import { text } from "./record-codec.ts";
-import { TopicHandle } from "./topic-handle.ts";
+import { describeTopic, localBackend } from "./local-backend.ts";
+import { checkTopicsOptions, orNone } from "./option-checks.ts";
 import type { Topics, TopicsOptions } from "./topics.ts";
-import { openTransactionalProducer } from "./transactional-producer.ts";
-import {
-  checkProducerOptions,
-  checkTopicChange,
-  checkTopicOptions,
-  checkTopicsOptions,
-  orNone,
-  warnOfOtherOptions,
-} from "./option-checks.ts";
+import { createTopicsApi } from "./topics-api.ts";
 
-const transactionTimeoutMs = 60_000;
 const cleanEveryMsDefault = 30_000;
 
 /** Brokers by their handles, for servers in this process. */
@@ -90,47 +81,8 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
     await store.release();
     throw TopicsError.from(thrown, "storage-failed");
   }
-  let closing: Promise<void> | undefined;
-  const close = (): Promise<void> => (closing ??= broker.close().then(() => store.release()));
-  const topics: Topics = {
-    openTopic: async (name, given) => {
-      const topicOptions = orNone(given);
-      checkTopicOptions(topicOptions);
-      const { partitions = 1, settings = {}, value, key } = topicOptions;
-      const existing = broker.findTopic(name);
-      if (existing !== undefined) warnOfOtherOptions(existing, topicOptions);
-      else {
-        await broker.createTopic(name, { partitions, settings }).catch((thrown: unknown) => {
-          // Somebody else created it at the same time.
-          if (!(thrown instanceof TopicsError) || thrown.code !== "topic-exists") throw thrown;
-        });
-      }
-      // Without codecs both types are strings.
-      return new TopicHandle(broker, name, {
-        value: (value ?? text) as NonNullable<typeof value>,
-        key: (key ?? text) as NonNullable<typeof key>,
-      });
-    },
-    alterTopic: (name, change) => {
-      checkTopicChange(change);
-      return broker.alterTopic(name, { partitions: change.partitions, changes: change.settings });
-    },
-    deleteTopic: (name) => broker.deleteTopic(name),
-    listTopics: () =>
-      broker.topics().map((topic) => ({
-        name: topic.name,
-        id: topic.uuid,
-        partitionCount: topic.partitions.length,
-        settings: topic.settings,
-      })),
-    openProducer: (transactionalId, producerOptions = {}) => {
-      checkProducerOptions(producerOptions);
-      const { timeoutMs = transactionTimeoutMs } = orNone(producerOptions);
-      return openTransactionalProducer(broker, transactionalId, timeoutMs);
-    },
-    close,
-    [Symbol.asyncDispose]: close,
-  };
+  const backend = localBackend(broker, () => broker.close().then(() => store.release()));
+  const topics = createTopicsApi(backend, () => broker.topics().map(describeTopic));
   brokers.set(topics, broker);
   return topics;
 }

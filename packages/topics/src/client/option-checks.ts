@@ -1,12 +1,14 @@
-import { checkOptions, type ForeignOption, type OptionNames, type OptionRules, warnOnce } from "@tutti/stdx";
-import type { Topic } from "../broker/topic.ts";
+import { checkOptions, type ForeignOption, type OptionNames, type OptionRules, showValue, warnOnce } from "@tutti/stdx";
 import { listSettings } from "../core/topic-settings.ts";
+import { compressions } from "../log/compression.ts";
 import { TopicsError } from "../topics-error.ts";
 import type {
   ConsumeOptions,
   NewRecord,
+  OffsetOptions,
   ProducerOptions,
   ReadOptions,
+  TopicDescription,
   TopicOptions,
   TopicRecord,
   Topics,
@@ -38,7 +40,7 @@ export const topicsOptionNames: OptionNames<TopicsOptions> = {
   onWarning: true,
 };
 
-const remoteRemedy = "to reach a server, use a Kafka client, or kafkaSource and kafkaSink of @tutti/dataset/kafka";
+const remoteRemedy = "to reach a server, use connectTopics(address)";
 const addressOption: ForeignOption<TopicsOptions> = { remedy: remoteRemedy, isHarmful: () => true };
 const topicsRules: OptionRules<TopicsOptions> = {
   toError: invalidOptions,
@@ -75,6 +77,7 @@ const topicNames: OptionNames<TopicOptions<unknown, unknown>> = {
   settings: true,
   key: true,
   value: true,
+  compression: true,
 };
 const changeNames: OptionNames<TopicChange> = { partitions: true, settings: true };
 const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
@@ -89,13 +92,35 @@ const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
   },
 };
 
-export function checkTopicOptions(options: object): void {
-  checkOptions<TopicChange>("topics.openTopic", options, topicNames, topicRules);
+export function checkTopicOptions(options: Pick<TopicOptions<unknown, unknown>, "compression">): void {
+  checkOptions<object>("topics.openTopic", options, topicNames, topicRules as OptionRules<object>);
+  const { compression } = options;
+  if (compression === undefined || Object.hasOwn(compressions, compression)) return;
+  const names = Object.keys(compressions).join(", ");
+  throw invalidOptions(`topics.openTopic: compression must be one of ${names}, got ${shown(compression)}`);
+}
+
+export function checkTopicNames(names: unknown): void {
+  if (names === undefined || names === null) return;
+  if (Array.isArray(names) && names.every((name) => typeof name === "string")) return;
+  throw invalidOptions(`topics.fetchTopics takes an array of names, got ${showValue(names)}`);
+}
+
+export function checkGroupName(caller: string, group: unknown): void {
+  if (typeof group === "string" && group !== "") return;
+  throw new TopicsError("invalid-group", `${caller}: group must be a non-empty string, got ${showValue(group)}`);
+}
+
+export function checkOffsetOptions(options: OffsetOptions): void {
+  checkOptions("topic.fetchOffsets", options, { isolation: true });
+  const isolation: unknown = options.isolation ?? "committed";
+  if (isolation === "committed" || isolation === "uncommitted") return;
+  throw invalidOptions(`topic.fetchOffsets: isolation must be "committed" or "uncommitted", got ${shown(isolation)}`);
 }
 
 /** Warns if `openTopic` asks for other partitions or settings than the topic has, because they apply only to a new topic. */
 export function warnOfOtherOptions(
-  topic: Topic,
+  topic: TopicDescription,
   { partitions, settings }: Pick<TopicOptions<unknown, unknown>, "partitions" | "settings">,
 ): void {
   const differing = listSettings(topic.settings).filter(({ name, value }) => {
@@ -103,8 +128,8 @@ export function warnOfOtherOptions(
     return String(wanted).replaceAll(" ", "") !== value && Number(wanted) !== Number(value);
   });
   const present = differing.map(({ name, value }) => `${name}=${value}`);
-  if (partitions !== undefined && partitions !== topic.partitions.length)
-    present.unshift(`partitions=${topic.partitions.length}`);
+  if (partitions !== undefined && partitions !== topic.partitionCount)
+    present.unshift(`partitions=${topic.partitionCount}`);
   if (present.length === 0) return;
   warnOnce(`topics.openTopic: topic ${topic.name} exists and keeps ${present.join(", ")}; use alterTopic to change it`);
 }
@@ -148,7 +173,13 @@ const consumeRules: OptionRules<ConsumeOptions> = {
     fromBeginning: { remedy: 'use from: "start" or "end"' },
     sessionTimeout: { use: "sessionTimeoutMs" },
     rebalanceTimeout: { use: "recordTimeoutMs" },
-    eachMessage: { remedy: "iterate over the consumer with for await" },
+    eachMessage: { remedy: "pass a handler as the second argument, or iterate over the consumer with for await" },
+    ...Object.fromEntries(
+      ["concurrency", "retry", "deadLetterTopic", "shutdownTimeoutMs", "onFailure", "handler"].map((name) => [
+        name,
+        { remedy: "pass a handler as the second argument" },
+      ]),
+    ),
     autoCommit: { remedy: "a record is committed after the loop has asked for the next one" },
   },
 };
@@ -193,9 +224,13 @@ export function checkRecords(caller: string, records: readonly AnyRecord[]): voi
 }
 
 /** Warns of options after the records. A number is the index that `Array.map` passes. */
-export function checkNoOptions(caller: string, surplus: unknown): void {
+export function checkNoOptions(
+  caller: string,
+  surplus: unknown,
+  remedy: string = "set key, partition and headers in the record",
+): void {
   if (typeof surplus !== "object" || surplus === null) return;
-  warnOnce(`${caller} ignores its second argument; set key, partition and headers in the record`);
+  warnOnce(`${caller} ignores its second argument; ${remedy}`);
 }
 
 function shown(value: unknown): string {

@@ -1,67 +1,69 @@
-import type { Broker } from "../broker/broker.ts";
-import { findOffset } from "../broker/find-offset.ts";
 import { type VisibleRecord, visibleRecords } from "../broker/visible-records.ts";
-import type { Partition } from "../broker/partition.ts";
-import type { Topic as StoredTopic } from "../broker/topic.ts";
-import { errorAt, TopicsError } from "../topics-error.ts";
-import { buildBatches } from "./build-batches.ts";
+import { errorAt, TopicsError, unknownTopic } from "../topics-error.ts";
+import type { Backend, ProducerChannel } from "./backend.ts";
+import { buildBatches, type PendingBatch } from "./build-batches.ts";
 import { ConsumerHandle } from "./consumer-handle.ts";
+import { GroupReader } from "./group-reader.ts";
+import { checkHandlerOptions } from "./handler-checks.ts";
+import { HandlerRun } from "./handler-run.ts";
 import type { RecordCodec } from "./record-codec.ts";
 import type {
+  Compression,
   ConsumeOptions,
   Consumer,
+  HandlerConsumer,
+  HandlerOptions,
   NewRecord,
+  OffsetOptions,
+  PartitionLag,
   PartitionOffsets,
   ReadOptions,
+  RecordHandler,
   RecordPosition,
   Topic,
   TopicRecord,
 } from "./topics.ts";
 import {
   checkConsumeOptions,
+  checkGroupName,
   checkNoOptions,
+  checkOffsetOptions,
   checkReadOptions,
   checkRecord,
   checkRecords,
   orNone,
 } from "./option-checks.ts";
 
-const fetchBytesMax = 1_048_576;
-
-/** Producer of a transaction, and its id. */
-export interface TransactionIdentity {
-  readonly transactionalId: string;
-  readonly producerId: number;
-  readonly producerEpoch: number;
+interface HandleParts<Value, Key> {
+  readonly backend: Backend;
+  /** The consumers with a handler that are running, of all topics of the backend. */
+  readonly handlers: Set<HandlerConsumer>;
+  readonly key: RecordCodec<Key>;
+  readonly value: RecordCodec<Value>;
+  readonly compression: Compression | undefined;
 }
 
 export class TopicHandle<Value, Key> implements Topic<Value, Key> {
   readonly name: string;
-  readonly #broker: Broker;
-  readonly #key: RecordCodec<Key>;
-  readonly #value: RecordCodec<Value>;
+  readonly #backend: Backend;
+  readonly #parts: HandleParts<Value, Key>;
   /** Partition for the next records without a key. */
   #spare = 0;
 
-  constructor(
-    broker: Broker,
-    name: string,
-    codecs: { readonly key: RecordCodec<Key>; readonly value: RecordCodec<Value> },
-  ) {
-    this.#broker = broker;
+  constructor(name: string, parts: HandleParts<Value, Key>) {
     this.name = name;
-    this.#key = codecs.key;
-    this.#value = codecs.value;
-  }
-
-  get #topic(): StoredTopic {
-    const topic = this.#broker.findTopic(this.name);
-    if (topic === undefined) throw new TopicsError("unknown-topic", `topic ${this.name} does not exist`);
-    return topic;
+    this.#backend = parts.backend;
+    this.#parts = parts;
   }
 
   get partitionCount(): number {
-    return this.#topic.partitions.length;
+    const count = this.#backend.partitionCountOf(this.name);
+    if (count === undefined) throw unknownTopic(this.name);
+    return count;
+  }
+
+  belongsTo(backend: Backend): boolean {
+    return backend === this.#backend;
   }
 
   async send(record: NewRecord<Value, Key>, surplus?: unknown): Promise<RecordPosition> {
@@ -77,36 +79,34 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     return this.append(records, undefined);
   }
 
-  /** Partitions are announced to the transaction by `announce`, before their records. */
+  /** Stores records, in the open transaction of `producer` if there is one. */
   async append(
     records: readonly NewRecord<Value, Key>[],
-    producer: TransactionIdentity | undefined,
-    announce: (partitions: readonly number[]) => Promise<void> = async () => undefined,
+    producer: ProducerChannel | undefined,
   ): Promise<readonly RecordPosition[]> {
-    const { partitions } = this.#topic;
+    const { backend, key, value, compression } = this.#parts;
+    const topic = this.name;
     this.#spare += 1;
-    const batches = buildBatches(records, {
-      topic: this.name,
-      partitionCount: partitions.length,
-      spare: this.#spare,
-      bytesMax: (partitions[0] as Partition).settings.messageBytesMax,
-      key: this.#key,
-      value: this.#value,
-      nowMs: this.#broker.nowMs,
-      producer,
-    });
-    if (producer !== undefined) await announce([...new Set(batches.map(({ partition }) => partition))]);
+    const target = { topic, spare: this.#spare, key, value, compression };
+    let batches: readonly PendingBatch[];
+    try {
+      batches = buildBatches(records, backend, target);
+    } catch (thrown) {
+      if (!(thrown instanceof TopicsError) || thrown.code !== "unknown-topic") throw thrown;
+      // Another client may have added the partition.
+      await backend.describeTopics([topic]);
+      batches = buildBatches(records, backend, target);
+    }
+    if (producer !== undefined) {
+      const partitions = new Set(batches.map(({ partition }) => partition));
+      await producer.addPartitions([...partitions].map((partition) => ({ topic, partition })));
+    }
     const positions: RecordPosition[] = [];
     const outcomes = await Promise.allSettled(
-      batches.map(async ({ partition, bytes, indexes }) => {
-        const place = { topic: this.name, partition };
-        const { baseOffset } = await this.#broker.append(place, bytes, {
-          transactionalId: producer?.transactionalId ?? null,
-          isLocal: true,
-        });
-        for (const [delta, index] of indexes.entries()) {
-          positions[index] = { partition, offset: BigInt(baseOffset + delta) };
-        }
+      batches.map(async (batch) => {
+        const { partition } = batch;
+        let offset = await (producer ?? backend).append(batch);
+        for (const { index } of batch.records) positions[index] = { partition, offset: BigInt(offset++) };
       }),
     );
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
@@ -116,21 +116,18 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
   async *read(given?: ReadOptions): AsyncIterableIterator<TopicRecord<Value, Key>> {
     const options = orNone(given);
     checkReadOptions(options);
-    const ends = new Map(this.offsets().map(({ partition, end }) => [partition, Number(end)]));
-    const partitions = options.partition === undefined ? [...ends.keys()] : [Number(options.partition)];
-    for (const partition of partitions) {
-      const source = this.#broker.partition({ topic: this.name, partition });
-      const end =
-        options.to === undefined
-          ? (ends.get(partition) ?? 0)
-          : Math.min(Number(options.to), source.endFor("committed"));
+    const [backend, topic] = [this.#backend, this.name];
+    const partitions = options.partition === undefined ? undefined : [Number(options.partition)];
+    const ends = await backend.findOffsets(topic, { at: "end", isolation: "committed", partitions });
+    for (const [partition, endAtCall] of ends) {
+      const end = Math.min(Number(options.to ?? Infinity), endAtCall);
       let offset = await this.#startOf(partition, options.from ?? "start");
       while (offset < end) {
         if (options.signal?.aborted === true)
           throw new TopicsError("aborted", "the signal was aborted", { cause: options.signal.reason });
-        const fetched = await source.fetch(offset, fetchBytesMax, "committed");
+        const fetched = await backend.fetch({ topic, partition }, offset);
         if (fetched.bytes.length === 0) break;
-        const { records, nextOffset } = visibleRecords(fetched, offset, source.name);
+        const { records, nextOffset } = visibleRecords(fetched, offset, `${topic}-${partition}`);
         for (const record of records) {
           if (record.offset < end) yield this.#decode(partition, record);
           if (record.offset + 1 >= end) break;
@@ -141,14 +138,14 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
   }
 
   async #startOf(partition: number, from: "start" | bigint | Date): Promise<number> {
-    const source = this.#broker.partition({ topic: this.name, partition });
     if (typeof from === "bigint") return Number(from);
-    if (from === "start") return source.log.startOffset;
-    const found = await findOffset(source, { timestampMs: from.getTime() }, { isolation: "committed" });
-    return found?.offset ?? source.log.endOffset;
+    const at = from === "start" ? from : { timestampMs: from.getTime() };
+    const found = await this.#backend.findOffsets(this.name, { at, isolation: "committed", partitions: [partition] });
+    return found.get(partition) ?? 0;
   }
 
-  #decode(partition: number, { offset, timestampMs, key, value, headers }: VisibleRecord): TopicRecord<Value, Key> {
+  readonly #decode = (partition: number, record: VisibleRecord): TopicRecord<Value, Key> => {
+    const { offset, timestampMs, key, value, headers } = record;
     const decode = <T>(codec: RecordCodec<T>, bytes: Uint8Array | null, part: string): T | null => {
       try {
         return bytes === null ? null : codec.decode(bytes);
@@ -160,30 +157,57 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
       topic: this.name,
       partition,
       offset: BigInt(offset),
-      key: decode(this.#key, key, "key"),
-      value: decode(this.#value, value, "value"),
-      headers: Object.fromEntries(headers.flatMap((one) => (one.value === null ? [] : [[one.key, one.value]]))),
+      key: decode(this.#parts.key, key, "key"),
+      value: decode(this.#parts.value, value, "value"),
+      headers:
+        headers.length === 0
+          ? {}
+          : Object.fromEntries(headers.flatMap((one) => (one.value === null ? [] : [[one.key, one.value]]))),
       headerList: headers,
       timestampMs,
     };
-  }
+  };
 
-  consume(options: ConsumeOptions): Consumer<Value, Key> {
-    checkConsumeOptions(options);
-    const source = {
-      broker: this.#broker,
-      topic: this.name,
-      decode: (partition: number, record: VisibleRecord) => this.#decode(partition, record),
-    };
-    return new ConsumerHandle(source, options);
+  consume(options: ConsumeOptions): Consumer<Value, Key>;
+  consume(options: HandlerOptions, handler: RecordHandler<Value, Key>): HandlerConsumer;
+  consume(options: HandlerOptions, handler?: RecordHandler<Value, Key>): Consumer<Value, Key> | HandlerConsumer {
+    const { backend, handlers: running } = this.#parts;
+    if (typeof handler !== "function") {
+      checkConsumeOptions(options);
+      checkNoOptions("topic.consume", handler, "a handler must be a function");
+      return new ConsumerHandle(new GroupReader(backend, this.name, options), this.#decode, options.signal);
+    }
+    checkHandlerOptions(options, this.name);
+    return new HandlerRun({ backend, topic: this.name, decode: this.#decode, handler, running }, options);
   }
 
   offsets(): readonly PartitionOffsets[] {
-    return this.#topic.partitions.map((partition) => ({
-      partition: partition.index,
-      start: BigInt(partition.log.startOffset),
-      end: BigInt(partition.endFor("committed")),
+    return this.#backend.offsetsNow(this.name);
+  }
+
+  async fetchOffsets(given?: OffsetOptions): Promise<readonly PartitionOffsets[]> {
+    const options = orNone(given);
+    checkOffsetOptions(options);
+    const { isolation = "committed" } = options;
+    const starts = await this.#backend.findOffsets(this.name, { at: "start", isolation });
+    const ends = await this.#backend.findOffsets(this.name, { at: "end", isolation, partitions: [...starts.keys()] });
+    return [...starts].map(([partition, start]) => ({
+      partition,
+      start: BigInt(start),
+      end: BigInt(ends.get(partition) ?? start),
     }));
+  }
+
+  async fetchLag(group: string): Promise<readonly PartitionLag[]> {
+    checkGroupName("topic.fetchLag", group);
+    const offsets = await this.fetchOffsets();
+    const partitions = offsets.map(({ partition }) => partition);
+    const commits = await this.#backend.committedOffsets(group, { topic: this.name, partitions, isStable: false });
+    return offsets.map(({ partition, start, end }) => {
+      const offset = commits.get(partition);
+      const lag = Math.max(0, Number(end) - Math.max(offset ?? 0, Number(start)));
+      return { partition, committed: offset === undefined ? undefined : BigInt(offset), end, lag };
+    });
   }
 }
 

@@ -47,6 +47,23 @@ export interface PartitionOffsets {
   readonly end: bigint;
 }
 
+/** Options of `fetchOffsets`. */
+export interface OffsetOptions {
+  /** `uncommitted`: `end` is after the records of open transactions, too. Default `committed`. Kafka's `isolation.level`. */
+  readonly isolation?: "committed" | "uncommitted";
+}
+
+/** The progress of a group in a partition. */
+export interface PartitionLag {
+  readonly partition: number;
+  /** Offset at which the group continues. undefined: it has not committed one. */
+  readonly committed: bigint | undefined;
+  /** Offset after the last record that is not part of an open transaction. */
+  readonly end: bigint;
+  /** Offsets that the group has yet to read. Markers of transactions and compacted records count, too. */
+  readonly lag: number;
+}
+
 /** Options of `read`. */
 export interface ReadOptions {
   /** Default: all partitions, one after the other. */
@@ -91,9 +108,67 @@ export interface Consumer<Value = string, Key = string>
   close(): Promise<void>;
 }
 
-/** A topic with types for its keys and values. */
-export interface Topic<Value = string, Key = string> {
+/** Retries of a record whose handler has thrown. Later records of its partition wait meanwhile. */
+export interface RetryOptions {
+  /** Maximum number of attempts, including the first. Default 3. */
+  readonly attemptsMax?: number;
+  /** Delay before the second attempt, default 100. Each further delay doubles, and jitter shortens each by up to a half. */
+  readonly firstDelayMs?: number;
+  /** Default 10000. */
+  readonly delayMsMax?: number;
+  /** Returns false for an error that another attempt cannot fix. Default: all errors are retried. */
+  readonly isRetryable?: (error: unknown) => boolean;
+}
+
+/** A failed attempt to decode or handle a record. */
+export interface RecordFailure extends RecordPosition {
+  readonly error: unknown;
+  readonly topic: string;
+  /** Starts at 1. */
+  readonly attempt: number;
+  /** The next step of the consumer. */
+  readonly outcome: "retry" | "dead-letter" | "stop";
+}
+
+/** Options of `consume` with a handler. Their `signal` does the same as `close`. */
+export interface HandlerOptions extends ConsumeOptions {
+  /** Partitions that are handled at the same time, default 1. The records of a partition are handled in order. */
+  readonly concurrency?: number;
+  readonly retry?: RetryOptions;
+  /**
+   * Topic for records that cannot be decoded, or whose last attempt has failed. It is created if it does not exist. Default: such a
+   * record stops the consumer, and stays uncommitted.
+   */
+  readonly deadLetterTopic?: string | { readonly name: string };
+  /** Time for which `close` waits for running handlers. Their records are read again if they take longer. Default 30000. */
+  readonly shutdownTimeoutMs?: number;
+  /** Called after each failed attempt, for logs and metrics. */
+  readonly onFailure?: (failure: RecordFailure) => void;
+}
+
+/** Handles a record. It is done when the result resolves. `signal` is aborted after `shutdownTimeoutMs`. */
+export type RecordHandler<Value = string, Key = string> = (
+  record: TopicRecord<Value, Key>,
+  context: { readonly attempt: number; readonly signal: AbortSignal },
+) => unknown;
+
+/** A member of a group that calls a handler for each record, at least once. */
+export interface HandlerConsumer extends AsyncDisposable {
+  /** Partitions that this consumer reads at present. */
+  readonly partitions: readonly number[];
+  /** Resolves when the consumer has left its group. Rejects with the error that stopped it. */
+  readonly stopped: Promise<void>;
+  /**
+   * Waits for running handlers, commits the records that are done, and leaves the group. Settles as `stopped` does, but resolves at
+   * once if a handler of this consumer calls it.
+   */
+  close(): Promise<void>;
+}
+
+/** A topic with types for its keys and values, in this process or on servers. */
+export interface PortableTopic<Value = string, Key = string> {
   readonly name: string;
+  /** If another client of a server adds partitions, this follows within five seconds. */
   readonly partitionCount: number;
   /** Stores a record. Resolves when it is stored. */
   send(record: NewRecord<Value, Key>): Promise<RecordPosition>;
@@ -103,8 +178,22 @@ export interface Topic<Value = string, Key = string> {
   read(options?: ReadOptions): AsyncIterableIterator<TopicRecord<Value, Key>>;
   /** Joins a group. */
   consume(options: ConsumeOptions): Consumer<Value, Key>;
+  /** Joins a group, and calls a handler for each record, with retries and a dead-letter topic. */
+  consume(options: HandlerOptions, handler: RecordHandler<Value, Key>): HandlerConsumer;
+  /** Returns the first and the last position of each partition. */
+  fetchOffsets(options?: OffsetOptions): Promise<readonly PartitionOffsets[]>;
+  /** Returns how far a group is behind in each partition. */
+  fetchLag(group: string): Promise<readonly PartitionLag[]>;
+}
+
+/** A topic in this process. */
+export interface Topic<Value = string, Key = string> extends PortableTopic<Value, Key> {
+  /** The synchronous form of `fetchOffsets`. */
   offsets(): readonly PartitionOffsets[];
 }
+
+/** Compression of record batches. */
+export type Compression = "none" | "gzip" | "snappy" | "lz4" | "zstd";
 
 /** Options of `openTopic`. */
 export interface TopicOptions<Value, Key> {
@@ -116,13 +205,15 @@ export interface TopicOptions<Value, Key> {
   readonly value?: RecordCodec<Value>;
   /** Default `text`. */
   readonly key?: RecordCodec<Key>;
+  /** Compression of the records that this object sends. Readers need not know it. Default `none`. */
+  readonly compression?: Compression;
 }
 
 /** A transaction that is open. Readers see all of it at once, or nothing. */
 export interface Transaction {
-  send<Value, Key>(topic: Topic<Value, Key>, record: NewRecord<Value, Key>): Promise<RecordPosition>;
+  send<Value, Key>(topic: PortableTopic<Value, Key>, record: NewRecord<Value, Key>): Promise<RecordPosition>;
   sendAll<Value, Key>(
-    topic: Topic<Value, Key>,
+    topic: PortableTopic<Value, Key>,
     records: readonly NewRecord<Value, Key>[],
   ): Promise<readonly RecordPosition[]>;
   /** Commits the offset after a record for a group, together with the records of this transaction. */
@@ -145,7 +236,7 @@ export interface ProducerOptions {
   readonly timeoutMs?: number;
 }
 
-/** A topic, as `listTopics` returns it. */
+/** A topic, as `fetchTopics` and `listTopics` return it. */
 export interface TopicDescription {
   readonly name: string;
   /** Kafka's topic id: 16 bytes in base64url, as its tools print them. A topic that is created again has another id. */
@@ -155,10 +246,13 @@ export interface TopicDescription {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-/** Topics, in this process. */
-export interface Topics extends AsyncDisposable {
+/** Topics in this process or on servers. A program that uses this type runs with `openTopics` and with `connectTopics`. */
+export interface PortableTopics extends AsyncDisposable {
   /** Opens a topic. Creates it if it does not exist. */
-  openTopic<Value = string, Key = string>(name: string, options?: TopicOptions<Value, Key>): Promise<Topic<Value, Key>>;
+  openTopic<Value = string, Key = string>(
+    name: string,
+    options?: TopicOptions<Value, Key>,
+  ): Promise<PortableTopic<Value, Key>>;
   /** Adds partitions, or replaces the given settings. null restores a default. */
   alterTopic(
     name: string,
@@ -168,10 +262,20 @@ export interface Topics extends AsyncDisposable {
     },
   ): Promise<void>;
   deleteTopic(name: string): Promise<void>;
-  listTopics(): readonly TopicDescription[];
+  /** Describes all topics, or those of the given names that exist. */
+  fetchTopics(names?: readonly string[]): Promise<readonly TopicDescription[]>;
   /** Opens a producer for transactions. Ends those that an earlier producer with the same id has left open. */
   openProducer(transactionalId: string, options?: ProducerOptions): Promise<TransactionalProducer>;
+  /** Closes consumers with a handler, and waits for records that are being sent. */
   close(): Promise<void>;
+}
+
+/** Topics in this process. */
+export interface Topics extends PortableTopics {
+  /** Opens a topic. Creates it if it does not exist. */
+  openTopic<Value = string, Key = string>(name: string, options?: TopicOptions<Value, Key>): Promise<Topic<Value, Key>>;
+  /** The synchronous form of `fetchTopics`. */
+  listTopics(): readonly TopicDescription[];
 }
 
 /** Options of `openTopics`. */

@@ -1,33 +1,37 @@
-import type { Broker } from "../broker/broker.ts";
-import type { ProducerIdentity } from "../core/transaction.ts";
 import { TopicsError } from "../topics-error.ts";
+import type { Backend, ProducerChannel } from "./backend.ts";
 import { TopicHandle } from "./topic-handle.ts";
-import type { NewRecord, RecordPosition, Topic, TopicRecord, Transaction, TransactionalProducer } from "./topics.ts";
+import type {
+  NewRecord,
+  PortableTopic,
+  RecordPosition,
+  TopicRecord,
+  Transaction,
+  TransactionalProducer,
+} from "./topics.ts";
 import { checkRecord, checkRecords } from "./option-checks.ts";
 
 /** Opens a producer. Fences an earlier one with the same id. */
 export async function openTransactionalProducer(
-  broker: Broker,
-  transactionalId: string,
-  timeoutMs: number,
+  backend: Backend,
+  { transactionalId, timeoutMs }: { readonly transactionalId: string; readonly timeoutMs: number },
 ): Promise<TransactionalProducer> {
-  let producer = await broker.transactions.begin(transactionalId, timeoutMs);
+  let producer = await backend.openProducer(transactionalId, timeoutMs);
   /** True after a transaction whose end is not stored. */
   let isOpen = false;
   let turn: Promise<unknown> = Promise.resolve();
-  /** A new epoch ends the transaction, also if it timed out. */
   const abort = async (): Promise<void> => {
-    producer = await broker.transactions.begin(transactionalId, timeoutMs, producer);
+    producer = await producer.abort();
     isOpen = false;
   };
   const run = async <Result>(steps: (transaction: Transaction) => Promise<Result>): Promise<Result> => {
     if (isOpen) await abort();
     isOpen = true;
-    const transaction = new OpenTransaction(broker, transactionalId, producer);
+    const transaction = new OpenTransaction(backend, transactionalId, producer);
     try {
       const result = await steps(transaction);
       await transaction.finish();
-      await broker.transactions.end(transactionalId, producer, true);
+      await producer.commit();
       isOpen = false;
       return result;
     } catch (thrown) {
@@ -47,26 +51,26 @@ export async function openTransactionalProducer(
 }
 
 class OpenTransaction implements Transaction {
-  readonly #broker: Broker;
+  readonly #backend: Backend;
   readonly #id: string;
-  readonly #producer: ProducerIdentity;
+  readonly #producer: ProducerChannel;
   readonly #pending = new Set<Promise<unknown>>();
   isOver = false;
 
-  constructor(broker: Broker, id: string, producer: ProducerIdentity) {
-    this.#broker = broker;
+  constructor(backend: Backend, id: string, producer: ProducerChannel) {
+    this.#backend = backend;
     this.#id = id;
     this.#producer = producer;
   }
 
-  async send<Value, Key>(topic: Topic<Value, Key>, record: NewRecord<Value, Key>): Promise<RecordPosition> {
+  async send<Value, Key>(topic: PortableTopic<Value, Key>, record: NewRecord<Value, Key>): Promise<RecordPosition> {
     checkRecord("transaction.send", record);
     const [position] = await this.#append(topic, [record]);
     return position as RecordPosition;
   }
 
   sendAll<Value, Key>(
-    topic: Topic<Value, Key>,
+    topic: PortableTopic<Value, Key>,
     records: readonly NewRecord<Value, Key>[],
   ): Promise<readonly RecordPosition[]> {
     checkRecords("transaction.sendAll", records);
@@ -74,20 +78,14 @@ class OpenTransaction implements Transaction {
   }
 
   #append<Value, Key>(
-    topic: Topic<Value, Key>,
+    topic: PortableTopic<Value, Key>,
     records: readonly NewRecord<Value, Key>[],
   ): Promise<readonly RecordPosition[]> {
-    if (!(topic instanceof TopicHandle))
-      throw new TopicsError("invalid-options", "topic must be an object returned by openTopic");
-    const { transactions } = this.#broker;
-    const identity = { ...this.#producer, transactionalId: this.#id };
-    return this.#track(() =>
-      topic.append(records, identity, (partitions) =>
-        transactions.extend(this.#id, this.#producer, {
-          partitions: partitions.map((partition) => ({ topic: topic.name, partition })),
-        }),
-      ),
-    );
+    if (!(topic instanceof TopicHandle) || !topic.belongsTo(this.#backend)) {
+      const rule = "topic must be an object returned by openTopic, of the same topics as the producer";
+      throw new TopicsError("invalid-options", rule);
+    }
+    return this.#track(() => topic.append(records, this.#producer));
   }
 
   commitRecord(
@@ -95,7 +93,7 @@ class OpenTransaction implements Transaction {
     { topic, partition, offset }: Pick<TopicRecord, "topic" | "partition" | "offset">,
   ): Promise<void> {
     const next = { group, topic, partition, offset: Number(offset) + 1, metadata: "" };
-    return this.#track(() => this.#broker.transactions.extend(this.#id, this.#producer, { offsets: [next] }));
+    return this.#track(() => this.#producer.addOffset(next));
   }
 
   #track<Result>(run: () => Promise<Result>): Promise<Result> {

@@ -1,5 +1,4 @@
 import { TopicsError } from "../topics-error.ts";
-import { concatBytes } from "./bytes.ts";
 
 export interface RecordHeader {
   readonly key: string;
@@ -50,30 +49,29 @@ function bytesWithLength(bytes: Uint8Array | null): number {
   return bytes === null ? 1 : varintBytes(bytes.length) + bytes.length;
 }
 
-function encodeRecord({ offsetDelta, timestampDelta, key, value, headers }: BatchRecord): Uint8Array {
-  const names = headers.map((header) => encoder.encode(header.key));
+/** Returns the size of a record without its length. */
+function contentBytes({ offsetDelta, timestampDelta, key, value, headers }: BatchRecord): number {
   let size = 1 + varintBytes(timestampDelta) + varintBytes(offsetDelta) + bytesWithLength(key) + bytesWithLength(value);
-  size += varintBytes(headers.length);
-  for (const [index, header] of headers.entries()) {
-    size += bytesWithLength(names[index] as Uint8Array) + bytesWithLength(header.value);
-  }
-  const record = new Uint8Array(varintBytes(size) + size);
-  let at = writeVarint(record, 0, size) + 1; // The byte between is for attributes. No record has any.
-  at = writeVarint(record, at, timestampDelta);
-  at = writeVarint(record, at, offsetDelta);
-  at = writeBytes(record, at, key);
-  at = writeBytes(record, at, value);
-  at = writeVarint(record, at, headers.length);
-  for (const [index, header] of headers.entries()) {
-    at = writeBytes(record, at, names[index] as Uint8Array);
-    at = writeBytes(record, at, header.value);
-  }
-  return record;
+  for (const header of headers) size += bytesWithLength(encoder.encode(header.key)) + bytesWithLength(header.value);
+  return size + varintBytes(headers.length);
 }
 
 /** Encodes records, without the header of their batch. */
 export function encodeRecords(records: readonly BatchRecord[]): Uint8Array {
-  return concatBytes(records.map(encodeRecord));
+  const sizes = records.map(contentBytes);
+  const bytes = new Uint8Array(sizes.reduce((sum, size) => sum + varintBytes(size) + size, 0));
+  let at = 0;
+  for (const [index, { offsetDelta, timestampDelta, key, value, headers }] of records.entries()) {
+    at = writeVarint(bytes, at, sizes[index] as number) + 1; // The byte between is for attributes. No record has any.
+    at = writeVarint(bytes, at, timestampDelta);
+    at = writeVarint(bytes, at, offsetDelta);
+    at = writeBytes(bytes, at, key);
+    at = writeBytes(bytes, at, value);
+    at = writeVarint(bytes, at, headers.length);
+    for (const header of headers)
+      at = writeBytes(bytes, writeBytes(bytes, at, encoder.encode(header.key)), header.value);
+  }
+  return bytes;
 }
 
 /** Reads records one after the other. Their keys and values refer to `bytes`. */

@@ -72,7 +72,7 @@ function expectationOf(
 }
 
 /** Converts a value to Kafka's form. `String` would write a large number with an exponent. */
-function textOf(value: string | number | boolean): string {
+export function textOf(value: string | number | boolean): string {
   return typeof value === "number" && value >= Number(longMax) ? longMax : String(value).replaceAll(" ", "");
 }
 

@@ -16,6 +16,12 @@ const numbers: Readonly<Record<TopicsErrorCode, number>> = {
   "too-few-replicas": 19,
   "too-few-copies": 20,
   aborted: -1,
+  "client-missing": -1,
+  "connection-lost": 13,
+  "not-authorized": 58,
+  "tls-failed": -1,
+  "request-failed": -1,
+  "handler-failed": -1,
   "malformed-record": 87,
   "corrupt-batch": 2,
   "invalid-record": 87,
@@ -81,4 +87,30 @@ export const errorNumbers = {
 
 export function errorNumberOf(code: TopicsErrorCode | undefined): number {
   return code === undefined ? errorNumbers.none : numbers[code];
+}
+
+/** Codes for numbers that several codes share, or that only Kafka sends. */
+const preferredCodes: readonly (readonly [TopicsErrorCode, readonly number[]])[] = [
+  ["request-failed", [-1]],
+  ["invalid-options", [42]],
+  ["not-leader", [5, 6, 14, 15, 16, 41, 74, 75, 78]],
+  ["connection-lost", [7, 8, 9, 13, 89]],
+  ["not-authorized", [29, 30, 31, 33, 34, 53, 58]],
+  ["invalid-record", [87]],
+  ["record-too-large", [18]],
+  ["producer-fenced", [47]],
+  ["out-of-order-sequence", [59]],
+  ["invalid-transaction-state", [120]],
+  ["unknown-topic", [100]],
+  ["storage-failed", [56]],
+];
+
+/** Returns the code for an error number in a response. */
+export function errorCodeOf(number: number): TopicsErrorCode {
+  const preferred = preferredCodes.find(([, listed]) => listed.includes(number))?.[0];
+  return (
+    preferred ??
+    (Object.keys(numbers) as TopicsErrorCode[]).find((code) => numbers[code] === number) ??
+    "request-failed"
+  );
 }

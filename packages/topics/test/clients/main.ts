@@ -4,6 +4,7 @@
  *
  *     npm run test:interop -- kafka [--only kafkajs,java,requests] [--spark] [--requests 20000] [--seed 1] [--trace]
  *
+ * - `contract` runs the contract of the API in this process, on our server, on Kafka and on our ensemble, whose leaders it kills.
  * - `--spark` adds Apache Spark with its own Kafka connector, which Maven fetches first.
  * - `--requests` is the number of random requests, default 2000. From 20000 on, each version of each request must occur.
  * - `--seed` is the first sequence. `--requests 1 --seed N --trace` replays one, and prints its requests and Kafka's responses.
@@ -14,6 +15,7 @@ import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
 import { startKafka } from "@tutti/testkit/kafka";
 import { startKafkaServer } from "../../src/server/index.ts";
+import { checkContract } from "../contract/check-contract.ts";
 import { comparableSettings, compareRequests } from "../differential/compare-requests.ts";
 import { compareClient } from "./compare-client.ts";
 import { clientNames, findClient } from "./find-clients.ts";
@@ -34,11 +36,12 @@ const { values } = parseArgs({
     trace: { type: "boolean", default: false },
   },
 });
+const ownChecks = ["contract", "requests"] as const;
 const chosen = chooseNames(
-  [...clientNames.filter((name) => values.spark || name !== "spark"), "requests" as const],
+  [...clientNames.filter((name) => values.spark || name !== "spark"), ...ownChecks],
   values.only,
 );
-const clients = chosen.flatMap((name) => (name === "requests" ? [] : [findClient(name)]));
+const clients = chosen.flatMap((name) => clientNames.filter((one) => one === name).map(findClient));
 const tally = createTally();
 
 async function withKafka(
@@ -53,13 +56,14 @@ async function withKafka(
   }
 }
 
-if (clients.length > 0) {
+if (clients.length > 0 || chosen.includes("contract")) {
   await withKafka(settings, async (apache) => {
     await using server = await startKafkaServer();
     for (const client of clients) {
       console.log(client.name);
       await compareClient(client, { ours: server.address, apache, tally });
     }
+    if (chosen.includes("contract")) await checkContract(apache, tally);
   });
 }
 if (chosen.includes("requests")) {

@@ -4,9 +4,9 @@ import type { Prng } from "@tutti/stdx";
 import { kafkaClient } from "../raw-batch.ts";
 import type { Broker } from "../../src/broker/broker.ts";
 import { visibleRecords } from "../../src/broker/visible-records.ts";
-import { text } from "../../src/client/record-codec.ts";
-import { TopicHandle } from "../../src/client/topic-handle.ts";
-import { openTransactionalProducer } from "../../src/client/transactional-producer.ts";
+import { localBackend } from "../../src/client/local-backend.ts";
+import type { Topic } from "../../src/client/topics.ts";
+import { createTopicsApi } from "../../src/client/topics-api.ts";
 import type { TopicsMember } from "../../src/cluster/topics-member.ts";
 import { TopicsError } from "../../src/index.ts";
 import { numberedBatch } from "./numbered-batch.ts";
@@ -146,18 +146,20 @@ async function changeOthers(ensemble: Ensemble, witness: Witness, isOver: () => 
 /** Sends records to two topics in transactions. Continues with a new producer after an error. */
 async function sendPairs(ensemble: Ensemble, witness: Witness, isOver: () => boolean): Promise<void> {
   const chance = ensemble.world.chance(62);
-  const codecs = { key: text, value: text };
   let run: ((value: string) => Promise<void>) | undefined;
   for (let round = 0; !isOver(); round += 1) {
     try {
       run ??= await ask(ensemble, chance, async (broker) => {
-        for (const name of pair) {
-          if (broker.findTopic(name) === undefined) await broker.createTopic(name, { partitions: 1, settings });
-        }
-        const producer = await openTransactionalProducer(broker, "pairs", 60_000);
+        const api = createTopicsApi(
+          localBackend(broker, () => broker.close()),
+          () => [],
+        );
+        const topics: Topic[] = [];
+        for (const name of pair) topics.push(await api.openTopic(name, { settings }));
+        const producer = await api.openProducer("pairs");
         return (value) =>
           producer.transact(async (transaction) => {
-            for (const name of pair) await transaction.send(new TopicHandle(broker, name, codecs), { value });
+            for (const topic of topics) await transaction.send(topic, { value });
           });
       });
       const send = run;

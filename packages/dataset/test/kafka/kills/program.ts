@@ -5,7 +5,7 @@ import path from "node:path";
 import { createContext, lit, struct, t, udf, type DataFrame } from "../../../src/index.ts";
 import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
-import { kafkaLog } from "../../../src/kafka/client/kafka-log.ts";
+import { kafkaLog } from "../../../src/kafka/topics/kafka-log.ts";
 import { kafkaSource } from "../../../src/kafka/index.ts";
 import { topicSink, type KafkaSink } from "../../../src/kafka/kafka-sink.ts";
 import type { RecordWriter, TopicLog } from "../../../src/kafka/topic-log.ts";

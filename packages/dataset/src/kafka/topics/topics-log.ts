@@ -1,0 +1,61 @@
+import type { PortableTopics } from "@tutti/topics";
+import type { TopicLog } from "../topic-log.ts";
+import { topicFinder } from "./topic-finder.ts";
+import { explained } from "./topics-errors.ts";
+import { topicsReader } from "./topics-reader.ts";
+import { openTopicsWriter } from "./topics-writer.ts";
+
+/** A place with topics of `@tutti/topics`. */
+interface TopicsPlace {
+  readonly name: string;
+  /** undefined: the program has opened the topics itself. */
+  readonly address: string | undefined;
+  open(): Promise<{ readonly topics: PortableTopics; readonly close: () => Promise<void> }>;
+}
+
+/** Only complete segments are compacted, so they are small. */
+const compactedSettings = { "cleanup.policy": "compact", "segment.bytes": 16 << 20 };
+
+/** Numbers of the logs that were used, because two of them can have topics with the same name. */
+const numbers = new WeakMap<PortableTopics, number>();
+let count = 0;
+
+/** Topics that the program has opened or connected to. They stay open. */
+export function givenLog(topics: PortableTopics): TopicLog {
+  const number = numbers.get(topics) ?? (count += 1);
+  numbers.set(topics, number);
+  const open = async (): ReturnType<TopicsPlace["open"]> => ({ topics, close: async () => undefined });
+  return topicsLog({ name: `topics:${number}`, address: undefined, open });
+}
+
+export function topicsLog(place: TopicsPlace): TopicLog {
+  const { name, address } = place;
+  const describe = (verb: string, preposition: string) => (topic: string) =>
+    address === undefined ? "" : `${verb} ${topic} ${preposition} ${address} failed: `;
+  return {
+    name,
+    async openReader(options = {}) {
+      const { topics, close } = await place.open();
+      const find = topicFinder(topics, { describe: describe("reading", "from") });
+      return { ...topicsReader(topics, find, options), close };
+    },
+    async openWriter(id, { compression } = {}) {
+      const { topics, close } = await place.open();
+      try {
+        const find = topicFinder(topics, { describe: describe("writing to", "at"), compression });
+        return { ...(await openTopicsWriter(topics, find, { id, hasAddress: address !== undefined })), close };
+      } catch (thrown) {
+        await close();
+        throw thrown;
+      }
+    },
+    async ensureCompacted(topic) {
+      const { topics, close } = await place.open();
+      const create = async (): Promise<void> => {
+        if ((await topics.fetchTopics([topic])).length === 0)
+          await topics.openTopic(topic, { settings: compactedSettings });
+      };
+      await explained(create, "write-failed").finally(close);
+    },
+  };
+}

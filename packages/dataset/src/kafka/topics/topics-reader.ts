@@ -1,0 +1,95 @@
+import { createBackoff, type RetryPolicy } from "@tutti/stdx";
+import type { PartitionOffsets, PortableTopics } from "@tutti/topics";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { firstLeft } from "../deleted-records.ts";
+import type { RecordPlace, RecordRange, RecordReader, RecordReaderOptions, StoredRecord } from "../topic-log.ts";
+import type { BytesTopic, FindTopic } from "./topic-finder.ts";
+import { explain, explained, topicsCodeOf } from "./topics-errors.ts";
+
+/** Number of records that are passed on at once. */
+const chunkSize = 1_000;
+/** Waits for an open transaction. Those of our writers time out after a minute. */
+const transactionWaits: RetryPolicy = { timeoutMs: 120_000, firstDelayMs: 10, delayMsMax: 200 };
+
+export function topicsReader(
+  topics: PortableTopics,
+  find: FindTopic,
+  options: RecordReaderOptions,
+): Omit<RecordReader, "close"> {
+  return {
+    offsets: (name, place) => explained(async () => offsetsIn(await find(name), place)),
+    async topicId(name) {
+      const [{ id = "" } = {}] = await explained(() => topics.fetchTopics([name]));
+      // Old brokers have no ids, and report zeros.
+      return /^A*$/.test(id) ? undefined : id;
+    },
+    async *read(ranges) {
+      const wanted = ranges.filter(({ from, to }) => from < to);
+      try {
+        for (const [name, own] of Map.groupBy(wanted, ({ topic }) => topic)) {
+          const topic = await find(name);
+          const offsets = await topic.fetchOffsets();
+          for (const range of own) yield* readRange(topic, range, { ...options, known: offsets[range.partition] });
+        }
+      } catch (thrown) {
+        throw explain(thrown);
+      }
+    },
+  };
+}
+
+async function offsetsIn(topic: BytesTopic, place: RecordPlace): Promise<readonly number[]> {
+  const known = await topic.fetchOffsets({ isolation: place === "written" ? "uncommitted" : "committed" });
+  if (typeof place === "string") return known.map(({ start, end }) => Number(place === "earliest" ? start : end));
+  const from = new Date(place.sinceMs);
+  const firstSince = async ({ partition, end }: PartitionOffsets): Promise<number> => {
+    for await (const { offset } of topic.read({ partition, from })) return Number(offset);
+    return Number(end);
+  };
+  return await Promise.all(known.map(firstSince));
+}
+
+/** `known`: the offsets of the partition a moment ago. */
+async function* readRange(
+  topic: BytesTopic,
+  range: RecordRange,
+  { known, ...options }: RecordReaderOptions & { readonly known: PartitionOffsets | undefined },
+): AsyncGenerator<readonly StoredRecord[], void, void> {
+  const { topic: name, partition, to } = range;
+  const isReadable = known !== undefined && known.start <= range.from && to <= known.end;
+  const from = isReadable ? range.from : await untilReadable(topic, range, options);
+  let records: StoredRecord[] = [];
+  let next = from;
+  try {
+    for await (const one of topic.read({ partition, from: BigInt(from), to: BigInt(to) })) {
+      const { timestampMs, key, value, headerList: headers } = one;
+      next = Number(one.offset) + 1;
+      records.push({ topic: name, partition, offset: next - 1, timestampMs, key, value, headers });
+      if (records.length < chunkSize) continue;
+      yield records;
+      records = [];
+    }
+    next = to;
+  } catch (thrown) {
+    // Retention may delete records while they are read.
+    if (topicsCodeOf(thrown) !== "offset-out-of-range" || (next === from && !isReadable)) throw thrown;
+  }
+  if (records.length > 0) yield records;
+  if (next < to) yield* readRange(topic, { ...range, from: next }, { ...options, known: undefined });
+}
+
+/** Waits for open transactions in a range. Returns its first offset that is not deleted. */
+async function untilReadable(topic: BytesTopic, range: RecordRange, options: RecordReaderOptions): Promise<number> {
+  const { topic: name, partition, to } = range;
+  const { start = 0n, end = 0n } = (await topic.fetchOffsets({ isolation: "uncommitted" }))[partition] ?? {};
+  const from = firstLeft(range, { first: Number(start), end: Number(end) }, options);
+  const backoff = createBackoff(transactionWaits);
+  while (((await topic.fetchOffsets())[partition]?.end ?? 0n) < to) {
+    if (await backoff.wait()) continue;
+    throw new DatasetError(
+      "timeout",
+      `timed out waiting for an open transaction in topic ${name}, partition ${partition}`,
+    );
+  }
+  return from;
+}

@@ -1,0 +1,49 @@
+import type { NewRecord as TopicRecord, PortableTopics, Transaction } from "@tutti/topics";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { NewRecord, RecordWriter } from "../topic-log.ts";
+import type { FindTopic } from "./topic-finder.ts";
+import { explain, explained, topicsCodeOf } from "./topics-errors.ts";
+
+/** Servers abort a transaction that is open for longer. */
+const transactionMsMax = 60_000;
+
+/** `hasAddress`: a wrong partition is `invalid-value`. With topics that the program has opened, it is `not-found`. */
+export async function openTopicsWriter(
+  topics: PortableTopics,
+  find: FindTopic,
+  { id, hasAddress }: { readonly id: string; readonly hasAddress: boolean },
+): Promise<Omit<RecordWriter, "close">> {
+  const producer = await explained(() => topics.openProducer(id, { timeoutMs: transactionMsMax }), "write-failed");
+  const add = async (transaction: Transaction, records: readonly NewRecord[]): Promise<void> => {
+    for (const [name, own] of Map.groupBy(records, ({ topic }) => topic)) {
+      await transaction.sendAll(await find(name), own.map(topicRecord)).catch((thrown: unknown) => {
+        const [, rule] = /^\[unknown-topic\] (partition must .*)/.exec((thrown as Error).message) ?? [];
+        throw hasAddress && rule ? new DatasetError("invalid-value", `${rule}; fix or remove the column`) : thrown;
+      });
+    }
+  };
+  return {
+    transact: (fill) =>
+      explained(() => producer.transact((transaction) => fill((records) => add(transaction, records))), "write-failed"),
+    async reset() {
+      try {
+        // The producer ends a failed transaction before it begins the next one.
+        await producer.transact(async () => undefined);
+      } catch (thrown) {
+        if (topicsCodeOf(thrown) !== "producer-fenced") throw explain(thrown, "write-failed");
+        const message = `this producer was fenced, because another process uses the transactional id ${id}`;
+        throw new DatasetError("output-exists", message);
+      }
+    },
+  };
+}
+
+function topicRecord({ key, value, headers, timestampMs, partition }: NewRecord): TopicRecord<Uint8Array, Uint8Array> {
+  return {
+    key,
+    value,
+    ...(headers !== undefined && { headers }),
+    ...(timestampMs !== undefined && { timestampMs }),
+    ...(partition !== undefined && { partition }),
+  };
+}

@@ -1,0 +1,103 @@
+import type { Isolation } from "../broker/partition.ts";
+import type { FetchedBatches } from "../broker/visible-records.ts";
+import type { JoinAnswer, JoinRequest, MemberRequest, SyncAnswer, SyncRequest } from "../core/group.ts";
+import type { GivenSettings } from "../core/topic-settings.ts";
+import type { PendingOffset, TopicPartition } from "../core/transaction.ts";
+import type { TopicsErrorCode } from "../topics-error.ts";
+import type { PendingBatch } from "./build-batches.ts";
+import type { PartitionOffsets, TopicDescription } from "./topics.ts";
+
+/** Offsets by partition. */
+export type Positions = ReadonlyMap<number, number>;
+
+/** The offsets that a caller wants of a topic. */
+export interface OffsetQuery {
+  /** A time stands for the first record since then, or for the end if there is none. */
+  readonly at: "start" | "end" | { readonly timestampMs: number };
+  readonly isolation: Isolation;
+  /** Default: all. */
+  readonly partitions?: readonly number[] | undefined;
+}
+
+/** Batches of one partition, from an offset on. */
+export interface FeedChunk extends FetchedBatches {
+  readonly partition: number;
+  /** Later than the wanted offset if those records were deleted. */
+  readonly offset: number;
+}
+
+/** Supplies one consumer with the committed records of a topic. */
+export interface RecordFeed {
+  /** Returns the next chunk of the first partition that has one at hand. undefined: none has. */
+  take(positions: Positions): Promise<FeedChunk | undefined>;
+  /** Waits until `take` may have a chunk, or until the signal is aborted. */
+  wait(positions: Positions, signal: AbortSignal): Promise<void>;
+  close(): void;
+}
+
+/** The calls of one member to the coordinator of its group. */
+export interface GroupChannel {
+  join(
+    request: Pick<JoinRequest, "memberId" | "sessionTimeoutMs" | "rebalanceTimeoutMs" | "protocolType" | "protocols">,
+    signal: AbortSignal,
+  ): Promise<Pick<JoinAnswer, "error" | "memberId" | "generation" | "leaderId" | "members" | "protocol">>;
+  sync(request: SyncRequest, signal: AbortSignal): Promise<Pick<SyncAnswer, "error" | "assignment">>;
+  /** True if the member is known to be stale, or its group to rebalance. It is cheap enough for each record. */
+  mustJoin(member: MemberRequest): boolean;
+  /** Sends heartbeats until `leave`. */
+  keepAlive(member: () => MemberRequest, sessionTimeoutMs: number): void;
+  /** Calls `wake` once when `mustJoin` may have changed. Returns a function that cancels it. */
+  onceRebalancing(wake: () => void): () => void;
+  /** Returns the reason if the member may not commit. undefined: the offsets are stored. */
+  commit(member: MemberRequest, topic: string, offsets: Positions): Promise<TopicsErrorCode | undefined>;
+  leave(memberId: string): Promise<void>;
+}
+
+/** A transactional producer in one epoch. */
+export interface ProducerChannel {
+  addPartitions(places: readonly TopicPartition[]): Promise<void>;
+  /** Returns the offset of the first record. */
+  append(batch: PendingBatch): Promise<number>;
+  addOffset(offset: PendingOffset): Promise<void>;
+  /** Resolves when readers see the transaction. */
+  commit(): Promise<void>;
+  /** Ends an open transaction, also one that timed out. Returns the next epoch. */
+  abort(): Promise<ProducerChannel>;
+}
+
+/** The place of the topics behind the API: a broker in this process, or servers. */
+export interface Backend {
+  readonly isClosed: boolean;
+  nowMs(): number;
+  /** As last known. undefined: the topic does not exist. */
+  partitionCountOf(topic: string): number | undefined;
+  /** `max.message.bytes` of an existing topic, as last known. */
+  batchBytesMaxOf(topic: string): number;
+  /** Throws if only a server knows them. */
+  offsetsNow(topic: string): readonly PartitionOffsets[];
+  /** Leaves out topics that do not exist. Default: all. */
+  describeTopics(names?: readonly string[]): Promise<readonly TopicDescription[]>;
+  /** Creates a topic, unless another client is faster. */
+  ensureTopic(name: string, options: { readonly partitions: number; readonly settings: GivenSettings }): Promise<void>;
+  alterTopic(
+    name: string,
+    change: { readonly partitions?: number | undefined; readonly changes?: GivenSettings | undefined },
+  ): Promise<void>;
+  deleteTopic(name: string): Promise<void>;
+  /** The result is ordered as the partitions of the query. */
+  findOffsets(topic: string, query: OffsetQuery): Promise<Positions>;
+  /** Has no entry for a partition without a commit. `isStable`: waits for transactions that commit these offsets. */
+  committedOffsets(
+    group: string,
+    wanted: { readonly topic: string; readonly partitions: readonly number[]; readonly isStable: boolean },
+  ): Promise<Positions>;
+  /** Reads committed batches from an offset before the end. No bytes: the records up to the end were removed. */
+  fetch(place: TopicPartition, offset: number): Promise<FetchedBatches>;
+  /** Returns the offset of the first record. Batches of a partition are stored in the order of the calls. */
+  append(batch: PendingBatch): Promise<number>;
+  openFeed(topic: string): RecordFeed;
+  openGroup(group: string): GroupChannel;
+  /** Fences an earlier producer with the same id. */
+  openProducer(transactionalId: string, timeoutMs: number): Promise<ProducerChannel>;
+  close(): Promise<void>;
+}

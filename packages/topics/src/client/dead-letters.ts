@@ -1,0 +1,39 @@
+import { inspect } from "node:util";
+import type { VisibleRecord } from "../broker/visible-records.ts";
+import type { Backend } from "./backend.ts";
+import { buildBatches } from "./build-batches.ts";
+import { bytes } from "./record-codec.ts";
+import type { RecordFailure } from "./topics.ts";
+
+const errorLengthMax = 2000;
+/** A new dead-letter topic takes batches that are this much larger than those of its source, for the added headers. */
+const headerBytesMax = 16_384;
+const prefix = "dead-letter.";
+
+/** Stores a record that has failed for good. */
+export type SendDeadLetter = (record: VisibleRecord, failure: RecordFailure) => Promise<void>;
+
+/** Opens the dead-letter topic of a group. Creates it if it does not exist. */
+export async function openDeadLetters(
+  backend: Backend,
+  { name, source, group }: { readonly name: string; readonly source: string; readonly group: string },
+): Promise<SendDeadLetter> {
+  if ((await backend.describeTopics([name])).length === 0) {
+    const settings = { "max.message.bytes": Math.min(backend.batchBytesMaxOf(source) + headerBytesMax, 2 ** 31 - 1) };
+    await backend.ensureTopic(name, { partitions: 1, settings });
+  }
+  return async ({ key, value, headers, timestampMs }, { error, topic, partition, offset, attempt }) => {
+    const description = error instanceof Error || typeof error === "string" ? String(error) : inspect(error);
+    const added = {
+      error: description.slice(0, errorLengthMax),
+      ...{ topic, partition, offset, timestamp: timestampMs, group, attempts: attempt },
+    };
+    const all = [
+      // A dead letter that was sent back to its topic has such headers already.
+      ...headers.filter((one) => !one.key.startsWith(prefix)),
+      ...Object.entries(added).map(([field, one]) => ({ key: prefix + field, value: String(one) })),
+    ];
+    const target = { topic: name, spare: partition, key: bytes, value: bytes, compression: undefined };
+    for (const batch of buildBatches([{ key, value, headers: all }], backend, target)) await backend.append(batch);
+  };
+}

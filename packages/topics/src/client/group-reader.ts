@@ -1,0 +1,170 @@
+import { visibleRecords, type VisibleRecord, type VisibleRecords } from "../broker/visible-records.ts";
+import { closedError, TopicsError } from "../topics-error.ts";
+import type { Backend, Positions, RecordFeed } from "./backend.ts";
+import { GroupMembership } from "./group-membership.ts";
+import type { ConsumeOptions } from "./topics.ts";
+
+export const commitEveryMs = 1000;
+
+/** The next records of a partition. */
+export interface Chunk extends VisibleRecords {
+  readonly partition: number;
+  /** Offset after the last record that was taken. */
+  position: number;
+}
+
+/** The state that both forms of `consume` share: a membership, a position in each partition, and the offsets to commit. */
+export class GroupReader {
+  readonly #backend: Backend;
+  readonly #topic: string;
+  readonly #options: ConsumeOptions;
+  readonly #membership: GroupMembership;
+  readonly #feed: RecordFeed;
+  /** Offset of the next fetch, by partition. The partition that was read last comes last. */
+  #positions = new Map<number, number>();
+  /** Offsets after done records that are not committed. */
+  readonly #done = new Map<number, number>();
+  #committedAtMs = 0;
+  /** Commits run one at a time, so that an older offset cannot replace a newer one. */
+  #committing: Promise<unknown> = Promise.resolve();
+
+  constructor(backend: Backend, topic: string, options: ConsumeOptions) {
+    this.#backend = backend;
+    this.#topic = topic;
+    this.#options = options;
+    this.#feed = backend.openFeed(topic);
+    this.#membership = new GroupMembership(backend, {
+      group: options.group,
+      topic,
+      sessionTimeoutMs: options.sessionTimeoutMs ?? 10_000,
+      rebalanceTimeoutMs: options.recordTimeoutMs ?? 300_000,
+    });
+  }
+
+  get partitions(): readonly number[] {
+    return [...this.#positions.keys()].sort((left, right) => left - right);
+  }
+
+  /** True if the reader must call `join` before it takes another record. Throws if the topics are closed. */
+  mustJoin(): boolean {
+    if (this.#backend.isClosed) throw closedError();
+    return this.#membership.mustJoin();
+  }
+
+  /** Commits what is done, and gets partitions from the group. Chunks of earlier calls are stale afterwards. */
+  async join(signal: AbortSignal): Promise<void> {
+    await this.commitDone();
+    this.#done.clear();
+    this.#positions = new Map();
+    try {
+      const partitions = await this.#membership.join(signal);
+      if (partitions.length > 0) this.#positions = await this.#startsOf(partitions);
+    } catch (thrown) {
+      this.#membership.forgetAssignment();
+      if (!signal.aborted) throw thrown;
+    }
+    // Otherwise a record that arrives now could be skipped by the next reader of the partition.
+    if (this.#options.from === "end")
+      for (const [partition, offset] of this.#positions) this.markDone(partition, offset);
+  }
+
+  async #startsOf(partitions: readonly number[]): Promise<Map<number, number>> {
+    const [backend, topic] = [this.#backend, this.#topic];
+    const committed = await backend.committedOffsets(this.#options.group, { topic, partitions, isStable: true });
+    // The ends come after the commits, because a commit beyond the end counts as none.
+    const [starts, ends] = await Promise.all([
+      backend.findOffsets(topic, { at: "start", isolation: "uncommitted", partitions }),
+      backend.findOffsets(topic, { at: "end", isolation: "uncommitted", partitions }),
+    ]);
+    return new Map(
+      partitions.map((partition) => {
+        const [start = 0, end = 0, offset] = [starts.get(partition), ends.get(partition), committed.get(partition)];
+        if (offset !== undefined && offset <= end) return [partition, Math.max(offset, start)];
+        return [partition, this.#options.from === "end" ? end : start];
+      }),
+    );
+  }
+
+  #positionsOf(isWanted: ((partition: number) => boolean) | undefined): Positions {
+    return isWanted === undefined ? this.#positions : new Map([...this.#positions].filter(([one]) => isWanted(one)));
+  }
+
+  /** Reads from the first partition that has records. The others come first next time. undefined: none has. */
+  async fill(isWanted?: (partition: number) => boolean): Promise<Chunk | undefined> {
+    const fetched = await this.#feed.take(this.#positionsOf(isWanted));
+    if (fetched === undefined) return undefined;
+    const { partition, offset } = fetched;
+    this.#positions.delete(partition);
+    this.#positions.set(partition, offset);
+    return { ...visibleRecords(fetched, offset, `${this.#topic}-${partition}`), partition, position: offset };
+  }
+
+  /** Takes the next record of a chunk. undefined: the chunk has ended. All earlier records must be done. */
+  take(chunk: Chunk): VisibleRecord | undefined {
+    const { partition } = chunk;
+    // If a batch cannot be read, the next chunk fails at the same place instead of skipping it.
+    this.#positions.set(partition, chunk.position);
+    const { done, value: record } = chunk.records.next();
+    if (done !== true) {
+      chunk.position = record.nextOffset;
+      return record;
+    }
+    this.#positions.set(partition, chunk.nextOffset);
+    if (chunk.position < chunk.nextOffset) this.markDone(partition, chunk.nextOffset);
+    return undefined;
+  }
+
+  markDone(partition: number, nextOffset: number): void {
+    this.#done.set(partition, nextOffset);
+  }
+
+  /** Waits for records of the wanted partitions, for a rebalance, or for the signal. */
+  async wait(signal: AbortSignal, isWanted?: (partition: number) => boolean): Promise<void> {
+    const changed = new AbortController();
+    const wake = (): void => changed.abort();
+    const cancel = this.#membership.onceRebalancing(wake);
+    signal.addEventListener("abort", wake);
+    try {
+      if (!signal.aborted && !this.mustJoin()) await this.#feed.wait(this.#positionsOf(isWanted), changed.signal);
+    } finally {
+      cancel();
+      signal.removeEventListener("abort", wake);
+    }
+  }
+
+  get isCommitDue(): boolean {
+    return performance.now() - this.#committedAtMs >= commitEveryMs;
+  }
+
+  /**
+   * Commits what is done. If the member was replaced meanwhile, its successor reads these records again. `isStrict`: that is an
+   * error.
+   */
+  commitDone({ isStrict = false }: { readonly isStrict?: boolean } = {}): Promise<void> {
+    this.#committedAtMs = performance.now();
+    const commit = async (): Promise<void> => {
+      if (this.#done.size === 0) return;
+      const done = new Map(this.#done);
+      const refused = await this.#membership.commit(done);
+      if (refused !== undefined && isStrict) {
+        const reason = `consumer group ${this.#options.group} has reassigned these partitions to another consumer`;
+        throw new TopicsError(refused, reason);
+      }
+      for (const [partition, offset] of done) if (this.#done.get(partition) === offset) this.#done.delete(partition);
+    };
+    const committing = this.#committing.then(commit, commit);
+    this.#committing = committing;
+    return committing;
+  }
+
+  /** Commits what is done, and leaves the group. */
+  async close(): Promise<void> {
+    this.#feed.close();
+    try {
+      if (!this.#backend.isClosed) await this.commitDone();
+    } finally {
+      this.#done.clear();
+      await this.#membership.leave();
+    }
+  }
+}

@@ -1,0 +1,162 @@
+import type { Broker } from "../broker/broker.ts";
+import { findOffset } from "../broker/find-offset.ts";
+import type { Partition } from "../broker/partition.ts";
+import type { Topic } from "../broker/topic.ts";
+import { type FetchTarget, waitForRecords } from "../broker/wait-for-records.ts";
+import type { ProducerIdentity } from "../core/transaction.ts";
+import { TopicsError, unknownTopic } from "../topics-error.ts";
+import type { Backend, GroupChannel, ProducerChannel, RecordFeed } from "./backend.ts";
+import { encodeBatch, type PendingBatch } from "./build-batches.ts";
+import type { TopicDescription } from "./topics.ts";
+
+/** Bytes that one look into a partition reads. */
+const fetchBytesMax = 1_048_576;
+
+export function describeTopic({ name, uuid, partitions, settings }: Topic): TopicDescription {
+  return { name, id: uuid, partitionCount: partitions.length, settings };
+}
+
+/** Returns the backend for a broker in this process. `close` closes the broker and its store. */
+export function localBackend(broker: Broker, close: () => Promise<void>): Backend {
+  const partitionsOf = (name: string): readonly Partition[] => {
+    const topic = broker.findTopic(name);
+    if (topic === undefined) throw unknownTopic(name);
+    return topic.partitions;
+  };
+  return {
+    get isClosed() {
+      return broker.isClosed;
+    },
+    nowMs: () => broker.nowMs,
+    partitionCountOf: (topic) => broker.findTopic(topic)?.partitions.length,
+    batchBytesMaxOf: (topic) => (partitionsOf(topic)[0] as Partition).settings.messageBytesMax,
+    offsetsNow: (topic) =>
+      partitionsOf(topic).map((partition) => ({
+        partition: partition.index,
+        start: BigInt(partition.log.startOffset),
+        end: BigInt(partition.endFor("committed")),
+      })),
+    describeTopics: async (names) =>
+      (names?.flatMap((name) => broker.findTopic(name) ?? []) ?? broker.topics()).map(describeTopic),
+    ensureTopic: async (name, options) => {
+      await broker.createTopic(name, options).catch((thrown: unknown) => {
+        if (!(thrown instanceof TopicsError) || thrown.code !== "topic-exists") throw thrown;
+      });
+    },
+    alterTopic: (name, change) => broker.alterTopic(name, change),
+    deleteTopic: (name) => broker.deleteTopic(name),
+    findOffsets: async (topic, { at, isolation, partitions = partitionsOf(topic).map(({ index }) => index) }) => {
+      const find = async (partition: number): Promise<readonly [number, number]> => {
+        const source = broker.partition({ topic, partition });
+        return [partition, (await findOffset(source, at, { isolation }))?.offset ?? source.endFor(isolation)];
+      };
+      return new Map(await Promise.all(partitions.map(find)));
+    },
+    committedOffsets: async (group, { topic, partitions }) =>
+      new Map(
+        partitions.flatMap((partition) => {
+          const committed = broker.groups.offsetOf(group, { topic, partition });
+          return committed === undefined ? [] : [[partition, committed.offset]];
+        }),
+      ),
+    fetch: (place, offset) => broker.partition(place).fetch(offset, fetchBytesMax, "committed"),
+    append: (batch) => append(broker, batch, undefined),
+    openFeed: (topic) => localFeed(broker, topic),
+    openGroup: (group) => localGroup(broker, group),
+    openProducer: (transactionalId, timeoutMs) => localProducer(broker, { transactionalId, timeoutMs }),
+    close,
+  };
+}
+
+async function append(
+  broker: Broker,
+  batch: PendingBatch,
+  producer: (ProducerIdentity & { readonly transactionalId: string }) | undefined,
+): Promise<number> {
+  // The calls are in this process, so none is repeated and none needs a sequence.
+  const bytes = encodeBatch(batch, producer && { ...producer, isTransactional: true, baseSequence: -1 });
+  const origin = { transactionalId: producer?.transactionalId ?? null, isLocal: true };
+  return (await broker.append(batch, bytes, origin)).baseOffset;
+}
+
+function localFeed(broker: Broker, topic: string): RecordFeed {
+  return {
+    async take(positions) {
+      for (const [partition, position] of positions) {
+        const source = broker.partition({ topic, partition });
+        // Retention may delete records before they are read.
+        const offset = Math.max(position, source.log.startOffset);
+        const { bytes, aborted, stableOffset } = await source.fetch(offset, fetchBytesMax, "committed");
+        if (bytes.length > 0) return { partition, offset, bytes, aborted };
+        // Compaction or a repair may have removed the last records.
+        if (stableOffset > position) return { partition, offset: Math.max(offset, stableOffset), bytes, aborted };
+      }
+      return undefined;
+    },
+    wait(positions, signal) {
+      const targets = [...positions].map(([index, position]): FetchTarget => {
+        const partition = broker.partition({ topic, partition: index });
+        // A position may be beyond the start of an open transaction.
+        return { partition, offset: Math.min(position, partition.endFor("committed")) };
+      });
+      return waitForRecords(targets, { isolation: "committed", signal });
+    },
+    close: () => undefined,
+  };
+}
+
+/** It has the same protocol as Kafka's clients, without a socket, so both can be in one group. */
+function localGroup(broker: Broker, group: string): GroupChannel {
+  const { groups } = broker;
+  let stopHeartbeats: (() => void) | undefined;
+  return {
+    join: (request) =>
+      groups.join(group, {
+        ...request,
+        needsKnownId: false,
+        instanceId: null,
+        clientId: "tutti",
+        clientHost: "in-process",
+      }),
+    sync: (request) => groups.sync(group, request),
+    mustJoin: (member) => groups.heartbeat(group, member) !== undefined,
+    keepAlive(member, sessionTimeoutMs) {
+      stopHeartbeats ??= broker.every(sessionTimeoutMs / 3, () => {
+        if (member().generation >= 0) groups.heartbeat(group, member());
+      });
+    },
+    onceRebalancing: (wake) => groups.onceRebalancing(group, wake),
+    async commit(member, topic, offsets) {
+      const refused = groups.checkCommit(group, member);
+      if (refused !== undefined) return refused;
+      await groups.commit(
+        group,
+        [...offsets].map(([partition, offset]) => ({ topic, partition, offset, metadata: "" })),
+      );
+      return undefined;
+    },
+    async leave(memberId) {
+      stopHeartbeats?.();
+      stopHeartbeats = undefined;
+      if (memberId !== "") groups.leave(group, memberId, null);
+    },
+  };
+}
+
+async function localProducer(
+  broker: Broker,
+  given: { readonly transactionalId: string; readonly timeoutMs: number },
+  known?: ProducerIdentity,
+): Promise<ProducerChannel> {
+  const { transactionalId, timeoutMs } = given;
+  const { transactions } = broker;
+  const { producerId, producerEpoch } = await transactions.begin(transactionalId, timeoutMs, known);
+  const producer = { transactionalId, producerId, producerEpoch };
+  return {
+    addPartitions: (partitions) => transactions.extend(transactionalId, producer, { partitions }),
+    append: (batch) => append(broker, batch, producer),
+    addOffset: (offset) => transactions.extend(transactionalId, producer, { offsets: [offset] }),
+    commit: () => transactions.end(transactionalId, producer, true),
+    abort: () => localProducer(broker, given, producer),
+  };
+}

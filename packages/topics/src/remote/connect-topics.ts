@@ -1,0 +1,129 @@
+import type { ConnectionOptions } from "node:tls";
+import { checkOptions, type HostPort, type OptionNames, type OptionRules, parseAddress, showValue } from "@tutti/stdx";
+import { invalidOptions, orNone } from "../client/option-checks.ts";
+import type { PortableTopics } from "../client/topics.ts";
+
+/** A secret, or a function that returns it when a connection needs it. */
+export type SaslSecret = string | (() => string | Promise<string>);
+
+/** A login with SASL. `OAUTHBEARER` is only for servers other than Tutti's. */
+export type SaslLogin =
+  | {
+      readonly mechanism: "PLAIN" | "SCRAM-SHA-256" | "SCRAM-SHA-512";
+      readonly username: SaslSecret;
+      readonly password: SaslSecret;
+    }
+  | { readonly mechanism: "OAUTHBEARER"; readonly token: SaslSecret };
+
+/** Options of `connectTopics`. */
+export interface ConnectOptions {
+  /** Encrypts connections. `true` trusts the authorities that Node.js trusts. An object has the options of `tls.connect`. */
+  readonly tls?: boolean | ConnectionOptions | undefined;
+  readonly sasl?: SaslLogin | undefined;
+  /** Name of this program in the logs of servers. Default `tutti`. */
+  readonly clientId?: string;
+  /** Time for which `connectTopics` retries if no server responds. Default 5000. */
+  readonly connectTimeoutMs?: number;
+  /** Time for which later calls and consumers retry while servers are lost. Default 60000; `Infinity` has no limit. */
+  readonly timeoutMs?: number;
+}
+
+const optionNames: OptionNames<ConnectOptions> = {
+  tls: true,
+  sasl: true,
+  clientId: true,
+  connectTimeoutMs: true,
+  timeoutMs: true,
+};
+/** An ignored option could send a password or records without encryption. */
+const optionRules: OptionRules<ConnectOptions> = {
+  toError: invalidOptions,
+  isStrict: true,
+  foreign: {
+    ssl: { use: "tls" },
+    username: { use: "sasl" },
+    password: { use: "sasl" },
+    directory: { remedy: "use openTopics for topics in this process" },
+  },
+};
+
+const loginFields: Readonly<Record<string, readonly string[]>> = {
+  PLAIN: ["username", "password"],
+  "SCRAM-SHA-256": ["username", "password"],
+  "SCRAM-SHA-512": ["username", "password"],
+  OAUTHBEARER: ["token"],
+};
+
+function parseServers(address: unknown): readonly HostPort[] {
+  const list: unknown = typeof address === "string" ? address.split(",") : address;
+  const texts = Array.isArray(list) ? list.map((one) => String(one).trim()) : [];
+  const servers = texts.flatMap((one) => (one.includes("@") ? [] : (parseAddress(one, 9092) ?? [])));
+  if (servers.length > 0 && servers.length === texts.length) return servers;
+  // An object, or text before an @, can contain a password.
+  const isObject = typeof address === "object" && address !== null && !Array.isArray(address);
+  const given = texts.some((one) => one.includes("@"))
+    ? "; pass the username and password in the option sasl"
+    : `, got ${isObject ? "an object; options are the second argument" : showValue(address)}`;
+  throw invalidOptions(
+    `connectTopics: address must be host:port, or a list such as "kafka-1:9092,kafka-2:9092"${given}`,
+  );
+}
+
+/** Returns the login with the mechanism in capitals. The client would report a wrong one only as a closed connection. */
+function checkedLogin(sasl: SaslLogin): SaslLogin {
+  const given: Readonly<Record<string, unknown>> = { ...sasl };
+  const mechanism = String(given["mechanism"]).toUpperCase();
+  const fields = loginFields[mechanism];
+  if (fields === undefined) {
+    const names = Object.keys(loginFields).join(", ");
+    throw invalidOptions(`sasl.mechanism must be one of ${names}, got ${showValue(given["mechanism"])}`);
+  }
+  const missing = fields.find((name) => typeof given[name] !== "string" && typeof given[name] !== "function");
+  if (missing === undefined) return { ...sasl, mechanism } as SaslLogin;
+  throw invalidOptions(`sasl.${missing} must be a string or a function that returns one, got ${typeof given[missing]}`);
+}
+
+/**
+ * Connects to Apache Kafka, to a server or to an ensemble, and returns the same API as `openTopics`. `address` is `host:port`, or
+ * several of them; one that responds is enough. It needs the package `@platformatic/kafka`.
+ *
+ * ```ts
+ * import { connectTopics } from "@tutti/topics";
+ * import { startKafkaServer } from "@tutti/topics/server";
+ *
+ * const server = await startKafkaServer();
+ * const topics = await connectTopics(server.address); // or "kafka-1:9092,kafka-2:9092"
+ * const orders = await topics.openTopic("orders");
+ * console.log(await orders.send({ value: "a chair" })); // => { partition: 0, offset: 0n }
+ * await topics.close();
+ * await server.close();
+ * ```
+ */
+export async function connectTopics(
+  address: string | readonly string[],
+  options: ConnectOptions = {},
+): Promise<PortableTopics> {
+  const servers = parseServers(address);
+  checkOptions("connectTopics", options, optionNames, optionRules);
+  const { tls, sasl, clientId = "tutti", connectTimeoutMs = 5000, timeoutMs } = orNone(options);
+  for (const [name, value] of Object.entries({ connectTimeoutMs, timeoutMs })) {
+    if (value !== undefined && !(typeof value === "number" && value >= 0))
+      throw invalidOptions(`connectTopics: ${name} must be a non-negative number, got ${showValue(value)}`);
+  }
+  if (tls !== undefined && typeof tls !== "boolean" && typeof tls !== "object")
+    throw invalidOptions(`connectTopics: tls must be true, false or options of tls.connect, got a ${typeof tls}`);
+  const login = sasl ? checkedLogin(sasl) : undefined;
+  // Loaded only if needed, because topics in this process must start quickly.
+  const { clientDialer } = await import("./client-wire.ts");
+  const { Cluster } = await import("./cluster.ts");
+  const { remoteTopics } = await import("./remote-backend.ts");
+  const dial = await clientDialer({ clientId, tls, sasl: login });
+  const cluster = new Cluster({ dial, timeoutMs, seeds: servers.map((server) => ({ ...server, nodeId: -1 })) });
+  try {
+    await cluster.retrying("connecting to", () => cluster.refresh([]), { timeoutMs: connectTimeoutMs });
+  } catch (thrown) {
+    cluster.close();
+    throw thrown;
+  }
+  return remoteTopics(cluster);
+}

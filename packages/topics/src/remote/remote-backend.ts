@@ -1,0 +1,67 @@
+import type { Backend } from "../client/backend.ts";
+import { invalidOptions } from "../client/option-checks.ts";
+import type { PortableTopics } from "../client/topics.ts";
+import { createTopicsApi } from "../client/topics-api.ts";
+import { closedError } from "../topics-error.ts";
+import type { Cluster } from "./cluster.ts";
+import { RecordSender } from "./record-sender.ts";
+import { RemoteAdmin } from "./remote-admin.ts";
+import { RemoteFeed } from "./remote-feed.ts";
+import { committedOffsets, RemoteGroup } from "./remote-group.ts";
+import { openRemoteProducer } from "./remote-producer.ts";
+import { fetchBatches, findOffsets } from "./remote-reads.ts";
+
+/** Time between two looks for new partitions of the topics in use. Kafka's `metadata.max.age.ms`. */
+const refreshEveryMs = 4000;
+
+function refuseSynchronous(name: string, replacement: string): never {
+  throw invalidOptions(`${name} is synchronous, so only topics in this process have it; use await ${replacement}`);
+}
+
+/** Returns the API for the topics of a cluster. It closes the cluster. */
+export function remoteTopics(cluster: Cluster): PortableTopics {
+  return createTopicsApi(remoteBackend(cluster), () => refuseSynchronous("listTopics()", "topics.fetchTopics()"));
+}
+
+function remoteBackend(cluster: Cluster): Backend {
+  const admin = new RemoteAdmin(cluster);
+  const batchBytesMaxOf = (topic: string): number => admin.batchBytesMaxOf(topic);
+  const parts = { cluster, connections: cluster.openConnections(), batchBytesMaxOf };
+  const sender = new RecordSender(parts);
+  const members = new Set<RemoteGroup>();
+  const used = new Set<string>();
+  let isClosed = false;
+  const refresh = (): void => {
+    if (used.size > 0) cluster.refresh([...used]).catch(() => undefined);
+  };
+  const timer = setInterval(refresh, refreshEveryMs).unref();
+  return {
+    get isClosed() {
+      return isClosed;
+    },
+    nowMs: () => Date.now(),
+    partitionCountOf(topic) {
+      used.add(topic);
+      return cluster.knownTopic(topic)?.partitions.length;
+    },
+    batchBytesMaxOf,
+    offsetsNow: () => refuseSynchronous("offsets()", "topic.fetchOffsets()"),
+    describeTopics: (names) => admin.describeTopics(names),
+    ensureTopic: (name, options) => admin.ensureTopic(name, options),
+    alterTopic: (name, change) => admin.alterTopic(name, change),
+    deleteTopic: (name) => admin.deleteTopic(name).then(() => void used.delete(name)),
+    findOffsets: (topic, query) => findOffsets(cluster, topic, query),
+    committedOffsets: (group, wanted) => committedOffsets(cluster, group, wanted),
+    fetch: (place, offset) => fetchBatches(cluster, place, offset),
+    append: (batch) => (isClosed ? Promise.reject(closedError()) : sender.append(batch)),
+    openFeed: (topic) => new RemoteFeed(cluster, topic),
+    openGroup: (group) => new RemoteGroup(cluster, group, members),
+    openProducer: (transactionalId, timeoutMs) => openRemoteProducer({ ...parts, transactionalId, timeoutMs }),
+    async close() {
+      isClosed = true;
+      clearInterval(timer);
+      await Promise.all([sender.flush(), ...[...members].map((member) => member.leave())]);
+      cluster.close();
+    },
+  };
+}

@@ -1,0 +1,136 @@
+import type { ProducerChannel } from "../client/backend.ts";
+import type { PendingBatch } from "../client/build-batches.ts";
+import type { PendingOffset, ProducerIdentity, TopicPartition } from "../core/transaction.ts";
+import { errorNumbers } from "../protocol/error-numbers.ts";
+import type { PartitionErrors } from "../protocol/group-requests.ts";
+import { TopicsError } from "../topics-error.ts";
+import { checkResponse, coordinatorKinds } from "./cluster.ts";
+import { RecordSender, type SenderParts } from "./record-sender.ts";
+import type { ServerNode } from "./wire.ts";
+
+export interface ProducerParts extends Omit<SenderParts, "transaction"> {
+  readonly transactionalId: string;
+  readonly timeoutMs: number;
+}
+
+const newProducer: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
+
+/** Starts an epoch of a transactional producer. With `known`, the server rejects it if another producer has taken the id. */
+export async function openRemoteProducer(
+  parts: ProducerParts,
+  known: ProducerIdentity = newProducer,
+): Promise<ProducerChannel> {
+  const { cluster, transactionalId, timeoutMs } = parts;
+  if (transactionalId === "") throw new TopicsError("invalid-options", "transactional id must not be empty");
+  return cluster.retrying(`initializing transactions for ${transactionalId} at`, async () => {
+    const node = await cluster.coordinatorOf(coordinatorKinds.transaction, transactionalId);
+    const { error, ...answer } = await cluster.shared.call(node, "initProducer", {
+      transactionalId,
+      timeoutMs,
+      ...known,
+    });
+    checkResponse(error);
+    return new RemoteProducer(parts, { producerId: answer.producerId, producerEpoch: answer.producerEpoch });
+  });
+}
+
+function checkPartitions(topics: PartitionErrors["topics"]): void {
+  const errors = topics.flatMap(({ partitions }) => partitions.map(({ error }) => error));
+  checkResponse(errors.find((error) => error !== 0 && error !== errorNumbers.operationNotAttempted) ?? 0);
+}
+
+class RemoteProducer implements ProducerChannel {
+  readonly #parts: ProducerParts;
+  readonly #identity: ProducerIdentity;
+  readonly #transaction: NonNullable<SenderParts["transaction"]>;
+  readonly #sender: RecordSender;
+  /** Partitions and groups of the open transaction. Empty: the coordinator has none. */
+  readonly #added = new Set<string>();
+  /** Calls run one after the other, so that records keep their order. */
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: ProducerParts, identity: ProducerIdentity) {
+    this.#parts = parts;
+    this.#identity = identity;
+    this.#transaction = { ...identity, transactionalId: parts.transactionalId };
+    this.#sender = new RecordSender({ ...parts, transaction: this.#transaction });
+  }
+
+  #inTurn(run: () => Promise<void>): Promise<void> {
+    const turn = this.#turn.then(run, run);
+    this.#turn = turn;
+    return turn;
+  }
+
+  #atCoordinator(what: string, call: (node: ServerNode) => Promise<void>): Promise<void> {
+    const { cluster, transactionalId } = this.#parts;
+    return cluster.retrying(`${what} a transaction of ${transactionalId} at`, async () =>
+      call(await cluster.coordinatorOf(coordinatorKinds.transaction, transactionalId)),
+    );
+  }
+
+  addPartitions(places: readonly TopicPartition[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const keyOf = ({ topic, partition }: TopicPartition): string => `partition ${topic}:${partition}`;
+      const fresh = places.filter((place) => !this.#added.has(keyOf(place)));
+      if (fresh.length === 0) return;
+      const topics = [...Map.groupBy(fresh, ({ topic }) => topic)].map(([topic, rows]) => ({
+        topic,
+        partitions: rows.map(({ partition }) => partition),
+      }));
+      await this.#atCoordinator("extending", async (node) => {
+        const request = { transactions: [{ ...this.#transaction, isCheck: false, topics }] };
+        const { transactions } = await this.#parts.cluster.shared.call(node, "addPartitions", request);
+        checkPartitions(transactions[0]?.topics ?? []);
+      });
+      for (const place of fresh) this.#added.add(keyOf(place));
+    });
+  }
+
+  append(batch: PendingBatch): Promise<number> {
+    return this.#sender.append(batch);
+  }
+
+  addOffset({ group, topic, partition, offset, metadata }: PendingOffset): Promise<void> {
+    const { cluster } = this.#parts;
+    return this.#inTurn(async () => {
+      if (!this.#added.has(`group ${group}`)) {
+        await this.#atCoordinator("extending", async (node) =>
+          checkResponse((await cluster.shared.call(node, "addOffsets", { ...this.#transaction, group })).error),
+        );
+        this.#added.add(`group ${group}`);
+      }
+      await cluster.retrying(`committing for consumer group ${group} at`, async () => {
+        const node = await cluster.coordinatorOf(coordinatorKinds.group, group);
+        const { topics } = await cluster.shared.call(node, "commitInTransaction", {
+          ...{ ...this.#transaction, group, generation: -1, memberId: "", instanceId: null },
+          topics: [{ topic, partitions: [{ partition, offset, leaderEpoch: -1, metadata }] }],
+        });
+        checkPartitions(topics);
+      });
+    });
+  }
+
+  #end(isCommit: boolean): Promise<void> {
+    return this.#atCoordinator(isCommit ? "committing" : "aborting", async (node) => {
+      const request = { ...this.#transaction, isCommit };
+      checkResponse((await this.#parts.cluster.shared.call(node, "endTransaction", request)).error);
+    });
+  }
+
+  async commit(): Promise<void> {
+    if (this.#added.size === 0) return;
+    await this.#end(true);
+    this.#added.clear();
+    // Kafka responds before it writes the markers, and accepts the same request again only after them. The commit stands in any case.
+    await this.#end(true).catch(() => undefined);
+  }
+
+  async abort(): Promise<ProducerChannel> {
+    // Some versions of Kafka fence a producer that asks for a new epoch while its transaction is open.
+    await this.#inTurn(() => this.#end(false)).catch((thrown: unknown) => {
+      if (thrown instanceof TopicsError && thrown.code === "connection-lost") throw thrown;
+    });
+    return openRemoteProducer(this.#parts, this.#identity);
+  }
+}

@@ -1,0 +1,65 @@
+import { collectWarnings } from "@tutti/testkit";
+import { expect, test } from "vitest";
+import { type HandlerConsumer, openTopics } from "../../src/index.ts";
+import { recordsOf } from "../contract/contract-place.ts";
+
+test("a handler may await the close of its own consumer, and its record counts as done", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  await topic.sendAll(recordsOf("1", "2"));
+  const consumer: HandlerConsumer = topic.consume({ group: "g" }, () => consumer.close());
+  await consumer.stopped;
+  expect(await topic.fetchLag("g")).toMatchObject([{ committed: 1n }]);
+});
+
+test("a handler that outlasts the shutdown is aborted, and its record stays uncommitted", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  await topic.sendAll(recordsOf("1"));
+  const started = Promise.withResolvers<AbortSignal>();
+  const consumer = topic.consume({ group: "g", shutdownTimeoutMs: 1 }, (_, { signal }) => {
+    started.resolve(signal);
+    return new Promise(() => undefined);
+  });
+  const signal = await started.promise;
+  expect(await collectWarnings(() => consumer.close())).toEqual([expect.stringContaining("shutdownTimeoutMs=1")]);
+  expect([signal.aborted, await topic.fetchLag("g")]).toMatchObject([true, [{ lag: 1 }]]);
+});
+
+test("closing the topics ends a backoff, and commits the records before it", async () => {
+  const topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  await topic.sendAll(recordsOf("good", "bad"));
+  const failed = Promise.withResolvers<unknown>();
+  const options = { group: "g", retry: { firstDelayMs: 1e6, delayMsMax: 1e6 }, onFailure: failed.resolve };
+  const consumer = topic.consume(options, ({ value }) => expect(value).toBe("good"));
+  await failed.promise;
+  await topics.close();
+  await expect(consumer.stopped).resolves.toBeUndefined();
+});
+
+test("no more partitions than concurrency are handled at once", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t", { partitions: 5 });
+  await topic.sendAll(Array.from({ length: 20 }, (_, index) => ({ partition: index % 5, value: "" })));
+  const counts = { running: 0, highest: 0, done: 0 };
+  await using _ = topic.consume({ group: "g", concurrency: 3 }, async () => {
+    counts.highest = Math.max(counts.highest, (counts.running += 1));
+    await new Promise(setImmediate);
+    counts.running -= 1;
+    counts.done += 1;
+  });
+  await expect.poll(() => counts).toEqual({ running: 0, highest: 3, done: 20 });
+});
+
+test.each<[object, string]>([
+  [{ concurrency: 0 }, "concurrency must be a positive integer"],
+  [{ retry: 3 }, "retry must be an object"],
+  [{ retry: { attempts: 3 } }, "attemptsMax"],
+  [{ deadLetter: "x" }, "use deadLetterTopic"],
+  [{ deadLetterTopic: "t" }, "must be another topic"],
+])("a handler with %j is rejected", async (options, message) => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  expect(() => topic.consume({ group: "g", ...options }, () => undefined)).toThrow(message);
+});
