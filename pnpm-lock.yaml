@@ -376,9 +376,6 @@ importers:
       '@tutti/runtime':
         specifier: workspace:*
         version: link:../runtime
-      '@tutti/topics':
-        specifier: workspace:*
-        version: link:../topics
       aws4fetch:
         specifier: 1.0.20
         version: 1.0.20
@@ -401,6 +398,9 @@ importers:
       '@tutti/testkit':
         specifier: workspace:*
         version: link:../testkit
+      '@tutti/topics':
+        specifier: workspace:*
+        version: link:../topics
       '@uwdata/flechette':
         specifier: 2.8.1
         version: 2.8.1

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
+import path from "node:path";
 import type { Plugin } from "esbuild";
 import { defineConfig } from "tsup";
 
@@ -10,6 +11,8 @@ export interface PackageBuild {
   readonly esbuildPlugins?: Plugin[];
   /** Packages of others that become part of the output. Default: none, they are dependencies. */
   readonly bundled?: readonly RegExp[];
+  /** Published packages of ours of which a part is bundled: the file with that code, and the one with the types. */
+  readonly bundledSources?: Readonly<Record<string, { readonly code: string; readonly types: string }>>;
 }
 
 /** Private packages, bundled into the published packages that use them. */
@@ -52,8 +55,8 @@ export function requireNodeVersion({ name, engines }: EngineManifest): Plugin {
   return {
     name: "require-node-version",
     setup(build) {
-      build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
-        const source = await readFile(path, "utf8");
+      build.onLoad({ filter: /\.ts$/ }, async (file) => {
+        const source = await readFile(file.path, "utf8");
         const contents = source.replaceAll(/^import \{([^}]*)\} from "(node:[^"]+)";/gm, rewrite);
         return contents === source ? undefined : { contents, loader: "ts" };
       });
@@ -67,13 +70,19 @@ export function packageConfig({
   typed = entry,
   esbuildPlugins = [],
   bundled = [],
+  bundledSources = {},
 }: PackageBuild): ReturnType<typeof defineConfig> {
   const manifest = JSON.parse(readFileSync("package.json", "utf8")) as EngineManifest;
+  const sources = Object.entries(bundledSources);
+  const paths = Object.fromEntries(sources.map(([name, { types }]) => [name, [path.resolve(types)]]));
   return defineConfig({
     entry,
+    esbuildOptions: (options) => {
+      options.alias = Object.fromEntries(sources.map(([name, { code }]) => [name, path.resolve(code)]));
+    },
     esbuildPlugins: [...esbuildPlugins, requireNodeVersion(manifest)],
     // The relative imports are those inside the private packages.
-    dts: { entry: typed, resolve: [...own, /^\.\.?\//] },
+    dts: { entry: typed, resolve: [...own, /^\.\.?\//], compilerOptions: { paths } },
     format: ["esm"],
     target: "node22",
     sourcemap: true,

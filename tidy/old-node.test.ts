@@ -14,6 +14,7 @@ async function bundle(entry: string): Promise<string> {
     platform: "node",
     format: "esm",
     bundle: true,
+    external: ["@platformatic/kafka"],
     write: false,
   });
   return outputFiles[0]!.text;

@@ -55,7 +55,9 @@ function consumeCases(topic: PortableTopic, address: string): BenchmarkCase[] {
     // Without a short wait, `close` would wait for the last fetch, and that would count for the client.
     const consumer = new Consumer({ ...options, deserializers: stringDeserializers, maxWaitTime: 1 });
     const stream = await consumer.consume({ topics: [topic.name], mode: "earliest", autocommit: 1000 });
-    return total(stream).finally(() => consumer.close(true));
+    const length = await total(stream);
+    await consumer.close(true);
+    return length;
   };
   const handle = async (): Promise<number> => {
     let [count, length] = [0, 0];
@@ -76,7 +78,7 @@ function consumeCases(topic: PortableTopic, address: string): BenchmarkCase[] {
 export const benchmark: Benchmark = {
   name: "connect-topics",
   async open() {
-    const { address, processId, stop } = await startOurs({ isSynced: false });
+    const { address, processId, stop } = await startOurs([]);
     const topics = await connectTopics(address);
     const [written, read] = [
       await topics.openTopic("written", { partitions: 4 }),

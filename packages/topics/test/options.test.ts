@@ -28,6 +28,11 @@ test("every function that takes options reports an unknown one once", async () =
     "PortableTopics.openProducer": (unknown) => topics.openProducer("q", unknown),
     "PortableTopic.read": (unknown) => topic.read(unknown).next(),
     "PortableTopic.consume": (unknown) => topic.consume({ group: "g", ...unknown }).close(),
+    "Topics.alterTopic": (unknown) => topics.alterTopic("t", unknown),
+    "Topics.openProducer": (unknown) => topics.openProducer("q", unknown),
+    "Topic.fetchOffsets": (unknown) => topic.fetchOffsets(unknown),
+    "Topic.read": (unknown) => topic.read(unknown).next(),
+    "Topic.consume": (unknown) => topic.consume({ group: "g", ...unknown }, () => undefined).close(),
     "PortableTopic.send": (unknown) => topic.send({ value: "1", ...unknown }),
     "PortableTopic.sendAll": (unknown) =>
       topic.sendAll([

@@ -54,7 +54,9 @@ export class RemoteAdmin implements Pick<Backend, "describeTopics" | "ensureTopi
         if (errorCodeOf(error) !== "not-authorized") checkResponse(error, message);
         const batchBytes = settings.find((one) => one.name === "max.message.bytes")?.value;
         if (batchBytes) this.#batchBytes.set(name, Number(batchBytes));
-        const own = settings.filter(({ source }) => source === topicSource).map((one) => [one.name, one.value ?? ""]);
+        const own = settings
+          .filter(({ source }) => source === topicSource)
+          .map((one) => [one.name, one.value ?? ""] as const);
         return { name, id, partitionCount: partitions.length, settings: Object.fromEntries(own) };
       });
     });

@@ -28,6 +28,8 @@ export async function checkContract(apache: string, tally: Tally): Promise<void>
     restarting = ensemble.start(leader);
   };
   try {
+    await using first = await connectTopics(ensemble.brokers);
+    await first.openTopic("leader");
     await check("our ensemble", connectTopics(ensemble.brokers));
     await check("our ensemble, with killed leaders", connectTopics(ensemble.brokers), killLeader);
   } finally {

@@ -51,7 +51,10 @@ export const groupCases: ContractCases = {
     const [one, other] = [topic.consume({ group }), topic.consume({ group })];
     const waiting = [one.next(), other.next()];
     await disturb();
-    await eventually(() => [one.partitions.length, [...one.partitions, ...other.partitions].sort()], [2, [0, 1, 2, 3]]);
+    await eventually(
+      () => [one.partitions.length, [...one.partitions, ...other.partitions].sort((a, b) => a - b)],
+      [2, [0, 1, 2, 3]],
+    );
     await one.close();
     await eventually(() => other.partitions, [0, 1, 2, 3]);
     await topics.alterTopic(group, { partitions: 5 });

@@ -55,7 +55,11 @@ export function topicsLog(place: TopicsPlace): TopicLog {
         if ((await topics.fetchTopics([topic])).length === 0)
           await topics.openTopic(topic, { settings: compactedSettings });
       };
-      await explained(create, "write-failed").finally(close);
+      try {
+        await explained(create, "write-failed");
+      } finally {
+        await close();
+      }
     },
   };
 }

@@ -19,7 +19,7 @@ export function topicsReader(
   return {
     offsets: (name, place) => explained(async () => offsetsIn(await find(name), place)),
     async topicId(name) {
-      const [{ id = "" } = {}] = await explained(() => topics.fetchTopics([name]));
+      const id = (await explained(() => topics.fetchTopics([name])))[0]?.id ?? "";
       // Old brokers have no ids, and report zeros.
       return /^A*$/.test(id) ? undefined : id;
     },
