@@ -1,13 +1,9 @@
-import { DatasetError } from "../base/dataset-error.ts";
-import { RddHandle } from "../rdd/rdd-handle.ts";
 import type { Rdd } from "../rdd/rdd.ts";
-import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import type { EdgeRow } from "./edge-part.ts";
 import { GraphHandle } from "./graph-handle.ts";
 import type { Graph } from "./graph.ts";
 import type { VertexId } from "./vertex-id.ts";
-import type { VertexRow } from "./vertex-part.ts";
+import { graphInputOf } from "./graph-rows.ts";
 
 /** An RDD, or a frame with these columns. */
 export type GraphRows<T> = Rdd<T> | { readonly rdd: Rdd<T> };
@@ -50,15 +46,5 @@ export function createGraph<K extends VertexId, V = undefined, E = undefined>(
   source: GraphSource<K, V, E>,
 ): Graph<K, V, E> {
   const { edges, vertices } = checkSource("createGraph", source);
-  const graph = new GraphHandle(
-    rowsOf(edges, "edges") as Rdd<EdgeRow>,
-    vertices === undefined ? undefined : (rowsOf(vertices, "vertices") as Rdd<VertexRow>),
-  );
-  return graph as unknown as Graph<K, V, E>;
-}
-
-function rowsOf(rows: GraphRows<unknown>, name: string): Rdd<unknown> {
-  const rdd: unknown = rows instanceof RddHandle ? rows : (rows as { readonly rdd?: unknown } | undefined)?.rdd;
-  if (rdd instanceof RddHandle) return rdd as unknown as Rdd<unknown>;
-  throw new DatasetError("invalid-argument", `createGraph: ${name} must be an RDD or a frame, got ${shorten(rows)}`);
+  return new GraphHandle(graphInputOf(edges, vertices)) as unknown as Graph<K, V, E>;
 }

@@ -1,11 +1,11 @@
 import { checkCount, checkFunction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { Rdd } from "../rdd/rdd.ts";
+import { warnUnconverged } from "../base/convergence.ts";
 import { shorten } from "../base/shorten.ts";
-import type { EdgeRow } from "./edge-part.ts";
-import type { LabelPropagationOptions, MessageFunctions, PregelOptions, VertexValues } from "./graph.ts";
+import type { GraphInput } from "./graph-rows.ts";
+import type { Convergence, LabelPropagationOptions, MessageFunctions, PregelOptions, VertexResult } from "./graph.ts";
 import { describeParts, readKept, type GraphParts } from "./graph-parts.ts";
-import type { LabelState } from "./kernels/connected-components.ts";
+import type { LabelState } from "./kernels/label-propagation.ts";
 import type { Direction } from "./kernels/degrees.ts";
 import type { MessageBlock } from "./kernels/messages.ts";
 import type { RankState } from "./kernels/page-rank.ts";
@@ -13,18 +13,20 @@ import type { PregelState } from "./kernels/pregel.ts";
 import type { PathState } from "./kernels/shortest-paths.ts";
 import { checkPageRankOptions, rankPages, type PageRankOptions } from "./page-rank.ts";
 import {
+  releaseState,
   repeatIfLost,
   repeatRound,
   runInTurn,
   runRound,
   type GraphRunOptions,
+  type Iterated,
   type Round,
   type StateKey,
 } from "./run-round.ts";
 import { findPaths, pathArgs, type ShortestPathsOptions } from "./shortest-paths.ts";
 import { graphTools, type TaskTools } from "./task-tools.ts";
 import type { VertexId } from "./vertex-id.ts";
-import type { VertexRow } from "./vertex-part.ts";
+import { withFrame } from "./vertex-frame.ts";
 import {
   checkLabelOptions,
   checkPathOptions,
@@ -41,13 +43,11 @@ type ReadState<S> = (
 
 /** Implements {@link Graph}. The types are in the interface. */
 export class GraphHandle {
-  readonly #edgeRows: Rdd<EdgeRow>;
-  readonly #vertexRows: Rdd<VertexRow> | undefined;
-  #parts: Promise<GraphParts> | undefined;
+  readonly #readInput: () => Promise<GraphInput>;
+  #parts: Promise<GraphParts & Pick<GraphInput, "hasBigIds">> | undefined;
 
-  constructor(edgeRows: Rdd<EdgeRow>, vertexRows: Rdd<VertexRow> | undefined) {
-    this.#edgeRows = edgeRows;
-    this.#vertexRows = vertexRows;
+  constructor(readInput: () => Promise<GraphInput>) {
+    this.#readInput = readInput;
   }
 
   async vertexCount(given?: GraphRunOptions): Promise<number> {
@@ -62,7 +62,7 @@ export class GraphHandle {
     return await edges.map(({ sources }) => sources.length).sum(options);
   }
 
-  async degrees(direction: Direction = "both", given?: GraphRunOptions): Promise<VertexValues<VertexId, unknown>> {
+  async degrees(direction: Direction = "both", given?: GraphRunOptions): Promise<VertexResult<VertexId, unknown>> {
     const options = checkRunOptions("degrees", given);
     if (!["in", "out", "both"].includes(direction)) {
       throw new DatasetError(
@@ -78,7 +78,7 @@ export class GraphHandle {
   async aggregateMessages(
     { send, merge }: MessageFunctions<VertexId, unknown, unknown, unknown>,
     given?: GraphRunOptions,
-  ): Promise<VertexValues<VertexId, unknown>> {
+  ): Promise<VertexResult<VertexId, unknown>> {
     const options = checkRunOptions("aggregateMessages", given);
     for (const fn of [send, merge]) checkFunction("aggregateMessages", fn);
     const run = async (parts: GraphParts): Promise<StateKey> => {
@@ -93,7 +93,7 @@ export class GraphHandle {
 
   async pregel(
     options: PregelOptions<VertexId, unknown, unknown, unknown, unknown>,
-  ): Promise<VertexValues<VertexId, unknown>> {
+  ): Promise<VertexResult<VertexId, unknown>> {
     checkPregelOptions("pregel", options);
     const { start, send, merge, update, roundsMax = Infinity } = options;
     for (const fn of [start, send, merge, update]) checkFunction("pregel", fn);
@@ -104,47 +104,54 @@ export class GraphHandle {
       );
     }
     const name = "pregel";
-    const run = async (parts: GraphParts): Promise<StateKey> => {
+    const run = async (parts: GraphParts): Promise<Iterated> => {
       const first = { name, kernel: "pregelStart", functions: [start], state: parts.valuesKey } as const;
       const next = { name, kernel: "pregelRound", functions: [send, merge, update] } as const;
-      return (await runInTurn(parts, repeatRound(first, next, roundsMax), options)).state;
+      const ended = await runInTurn(parts, repeatRound(first, next, roundsMax), options);
+      if (!ended.hasConverged) warnUnconverged(name, ended.roundCount, "raise roundsMax, or omit it");
+      return ended;
     };
-    return await this.#result<PregelState>(options, run, ({ values }, { unpackColumn }) => ({
+    return await this.#iterate<PregelState>(options, run, ({ values }, { unpackColumn }) => ({
       values: unpackColumn(values),
     }));
   }
 
-  async pageRank(options: PageRankOptions = {}): Promise<VertexValues<VertexId, unknown>> {
+  async pageRank(options: PageRankOptions = {}): Promise<VertexResult<VertexId, unknown>> {
     options ??= {};
     checkRankOptions("pageRank", options);
     checkPageRankOptions(options);
-    let scale = 1;
-    const run = async (parts: GraphParts): Promise<StateKey> => {
-      const { state, vertexCount } = await rankPages(parts, options);
-      if (options.sum === "one") scale = 1 / vertexCount;
-      return state;
-    };
-    return (await this.#result<RankState>(options, run, ({ ranks }) => ({ values: ranks }))).mapValues(scaleBy(scale));
+    const scale = options.sum === "one" ? 1 / (await this.vertexCount({ signal: options.signal })) : 1;
+    const run = (parts: GraphParts): Promise<Iterated> => rankPages(parts, options);
+    return await this.#iterate<RankState>(options, run, ({ ranks }) => ({ values: ranks.map((rank) => rank * scale) }));
   }
 
-  async connectedComponents(given?: GraphRunOptions): Promise<VertexValues<VertexId, unknown>> {
+  async connectedComponents(given?: GraphRunOptions): Promise<VertexResult<VertexId, unknown>> {
     const options = checkRunOptions("connectedComponents", given);
     const name = "connectedComponents";
-    const rounds = (): Iterable<Round> =>
-      repeatRound({ name, kernel: "componentStart" }, { name, kernel: "componentRound" });
-    return await this.#labels(rounds, options);
+    const run = async (parts: GraphParts): Promise<StateKey> => {
+      const rounds = repeatRound({ name, kernel: "componentStart" }, { name, kernel: "componentRound" });
+      const { state } = await runInTurn(parts, rounds, options);
+      const labeled = await runRound(parts, { name, kernel: "componentLabels", state }, options);
+      releaseState(parts, state);
+      return labeled.state;
+    };
+    return await this.#result(options, run, readLabels);
   }
 
-  async labelPropagation(given?: LabelPropagationOptions): Promise<VertexValues<VertexId, unknown>> {
+  async labelPropagation(given?: LabelPropagationOptions): Promise<VertexResult<VertexId, unknown>> {
     const name = "labelPropagation";
     const { rounds = 5, ...options } = checkLabelOptions(name, given);
     checkCount(`${name}: rounds`, rounds);
-    const all = (): Iterable<Round> =>
-      repeatRound({ name, kernel: "componentStart" }, { name, kernel: "labelRound" }, rounds);
-    return await this.#labels(all, options);
+    const run = async (parts: GraphParts): Promise<Iterated> => {
+      const all = repeatRound({ name, kernel: "labelStart" }, { name, kernel: "labelRound" }, rounds);
+      const ended = await runInTurn(parts, all, options);
+      if (!ended.hasConverged) warnUnconverged(name, ended.roundCount, "raise rounds, unless the labels oscillate");
+      return ended;
+    };
+    return await this.#iterate(options, run, readLabels);
   }
 
-  async triangleCount(given?: GraphRunOptions): Promise<VertexValues<VertexId, unknown>> {
+  async triangleCount(given?: GraphRunOptions): Promise<VertexResult<VertexId, unknown>> {
     const options = checkRunOptions("triangleCount", given);
     const name = "triangleCount";
     const run = async (parts: GraphParts): Promise<StateKey> => {
@@ -159,11 +166,13 @@ export class GraphHandle {
     return await this.#result<Float64Array>(options, run, (values) => ({ values }));
   }
 
-  async shortestPaths(options: ShortestPathsOptions<VertexId>): Promise<VertexValues<VertexId, unknown>> {
+  async shortestPaths(options: ShortestPathsOptions<VertexId>): Promise<VertexResult<VertexId, unknown>> {
     checkPathOptions("shortestPaths", options);
     const args = pathArgs(options);
     const { ends } = args;
-    const run = async (parts: GraphParts): Promise<StateKey> => await findPaths(parts, args, options);
+    const { hasBigIds } = await this.#open(options);
+    const ids = ends.map((id) => (hasBigIds && Number.isInteger(id) ? BigInt(id) : id));
+    const run = async (parts: GraphParts): Promise<StateKey> => await findPaths(parts, { ...args, ends: ids }, options);
     return await this.#result<PathState>(options, run, ({ distances }, { distanceMaps }) => ({
       values: distanceMaps(distances, ends),
     }));
@@ -178,18 +187,30 @@ export class GraphHandle {
     await this.close();
   }
 
-  async #open({ signal }: GraphRunOptions): Promise<GraphParts> {
-    this.#parts ??= describeParts(this.#edgeRows, this.#vertexRows);
+  async #open({ signal }: GraphRunOptions): Promise<GraphParts & Pick<GraphInput, "hasBigIds">> {
+    this.#parts ??= this.#readInput().then(async ({ edges, vertices, hasBigIds }) => ({
+      ...(await describeParts(edges, vertices)),
+      hasBigIds,
+    }));
     const parts = await this.#parts;
     await parts.compute({ signal });
     return parts;
   }
 
-  async #labels(rounds: () => Iterable<Round>, options: GraphRunOptions): Promise<VertexValues<VertexId, unknown>> {
-    const run = async (parts: GraphParts): Promise<StateKey> => (await runInTurn(parts, rounds(), options)).state;
-    return await this.#result<LabelState>(options, run, ({ labels }, { unpackColumn }) => ({
-      values: unpackColumn(labels),
-    }));
+  /** Like `#result`, and reports whether the algorithm has converged. */
+  async #iterate<S>(
+    options: GraphRunOptions,
+    run: (parts: GraphParts) => Promise<Iterated>,
+    read: ReadState<S>,
+  ): Promise<VertexResult<VertexId, unknown> & Convergence> {
+    let end: Convergence = { hasConverged: false, roundCount: 0 };
+    const runAndNote = async (parts: GraphParts): Promise<StateKey> => {
+      const { state, hasConverged, roundCount } = await run(parts);
+      end = { hasConverged, roundCount };
+      return state;
+    };
+    const values = await this.#result(options, runAndNote, read);
+    return Object.assign(values, end);
   }
 
   /** Runs an algorithm, and returns the values of its last state. */
@@ -197,18 +218,19 @@ export class GraphHandle {
     options: GraphRunOptions,
     run: (parts: GraphParts) => Promise<StateKey>,
     read: ReadState<S>,
-  ): Promise<VertexValues<VertexId, unknown>> {
+  ): Promise<VertexResult<VertexId, unknown>> {
     const parts = await this.#open(options);
     const key = await repeatIfLost(async () => run(await this.#open(options)));
     const tools = graphTools.find;
-    return parts.vertices.zip(readKept<S>(parts, key)).flatMap(([{ ids }, state]) => {
+    const pairs = parts.vertices.zip(readKept<S>(parts, key)).flatMap(([{ ids }, state]) => {
       const { values, places } = read(state, tools());
       const own = tools().unpackColumn(ids) as ArrayLike<VertexId>;
       return Array.from(values, (value, row) => [own[places?.[row] ?? row] as VertexId, value] as const);
     });
+    const anyId = (): Promise<unknown> =>
+      parts.vertices.flatMap(({ ids, count }) => (count === 0 ? [] : [tools().unpackColumn(ids)[0]])).first();
+    return withFrame(pairs, { host: parts.host, anyId });
   }
 }
 
-function scaleBy(factor: number): (value: unknown) => number {
-  return (value) => (value as number) * factor;
-}
+const readLabels: ReadState<LabelState> = ({ labels }, { unpackColumn }) => ({ values: unpackColumn(labels) });

@@ -1,3 +1,4 @@
+import type { DataFrame } from "../frame/data-frame.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { Direction } from "./kernels/degrees.ts";
 import type { PageRankOptions } from "./page-rank.ts";
@@ -8,6 +9,23 @@ import type { VertexId } from "./vertex-id.ts";
 
 /** Values of vertices by id. Readable until the graph is closed. */
 export type VertexValues<K extends VertexId, T> = Rdd<readonly [id: K, value: T]>;
+
+/** The result of an algorithm. */
+export type VertexResult<K extends VertexId, T> = VertexValues<K, T> & {
+  /**
+   * Returns a frame with the columns `id` and `value`, whose types follow from the values. The rows are in the memory of this process,
+   * and outlast the graph. GraphFrames: `vertices` of the result.
+   */
+  toFrame(options?: GraphRunOptions): Promise<DataFrame<{ readonly id: K; readonly value: T }>>;
+};
+
+/** The end of an algorithm that can stop before its values are final. */
+export interface Convergence {
+  /** True if the last round has changed no value, or none by more than the tolerance. */
+  readonly hasConverged: boolean;
+  /** Number of rounds that have run. */
+  readonly roundCount: number;
+}
 
 /** Functions of `aggregateMessages`. */
 export interface MessageFunctions<K extends VertexId, V, E, M> {
@@ -31,7 +49,7 @@ export interface PregelOptions<K extends VertexId, V, E, S, M> extends GraphRunO
 
 /** Options of `labelPropagation`. */
 export interface LabelPropagationOptions extends GraphRunOptions {
-  /** Default: 5. More rounds can make the communities larger, or let labels change places for ever. GraphX: `maxSteps`. */
+  /** Maximum number of rounds. Default: 5. More rounds can make the communities larger, or let labels oscillate. GraphX: `maxSteps`. */
   readonly rounds?: number;
 }
 
@@ -43,27 +61,27 @@ export interface Graph<K extends VertexId, V, E> extends AsyncDisposable {
   vertexCount(options?: GraphRunOptions): Promise<number>;
   edgeCount(options?: GraphRunOptions): Promise<number>;
   /** Returns the number of edges of each vertex. Default: `both`, where an edge from a vertex to itself counts twice. */
-  degrees(direction?: Direction, options?: GraphRunOptions): Promise<VertexValues<K, number>>;
+  degrees(direction?: Direction, options?: GraphRunOptions): Promise<VertexResult<K, number>>;
   /** Sends messages along all edges. Returns the merged message of each vertex that has received one. */
-  aggregateMessages<M>(functions: MessageFunctions<K, V, E, M>, options?: GraphRunOptions): Promise<VertexValues<K, M>>;
+  aggregateMessages<M>(functions: MessageFunctions<K, V, E, M>, options?: GraphRunOptions): Promise<VertexResult<K, M>>;
   /** Sends messages in rounds, until no vertex receives one. Returns the last state of each vertex. */
-  pregel<S, M>(options: PregelOptions<K, V, E, S, M>): Promise<VertexValues<K, S>>;
+  pregel<S, M>(options: PregelOptions<K, V, E, S, M>): Promise<VertexResult<K, S> & Convergence>;
   /**
    * Returns the importance of each vertex: high if important vertices have edges to it. The ranks have a sum of the number of vertices, or
    * of 1. A vertex without outgoing edges gives its rank to all vertices.
    */
-  pageRank(options?: PageRankOptions): Promise<VertexValues<K, number>>;
+  pageRank(options?: PageRankOptions): Promise<VertexResult<K, number> & Convergence>;
   /** Returns the smallest id of each vertex's component. The direction of edges does not matter. */
-  connectedComponents(options?: GraphRunOptions): Promise<VertexValues<K, K>>;
+  connectedComponents(options?: GraphRunOptions): Promise<VertexResult<K, K>>;
   /** Returns the distances between each vertex and some others, by their ids. Vertices without a path are left out of the map. */
-  shortestPaths(options: ShortestPathsOptions<K>): Promise<VertexValues<K, ReadonlyMap<K, number>>>;
+  shortestPaths(options: ShortestPathsOptions<K>): Promise<VertexResult<K, ReadonlyMap<K, number>>>;
   /** Returns the number of triangles that each vertex is in. Directions, repeated edges and loops do not matter. */
-  triangleCount(options?: GraphRunOptions): Promise<VertexValues<K, number>>;
+  triangleCount(options?: GraphRunOptions): Promise<VertexResult<K, number>>;
   /**
    * Returns the community of each vertex. In each round, a vertex takes the label that most of its neighbors have, and the smallest of
    * several. The first label of a vertex is its id.
    */
-  labelPropagation(options?: LabelPropagationOptions): Promise<VertexValues<K, K>>;
+  labelPropagation(options?: LabelPropagationOptions): Promise<VertexResult<K, K> & Convergence>;
   /** Frees the partitions of the graph and of its results. */
   close(): Promise<void>;
 }

@@ -4,7 +4,15 @@
  * @module
  */
 export { createGraph, type GraphRows, type GraphSource } from "./create-graph.ts";
-export type { Graph, LabelPropagationOptions, MessageFunctions, PregelOptions, VertexValues } from "./graph.ts";
+export type {
+  Convergence,
+  Graph,
+  LabelPropagationOptions,
+  MessageFunctions,
+  PregelOptions,
+  VertexResult,
+  VertexValues,
+} from "./graph.ts";
 export type { Direction } from "./kernels/degrees.ts";
 export type { PageRankOptions } from "./page-rank.ts";
 export type { GraphRunOptions } from "./run-round.ts";

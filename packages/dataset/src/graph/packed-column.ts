@@ -61,3 +61,13 @@ export function unpackColumn(column: PackedColumn): ArrayLike<unknown> {
       return column.values;
   }
 }
+
+/** Returns the values at these places. */
+export function pickFrom(column: PackedColumn, places: Int32Array): PackedColumn {
+  if (column.kind === "numbers") {
+    const { values } = column;
+    return { kind: "numbers", values: Float64Array.from(places, (place) => values[place] as number) };
+  }
+  const values = unpackColumn(column);
+  return packColumn(Array.from(places, (place) => values[place]));
+}

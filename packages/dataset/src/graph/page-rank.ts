@@ -1,14 +1,15 @@
+import { warnUnconverged } from "../base/convergence.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { GraphParts } from "./graph-parts.ts";
 import type { RankArgs, RankSummary } from "./kernels/page-rank.ts";
-import { releaseState, runRound, type GraphRunOptions, type StateKey } from "./run-round.ts";
+import { releaseState, runRound, type GraphRunOptions, type Iterated } from "./run-round.ts";
 
 /** Options of `pageRank`. */
 export interface PageRankOptions extends GraphRunOptions {
   /** Probability to follow an edge instead of starting anywhere. Default: 0.85. GraphX: `1 - resetProb`. */
   readonly damping?: number;
-  /** Runs exactly this number of rounds. Default: as many as `tolerance` needs. GraphX: `numIter`. */
+  /** Runs exactly this number of rounds. Default: as many as `tolerance` needs, and at most 1,000. GraphX: `numIter`. */
   readonly rounds?: number;
   /** Stops when no rank changes by more than this part of the mean rank. Default: 1e-6. GraphX: `tol`. */
   readonly tolerance?: number;
@@ -21,8 +22,7 @@ export interface PageRankOptions extends GraphRunOptions {
 /** A run without `rounds` ends here, even if the ranks still change. */
 const roundsMax = 1000;
 
-export interface RankedPages {
-  readonly state: StateKey;
+export interface RankedPages extends Iterated {
   readonly vertexCount: number;
 }
 
@@ -35,15 +35,19 @@ export async function rankPages(parts: GraphParts, options: PageRankOptions): Pr
     options,
   );
   const vertexCount = last.summaries.reduce((sum, part) => sum + part.vertexCount, 0);
-  for (let round = 0; round < (rounds ?? roundsMax); round += 1) {
+  let hasConverged = false;
+  let roundCount = 0;
+  for (; rounds === undefined ? !hasConverged && roundCount < roundsMax : roundCount < rounds; roundCount += 1) {
     const stuck = last.summaries.reduce((sum, part) => sum + part.stuck, 0);
     const args: RankArgs = { isWeighted, damping, base: 1 - damping + (damping * stuck) / vertexCount };
     const { state } = last;
     last = await runRound<RankSummary>(parts, { name: "pageRank", kernel: "rankRound", args, state }, options);
     releaseState(parts, state);
-    if (rounds === undefined && last.summaries.every(({ changeMax }) => changeMax <= tolerance)) break;
+    hasConverged = last.summaries.every(({ changeMax }) => changeMax <= tolerance);
   }
-  return { state: last.state, vertexCount };
+  if (!hasConverged && rounds === undefined)
+    warnUnconverged("pageRank", roundCount, "lower damping, raise tolerance, or set rounds to a larger number");
+  return { state: last.state, vertexCount, hasConverged, roundCount };
 }
 
 export function checkPageRankOptions({

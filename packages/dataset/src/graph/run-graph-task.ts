@@ -12,7 +12,9 @@ registerGraphTools();
 /** The work of a stage, as plain data. */
 export interface GraphTask {
   readonly kernel: KernelName;
-  readonly step: "ship" | "send" | "receive" | "finish";
+  readonly step: "ship" | "send" | "exchange" | "receive" | "finish";
+  /** For `exchange`: its position among those of the kernel. */
+  readonly exchange?: number;
   readonly args: unknown;
 }
 
@@ -26,7 +28,7 @@ export async function runGraphTask(context: TaskContext): Promise<TaskOutput> {
 }
 
 function runStep(context: TaskContext): TaskOutput & { readonly summary?: unknown } {
-  const { kernel: name, step, args } = context.args as GraphTask;
+  const { kernel: name, step, exchange = 0, args } = context.args as GraphTask;
   const kernel: AnyKernel = kernels[name];
   const settings = { args, functions: context.closures };
   const inputs = context.inputs.map((_, input) => rowsAt(context, input));
@@ -41,6 +43,12 @@ function runStep(context: TaskContext): TaskOutput & { readonly summary?: unknow
       const [[edges], views = []] = inputs as [[EdgePart], unknown[]?];
       assert(kernel.send !== undefined, "only kernels that send messages have this step");
       return slicesOf(kernel.send(edges, views, settings));
+    }
+    case "exchange": {
+      const [[vertices], [state] = [], messages = []] = inputs as [[VertexPart], unknown[]?, unknown[]?];
+      const run = kernel.exchanges?.[exchange];
+      assert(run !== undefined, "only kernels with exchanges have this step");
+      return slicesOf(run(vertices, state, messages as never));
     }
     case "receive": {
       const [[vertices], [state] = [], messages = []] = inputs as [[VertexPart], unknown[]?, unknown[]?];

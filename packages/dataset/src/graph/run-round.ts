@@ -78,10 +78,14 @@ function jobOf(parts: GraphParts, round: Round, keepAs: StateKey): JobGraph {
     stages.push({ ...base, exportName: "runGraphTask", args: task, inputs, closures: functions, ...others });
     return id;
   };
-  const { ship, send } = kernels[kernel];
+  const { ship, send, exchanges = [] } = kernels[kernel];
   const own = [kept(verticesKey), state === undefined ? nothing : kept(state)];
   const shipped = ship === undefined ? [] : [sliceOf(add("ship", own))];
-  const sent = send === undefined ? [] : [sliceOf(add("send", [kept(edgesKey), ...shipped]))];
+  let sent = send === undefined ? [] : [sliceOf(add("send", [kept(edgesKey), ...shipped]))];
+  for (const exchange of exchanges.keys()) {
+    const task: GraphTask = { kernel, step: "exchange", exchange, args };
+    sent = [sliceOf(add("exchange", [...own, ...sent], { args: task }))];
+  }
   const received = add("receive", [...own, ...sent], { keepAs });
   // The last stage sends its rows to the driver and cannot be kept. This one reads the empty slices of the tasks before it.
   add("finish", [{ kind: "slice", from: { stage: received }, sliceCount: 2 }], { partitionCount: 1 });
@@ -90,14 +94,25 @@ function jobOf(parts: GraphParts, round: Round, keepAs: StateKey): JobGraph {
 
 const nothing: StageInput = { kind: "rows", partitions: [] };
 
+/** The last state of an iteration. */
+export interface Iterated {
+  readonly state: StateKey;
+  /** True if the last round has changed nothing. */
+  readonly hasConverged: boolean;
+  /** Number of rounds after the first one, which creates the state. */
+  readonly roundCount: number;
+}
+
 /** Runs rounds one after the other, each on the state of the one before. Returns the last state. */
 export async function runInTurn(
   parts: GraphParts,
   rounds: Iterable<Round>,
   options: GraphRunOptions,
-): Promise<RoundResult<unknown>> {
+): Promise<Iterated> {
   let last: RoundResult<unknown> | undefined;
+  let roundCount = -1;
   for (const round of rounds) {
+    roundCount += 1;
     const next: RoundResult<unknown> = await runRound(
       parts,
       last === undefined ? round : { ...round, state: last.state },
@@ -108,7 +123,7 @@ export async function runInTurn(
     if (isSettled(next.summaries)) break;
   }
   assert(last !== undefined, "an algorithm has at least one round");
-  return last;
+  return { state: last.state, hasConverged: isSettled(last.summaries), roundCount };
 }
 
 /** Rounds whose summaries are numbers of changed vertices end when no vertex has changed. */

@@ -1,65 +1,179 @@
 import { compareKeys } from "../../rdd/sort-order.ts";
-import { placeCountOf, type EdgePart } from "../edge-part.ts";
+import { cutByOwner, joinOwners, placeCountOf, type EdgePart } from "../edge-part.ts";
 import { packColumn, unpackColumn, type PackedColumn } from "../packed-column.ts";
 import type { VertexId } from "../vertex-id.ts";
+import type { VertexPart } from "../vertex-part.ts";
 import type { Kernel } from "./kernel.ts";
+import type { LabelState } from "./label-propagation.ts";
 
-/** For each vertex, the smallest id that is known to be in its component. */
-export interface LabelState {
-  readonly labels: PackedColumn;
+// FastSV (Zhang, Azad and Hu, 2020). The vertices form trees, which hook onto each other and halve their height in each round.
+// A vertex is named by its address, `place * partCount + partition`, so that a pointer tells which partition to ask.
+
+/** The trees. A parent never has a larger address than its child. */
+export interface ForestState {
+  readonly parents: Float64Array;
+  readonly grandparents: Float64Array;
   readonly changedCount: number;
 }
 
-/** Every vertex starts with its own id. */
-export const componentStart: Kernel<undefined, undefined, unknown, unknown, LabelState> = {
-  receive: ({ ids, count }) => ({ labels: ids, changedCount: count }),
+/** A message between vertex partitions. */
+interface Note<P> {
+  readonly payload: P;
+  /** New parents of the sender's vertices. Only the note of a partition to itself has them, for its next step. */
+  readonly parents: Float64Array | undefined;
+}
+
+/** Every vertex starts as a root. */
+export const componentStart: Kernel<undefined, undefined, unknown, unknown, ForestState> = {
+  receive({ index, count, routes }) {
+    const parents = Float64Array.from({ length: count }, (_, place) => place * routes.length + index);
+    return { parents, grandparents: parents, changedCount: count };
+  },
   summarize: ({ changedCount }) => changedCount,
 };
 
-/**
- * Joins the components within each edge partition at once, so that rounds are necessary only between partitions. Their number does not
- * depend on the length of paths.
- */
-export const componentRound: Kernel<undefined, LabelState, PackedColumn, PackedColumn> = {
-  ship: ({ labels }, places) => pickFrom(labels, places),
+/** Hooks each tree onto the smallest grandparent among its neighbors. The number of rounds is logarithmic in the length of paths. */
+export const componentRound: Kernel<undefined, ForestState, Float64Array, Float64Array, ForestState> = {
+  ship: ({ grandparents }, places) => Float64Array.from(places, (place) => grandparents[place] as number),
   send(edges, views) {
-    const labels = views.flatMap((view) => Array.from(unpackColumn(view) as ArrayLike<VertexId>));
+    // All vertices that the edges of this partition connect count as neighbors.
+    const smallest = joinOwners(views, edges);
     const roots = joinEdges(edges);
     for (let place = 0; place < roots.length; place += 1) {
       const root = roots[place] as number;
-      if (isBelow(labels[place] as VertexId, labels[root] as VertexId)) labels[root] = labels[place] as VertexId;
+      smallest[root] = Math.min(smallest[root] as number, smallest[place] as number);
     }
-    const { starts } = edges;
-    return Array.from({ length: starts.length - 1 }, (_, owner) =>
-      packColumn(Array.from(roots.subarray(starts[owner], starts[owner + 1]), (root) => labels[root])),
+    return cutByOwner(
+      Float64Array.from(roots, (root) => smallest[root] as number),
+      edges,
     );
   },
-  receive({ routes }, { state, messages }) {
-    const labels = Array.from(unpackColumn(state.labels) as ArrayLike<VertexId>);
-    const isChanged = new Uint8Array(labels.length);
-    for (const [part, places] of routes.entries()) {
-      const own = unpackColumn(messages[part] as PackedColumn) as ArrayLike<VertexId>;
-      for (let row = 0; row < places.length; row += 1) {
-        const place = places[row] as number;
-        const label = own[row] as VertexId;
-        if (!isBelow(label, labels[place] as VertexId)) continue;
-        labels[place] = label;
-        isChanged[place] = 1;
-      }
+  exchanges: [sendHooks, askForGrandparents, answerWithParents],
+  receive(vertices, { state, messages }) {
+    const notes = messages as unknown as readonly Note<Float64Array>[];
+    const parents = parentsIn(notes, vertices);
+    const grandparents = new Float64Array(parents.length);
+    const next = new Int32Array(notes.length);
+    let changedCount = 0;
+    for (let place = 0; place < parents.length; place += 1) {
+      const owner = (parents[place] as number) % notes.length;
+      const row = next[owner] as number;
+      next[owner] = row + 1;
+      grandparents[place] = notes[owner]?.payload[row] as number;
+      if (parents[place] !== state.parents[place] || grandparents[place] !== state.grandparents[place])
+        changedCount += 1;
     }
-    return { labels: packColumn(labels), changedCount: isChanged.reduce((sum, one) => sum + one, 0) };
+    return { parents, grandparents, changedCount };
   },
   summarize: ({ changedCount }) => changedCount,
 };
 
-/** Returns the values at these places. */
-export function pickFrom(column: PackedColumn, places: Int32Array): PackedColumn {
-  if (column.kind === "numbers") {
-    const { values } = column;
-    return { kind: "numbers", values: Float64Array.from(places, (place) => values[place] as number) };
+/** Moves each vertex to the smallest address that it knows, and sends that address to its old parent. */
+function sendHooks(vertices: VertexPart, state: ForestState, messages: readonly Float64Array[]): Note<Float64Array>[] {
+  const { routes } = vertices;
+  const parents = state.grandparents.slice();
+  for (const [part, places] of routes.entries()) {
+    const own = messages[part] as Float64Array;
+    for (let row = 0; row < places.length; row += 1) {
+      const place = places[row] as number;
+      parents[place] = Math.min(parents[place] as number, own[row] as number);
+    }
   }
-  const values = unpackColumn(column);
-  return packColumn(Array.from(places, (place) => values[place]));
+  const hooks = routes.map((): number[] => []);
+  for (let place = 0; place < parents.length; place += 1) {
+    const [old, smallest] = [state.parents[place] as number, parents[place] as number];
+    if (smallest < (state.grandparents[place] as number)) hooks[old % routes.length]?.push(old, smallest);
+  }
+  return notesOf(hooks, parents, vertices);
+}
+
+function askForGrandparents(
+  vertices: VertexPart,
+  _: ForestState,
+  notes: readonly Note<Float64Array>[],
+): Note<Float64Array>[] {
+  const parents = parentsIn(notes, vertices).slice();
+  for (const { payload } of notes) {
+    for (let at = 0; at < payload.length; at += 2) {
+      const place = Math.floor((payload[at] as number) / notes.length);
+      parents[place] = Math.min(parents[place] as number, payload[at + 1] as number);
+    }
+  }
+  const questions = notes.map((): number[] => []);
+  for (const parent of parents) questions[parent % notes.length]?.push(parent);
+  return notesOf(questions, parents, vertices);
+}
+
+function answerWithParents(
+  vertices: VertexPart,
+  _: ForestState,
+  notes: readonly Note<Float64Array>[],
+): Note<Float64Array>[] {
+  const parents = parentsIn(notes, vertices);
+  const answers = notes.map(({ payload }) =>
+    payload.map((address) => parents[Math.floor(address / notes.length)] as number),
+  );
+  return notesOf(answers, parents, vertices);
+}
+
+function notesOf(
+  payloads: readonly ArrayLike<number>[],
+  parents: Float64Array,
+  { index }: VertexPart,
+): Note<Float64Array>[] {
+  return payloads.map((payload, part) => ({
+    payload: Float64Array.from(payload),
+    parents: part === index ? parents : undefined,
+  }));
+}
+
+function parentsIn(notes: readonly Note<unknown>[], { index }: VertexPart): Float64Array {
+  return notes[index]?.parents as Float64Array;
+}
+
+/** The smallest id that is known for each of some roots. */
+interface RootIds {
+  readonly roots: Float64Array;
+  readonly ids: PackedColumn;
+}
+
+/** Labels each vertex with the smallest id of its tree, after all trees have become stars. */
+export const componentLabels: Kernel<undefined, ForestState, unknown, RootIds, LabelState> = {
+  exchanges: [
+    ({ ids, routes }: VertexPart, { parents }: ForestState): RootIds[] => {
+      const byOwner = routes.map(() => ({ roots: [] as number[], ids: [] as VertexId[] }));
+      for (const [root, id] of smallestIds([{ roots: parents, ids }])) {
+        const own = byOwner[root % routes.length];
+        own?.roots.push(root);
+        own?.ids.push(id);
+      }
+      return byOwner.map((own) => ({ roots: Float64Array.from(own.roots), ids: packColumn(own.ids) }));
+    },
+    (_vertices: VertexPart, _state: ForestState, questions: readonly RootIds[]): RootIds[] => {
+      const smallest = smallestIds(questions);
+      return questions.map(({ roots }) => ({
+        roots,
+        ids: packColumn(Array.from(roots, (root) => smallest.get(root))),
+      }));
+    },
+  ],
+  receive(_, { state, messages }) {
+    const smallest = smallestIds(messages);
+    return { labels: packColumn(Array.from(state.parents, (root) => smallest.get(root))), changedCount: 0 };
+  },
+};
+
+function smallestIds(lists: readonly RootIds[]): Map<number, VertexId> {
+  const smallest = new Map<number, VertexId>();
+  for (const { roots, ids } of lists) {
+    const own = unpackColumn(ids) as ArrayLike<VertexId>;
+    for (let row = 0; row < roots.length; row += 1) {
+      const [root, id] = [roots[row] as number, own[row] as VertexId];
+      const known = smallest.get(root);
+      if (known === undefined || isBelow(id, known)) smallest.set(root, id);
+    }
+  }
+  return smallest;
 }
 
 function isBelow(left: VertexId, right: VertexId): boolean {

@@ -20,7 +20,12 @@ export interface Kernel<A, S, V, M, T = S> {
    * no part in the round.
    */
   readonly send?: (edges: EdgePart, views: readonly V[], settings: RoundSettings<A>) => readonly M[];
-  /** Returns the next state. `messages` has one of each edge partition, in the order of `routes`. */
+  /**
+   * Steps between the vertex partitions, before `receive`. Each gets the messages of the step before it, one of each partition, and
+   * returns a message for each vertex partition.
+   */
+  readonly exchanges?: readonly ((vertices: VertexPart, state: S, messages: never) => readonly unknown[])[];
+  /** Returns the next state. `messages` has one of each edge partition, in the order of `routes`, or those of the last exchange. */
   readonly receive: (vertices: VertexPart, received: Received<S, M>, settings: RoundSettings<A>) => T;
   /** Returns the part of a state that the driver needs. */
   readonly summarize?: (state: T) => unknown;

@@ -1,7 +1,7 @@
-import { componentRound, componentStart } from "./connected-components.ts";
+import { componentLabels, componentRound, componentStart } from "./connected-components.ts";
 import { degrees } from "./degrees.ts";
 import type { Kernel } from "./kernel.ts";
-import { labelRound } from "./label-propagation.ts";
+import { labelRound, labelStart } from "./label-propagation.ts";
 import { aggregate } from "./messages.ts";
 import { rankRound, rankStart } from "./page-rank.ts";
 import { pregelRound, pregelStart } from "./pregel.ts";
@@ -14,10 +14,12 @@ export type AnyKernel = Kernel<any, any, any, any, any>;
 
 export type KernelName =
   | "aggregate"
+  | "componentLabels"
   | "componentRound"
   | "componentStart"
   | "degrees"
   | "labelRound"
+  | "labelStart"
   | "neighborRound"
   | "numberStart"
   | "pathRound"
@@ -31,10 +33,12 @@ export type KernelName =
 /** All kernels, by the name that tasks get. */
 export const kernels: Readonly<Record<KernelName, AnyKernel>> = {
   aggregate,
+  componentLabels,
   componentRound,
   componentStart,
   degrees,
   labelRound,
+  labelStart,
   neighborRound,
   numberStart,
   pathRound,

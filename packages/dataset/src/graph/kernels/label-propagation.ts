@@ -1,8 +1,19 @@
 import { compareKeys } from "../../rdd/sort-order.ts";
-import { packColumn, unpackColumn, type PackedColumn } from "../packed-column.ts";
+import { packColumn, pickFrom, unpackColumn, type PackedColumn } from "../packed-column.ts";
 import type { VertexId } from "../vertex-id.ts";
-import { pickFrom, type LabelState } from "./connected-components.ts";
 import type { Kernel } from "./kernel.ts";
+
+/** A label for each vertex, which is the id of a vertex. */
+export interface LabelState {
+  readonly labels: PackedColumn;
+  readonly changedCount: number;
+}
+
+/** Every vertex starts with its own id. */
+export const labelStart: Kernel<undefined, undefined, unknown, unknown, LabelState> = {
+  receive: ({ ids, count }) => ({ labels: ids, changedCount: count }),
+  summarize: ({ changedCount }) => changedCount,
+};
 
 /** The labels of neighbors: row `rows[i]` of the route has a neighbor with the label `labels[codes[i]]`. */
 interface NeighborLabels {
@@ -40,6 +51,7 @@ export const labelRound: Kernel<undefined, LabelState, PackedColumn, NeighborLab
     const { codes, labels } = encodeLabels(messages.map((message) => message.labels));
     const byPlace = groupByPlace({ count, routes, messages, codes });
     const next = Array.from(unpackColumn(state.labels) as ArrayLike<VertexId>);
+    let changedCount = 0;
     const votes = new Int32Array(labels.length);
     for (let place = 0; place < count; place += 1) {
       const own = byPlace.codes.subarray(byPlace.starts[place], byPlace.starts[place + 1]);
@@ -50,9 +62,11 @@ export const labelRound: Kernel<undefined, LabelState, PackedColumn, NeighborLab
         if (lead > 0 || (lead === 0 && code !== best && compareKeys(labels[code], labels[best]) < 0)) best = code;
       }
       for (const code of own) votes[code] = 0;
-      if (best >= 0) next[place] = labels[best] as VertexId;
+      if (best < 0 || next[place] === labels[best]) continue;
+      next[place] = labels[best] as VertexId;
+      changedCount += 1;
     }
-    return { labels: packColumn(next), changedCount: count };
+    return { labels: packColumn(next), changedCount };
   },
   summarize: ({ changedCount }) => changedCount,
 };

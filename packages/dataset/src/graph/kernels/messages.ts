@@ -1,10 +1,10 @@
+import { deepCopy } from "../../base/deep-copy.ts";
 import { placeCountOf, type EdgePart } from "../edge-part.ts";
-import { packColumn, unpackColumn, type PackedColumn } from "../packed-column.ts";
+import { packColumn, pickFrom, unpackColumn, type PackedColumn } from "../packed-column.ts";
 import type { Mailbox, MergeFunction, SendFunction } from "../triplet.ts";
 import type { VertexId } from "../vertex-id.ts";
 import type { VertexPart } from "../vertex-part.ts";
 import type { Kernel } from "./kernel.ts";
-import { pickFrom } from "./connected-components.ts";
 
 /** Messages to some of the vertices of a partition. */
 export interface MessageBlock {
@@ -19,18 +19,27 @@ export type AnyMerge = MergeFunction<unknown>;
 /** Collects the merged message of each place. */
 class Inbox {
   readonly #messages: unknown[];
-  readonly #has: Uint8Array;
+  /** Number of messages of each place, up to 2. */
+  readonly #counts: Uint8Array;
   readonly #merge: AnyMerge;
 
   constructor(count: number, merge: AnyMerge) {
     this.#messages = new Array<unknown>(count).fill(undefined);
-    this.#has = new Uint8Array(count);
+    this.#counts = new Uint8Array(count);
     this.#merge = merge;
   }
 
   add(place: number, message: unknown): void {
-    this.#messages[place] = this.#has[place] === 1 ? this.#merge(this.#messages[place], message) : message;
-    this.#has[place] = 1;
+    const count = this.#counts[place];
+    this.#counts[place] = count === 0 ? 1 : 2;
+    if (count === 0) {
+      this.#messages[place] = message;
+      return;
+    }
+    // `merge` may change its first argument, and a message may be the state of its sender.
+    const left = count === 1 ? deepCopy(this.#messages[place]) : this.#messages[place];
+    const merged = this.#merge(left, message);
+    this.#messages[place] = merged === message ? deepCopy(merged) : merged;
   }
 
   /** Returns the messages to places from `start` to `end`, with positions from 0 on. */
@@ -38,7 +47,7 @@ class Inbox {
     const places: number[] = [];
     const values: unknown[] = [];
     for (let place = start; place < end; place += 1) {
-      if (this.#has[place] !== 1) continue;
+      if (this.#counts[place] === 0) continue;
       places.push(place - start);
       values.push(this.#messages[place]);
     }

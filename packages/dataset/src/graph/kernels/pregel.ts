@@ -1,8 +1,7 @@
 import { joinFlags } from "../edge-part.ts";
-import { packColumn, unpackColumn, type PackedColumn } from "../packed-column.ts";
+import { packColumn, pickFrom, unpackColumn, type PackedColumn } from "../packed-column.ts";
 import type { VertexId } from "../vertex-id.ts";
 import type { Kernel } from "./kernel.ts";
-import { pickFrom } from "./connected-components.ts";
 import { mergeBlocks, sendAlongEdges, type AnyMerge, type AnySend, type MessageBlock } from "./messages.ts";
 
 /** The values of the vertices, and which of them the last round has reached. */
