@@ -2,7 +2,6 @@
 export const newerNodeTests: readonly string[] = [
   "test/kafka/client.test.ts",
   "test/remote/connect.test.ts",
-  "test/security/clients.test.ts",
   "test/files/http-download.test.ts",
   "test/remote/hdfs.test.ts",
 ];

@@ -6,6 +6,7 @@ export { ChurningMap } from "./churning-map.ts";
 export { copyBytes } from "./copy-bytes.ts";
 export { guardListeners, runGuarded } from "./guard-listeners.ts";
 export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
+export { checkLoggerMethods, guardLogger, lineLogger, type LineLoggerOptions } from "./logger.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
 export { processClock, type ProcessClock } from "./process-clock.ts";
 export { createBackoff, retry, type Backoff, type RetryPolicy } from "./retry.ts";

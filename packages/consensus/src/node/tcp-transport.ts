@@ -1,4 +1,5 @@
-import { keepDialing, LinkError, listenForLinks, type Link, type LinkOptions, type LinkServer } from "@tutti/link";
+import type { Duplex } from "node:stream";
+import { dial, keepDialing, LinkError, listenForLinks, type Link, type LinkOptions, type LinkServer } from "@tutti/link";
 import { checkOptions, isLoopback, type OptionNames, runGuarded, showValue, withValidCallback } from "@tutti/stdx";
 import type { LinkId } from "../core/effects.ts";
 import type { NodeId } from "../core/entry.ts";
@@ -8,6 +9,7 @@ import type { Transport, TransportListener, TransportPort } from "../ports/trans
 import { decodeMessage, oldestVersionFor, oldestWireVersion, wireVersion } from "../wire/replica-codec.ts";
 import { FragmentJoiner } from "./fragments.ts";
 import { LinkOutbox } from "./link-outbox.ts";
+import { streamOver } from "./link-stream.ts";
 
 /** Address on which a member listens for links from the others. */
 export interface MemberAddress {
@@ -59,17 +61,26 @@ export interface TcpTransportOptions {
   /** Time without traffic after which a link counts as dead. Default 4 000. Raise it with `silenceTicks`. */
   readonly silenceMs?: number;
   readonly onProblem?: (problem: LinkProblem) => void;
+  /** Receives the streams that other members open with `openChannel`. Default: they are refused. */
+  readonly onChannel?: (peer: NodeId, stream: Duplex) => void;
 }
 
 /** Links over TCP or TLS, one for each pair of members. Normally the member with the larger number connects. */
 export interface TcpTransport extends Transport, AsyncDisposable {
   /** Address on which this member listens. */
   readonly address: MemberAddress;
+  /**
+   * Opens a stream to another member for data outside the log. It has a connection of its own, which is authenticated as links are.
+   * undefined: the member accepts no channels. Rejects if it cannot be reached.
+   */
+  openChannel(peer: NodeId, signal?: AbortSignal): Promise<Duplex | undefined>;
   /** Closes all links. The replica that uses the transport also does this when it is closed. */
   close(): Promise<void>;
 }
 
 const protocolName = "tutti-zab";
+/** Follows the id of a member that opens a channel. Earlier releases refuse such an id. */
+const channelSuffix = "/channel";
 const secretBytesMin = 16;
 /** Maximum links to members that this one does not know. They joined while it was away, or it has left the ensemble. */
 const guestsMax = 64;
@@ -111,6 +122,7 @@ export async function openTcpTransport(options: TcpTransportOptions, version: nu
     cluster: options.cluster ?? "",
     address: hub.address,
     attach: (id, peers, listener) => hub.attach(id, peers, listener),
+    openChannel: (peer, signal) => hub.openChannel(peer, signal),
     close,
     [Symbol.asyncDispose]: close,
   };
@@ -143,6 +155,7 @@ const optionNames: OptionNames<TcpTransportOptions> = {
   messageBytesMax: true,
   unsentBytesMax: true,
   onProblem: true,
+  onChannel: true,
 };
 
 function checkValues({ id, listen, secret, tls, isNetworkTrusted = false }: TcpTransportOptions): void {
@@ -173,6 +186,7 @@ class LinkHub implements Transport, TransportPort {
   readonly #links: Map<NodeId, OpenLink> = new Map<NodeId, OpenLink>();
   /** Controllers that stop connecting, by member. */
   readonly #dialing: Map<NodeId, AbortController> = new Map<NodeId, AbortController>();
+  readonly #channels: Set<Duplex> = new Set<Duplex>();
   #server: LinkServer | undefined;
   #peers: ReadonlySet<NodeId> = new Set();
   #listener: TransportListener | undefined;
@@ -203,13 +217,36 @@ class LinkHub implements Transport, TransportPort {
       admit: ({ node }) => {
         const peer = Number(node);
         if (this.#listener === undefined) return "not ready yet";
+        if (node.endsWith(channelSuffix)) return this.#options.onChannel === undefined ? "channels are not accepted" : undefined;
         if (!Number.isSafeInteger(peer) || peer < 1 || peer === this.#options.id)
           return `${node} is not a valid peer id`;
         return this.#refusalOf(peer);
       },
-      onLink: (link) => void this.#add(Number(link.peer.node), link),
+      onLink: (link) => {
+        const { node } = link.peer;
+        if (!node.endsWith(channelSuffix)) return void this.#add(Number(node), link);
+        runGuarded(() => this.#options.onChannel?.(Number.parseInt(node, 10), this.#channelOver(link)));
+      },
       onFailure: ({ code, message }) => this.#report({ peer: undefined, code, message }),
     });
+  }
+
+  async openChannel(peer: NodeId, signal: AbortSignal | undefined): Promise<Duplex | undefined> {
+    const address = this.#options.addressOf(peer);
+    if (address === undefined) throw new ConsensusError("invalid-options", `member ${peer} has no address`);
+    const identity = { ...this.#linkOptions.identity, node: `${this.#options.id}${channelSuffix}` };
+    try {
+      return this.#channelOver(await dial(address, { ...this.#linkOptions, identity }, signal));
+    } catch (thrown) {
+      if (thrown instanceof LinkError && thrown.code === "refused") return undefined;
+      throw thrown;
+    }
+  }
+
+  #channelOver(link: Link): Duplex {
+    const stream = streamOver(link);
+    this.#channels.add(stream.on("close", () => this.#channels.delete(stream)));
+    return this.#listener === undefined ? stream.destroy() : stream;
   }
 
   /**
@@ -290,6 +327,7 @@ class LinkHub implements Transport, TransportPort {
     for (const dialing of this.#dialing.values()) dialing.abort();
     for (const { link } of this.#links.values()) link.close();
     this.#links.clear();
+    for (const stream of this.#channels) stream.destroy();
     await this.#server?.close();
   }
 

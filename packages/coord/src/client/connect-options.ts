@@ -1,6 +1,6 @@
-import { showValue } from "@tutti/stdx";
+import { guardLogger, showValue } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
-import { guardLogger, type Logger } from "../ports/logger.ts";
+import type { Logger } from "../ports/logger.ts";
 import type { Acl } from "../protocol/records.ts";
 import { checkAcl } from "./acls.ts";
 import { checkLogger } from "./check-logger.ts";

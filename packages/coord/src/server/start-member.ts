@@ -5,10 +5,9 @@ import {
   type MemberAddress,
   type ReplicaStatus,
 } from "@tutti/consensus";
-import { checkOptions, type OptionNames, showValue, withValidCallback } from "@tutti/stdx";
+import { guardLogger, checkOptions, type OptionNames, showValue, withValidCallback } from "@tutti/stdx";
 import { type EnsembleConfig, membersOf, type ServerSpec } from "../core/ensemble-config.ts";
 import { CoordError } from "../coord-error.ts";
-import { guardLogger } from "../ports/logger.ts";
 import { hasData, locateData } from "./locate-data.ts";
 import { isLone, markAsLone, unmarkAsLone } from "./lone-data.ts";
 import { coordErrorOf } from "./open-pipeline.ts";

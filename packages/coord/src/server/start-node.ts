@@ -1,5 +1,5 @@
 import type { Replica } from "@tutti/consensus";
-import { assert, formatAddress, guardListeners } from "@tutti/stdx";
+import { guardLogger, assert, formatAddress, guardListeners } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { EventSource } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
@@ -7,7 +7,7 @@ import type { ByteChannel, Dialable } from "../ports/byte-channel.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
 import { answerWord } from "./answer-word.ts";
 import type { ServerAddress } from "./client-port.ts";
-import { guardLogger, type Logger } from "../ports/logger.ts";
+import type { Logger } from "../ports/logger.ts";
 import { logEvents, logLeader } from "./logger.ts";
 import {
   coordErrorOf,

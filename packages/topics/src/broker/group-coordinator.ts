@@ -1,5 +1,6 @@
 import type { Clock } from "@tutti/consensus";
-import { Group, type GroupEffect, type JoinAnswer, type JoinRequest, type MemberRequest } from "../core/group.ts";
+import { ConsumerGroup, type ConsumerHeartbeat, epochs, type FindTopics, type HeartbeatOutcome } from "../core/consumer-group.ts";
+import { Group, type JoinAnswer, type JoinRequest, type MemberRequest } from "../core/group.ts";
 import type { SyncAnswer, SyncRequest } from "../core/group.ts";
 import type { CommittedOffset, PendingOffset, TopicPartition } from "../core/transaction.ts";
 import { TopicsError, type TopicsErrorCode } from "../topics-error.ts";
@@ -23,7 +24,7 @@ function placeOf({ topic, partition }: TopicPartition): string {
 export class GroupCoordinator {
   readonly #changes: Pick<Changes, "put">;
   readonly #clock: Clock;
-  readonly #groups = new Map<string, Group>();
+  readonly #groups = new Map<string, Group | ConsumerGroup>();
   readonly #offsets = new Map<string, Map<string, OffsetCommit>>();
   readonly #waiting = new Map<number, PromiseWithResolvers<JoinAnswer | SyncAnswer>>();
   /** Times at which groups lost their last member, oldest first. */
@@ -66,10 +67,13 @@ export class GroupCoordinator {
         `session timeout must be from ${limits}, got ${sessionTimeoutMs}`,
       );
     }
+    const found = this.#groups.get(name);
+    if (found instanceof ConsumerGroup && !found.isEmpty)
+      throw new TopicsError("inconsistent-protocol", `the members of consumer group ${name} use group.protocol=consumer`);
     if (request.memberId === "") this.keep(name);
-    const group = this.#groups.get(name) ?? new Group();
+    const group = this.#classic(name) ?? new Group();
     this.#groups.set(name, group);
-    const newMemberId = `${request.instanceId ?? clientId}-${this.#clock.drawName().toString(16)}`;
+    const newMemberId = this.drawMemberId(request.instanceId ?? clientId);
     const answer = this.#wait((ticket) =>
       group.join({ ...request, newMemberId }, ticket, this.#nowMs()),
     ) as Promise<JoinAnswer>;
@@ -77,15 +81,40 @@ export class GroupCoordinator {
     return answer;
   }
 
+  #classic(name: string): Group | undefined {
+    const group = this.#groups.get(name);
+    return group instanceof Group ? group : undefined;
+  }
+
+  drawMemberId(prefix: string): string {
+    return `${prefix}-${this.#clock.drawName().toString(16)}`;
+  }
+
+  /** Handles a heartbeat of the protocol of Kafka 4. A group changes its protocol only while it has no members. */
+  consumerHeartbeat(name: string, request: ConsumerHeartbeat, findTopics: FindTopics): HeartbeatOutcome {
+    const found = this.#groups.get(name);
+    // After a restart or an election, this error makes the members join again.
+    if (!(found instanceof ConsumerGroup) && request.epoch !== epochs.join) return { error: "unknown-member" };
+    if (found instanceof Group && !found.isEmpty) {
+      const message = `the members of consumer group ${name} use the classic protocol; stop them before you set group.protocol=consumer`;
+      throw new TopicsError("unknown-group", message);
+    }
+    const group = found instanceof ConsumerGroup ? found : new ConsumerGroup();
+    this.#groups.set(name, group);
+    const outcome = group.heartbeat(request, findTopics, this.#nowMs());
+    this.#advance(name, group);
+    return outcome;
+  }
+
   sync(name: string, request: SyncRequest): Promise<SyncAnswer> {
-    const group = this.#groups.get(name) ?? new Group();
+    const group = this.#classic(name) ?? new Group();
     const answer = this.#wait((ticket) => group.sync(request, ticket, this.#nowMs())) as Promise<SyncAnswer>;
     this.#advance(name, group);
     return answer;
   }
 
   heartbeat(name: string, request: MemberRequest): TopicsErrorCode | undefined {
-    const group = this.#groups.get(name);
+    const group = this.#classic(name);
     return group === undefined ? "unknown-member" : group.heartbeat(request, this.#nowMs());
   }
 
@@ -107,11 +136,13 @@ export class GroupCoordinator {
   }
 
   /** Sends the answers of a group, and wakes up for its next deadline. */
-  #advance(name: string, group: Group): void {
-    for (const { ticket, answer } of group.drain() satisfies readonly GroupEffect[]) {
+  #advance(name: string, group: Group | ConsumerGroup): void {
+    for (const { ticket, answer } of group instanceof Group ? group.drain() : []) {
       this.#waiting.get(ticket)?.resolve(answer);
       this.#waiting.delete(ticket);
     }
+    // A call for the other protocol was answered by a stand-in.
+    if ((this.#groups.get(name) ?? group) !== group) return;
     if (group.state === "joining") this.#wakeMembers(name);
     this.#timers.get(name)?.();
     this.#timers.delete(name);
@@ -207,7 +238,7 @@ export class GroupCoordinator {
   }
 
   /** Returns a group to describe it; undefined: neither members nor offsets. */
-  find(name: string): Group | undefined {
+  find(name: string): Group | ConsumerGroup | undefined {
     return this.#groups.get(name) ?? (this.#offsets.has(name) ? new Group() : undefined);
   }
 

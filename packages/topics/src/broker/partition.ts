@@ -36,6 +36,13 @@ export class Partition {
   /** Replaced instead of cleared, because V8 puts the next table of an old set into the old generation. */
   #readers = new Set<() => void>();
   isDeleted = false;
+  /** Counts since this process has opened the partition, for metrics. */
+  readonly traffic: Record<"storedRecords" | "storedBytes" | "readBytes" | "failedWrites", number> = {
+    storedRecords: 0,
+    storedBytes: 0,
+    readBytes: 0,
+    failedWrites: 0,
+  };
 
   constructor(topic: Pick<Topic, "name" | "id" | "settings">, index: number, log: PartitionLog) {
     this.topic = topic.name;
@@ -69,7 +76,18 @@ export class Partition {
       }));
     }
     const stored = this.log.append([{ bytes: batch, header, isCommit: false }]);
-    return stored.then(() => ({ baseOffset: header.baseOffset, timestampMs, startOffset: this.log.startOffset }));
+    const byteCount = batch.length;
+    return stored.then(
+      () => {
+        this.traffic.storedRecords += header.recordCount;
+        this.traffic.storedBytes += byteCount;
+        return { baseOffset: header.baseOffset, timestampMs, startOffset: this.log.startOffset };
+      },
+      (thrown: unknown) => {
+        this.traffic.failedWrites += 1;
+        throw thrown;
+      },
+    );
   }
 
   get name(): string {
@@ -102,6 +120,7 @@ export class Partition {
     const stableOffset = this.endFor("committed");
     const limit = isolation === "committed" ? stableOffset : endOffset;
     const bytes = offset < limit && bytesMax > 0 ? await this.log.read(offset, limit, bytesMax) : new Uint8Array(0);
+    this.traffic.readBytes += bytes.length;
     const aborted = isolation === "committed" && bytes.length > 0 ? state.abortedBetween(offset, limit) : [];
     return { bytes, startOffset, endOffset, stableOffset, aborted };
   }

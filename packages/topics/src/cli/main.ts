@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { once } from "node:events";
+import { text } from "node:stream/consumers";
 import { parseArgs } from "node:util";
 import { boundYoungGeneration, exitCodes, runProgram, shutdownSignal } from "@tutti/stdx/server";
 import { type KafkaMemberOptions, startKafkaMember } from "../server/start-kafka-member.ts";
@@ -9,9 +10,10 @@ import { parseServeOptions } from "./serve-options.ts";
 
 const help = `usage: tutti-topics serve [--directory DIR] [options]
        tutti-topics check|repair --directory DIR
+       tutti-topics user NAME < PASSWORD >> USERS
        tutti-topics --version
 
-serve runs a server for Kafka's clients in the foreground, until SIGTERM or SIGINT. Clients are not authenticated.
+serve runs a server for Kafka's clients in the foreground, until SIGTERM or SIGINT.
 
   --directory DIR        keeps the topics in DIR. Default: in memory, until the server ends
   --port PORT            port for clients, default 9092; 0 takes a free one
@@ -19,13 +21,25 @@ serve runs a server for Kafka's clients in the foreground, until SIGTERM or SIGI
   --advertised HOST:PORT address that clients are told to connect to. Default: the one that they have used
   --partitions N         partitions of topics that clients create by using them, default 1; 0: they cannot
   --sync                 acknowledges records after a sync of the disk, so that a power cut loses none
+  --metrics-port PORT    serves /metrics and /health over HTTP, on 127.0.0.1 or --metrics-host ADDRESS
+  --log-level LEVEL      debug, info (the default), warn or error
+  --log-format FORMAT    text (the default) or json
+
+Without --users-file or --tls-ca, everyone who can reach the port can read and write.
+
+  --users-file FILE      makes clients log in with SASL. Each line is the output of tutti-topics user
+  --sasl-mechanisms LIST default PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
+  --tls-cert FILE, --tls-key FILE
+                         encrypts connections. The files are PEM; --tls-passphrase-file FILE unlocks the key
+  --tls-ca FILE          demands client certificates of this authority, except those that --tls-crl FILE revokes
 
 A server of an ensemble, which replicates all topics, always syncs them. It needs --directory and:
 
   --id N                 number of this server in the ensemble
   --server N=HOST:CLIENTPORT:LINKPORT
                          addresses of a server for clients and for links from the others. Give one for each server
-  --secret-file FILE     a secret that all servers share. Required for links beyond loopback
+  --secret-file FILE     a secret that all servers share. Required for links beyond loopback, and if clients are authenticated
+  --link-tls-ca FILE     encrypts links with --tls-cert and --tls-key. This authority has signed those of all servers
   --silence-ms MS        silence after which servers drop each other, default 4000
   --join-timeout-ms MS   time without progress after which a server starts to join again, default 20000
   --disk-stall-ms MS     wait for the disk after which a server stops leading or following, default 5000
@@ -33,12 +47,10 @@ A server of an ensemble, which replicates all topics, always syncs them. It need
 check reads all records of a stopped server and reports damage. repair removes damaged batches and keeps a copy of each file
 that it changes.
 
+user reads a password from standard input, and prints a line with its salted keys for --users-file.
+
 Exit status: 0 success, 1 the server failed or check found damage, 2 wrong command line.
 `;
-
-function log(message: string): void {
-  process.stderr.write(`${new Date().toISOString()} ${message}\n`);
-}
 
 /** Resolves when the process is asked to end. */
 async function untilSignal(): Promise<undefined> {
@@ -49,8 +61,6 @@ async function serveAlone(options: KafkaServerOptions): Promise<number> {
   // Records are outside the heap, so it needs little.
   boundYoungGeneration(4 * 1024 * 1024);
   const server = await startKafkaServer(options);
-  const place = options.directory === undefined ? "in memory" : `in ${options.directory}`;
-  log(`serving Kafka's clients on ${server.address}, topics ${place}`);
   await untilSignal();
   await server.close();
   return exitCodes.ok;
@@ -58,16 +68,13 @@ async function serveAlone(options: KafkaServerOptions): Promise<number> {
 
 async function serveInEnsemble(options: KafkaMemberOptions): Promise<number> {
   const member = await startKafkaMember(options);
-  log(`server ${member.id} serves Kafka's clients on ${member.address}, topics in ${options.directory}`);
   const error = await Promise.race([member.stopped, untilSignal()]);
   await member.close();
-  if (error === undefined) return exitCodes.ok;
-  log(error.message);
-  return exitCodes.failed;
+  return error === undefined ? exitCodes.ok : exitCodes.failed;
 }
 
 async function serve(args: readonly string[]): Promise<number> {
-  const parsed = parseServeOptions(args, log);
+  const parsed = parseServeOptions(args);
   if (parsed.kind === "server") return serveAlone(parsed.options);
   if (parsed.kind === "member") return serveInEnsemble(parsed.options);
   process.stdout.write(help);
@@ -91,12 +98,29 @@ async function check(args: readonly string[], { repairs }: { readonly repairs: b
   return damagedCount === 0 || repairs ? exitCodes.ok : exitCodes.failed;
 }
 
+async function printUser([name = "", ...rest]: readonly string[]): Promise<number> {
+  if (name === "--help") {
+    process.stdout.write(help);
+    return exitCodes.ok;
+  }
+  // A terminal would show the password.
+  if (!/^[^\s#-]([^\p{Cc}]*\S)?$/u.test(name) || rest.length > 0 || process.stdin.isTTY) {
+    const example = 'read -rs password; echo "$password" | tutti-topics user ada >> users';
+    throw new TopicsError("invalid-options", `user takes one name, and the password from a pipe or a file: ${example}`);
+  }
+  const { hashPassword } = await import("../server/security/scram-keys.ts");
+  const keys = await hashPassword((await text(process.stdin)).replace(/\r?\n$/, ""));
+  process.stdout.write(`${name} ${keys}\n`);
+  return exitCodes.ok;
+}
+
 await runProgram({
   packageName: "@tutti/topics",
   moduleUrl: import.meta.url,
   help,
   run: (command, args) => {
     if (command === "serve") return serve(args);
+    if (command === "user") return printUser(args);
     return command === "check" || command === "repair" ? check(args, { repairs: command === "repair" }) : undefined;
   },
   // `parseArgs` throws a TypeError.

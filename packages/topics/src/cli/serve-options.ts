@@ -1,9 +1,10 @@
 import { parseArgs } from "node:util";
-import { parseAddress, withoutBrackets } from "@tutti/stdx";
+import { lineLogger, parseAddress, withoutBrackets } from "@tutti/stdx";
 import { readTextSecret } from "@tutti/stdx/server";
+import { invalidOptions } from "../client/option-checks.ts";
 import type { KafkaMemberOptions, KafkaMemberServer } from "../server/start-kafka-member.ts";
 import type { KafkaServerOptions } from "../server/start-kafka-server.ts";
-import { TopicsError } from "../topics-error.ts";
+import { readFlagFile, securityFlags, securityOptionsOf } from "./security-flags.ts";
 
 /** Options of `serve`: for a single server, or for one of an ensemble. */
 export type ServeOptions =
@@ -20,7 +21,7 @@ const timingFlags = [
 ] as const;
 
 function refuse(message: string): never {
-  throw new TopicsError("invalid-options", message);
+  throw invalidOptions(message);
 }
 
 function parseValues(args: readonly string[]) {
@@ -39,6 +40,12 @@ function parseValues(args: readonly string[]) {
       "silence-ms": { type: "string" },
       "join-timeout-ms": { type: "string" },
       "disk-stall-ms": { type: "string" },
+      ...securityFlags,
+      "link-tls-ca": { type: "string" },
+      "metrics-port": { type: "string" },
+      "metrics-host": { type: "string" },
+      "log-level": { type: "string" },
+      "log-format": { type: "string" },
       help: { type: "boolean" },
     },
   }).values;
@@ -55,7 +62,25 @@ function parseServer(text: string): readonly [id: number, server: KafkaMemberSer
   return [Number(id), { host: client.host, clientPort: client.port, port: Number(port) }];
 }
 
-function memberOptions(values: Values, onWarning: (message: string) => void): KafkaMemberOptions {
+/** Returns the options that both kinds of servers have. */
+function sharedOptions(values: Values): Pick<KafkaServerOptions, "tls" | "sasl" | "metrics" | "logger"> {
+  const { "metrics-port": port, "metrics-host": host, "log-level": level, "log-format": format } = values;
+  if (port === undefined && host !== undefined) refuse("--metrics-host requires --metrics-port");
+  return {
+    ...securityOptionsOf(values),
+    metrics: port === undefined ? undefined : { port: numberOf("metrics-port", port), host: withoutBrackets(host ?? "127.0.0.1") },
+    logger: lineLogger({ level, format, write: (line) => process.stderr.write(line) }, invalidOptions),
+  };
+}
+
+function linkTlsOf({ "tls-cert": cert, "tls-key": key, "link-tls-ca": ca, ...values }: Values): KafkaMemberOptions["linkTls"] {
+  if (ca === undefined) return undefined;
+  if (cert === undefined || key === undefined || values["tls-passphrase-file"] !== undefined)
+    return refuse("--link-tls-ca requires --tls-cert, and a --tls-key without a passphrase");
+  return { cert: readFlagFile("tls-cert", cert), key: readFlagFile("tls-key", key), ca: readFlagFile("link-tls-ca", ca) };
+}
+
+function memberOptions(values: Values): KafkaMemberOptions {
   const { id, server: servers = [], directory, host, partitions = "1", "secret-file": secretFile } = values;
   for (const name of ["port", "advertised"] as const) {
     if (values[name] !== undefined) refuse(`--${name} cannot be used in an ensemble; set the address in --server`);
@@ -68,8 +93,8 @@ function memberOptions(values: Values, onWarning: (message: string) => void): Ka
     servers: new Map(servers.map(parseServer)),
     directory,
     partitionsOfNewTopics: numberOf("partitions", partitions),
-    onWarning,
-    onLinkProblem: ({ peer, message }) => onWarning(`link to server ${peer ?? "?"}: ${message}`),
+    ...sharedOptions(values),
+    linkTls: linkTlsOf(values),
     ...(host === undefined ? {} : { listenHost: withoutBrackets(host) }),
     ...(secret === undefined ? {} : { secret }),
     ...Object.fromEntries(
@@ -78,9 +103,9 @@ function memberOptions(values: Values, onWarning: (message: string) => void): Ka
   };
 }
 
-function serverOptions(values: Values, onWarning: (message: string) => void): KafkaServerOptions {
+function serverOptions(values: Values): KafkaServerOptions {
   const { directory, host, advertised, port = "9092", partitions = "1", sync = false } = values;
-  for (const [flag] of timingFlags) if (values[flag] !== undefined) refuse(`--${flag} can only be used in an ensemble`);
+  for (const flag of [...timingFlags.map(([one]) => one), "link-tls-ca" as const]) if (values[flag] !== undefined) refuse(`--${flag} can only be used in an ensemble`);
   return {
     ...(directory === undefined ? {} : { directory }),
     ...(host === undefined ? {} : { host: withoutBrackets(host) }),
@@ -88,16 +113,16 @@ function serverOptions(values: Values, onWarning: (message: string) => void): Ka
     port: numberOf("port", port),
     partitionsOfNewTopics: numberOf("partitions", partitions),
     durability: sync ? "disk" : "process",
-    onWarning,
+    ...sharedOptions(values),
   };
 }
 
 /** Parses the options of `serve`. Throws a TypeError or `invalid-options` if the command line is wrong. */
-export function parseServeOptions(args: readonly string[], onWarning: (message: string) => void): ServeOptions {
+export function parseServeOptions(args: readonly string[]): ServeOptions {
   const values = parseValues(args);
   if (values.help === true) return { kind: "help" };
   if (values.server === undefined && values.id === undefined) {
-    return { kind: "server", options: serverOptions(values, onWarning) };
+    return { kind: "server", options: serverOptions(values) };
   }
-  return { kind: "member", options: memberOptions(values, onWarning) };
+  return { kind: "member", options: memberOptions(values) };
 }

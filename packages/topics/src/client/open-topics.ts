@@ -8,6 +8,7 @@ import type { LogStore } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
 import { describeTopic, localBackend } from "./local-backend.ts";
 import { checkTopicsOptions, orNone } from "./option-checks.ts";
+import { resolveLogger } from "./resolve-logger.ts";
 import type { Topics, TopicsOptions } from "./topics.ts";
 import { createTopicsApi } from "./topics-api.ts";
 
@@ -69,14 +70,11 @@ export async function openCheckedTopics(options: TopicsOptions): Promise<Topics>
 
 /** Opens topics in any store. */
 export async function openTopicsIn(store: LogStore, options: TopicsOptions, clock: Clock = idleClock): Promise<Topics> {
-  const {
-    durability,
-    cleanEveryMs = cleanEveryMsDefault,
-    onWarning = (message) => process.emitWarning(message),
-  } = options;
+  const { durability, cleanEveryMs = cleanEveryMsDefault } = options;
+  const { warn } = resolveLogger(options);
   let broker: Broker;
   try {
-    broker = await openBroker({ store, clock, isSynced: durability === "disk", warn: onWarning, cleanEveryMs });
+    broker = await openBroker({ store, clock, isSynced: durability === "disk", warn, cleanEveryMs });
   } catch (thrown) {
     await store.release();
     throw TopicsError.from(thrown, "storage-failed");

@@ -1,4 +1,4 @@
-import { checkOptions, type ForeignOption, type OptionNames, type OptionRules, showValue, warnOnce } from "@tutti/stdx";
+import { checkLoggerMethods, checkOptions, type ForeignOption, type OptionNames, type OptionRules, showValue, warnOnce } from "@tutti/stdx";
 import { listSettings } from "../core/topic-settings.ts";
 import { compressions } from "../log/compression.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -38,6 +38,7 @@ export const topicsOptionNames: OptionNames<TopicsOptions> = {
   durability: true,
   cleanEveryMs: true,
   onWarning: true,
+  logger: true,
 };
 
 const remoteRemedy = "to reach a server, use connectTopics(address)";
@@ -66,6 +67,11 @@ export function checkTopicsOptions(options: TopicsOptions): void {
     );
   }
   checkOptions("openTopics", options, topicsOptionNames, topicsRules);
+  checkLogger("openTopics", options);
+}
+
+export function checkLogger(caller: string, options: Pick<TopicsOptions, "logger">): void {
+  checkLoggerMethods(caller, orNone(options).logger, { toError: invalidOptions });
 }
 
 function isPath(text: string): boolean {

@@ -1,4 +1,5 @@
 import type { TopicSettings } from "../core/topic-settings.ts";
+import type { Logger } from "../ports/logger.ts";
 import type { RecordCodec } from "./record-codec.ts";
 
 /** A header of a record. Several headers may have one name. */
@@ -290,6 +291,8 @@ export interface TopicsOptions {
   readonly durability?: "process" | "disk";
   /** Time between two runs of retention and compaction. Default 30000. */
   readonly cleanEveryMs?: number;
-  /** Receives warnings, for instance about an interrupted write. Default: `process.emitWarning`. */
+  /** Receives warnings, for instance about an interrupted write. Default: `logger`, or else `process.emitWarning`. */
   readonly onWarning?: (message: string) => void;
+  /** Receives log messages, including the warnings. Default none. */
+  readonly logger?: Logger;
 }

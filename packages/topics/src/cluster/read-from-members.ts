@@ -1,30 +1,27 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { isIntact } from "../core/record-batch.ts";
 import { batchesIn } from "../log/batches-in.ts";
-import { callMember } from "./call-member.ts";
 import type { CopiedRecords, ReadFromOthers } from "./copy-records.ts";
+import { callMember, type DialMember } from "./member-wire.ts";
 
 const readBytesMax = 8_388_608;
-const answerMsMax = 10_000;
 /** Rounds over the other members go on until one has the records. */
 const roundRetries: RetryPolicy = { firstDelayMs: 100, delayMsMax: 1000 };
 
-export interface OtherMember {
-  readonly host: string;
-  readonly port: number;
+export interface CopyParts {
+  readonly id: number;
+  readonly others: readonly number[];
+  readonly dial: DialMember;
+  readonly warn: (message: string) => void;
 }
 
 /** Reads records of the first other member that has them, by Kafka's protocol. */
-export function readFromMembers(
-  id: number,
-  others: readonly OtherMember[],
-  warn: (message: string) => void,
-): ReadFromOthers {
+export function readFromMembers({ id, others, dial, warn }: CopyParts): ReadFromOthers {
   return async ({ topic, partition }, offset, signal) => {
     const backoff = createBackoff(roundRetries, { signal });
     for (let round = 0; !signal.aborted; round += 1) {
-      for (const address of others) {
-        const found = await readFrom(address, { id, topic, partition, offset, signal }).catch(() => undefined);
+      for (const other of others) {
+        const found = await readFrom(dial, { other, id, topic, partition, offset, signal }).catch(() => undefined);
         if (found !== undefined && (found.startOffset > offset || found.endOffset > offset)) return found;
       }
       if (round === 0) warn(`waiting for a member that has ${topic}-${partition} from offset ${offset} on`);
@@ -35,8 +32,9 @@ export function readFromMembers(
 }
 
 async function readFrom(
-  address: OtherMember,
+  dial: DialMember,
   wanted: {
+    readonly other: number;
     readonly id: number;
     readonly topic: string;
     readonly partition: number;
@@ -46,10 +44,10 @@ async function readFrom(
 ): Promise<CopiedRecords | undefined> {
   const { id: replicaId, topic, partition, offset } = wanted;
   const position = { leaderEpoch: -1, lastFetchedEpoch: -1, logStartOffset: -1, bytesMax: readBytesMax };
-  const { topics } = await callMember({
-    address,
+  const { topics } = await callMember(dial, {
+    id: wanted.other,
     name: "fetch",
-    signal: AbortSignal.any([wanted.signal, AbortSignal.timeout(answerMsMax)]),
+    signal: wanted.signal,
     request: {
       ...{ replicaId, waitMsMax: 0, bytesMin: 0, bytesMax: readBytesMax, isolation: 0, sessionId: 0 },
       ...{ sessionEpoch: -1, forgotten: [], rack: "" },

@@ -34,6 +34,8 @@ export interface TopicsMemberOptions {
   /** Copies records that this member has missed. */
   readonly read: ReadFromOthers;
   readonly warn: (message: string) => void;
+  /** Receives changes of the leader. */
+  readonly inform?: (message: string) => void;
   readonly cleanEveryMs: number;
   readonly bootstrap?: boolean | undefined;
   readonly timing?: EnsembleTiming;
@@ -172,6 +174,8 @@ export class TopicsMember {
   }
 
   #follow(id: number | undefined, term: number): void {
+    if (id !== undefined) this.#options.inform?.(`server ${id} leads in term ${term}`);
+    else if (this.#leader !== undefined) this.#options.inform?.("the leader is lost");
     this.#endTerm();
     this.#isCurrent = false;
     this.#leader = id === undefined ? undefined : { id, term };

@@ -142,6 +142,17 @@ export function record<T extends object>(fields: { readonly [K in keyof T]-?: Co
   };
 }
 
+/** A structure that may be null. A byte before it says which. */
+export function optionalRecord<T>(codec: Codec<T>): Codec<T | null> {
+  return {
+    read: (reader) => (reader.int8() < 0 ? null : codec.read(reader)),
+    write: (writer, value) => {
+      writer.int8(value === null ? -1 : 1);
+      if (value !== null) codec.write(writer, value);
+    },
+  };
+}
+
 /** Rows by topic and partition, as most requests have them. `P` is the row of a partition. */
 export interface ByTopic<P> {
   /** The name, or the id in the versions that `topicIdsFrom` lists. */

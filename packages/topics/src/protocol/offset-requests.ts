@@ -67,7 +67,7 @@ export interface OffsetFetchRequest {
 
 const wantedTopics = optionalList(record<ByTopic<number>>({ topic: fetchedTopic, partitions: list(int32) }));
 
-/** Only groups of the new consumer protocol check the member, so it is not read. */
+/** Everyone may read the offsets of a group, so the member is not checked. */
 const wantedOffsets = converted(
   record({ group: text, memberId: since(9, optionalText, null), epoch: since(9, int32, -1), topics: wantedTopics }),
   {

@@ -1,7 +1,9 @@
 import type { Codec } from "./codec.ts";
+import * as consumer from "./consumer-group-requests.ts";
 import * as group from "./group-requests.ts";
 import * as offset from "./offset-requests.ts";
 import * as records from "./record-requests.ts";
+import * as sasl from "./sasl-requests.ts";
 import * as setting from "./setting-requests.ts";
 import * as tool from "./tool-requests.ts";
 import * as topic from "./topic-requests.ts";
@@ -58,6 +60,10 @@ export interface Requests {
   describeAcls: [object, tool.EmptyListAnswer];
   createAcls: [tool.ChangeAclsRequest, tool.CreateAclsAnswer];
   deleteAcls: [tool.ChangeAclsRequest, tool.DeleteAclsAnswer];
+  consumerHeartbeat: [consumer.ConsumerHeartbeatRequest, consumer.ConsumerHeartbeatAnswer];
+  describeConsumerGroups: [consumer.DescribeConsumerGroupsRequest, consumer.DescribeConsumerGroupsAnswer];
+  saslHandshake: [sasl.SaslHandshakeRequest, sasl.SaslHandshakeAnswer];
+  saslAuthenticate: [sasl.SaslAuthenticateRequest, sasl.SaslAuthenticateAnswer];
 }
 
 export type RequestName = keyof Requests;
@@ -117,4 +123,8 @@ export const requests: { readonly [N in RequestName]: RequestRow<Requests[N][0],
   describeAcls: row(29, [0, 3, 2], tool.acl, tool.emptyListAnswer),
   createAcls: row(30, [0, 3, 2], tool.changeAclsRequest, tool.createAclsAnswer),
   deleteAcls: row(31, [0, 3, 2], tool.changeAclsRequest, tool.deleteAclsAnswer),
+  consumerHeartbeat: row(68, [0, 1, 0], consumer.consumerHeartbeatRequest, consumer.consumerHeartbeatAnswer),
+  describeConsumerGroups: row(69, [0, 1, 0], consumer.describeConsumerGroupsRequest, consumer.describeConsumerGroupsAnswer),
+  saslHandshake: row(17, [0, 1, 2], sasl.saslHandshakeRequest, sasl.saslHandshakeAnswer),
+  saslAuthenticate: row(36, [0, 2, 2], sasl.saslAuthenticateRequest, sasl.saslAuthenticateAnswer),
 };

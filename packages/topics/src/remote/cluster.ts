@@ -15,6 +15,7 @@ export interface ClusterOptions {
   readonly seeds: readonly ServerNode[];
   /** Time for the retries of a call. */
   readonly timeoutMs?: number | undefined;
+  readonly warn?: ((message: string) => void) | undefined;
 }
 
 /** Time for which each kind of error is retried, at most. Kafka's brokers learn of a new topic one after the other. */
@@ -93,10 +94,12 @@ export class Cluster {
           if (!(thrown instanceof TopicsError)) throw thrown;
           if (this.signal.aborted) throw closedError();
           if (thrown.code !== "concurrent-transactions" && thrown.code in retryMsByCode) this.#forgetRoutes();
+          const servers = this.#options.seeds.map(formatAddress).join(",");
+          if (retries === undefined && timeoutMs > 0 && thrown.code === "connection-lost" && signal?.aborted !== true)
+            this.#options.warn?.(`${what} ${servers} failed and is retried: ${reasonOf(thrown)}`);
           retries ??= createRetries([this.signal, signal], timeoutMs);
           if (await retries.wait(thrown.code)) continue;
           if (this.signal.aborted) throw closedError();
-          const servers = this.#options.seeds.map(formatAddress).join(",");
           const isLost = thrown.code === "connection-lost" || thrown.code === "not-leader";
           const tried = isLost ? ` (tried for ${Math.round(performance.now() - startedAtMs)} ms)` : "";
           const message = `${what} ${servers} failed: ${reasonOf(thrown)}${tried}`;

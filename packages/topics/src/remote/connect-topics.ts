@@ -1,7 +1,8 @@
 import type { ConnectionOptions } from "node:tls";
-import { checkOptions, type HostPort, type OptionNames, type OptionRules, parseAddress, showValue } from "@tutti/stdx";
-import { invalidOptions, orNone } from "../client/option-checks.ts";
+import { checkOptions, guardLogger, type HostPort, type OptionNames, type OptionRules, parseAddress, showValue } from "@tutti/stdx";
+import { checkLogger, invalidOptions, orNone } from "../client/option-checks.ts";
 import type { PortableTopics } from "../client/topics.ts";
+import type { Logger } from "../ports/logger.ts";
 
 /** A secret, or a function that returns it when a connection needs it. */
 export type SaslSecret = string | (() => string | Promise<string>);
@@ -26,6 +27,8 @@ export interface ConnectOptions {
   readonly connectTimeoutMs?: number;
   /** Time for which later calls and consumers retry while servers are lost. Default 60000; `Infinity` has no limit. */
   readonly timeoutMs?: number;
+  /** Receives a warning when a call begins to retry because a server is lost. Default none. */
+  readonly logger?: Logger;
 }
 
 const optionNames: OptionNames<ConnectOptions> = {
@@ -34,6 +37,7 @@ const optionNames: OptionNames<ConnectOptions> = {
   clientId: true,
   connectTimeoutMs: true,
   timeoutMs: true,
+  logger: true,
 };
 /** An ignored option could send a password or records without encryption. */
 const optionRules: OptionRules<ConnectOptions> = {
@@ -105,7 +109,8 @@ export async function connectTopics(
 ): Promise<PortableTopics> {
   const servers = parseServers(address);
   checkOptions("connectTopics", options, optionNames, optionRules);
-  const { tls, sasl, clientId = "tutti", connectTimeoutMs = 5000, timeoutMs } = orNone(options);
+  const { tls, sasl, clientId = "tutti", connectTimeoutMs = 5000, timeoutMs, logger } = orNone(options);
+  checkLogger("connectTopics", options);
   for (const [name, value] of Object.entries({ connectTimeoutMs, timeoutMs })) {
     if (value !== undefined && !(typeof value === "number" && value >= 0))
       throw invalidOptions(`connectTopics: ${name} must be a non-negative number, got ${showValue(value)}`);
@@ -118,7 +123,8 @@ export async function connectTopics(
   const { Cluster } = await import("./cluster.ts");
   const { remoteTopics } = await import("./remote-backend.ts");
   const dial = await clientDialer({ clientId, tls, sasl: login });
-  const cluster = new Cluster({ dial, timeoutMs, seeds: servers.map((server) => ({ ...server, nodeId: -1 })) });
+  const warn = logger ? guardLogger(logger).warn : undefined;
+  const cluster = new Cluster({ dial, warn, timeoutMs, seeds: servers.map((server) => ({ ...server, nodeId: -1 })) });
   try {
     await cluster.retrying("connecting to", () => cluster.refresh([]), { timeoutMs: connectTimeoutMs });
   } catch (thrown) {

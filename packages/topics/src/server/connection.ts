@@ -1,5 +1,6 @@
-import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { buffers } from "../node/buffer-pool.ts";
+import type { Logger } from "../ports/logger.ts";
 import type { RequestName } from "../protocol/requests.ts";
 import { FrameDecoder } from "./frame-decoder.ts";
 import { handlers } from "./handlers/index.ts";
@@ -7,14 +8,14 @@ import { refuseRequest } from "./refuse-request.ts";
 import { type ConnectedClient, isNotLeader, RequestContext } from "./request-context.ts";
 import { decodeRequest, encodeAnswer, encodeVersionRefusal } from "./request-frames.ts";
 import { RequestQueue } from "./request-queue.ts";
-import type { ServedNode } from "./served-node.ts";
+import type { ClientLogin } from "./security/client-login.ts";
 
 /** As Kafka limits requests. */
 const frameBytesMax = 104_857_600;
-
-function hostOf(address: string = ""): string {
-  return address.replace(/^::ffff:/, "");
-}
+/** Limit until a client has logged in. */
+const loginFrameBytesMax = 16_384;
+/** Requests that a node without a leader answers at once. */
+const leaderlessRequests: ReadonlySet<RequestName> = new Set(["apiVersions", "saslHandshake", "saslAuthenticate"]);
 
 interface Answer {
   readonly parts: readonly Uint8Array[];
@@ -24,30 +25,29 @@ interface Answer {
 /** Outcome of a request. `lose-answer`: it has its effect, but the connection closes before the answer. */
 export type RequestFate = "answer" | "lose-request" | "lose-answer";
 
-export interface ConnectionOptions {
-  readonly node: ServedNode;
-  /** Reports why the server closed a connection. */
-  readonly warn: (message: string) => void;
+export interface ConnectionOptions extends Omit<ConnectedClient, "signal"> {
+  readonly logger: Logger;
   /** Decides about each request, for tests. undefined: all are answered. */
   readonly intercept?: ((request: RequestName) => Promise<RequestFate>) | undefined;
 }
 
 /** Answers the requests of one client. */
 export class Connection {
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   readonly #options: ConnectionOptions;
   readonly #closed = new AbortController();
   readonly #client: ConnectedClient;
 
-  constructor(socket: Socket, options: ConnectionOptions) {
+  constructor(socket: Duplex, options: ConnectionOptions) {
+    const { node, clientHost, local, login, mayCopy } = options;
     this.#socket = socket;
     this.#options = options;
-    this.#client = {
-      node: options.node,
-      clientHost: hostOf(socket.remoteAddress),
-      local: { host: hostOf(socket.localAddress), port: socket.localPort ?? 0 },
-      signal: this.#closed.signal,
-    };
+    this.#client = { node, clientHost, local, login, mayCopy, signal: this.#closed.signal };
+  }
+
+  /** Serves the client until its socket closes. */
+  start(): void {
+    const socket = this.#socket;
     const queue = new RequestQueue<Answer>({
       run: (frame) => this.#answer(frame),
       send: (answer) => this.#send(answer),
@@ -55,9 +55,9 @@ export class Connection {
       onFull: (isFull) => (isFull ? socket.pause() : socket.resume()),
     });
     const decoder = new FrameDecoder(frameBytesMax, (frame) => queue.add(frame));
-    socket.setNoDelay(true);
     socket.on("data", (data: Buffer) => {
       try {
+        decoder.bytesMax = this.#isLoggedIn ? frameBytesMax : loginFrameBytesMax;
         decoder.push(data);
       } catch (thrown) {
         this.#fail(thrown);
@@ -70,6 +70,11 @@ export class Connection {
     this.#closed.signal.addEventListener("abort", () => undefined);
   }
 
+  get #isLoggedIn(): boolean {
+    const { login } = this.#client;
+    return login === undefined || login.state === "accepted";
+  }
+
   close(): void {
     this.#socket.destroy();
   }
@@ -77,12 +82,16 @@ export class Connection {
   #fail(thrown: unknown): void {
     if (this.#closed.signal.aborted) return;
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
-    this.#options.warn(`closed the connection of ${this.#client.clientHost}: ${reason}`);
+    // The reason may quote a client id.
+    this.#options.logger.warn(`closed the connection of ${this.#client.clientHost}: ${reason.replaceAll(/\p{Cc}/gu, " ")}`);
     this.#socket.destroy();
   }
 
   async #answer(frame: Uint8Array): Promise<Answer | undefined> {
     if (this.#client.signal.aborted) return undefined;
+    const { login } = this.#client;
+    if (login?.state === "bare") return this.#answerBareToken(login, frame);
+    if (!this.#isLoggedIn) login?.admit(frame);
     const request = decodeRequest(frame);
     if (request.body === undefined) return { parts: encodeVersionRefusal(request), onSent: undefined };
     const { name } = request;
@@ -90,7 +99,7 @@ export class Connection {
     const fate = intercept === undefined ? "answer" : await intercept(name);
     if (fate === "lose-request") this.close();
     if (fate === "lose-request") return undefined;
-    if (name !== "apiVersions" && node.broker === undefined) await node.untilLed();
+    if (node.broker === undefined && !leaderlessRequests.has(name)) await node.untilLed();
     const context = new RequestContext(this.#client, request);
     let answer: unknown;
     try {
@@ -104,7 +113,19 @@ export class Connection {
     if (name === "produce" || name === "fetch") buffers.giveBack(frame);
     if (fate === "lose-answer") this.close();
     if (answer === undefined || fate === "lose-answer") return undefined;
+    if (name === "saslAuthenticate") frame.fill(0);
+    if (login?.state === "rejected") context.onSent = this.close.bind(this);
     return { parts: encodeAnswer(request, answer), onSent: context.onSent };
+  }
+
+  /** Old clients exchange tokens as frames without a head. Only the end of the connection tells them of an error. */
+  async #answerBareToken(login: ClientLogin, frame: Uint8Array): Promise<Answer | undefined> {
+    const { error, token } = await login.authenticate(frame);
+    frame.fill(0);
+    if (error !== 0) return void this.close();
+    const size = Buffer.alloc(4);
+    size.writeInt32BE(token.length);
+    return { parts: [Buffer.concat([size, token])], onSent: undefined };
   }
 
   /** Sends an answer. Returns false if the client reads slowly. */

@@ -3,7 +3,8 @@ import { TopicsError } from "../topics-error.ts";
 
 /** Cuts a stream into frames: a length of four bytes, then the content. Each frame is copied into a buffer of the pool. */
 export class FrameDecoder {
-  readonly #bytesMax: number;
+  /** Limit for the next frames. */
+  bytesMax: number;
   readonly #onFrame: (frame: Uint8Array) => void;
   /** Length of the next frame, as far as it has arrived. */
   #size = 0;
@@ -13,7 +14,7 @@ export class FrameDecoder {
   #filled = 0;
 
   constructor(bytesMax: number, onFrame: (frame: Uint8Array) => void) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
     this.#onFrame = onFrame;
   }
 
@@ -42,8 +43,8 @@ export class FrameDecoder {
     this.#size = size;
     this.#filled += 1;
     if (this.#filled < 4) return;
-    if (size < 0 || size > this.#bytesMax) {
-      throw new TopicsError("malformed-request", `request size must be from 0 to ${this.#bytesMax} bytes, got ${size}`);
+    if (size < 0 || size > this.bytesMax) {
+      throw new TopicsError("malformed-request", `request size must be from 0 to ${this.bytesMax} bytes, got ${size}`);
     }
     this.#frame = buffers.take(size);
     this.#filled = 0;

@@ -1,44 +1,124 @@
 import { createServer, type Server, type Socket } from "node:net";
+import { formatAddress, isLoopback, type OptionNames, warnOnce } from "@tutti/stdx";
 import { TopicsError } from "../topics-error.ts";
 import { Connection, type ConnectionOptions } from "./connection.ts";
+import { PendingConnections } from "./security/pending-connections.ts";
+import type { Security } from "./security/resolve-security.ts";
+import type { SecurityOptions } from "./security/security-options.ts";
 
-export interface ListenOptions extends ConnectionOptions {
+export interface ListenOptions extends Pick<ConnectionOptions, "node" | "logger" | "intercept"> {
   readonly host: string;
   /** 0: a free one. */
   readonly port: number;
+  /** undefined: neither TLS nor SASL. */
+  readonly security: Security | undefined;
 }
 
 export interface ClientListener {
   readonly port: number;
+  readonly connectionCount: number;
+  /** Connections that were closed because of a certificate, a login, or a limit before those. */
+  readonly rejectedCount: number;
   /** Ends all connections. */
   close(): Promise<void>;
 }
 
-function listen(server: Server, host: string, port: number): Promise<void> {
+export const securityOptionNames: OptionNames<SecurityOptions> = {
+  tls: true,
+  sasl: true,
+  loginTimeoutMs: true,
+  pendingLoginsMax: true,
+};
+
+/** Checks the options. Loads the code for TLS and SASL only if it is needed, because a plain server must start quickly. */
+export async function loadSecurity(options: SecurityOptions): Promise<Security | undefined> {
+  if (options.tls || options.sasl) return (await import("./security/resolve-security.ts")).resolveSecurity(options);
+  if (options.loginTimeoutMs !== undefined || options.pendingLoginsMax !== undefined)
+    warnOnce("loginTimeoutMs and pendingLoginsMax have no effect without tls or sasl");
+  return undefined;
+}
+
+/** Returns the port that the server has got. */
+export function listen(server: Server, host: string, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once("error", (error: NodeJS.ErrnoException) => {
       const code = error.code === "EADDRINUSE" ? "address-in-use" : "listen-failed";
       reject(new TopicsError(code, `cannot listen on ${host}:${port}: ${error.message}`, { cause: error }));
     });
-    server.listen({ host, port }, resolve);
+    server.listen({ host, port }, () => {
+      const bound = server.address();
+      resolve(typeof bound === "object" && bound !== null ? bound.port : port);
+    });
   });
 }
 
+function hostOf(address: string = ""): string {
+  return address.replace(/^::ffff:/, "");
+}
+
+function warnOfExposure({ host, security, logger }: ListenOptions, port: number): void {
+  if (isLoopback(host)) return;
+  const address = formatAddress({ host, port });
+  if (security?.isAuthenticated !== true) {
+    const remedy = "set sasl (--users-file), or demand client certificates";
+    logger.warn(`clients are not authenticated: everyone who can reach ${address} can read, write and delete all topics; ${remedy}`);
+  } else if (security.hasClearPasswords) {
+    logger.warn(`SASL PLAIN sends passwords to ${address} without encryption; set tls, or offer only SCRAM`);
+  }
+}
+
 /** Listens for Kafka's clients. */
-export async function listenForClients({ host, port, ...options }: ListenOptions): Promise<ClientListener> {
-  const connections = new Set<Connection>();
-  const server = createServer((socket: Socket) => {
-    const connection = new Connection(socket, options);
-    connections.add(connection);
-    socket.on("close", () => connections.delete(connection));
+export async function listenForClients(options: ListenOptions): Promise<ClientListener> {
+  const { node, logger, intercept, security } = options;
+  const sockets = new Set<Socket>();
+  let rejectedCount = 0;
+  const reject = (clientHost: string, reason: string): void => {
+    rejectedCount += 1;
+    logger.warn(`rejected ${clientHost === "" ? "a client" : `the client at ${clientHost}`}: ${reason}`);
+  };
+  const pending = security && new PendingConnections(security, (socket, reason) => reject(hostOf(socket.remoteAddress), reason));
+  const serve = (socket: Socket): void => {
+    const clientHost = hostOf(socket.remoteAddress);
+    const release = pending?.releaserOf(socket);
+    const login = security?.beginLogin?.({
+      accepted: (user, mechanism) => {
+        release?.();
+        logger.debug(`${clientHost}: user ${user} has logged in with ${mechanism}`);
+      },
+      rejected: (reason) => reject(clientHost, reason),
+    });
+    if (login === undefined) release?.();
+    const local = { host: hostOf(socket.localAddress), port: socket.localPort ?? 0 };
+    // Members of earlier releases copy records through this port. They have neither TLS nor SASL.
+    new Connection(socket, { node, logger, intercept, login, clientHost, local, mayCopy: security === undefined }).start();
+  };
+  const tlsServer = security?.tlsServer;
+  tlsServer?.on("secureConnection", serve).on("tlsClientError", (error: NodeJS.ErrnoException, socket) => {
+    // A probe of a load balancer only opens and closes the connection.
+    const reason: unknown = socket.authorizationError ?? (error.code === "ECONNRESET" ? undefined : error.code);
+    if (typeof reason === "string") reject(hostOf(socket.remoteAddress), `the TLS handshake failed with ${reason}`);
+    socket.destroy();
   });
-  await listen(server, host, port);
-  const bound = server.address();
+  const server = createServer({ noDelay: true }, (socket) => {
+    if (pending?.add(socket) === false) return;
+    sockets.add(socket);
+    socket.on("close", () => sockets.delete(socket));
+    if (tlsServer === undefined) serve(socket);
+    else tlsServer.emit("connection", socket);
+  });
+  const port = await listen(server, options.host, options.port);
+  warnOfExposure(options, port);
   return {
-    port: typeof bound === "object" && bound !== null ? bound.port : port,
+    port,
+    get connectionCount() {
+      return sockets.size;
+    },
+    get rejectedCount() {
+      return rejectedCount;
+    },
     close: async () => {
       const ended = new Promise<void>((resolve) => server.close(() => resolve()));
-      for (const connection of connections) connection.close();
+      for (const socket of sockets) socket.destroy();
       await ended;
     },
   };

@@ -1,15 +1,24 @@
 import { join } from "node:path";
-import { createFileDisk, createTcpTransport, type MemberAddress } from "@tutti/consensus";
+import type { Duplex } from "node:stream";
+import { createFileDisk, createTcpTransport, type MemberAddress, type TcpTransport } from "@tutti/consensus";
 import { formatAddress } from "@tutti/stdx";
 import { checkKind, ensembleDirectory, openMemberIdentity } from "../broker/store-identity.ts";
-import { callMember } from "../cluster/call-member.ts";
+import { invalidOptions } from "../client/option-checks.ts";
+import { resolveLogger } from "../client/resolve-logger.ts";
+import { callMember, type DialMember } from "../cluster/member-wire.ts";
 import { readFromMembers } from "../cluster/read-from-members.ts";
 import { TopicsMember } from "../cluster/topics-member.ts";
 import { idleClock } from "../node/idle-clock.ts";
 import { openFileStore } from "../node/file-store.ts";
+import type { Logger } from "../ports/logger.ts";
 import type { Node } from "../protocol/topic-requests.ts";
+import { Cluster } from "../remote/cluster.ts";
+import { remoteTopics } from "../remote/remote-backend.ts";
 import { TopicsError } from "../topics-error.ts";
-import { type ClientListener, listenForClients } from "./listen-for-clients.ts";
+import { Connection } from "./connection.ts";
+import { listenForClients, loadSecurity } from "./listen-for-clients.ts";
+import { type ChannelParts, memberDialer } from "./member-channels.ts";
+import { openMonitoring } from "./monitoring.ts";
 import type { ServedNode } from "./served-node.ts";
 import type { KafkaMember, KafkaMemberOptions, KafkaMemberServer } from "./start-kafka-member.ts";
 
@@ -20,36 +29,43 @@ const leaderMsMax = 2000;
 
 /** Opens a server of an ensemble whose options are checked. `own`: its addresses. */
 export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMemberServer): Promise<KafkaMember> {
-  const { id, servers, directory, secret, isNetworkTrusted = false, bootstrap, onLinkProblem } = options;
-  const { cleanEveryMs = 30_000, onWarning: warn = (message) => process.emitWarning(message) } = options;
+  const { id, servers, directory, bootstrap, cleanEveryMs = 30_000 } = options;
+  const logger = resolveLogger(options);
+  const security = await loadSecurity(options);
+  if (security?.isAuthenticated && options.secret === undefined && !options.isNetworkTrusted && servers.size > 1)
+    throw invalidOptions("an ensemble that authenticates clients requires secret (--secret-file), so that none can pose as a member");
   const host = options.listenHost ?? own.host;
-  const others = [...servers].filter(([other]) => other !== id).map(([, server]) => clientAddressOf(server));
+  const others = [...servers.keys()].filter((other) => other !== id);
   const store = await openFileStore(directory);
   let member: TopicsMember | undefined;
+  let node: ServedNode | undefined;
+  const serve = (peer: number, stream: Duplex): void => {
+    if (node === undefined) return void stream.destroy();
+    const clientHost = servers.get(peer)?.host ?? "";
+    new Connection(stream, { node, logger, clientHost, local: clientAddressOf(own), mayCopy: true }).start();
+  };
   try {
     await checkKind(store, "ensemble");
     await openMemberIdentity(store);
-    const transport = await createTcpTransport({
-      id,
-      listen: { host, port: own.port },
-      addressOf: (other) => servers.get(other),
-      isNetworkTrusted,
-      silenceMs: Math.max(options.silenceMs ?? 0, linkSilenceMsMin),
-      ...(secret === undefined ? {} : { secret }),
-      ...(onLinkProblem === undefined ? {} : { onProblem: onLinkProblem }),
-    });
+    const transport = await openTransport(options, { listen: { host, port: own.port }, serve, logger });
+    const plainAddressOf = (other: number): MemberAddress | undefined =>
+      security === undefined ? clientAddressOf(servers.get(other) ?? own) : undefined;
+    const dial = memberDialer({ ownId: id, transport, serve, plainAddressOf });
     member = await TopicsMember.open({
-      ...{ id, transport, store, warn, cleanEveryMs, bootstrap, clock: idleClock, timing: options },
+      ...{ id, transport, store, warn: logger.warn, inform: logger.info, cleanEveryMs, bootstrap, clock: idleClock, timing: options },
       members: { voters: [...servers.keys()], observers: [] },
       storage: createFileDisk(join(directory, ensembleDirectory)),
-      read: readFromMembers(id, others, warn),
+      read: readFromMembers({ id, others, dial, warn: logger.warn }),
     }).catch(async (thrown: unknown) => {
       await transport.close();
       throw thrown;
     });
-    const node = memberNode(member, options);
-    const listener = await listenForClients({ host, port: own.clientPort, node, warn });
-    return handleOf({ member, listener, node, own, id });
+    node = memberNode(member, options, dial);
+    const listener = await listenForClients({ host, port: own.clientPort, node, logger, security });
+    const ports = await openMonitoring({ node, listener, directory }, options.metrics);
+    const address = formatAddress({ host: clientAddressOf(own).host, port: listener.port });
+    logger.info(`server ${id} serves Kafka's clients on ${address}, topics in ${directory}`);
+    return handleOf({ id, address, member, ports, dial, logger, seeds: nodesOf(options) });
   } catch (thrown) {
     if (member === undefined) await store.release();
     else await member.close();
@@ -57,21 +73,41 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
   }
 }
 
+function openTransport(
+  options: KafkaMemberOptions,
+  { listen, serve, logger }: Pick<ChannelParts, "serve"> & { readonly listen: MemberAddress; readonly logger: Logger },
+): Promise<TcpTransport> {
+  const { id, servers, secret, linkTls, isNetworkTrusted = false, onLinkProblem } = options;
+  return createTcpTransport({
+    ...{ id, listen, isNetworkTrusted, onChannel: serve },
+    addressOf: (other) => servers.get(other),
+    silenceMs: Math.max(options.silenceMs ?? 0, linkSilenceMsMin),
+    ...(secret === undefined ? {} : { secret }),
+    ...(linkTls === undefined ? {} : { tls: linkTls }),
+    onProblem: (problem) => {
+      // Links fail in each start and stop, so this is no warning.
+      logger.info(`link to server ${problem.peer ?? "?"}: ${problem.message}`);
+      if (typeof onLinkProblem === "function") onLinkProblem(problem);
+    },
+  });
+}
+
 function clientAddressOf({ host, clientHost = host, clientPort }: KafkaMemberServer): MemberAddress {
   return { host: clientHost, port: clientPort };
 }
 
-function memberNode(member: TopicsMember, { id, servers, partitionsOfNewTopics = 1 }: KafkaMemberOptions): ServedNode {
-  const nodes = [...servers].map(([nodeId, server]): Node => ({ nodeId, rack: null, ...clientAddressOf(server) }));
+function nodesOf({ servers }: KafkaMemberOptions): readonly Node[] {
+  return [...servers].map(([nodeId, server]) => ({ nodeId, rack: null, ...clientAddressOf(server) }));
+}
+
+function memberNode(member: TopicsMember, options: KafkaMemberOptions, dial: DialMember): ServedNode {
+  const { id, partitionsOfNewTopics = 1 } = options;
+  const nodes = nodesOf(options);
   const findLeader = (): Node | undefined => nodes.find(({ nodeId }) => nodeId === member.leader?.id);
-  const createElsewhere = async (name: string, { host, port }: Node): Promise<void> => {
+  const createElsewhere = async (name: string, { nodeId }: Node): Promise<void> => {
     const topic = { name, partitionCount: partitionsOfNewTopics, replicaCount: -1, assignments: [], settings: [] };
-    await callMember({
-      address: { host, port },
-      name: "createTopics",
-      request: { topics: [topic], timeoutMs: creationMsMax, isDryRun: false },
-      signal: AbortSignal.timeout(creationMsMax),
-    });
+    const request = { topics: [topic], timeoutMs: creationMsMax, isDryRun: false };
+    await callMember(dial, { id: nodeId, name: "createTopics", request });
   };
   return {
     table: member.table,
@@ -95,30 +131,32 @@ function memberNode(member: TopicsMember, { id, servers, partitionsOfNewTopics =
   };
 }
 
-interface MemberParts {
-  readonly id: number;
+interface MemberParts extends Pick<KafkaMember, "id" | "address"> {
   readonly member: TopicsMember;
-  readonly listener: ClientListener;
-  readonly node: ServedNode;
-  readonly own: KafkaMemberServer;
+  readonly ports: Awaited<ReturnType<typeof openMonitoring>>;
+  readonly dial: DialMember;
+  readonly seeds: readonly Node[];
+  readonly logger: Logger;
 }
 
-function handleOf({ id, member, listener, node, own }: MemberParts): KafkaMember {
-  const { host } = clientAddressOf(own);
+function handleOf({ id, address, member, ports, dial, seeds, logger }: MemberParts): KafkaMember {
+  const cluster = new Cluster({ dial: ({ nodeId }) => dial(nodeId), seeds });
+  const topics = remoteTopics(cluster);
   let closing: Promise<void> | undefined;
-  const close = (): Promise<void> => (closing ??= listener.close().then(() => member.close()));
+  // The consumers commit and leave while the member still serves them.
+  const close = (): Promise<void> => (closing ??= topics.close().then(ports.close).then(() => member.close()));
   const stopped = member.stopped.then(async (error) => {
+    if (error !== undefined) logger.error(error.message);
+    // Calls cannot succeed without the member, so they must not wait for their timeout.
+    cluster.close();
     await close();
     return error;
   });
   return {
-    id,
-    address: formatAddress({ host, port: listener.port }),
+    ...{ id, address, topics, stopped, close, ...ports.monitoring },
     get leaderId() {
-      return node.identityFor({ host, port: listener.port }).leader?.nodeId;
+      return member.leader?.id;
     },
-    stopped,
-    close,
     [Symbol.asyncDispose]: close,
   };
 }

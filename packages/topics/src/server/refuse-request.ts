@@ -1,3 +1,4 @@
+import { refusedConsumerGroup, refusedHeartbeat } from "./handlers/consumer-group-handlers.ts";
 import { refusedTransaction } from "./handlers/tool-handlers.ts";
 import { perPartition } from "./handlers/map-partitions.ts";
 import { noUuid } from "../protocol/codec.ts";
@@ -85,6 +86,11 @@ const refusals: Refusals = {
       ...{ error: notCoordinator, message: null, group, state: "", protocolType: "", protocol: "", members: [] },
       operations: -2_147_483_648,
     })),
+  }),
+  consumerHeartbeat: () => refusedHeartbeat({ error: notCoordinator, message: null }),
+  describeConsumerGroups: ({ groups }) => ({
+    throttleMs,
+    groups: groups.map((group) => refusedConsumerGroup(group, { error: notCoordinator, message: null })),
   }),
   // Clients ask all nodes, and each one names the groups that it coordinates.
   listGroups: () => ({ throttleMs, error: 0, groups: [] }),

@@ -2,6 +2,7 @@ import type { Broker } from "../broker/broker.ts";
 import { errorNumberOf } from "../protocol/error-numbers.ts";
 import type { RequestName, Requests } from "../protocol/requests.ts";
 import { TopicsError } from "../topics-error.ts";
+import type { ClientLogin } from "./security/client-login.ts";
 import type { ServedNode, ServerIdentity } from "./served-node.ts";
 
 /** The part of a context that all requests of a connection share. */
@@ -10,6 +11,10 @@ export interface ConnectedClient {
   readonly clientHost: string;
   /** The address that the client has connected to. */
   readonly local: { readonly host: string; readonly port: number };
+  /** undefined: the client need not log in. */
+  readonly login?: ClientLogin | undefined;
+  /** True if the client may fetch as a member of the ensemble. */
+  readonly mayCopy: boolean;
   /** Aborted when the connection closes. */
   readonly signal: AbortSignal;
 }
@@ -21,6 +26,8 @@ export class RequestContext {
   readonly clientId: string;
   readonly clientHost: string;
   readonly signal: AbortSignal;
+  readonly login: ClientLogin | undefined;
+  readonly mayCopy: boolean;
   readonly #local: ConnectedClient["local"];
   #server: ServerIdentity | undefined;
   /** Runs when the answer is sent, and its memory is free. */
@@ -32,6 +39,8 @@ export class RequestContext {
     this.clientId = head.clientId;
     this.clientHost = client.clientHost;
     this.signal = client.signal;
+    this.login = client.login;
+    this.mayCopy = client.mayCopy;
     this.#local = client.local;
   }
 

@@ -1,18 +1,23 @@
-import type { EnsembleTiming, LinkProblem, MemberAddress } from "@tutti/consensus";
+import type { EnsembleTiming, LinkProblem, MemberAddress, TransportTls } from "@tutti/consensus";
 import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
 import { TopicsError } from "../topics-error.ts";
-import { checkPresent, invalidOptions } from "../client/option-checks.ts";
+import { checkLogger, checkPresent, invalidOptions } from "../client/option-checks.ts";
+import type { PortableTopics } from "../client/topics.ts";
+import type { Logger } from "../ports/logger.ts";
+import { securityOptionNames } from "./listen-for-clients.ts";
+import { checkMetricsOptions, type MetricsOptions, type Monitoring } from "./monitoring.ts";
+import type { SecurityOptions } from "./security/security-options.ts";
 
 /** Addresses of a server of an ensemble. */
 export interface KafkaMemberServer extends MemberAddress {
-  /** Port for Kafka's clients. The other servers use it, too. */
+  /** Port for Kafka's clients. */
   readonly clientPort: number;
   /** Host for Kafka's clients. Default: `host`. */
   readonly clientHost?: string;
 }
 
 /** Options of `startKafkaMember`. */
-export interface KafkaMemberOptions extends EnsembleTiming {
+export interface KafkaMemberOptions extends EnsembleTiming, SecurityOptions {
   /** Id of this server: a key of `servers`. Clients see it as that of a broker. */
   readonly id: number;
   /** Addresses at which the servers accept links from each other, and clients. They must be the same on all servers. */
@@ -21,9 +26,11 @@ export interface KafkaMemberOptions extends EnsembleTiming {
   readonly directory: string;
   /** Address to bind for links and clients. Default: that of this server in `servers`. */
   readonly listenHost?: string;
-  /** A secret that all servers share, at least 16 bytes. It protects their links, not the port for clients. */
+  /** A secret that all servers share, at least 16 bytes. It authenticates their links. Required if clients are authenticated. */
   readonly secret?: Uint8Array;
-  /** Allows links beyond loopback without a secret. Default false. */
+  /** Encrypts the links between the servers, which carry all records. Default: none. */
+  readonly linkTls?: TransportTls | undefined;
+  /** Allows links without a secret beyond loopback, or beside authenticated clients. Default false. */
   readonly isNetworkTrusted?: boolean;
   /**
    * Lets a server without data vote at once. Default false: a new ensemble starts when all its servers are reachable and
@@ -34,21 +41,28 @@ export interface KafkaMemberOptions extends EnsembleTiming {
   readonly partitionsOfNewTopics?: number;
   /** Time between two runs of retention and compaction. Default 30000. */
   readonly cleanEveryMs?: number;
-  /** Receives warnings. Default: `process.emitWarning`. */
+  /** Receives warnings. Default: `logger`, or else `process.emitWarning`. */
   readonly onWarning?: (message: string) => void;
+  /** Receives log messages, including the warnings. Default none. */
+  readonly logger?: Logger;
+  /** Port for `/metrics` and `/health`, default none. */
+  readonly metrics?: MetricsOptions | undefined;
   /** Called when a link to another server is refused or breaks. The server tries again. */
   readonly onLinkProblem?: (problem: LinkProblem) => void;
 }
 
 /** A server of an ensemble. */
-export interface KafkaMember extends AsyncDisposable {
+export interface KafkaMember extends Monitoring, AsyncDisposable {
   readonly id: number;
   /** Address of this server for clients. Name several servers in their `brokers` or `bootstrap.servers`. */
   readonly address: string;
+  /** The topics of the ensemble. Calls go to the leader over the links, so they need neither a client nor a login. */
+  readonly topics: PortableTopics;
   /** The server that leads all partitions; undefined: there is none at present, or it is not ready. */
   readonly leaderId: number | undefined;
   /** Resolves when the server has stopped: with the error that stopped it, or with undefined after `close`. */
   readonly stopped: Promise<TopicsError | undefined>;
+  /** Closes `topics`, and stops the server. */
   close(): Promise<void>;
 }
 
@@ -67,12 +81,18 @@ const optionNames: OptionNames<KafkaMemberOptions> = {
   cleanEveryMs: true,
   onWarning: true,
   onLinkProblem: true,
+  linkTls: true,
+  logger: true,
+  metrics: true,
+  ...securityOptionNames,
 };
 const optionRules: OptionRules<KafkaMemberOptions> = {
   toError: invalidOptions,
   foreign: {
     dataDir: { use: "directory" },
     durability: { remedy: "an ensemble always syncs records to disk" },
+    ssl: { use: "tls" },
+    users: { remedy: "use sasl: { users }" },
     port: { remedy: "set clientPort in servers" },
   },
 };
@@ -115,6 +135,8 @@ export async function startKafkaMember(options: KafkaMemberOptions): Promise<Kaf
   checkPresent("startKafkaMember", options, "id, servers and directory");
   checkOptions("startKafkaMember", options, optionNames, optionRules);
   const own = ownServer(options);
+  checkLogger("startKafkaMember", options);
+  checkMetricsOptions(options.metrics);
   for (const server of options.servers.values())
     checkOptions("startKafkaMember: an entry of servers", server, serverNames);
   // Loaded only if needed, because a single server must start quickly and with little memory.

@@ -8,23 +8,23 @@ import {
 } from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
 import { brokerOf, openCheckedTopics } from "../client/open-topics.ts";
+import { resolveLogger } from "../client/resolve-logger.ts";
 import type { Topics, TopicsOptions } from "../client/topics.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { ConnectionOptions } from "./connection.ts";
-import { type ClientListener, listenForClients } from "./listen-for-clients.ts";
+import { listenForClients, loadSecurity, securityOptionNames } from "./listen-for-clients.ts";
+import { checkMetricsOptions, type MetricsOptions, type Monitoring, openMonitoring } from "./monitoring.ts";
+import type { SecurityOptions } from "./security/security-options.ts";
 import type { ServedNode } from "./served-node.ts";
-import { invalidOptions, orNone, topicsOptionNames } from "../client/option-checks.ts";
+import { checkLogger, invalidOptions, orNone, topicsOptionNames } from "../client/option-checks.ts";
 
 /** Options of `startKafkaServer`. */
-export interface KafkaServerOptions extends TopicsOptions {
+export interface KafkaServerOptions extends TopicsOptions, SecurityOptions {
   /** Topics to serve, from `openTopics`. They stay open when the server closes. Default: new ones. */
   readonly topics?: Topics;
   /** Port for clients; 0, the default, takes a free one. Kafka's usual port is 9092. */
   readonly port?: number;
-  /**
-   * Address to bind, default 127.0.0.1. There is no authentication: with another address, everyone who can reach it can
-   * read and write.
-   */
+  /** Address to bind, default 127.0.0.1. Another address causes a warning unless clients are authenticated. */
   readonly host?: string;
   /**
    * Address that clients are told to connect to, such as `queue.internal:9092`. Default: the one that they have connected
@@ -33,10 +33,12 @@ export interface KafkaServerOptions extends TopicsOptions {
   readonly advertisedAddress?: string;
   /** Partitions of a topic that a client creates by using it, default 1; 0: it must create topics first. */
   readonly partitionsOfNewTopics?: number;
+  /** Port for `/metrics` and `/health`, default none. */
+  readonly metrics?: MetricsOptions | undefined;
 }
 
 /** A server for Kafka's clients. */
-export interface KafkaServer extends AsyncDisposable {
+export interface KafkaServer extends Monitoring, AsyncDisposable {
   /** For the `brokers` or `bootstrap.servers` of a client, such as `127.0.0.1:9092`. */
   readonly address: string;
   readonly port: number;
@@ -51,6 +53,8 @@ const nodeId = 1;
 
 export const serverOptionNames: OptionNames<KafkaServerOptions> = {
   ...topicsOptionNames,
+  ...securityOptionNames,
+  metrics: true,
   topics: true,
   port: true,
   host: true,
@@ -63,6 +67,8 @@ const optionRules: OptionRules<KafkaServerOptions> = {
   foreign: {
     dataDir: { use: "directory", isHarmful: (_, { topics }) => topics === undefined },
     address: { remedy: "use host and port" },
+    ssl: { use: "tls" },
+    users: { remedy: "use sasl: { users }" },
     numPartitions: { use: "partitionsOfNewTopics" },
   },
 };
@@ -107,30 +113,31 @@ export async function startInterceptedServer(
   intercept: ConnectionOptions["intercept"],
 ): Promise<KafkaServer> {
   checkValues(options);
+  checkLogger("startKafkaServer", options);
+  checkMetricsOptions(options.metrics);
   const { host = "127.0.0.1", port = 0, partitionsOfNewTopics = 1, advertisedAddress } = options;
   const advertised = advertisedAddress === undefined ? undefined : parseAdvertised(advertisedAddress);
-  const { onWarning: warn = (message) => process.emitWarning(message) } = options;
+  const logger = resolveLogger(options);
+  const security = await loadSecurity(options);
   const topics = options.topics ?? (await openCheckedTopics(options));
   const node = singleNode(brokerOf(topics), partitionsOfNewTopics, advertised);
   const closeTopics = async (): Promise<void> => {
     if (options.topics === undefined) await topics.close();
   };
-  let listener: ClientListener;
   try {
-    listener = await listenForClients({ host, port, node, warn, intercept });
+    const { directory } = options;
+    const listener = await listenForClients({ host, port, node, logger, intercept, security });
+    const ports = await openMonitoring({ node, listener, directory }, options.metrics);
+    const address = advertisedAddress ?? formatAddress({ host, port: listener.port });
+    const place = options.topics === undefined ? `in ${directory ?? "memory"}` : "of the program";
+    logger.info(`serving Kafka's clients on ${address}, topics ${place}`);
+    let closing: Promise<void> | undefined;
+    const close = (): Promise<void> => (closing ??= ports.close().then(closeTopics));
+    return { address, port: listener.port, topics, ...ports.monitoring, close, [Symbol.asyncDispose]: close };
   } catch (thrown) {
     await closeTopics();
     throw thrown;
   }
-  let closing: Promise<void> | undefined;
-  const close = (): Promise<void> => (closing ??= listener.close().then(closeTopics));
-  return {
-    address: advertisedAddress ?? formatAddress({ host, port: listener.port }),
-    port: listener.port,
-    topics,
-    close,
-    [Symbol.asyncDispose]: close,
-  };
 }
 
 function singleNode(

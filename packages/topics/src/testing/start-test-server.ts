@@ -71,6 +71,9 @@ export async function startTestServer(
     const delayMs = delays.get(request) ?? 0;
     if (delayMs > 0) await new Promise((resolve) => setTimeout(resolve, delayMs));
     return fates.get(request)?.shift() ?? "answer";
+  }).catch(async (thrown: unknown) => {
+    await topics.close();
+    throw thrown;
   });
   const close = async (): Promise<void> => {
     await server.close();

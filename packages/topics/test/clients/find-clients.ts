@@ -18,6 +18,9 @@ export const clientNames = [
   "kafka-python",
   "java",
   "spark",
+  // With `group.protocol=consumer`.
+  "java-consumer",
+  "librdkafka-consumer",
   // Older clients, which use other versions of requests.
   "platformatic-2.7",
   "librdkafka-2.6",
@@ -54,7 +57,11 @@ function sparkOptions(): readonly string[] {
   return [...options, "-cp", fetched.classPath];
 }
 
-function findPython(): string {
+export function findOldLibrdkafka(): string {
+  return fetchFromPypi("librdkafka-2.6", ["confluent-kafka==2.6.1"]);
+}
+
+export function findPython(): string {
   return fetchFromPypi("kafka-for-python", ["confluent-kafka==2.16.2", "kafka-python==3.0.13"]);
 }
 
@@ -100,13 +107,16 @@ export function findClient(name: (typeof clientNames)[number]): ForeignClient {
         args: [program("platformatic.ts"), fetchFromNpm("@platformatic/kafka", "2.7.0")],
       };
     case "librdkafka-2.6":
-      return { name, command: fetchFromPypi(name, ["confluent-kafka==2.6.1"]), args: [program("librdkafka.py")] };
+      return { name, command: findOldLibrdkafka(), args: [program("librdkafka.py")] };
     case "sarama-2.8":
     case "sarama-3.6":
       return { name, command: buildWithSarama(program("sarama.go")), args: [`${name.slice("sarama-".length)}.0`] };
-    case "java": {
+    case "librdkafka-consumer":
+      return { name, command: findPython(), args: [program("consumer-protocol.py")] };
+    case "java":
+    case "java-consumer": {
       const options = ["-XX:TieredStopAtLevel=1", "-cp", findJavaClient().classPath];
-      return { name, command: "java", args: [...options, program("Client.java")] };
+      return { name, command: "java", args: [...options, program(name === "java" ? "Client.java" : "ConsumerProtocol.java")] };
     }
     case "spark":
       return { name, command: "java", args: [...sparkOptions(), program("Spark.java")] };

@@ -5,6 +5,7 @@
  *     npm run test:interop -- kafka [--only kafkajs,java,requests] [--spark] [--requests 20000] [--seed 1] [--trace]
  *
  * - `contract` runs the contract of the API in this process, on our server, on Kafka and on our ensemble, whose leaders it kills.
+ * - `logins` connects clients with TLS, SASL and client certificates, and with wrong passwords and certificates.
  * - `--spark` adds Apache Spark with its own Kafka connector, which Maven fetches first.
  * - `--requests` is the number of random requests, default 2000. From 20000 on, each version of each request must occur.
  * - `--seed` is the first sequence. `--requests 1 --seed N --trace` replays one, and prints its requests and Kafka's responses.
@@ -17,6 +18,7 @@ import { startKafka } from "@tutti/testkit/kafka";
 import { startKafkaServer } from "../../src/server/index.ts";
 import { checkContract } from "../contract/check-contract.ts";
 import { comparableSettings, compareRequests } from "../differential/compare-requests.ts";
+import { checkLogins } from "../security/check-logins.ts";
 import { compareClient } from "./compare-client.ts";
 import { clientNames, findClient } from "./find-clients.ts";
 
@@ -24,6 +26,8 @@ import { clientNames, findClient } from "./find-clients.ts";
 const settings = {
   "group.initial.rebalance.delay.ms": "0",
   "group.min.session.timeout.ms": "1000",
+  "group.consumer.heartbeat.interval.ms": "1000",
+  "group.consumer.min.heartbeat.interval.ms": "1000",
   "auto.create.topics.enable": "true",
 };
 
@@ -36,7 +40,7 @@ const { values } = parseArgs({
     trace: { type: "boolean", default: false },
   },
 });
-const ownChecks = ["contract", "requests"] as const;
+const ownChecks = ["contract", "logins", "requests"] as const;
 const chosen = chooseNames(
   [...clientNames.filter((name) => values.spark || name !== "spark"), ...ownChecks],
   values.only,
@@ -66,6 +70,7 @@ if (clients.length > 0 || chosen.includes("contract")) {
     if (chosen.includes("contract")) await checkContract(apache, tally);
   });
 }
+if (chosen.includes("logins")) await checkLogins(tally);
 if (chosen.includes("requests")) {
   const [requestCount, firstSeed] = [Number(values.requests), Number(values.seed)];
   const trace = values.trace ? console.log : undefined;

@@ -1,8 +1,27 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import type { Tally } from "@tutti/testkit";
 import { connectTopics, openTopics, type PortableTopics } from "../../src/index.ts";
-import { startKafkaServer } from "../../src/server/index.ts";
+import { type KafkaMember, startKafkaMember, startKafkaServer } from "../../src/server/index.ts";
+import { drawServers } from "../cluster/draw-servers.ts";
 import { RealServers } from "../failover/real-servers.ts";
+import { eventually } from "./contract-place.ts";
 import { contract } from "./contract.ts";
+
+/** Passes the topics of a member to `run`, while another member leads. */
+async function withFollower(run: (topics: PortableTopics) => Promise<void>): Promise<void> {
+  const [servers, directory] = [await drawServers(3), await mkdtemp(path.join(tmpdir(), "tutti-contract-"))];
+  const members = await Promise.all([...servers.keys()].map((id) => startKafkaMember({ id, servers, directory: path.join(directory, String(id)) })));
+  const findFollower = (): KafkaMember | undefined => members.find(({ id, leaderId }) => (leaderId ?? id) !== id);
+  try {
+    await eventually(() => findFollower() !== undefined, true);
+    await run(findFollower()!.topics);
+  } finally {
+    await Promise.all(members.map((member) => member.close()));
+    await rm(directory, { recursive: true });
+  }
+}
 
 /** Runs the contract in this process, on our server, on Apache Kafka, and on our ensemble, there also with killed leaders. */
 export async function checkContract(apache: string, tally: Tally): Promise<void> {
@@ -19,6 +38,7 @@ export async function checkContract(apache: string, tally: Tally): Promise<void>
   await using server = await startKafkaServer();
   await check("our server", connectTopics(server.address));
   await check("Apache Kafka", connectTopics(apache));
+  await withFollower((topics) => check("a member that follows", Promise.resolve(topics)));
   const ensemble = await RealServers.open();
   let restarting = Promise.resolve();
   const killLeader = async (): Promise<void> => {

@@ -1,4 +1,5 @@
 import { test } from "vitest";
+import { simulateConsumerGroup } from "./simulate-consumer-group.ts";
 import { simulateGroup } from "./simulate-group.ts";
 import { simulateMembers } from "./simulate-members.ts";
 import { simulateTopics } from "./simulate-topics.ts";
@@ -27,6 +28,16 @@ test("members of a group agree after they came, left and fell silent at random",
   for (let seed = first; seed < first + 5 * count; seed += 1) {
     try {
       simulateGroup(seed);
+    } catch (cause) {
+      throw new Error(`SEED=${seed}: ${String(cause)}`, { cause });
+    }
+  }
+});
+
+test("members with the protocol of Kafka 4 never share a partition, and end with a balanced assignment", () => {
+  for (let seed = first; seed < first + count; seed += 1) {
+    try {
+      simulateConsumerGroup(seed);
     } catch (cause) {
       throw new Error(`SEED=${seed}: ${String(cause)}`, { cause });
     }

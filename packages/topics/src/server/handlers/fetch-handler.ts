@@ -11,12 +11,13 @@ import { mapPartitions } from "./map-partitions.ts";
 const fetchBytesMax = 16_777_216;
 
 /** Answers a member of the ensemble that copies records. It needs no leader, and knows how far the log is committed. */
-async function fetchForMember({ topics }: FetchRequest, { node }: RequestContext): Promise<FetchAnswer> {
+async function fetchForMember({ topics }: FetchRequest, { node, mayCopy }: RequestContext): Promise<FetchAnswer> {
   const fetched = await mapPartitions(topics, async (topic, { partition, offset, bytesMax }) => {
-    const found = node.table.findPartition({ topic, partition });
+    const found = mayCopy ? node.table.findPartition({ topic, partition }) : undefined;
     const row = { partition, preferredReplica: -1, aborted: null, records: new Uint8Array(0) };
     const { startOffset = -1, endOffset = -1 } = found?.log ?? {};
     const offsets = { highWatermark: endOffset, lastStableOffset: endOffset, logStartOffset: startOffset };
+    if (!mayCopy) return { ...row, ...offsets, error: errorNumbers.clusterAuthorizationFailed };
     if (found === undefined) return { ...row, ...offsets, error: errorNumberOf("unknown-topic") };
     if (offset < startOffset || offset >= endOffset) return { ...row, ...offsets, error: 0 };
     const { bytes } = await found.fetch(offset, Math.min(bytesMax, fetchBytesMax), "uncommitted");

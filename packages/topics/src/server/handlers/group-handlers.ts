@@ -1,4 +1,5 @@
-import type { Group, GroupState } from "../../core/group.ts";
+import { ConsumerGroup } from "../../core/consumer-group.ts";
+import { Group, type GroupState } from "../../core/group.ts";
 import { errorNumberOf, errorNumbers } from "../../protocol/error-numbers.ts";
 import type { SyncGroupAnswer } from "../../protocol/group-requests.ts";
 import type { TopicsErrorCode } from "../../topics-error.ts";
@@ -8,7 +9,8 @@ import { allowedOperations } from "./allowed-operations.ts";
 /** First version of JoinGroup whose clients join again with the id that they get. */
 const knownIdVersion = 4;
 
-const stateNames: Readonly<Record<GroupState, string>> = {
+export const stateNames: Readonly<Record<GroupState | ConsumerGroup["state"], string>> = {
+  reconciling: "Reconciling",
   empty: "Empty",
   joining: "PreparingRebalance",
   syncing: "CompletingRebalance",
@@ -104,7 +106,8 @@ function membersOf(group: Group): readonly {
 export const describeGroups: Handler<"describeGroups"> = ({ groups, includesOperations }, { broker, version }) => ({
   throttleMs: 0,
   groups: groups.map((name) => {
-    const group = broker.groups.find(name);
+    const found = broker.groups.find(name);
+    const group = found instanceof Group ? found : undefined;
     const error = group === undefined && version >= 6 ? errorNumberOf("unknown-group") : 0;
     const message = error === 0 ? null : `consumer group ${name} does not exist`;
     const base = {
@@ -136,7 +139,7 @@ export const listGroups: Handler<"listGroups"> = ({ states, types }, { broker })
         group: name,
         protocolType: group?.protocolType ?? "",
         state: stateNames[group?.state ?? "empty"],
-        type: "classic",
+        type: group instanceof ConsumerGroup ? "consumer" : "classic",
       };
     })
     .filter(({ state, type }) => isWanted(state, states) && isWanted(type, types)),

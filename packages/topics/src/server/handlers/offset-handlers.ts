@@ -1,5 +1,6 @@
 import type { Broker } from "../../broker/broker.ts";
 import { checkMetadata, type OffsetCommit } from "../../broker/group-coordinator.ts";
+import { ConsumerGroup } from "../../core/consumer-group.ts";
 import type { Group, MemberRequest } from "../../core/group.ts";
 import { topicIdsFrom } from "../../protocol/codec.ts";
 import { decodeSubscription } from "../../protocol/consumer-protocol.ts";
@@ -13,6 +14,7 @@ import type {
 } from "../../protocol/offset-requests.ts";
 import type { TopicsErrorCode } from "../../topics-error.ts";
 import { attempt, type Handler } from "../request-context.ts";
+import { readsTopic } from "./consumer-group-handlers.ts";
 import { groupByTopic, perPartition, placesOf } from "./map-partitions.ts";
 import { TopicIds } from "./topic-ids.ts";
 
@@ -52,6 +54,7 @@ export function checkCommitter(
 export const offsetCommit: Handler<"offsetCommit"> = (request, { broker, version }) =>
   commitValid(request.topics, broker, async (commits) => {
     const refused = checkCommitter(request, broker, version >= 9);
+    if (refused === "illegal-generation" && broker.groups.find(request.group) instanceof ConsumerGroup) return errorNumbers.staleMemberEpoch;
     return errorNumberOf(refused) || (await attempt(() => broker.groups.commit(request.group, commits))).error;
   });
 
@@ -102,7 +105,7 @@ export const offsetDelete: Handler<"offsetDelete"> = async ({ group, topics }, {
   if (found?.isEmpty === false && found.protocolType !== "consumer") {
     return { error: errorNumberOf("group-not-empty"), throttleMs: 0, topics: [] };
   }
-  const isRead = subscriptionOf(found);
+  const isRead = found instanceof ConsumerGroup ? readsTopic(found, broker.table) : subscriptionOf(found);
   const places = placesOf(perPartition(topics, ({ partition }) => partition)).filter(({ topic }) => !isRead(topic));
   const { error } = await attempt(() => broker.deleteOffsets(group, places));
   const rows = perPartition(topics, ({ partition }, topic) => {

@@ -1,9 +1,9 @@
-import { runInNewContext } from "node:vm";
 import type { TransactionState } from "../../core/transaction.ts";
 import { errorNumberOf, errorNumbers } from "../../protocol/error-numbers.ts";
 import type { DescribedTransaction, EmptyListAnswer } from "../../protocol/tool-requests.ts";
 import type { Handler } from "../request-context.ts";
 import { groupByTopic } from "./map-partitions.ts";
+import { namesMatching } from "./names-matching.ts";
 
 export const describeLogDirs: Handler<"describeLogDirs"> = ({ topics }, { node }) => {
   const all = (): NonNullable<typeof topics> =>
@@ -15,7 +15,7 @@ export const describeLogDirs: Handler<"describeLogDirs"> = ({ topics }, { node }
       return byteCount === undefined ? [] : [{ partition, byteCount, offsetLag: 0, isFuture: false }];
     }),
   }));
-  // Clients are not authenticated, so they do not learn the real path.
+  // Clients do not learn the real path.
   const directory = {
     error: 0,
     path: "topics",
@@ -76,19 +76,6 @@ export const describeTransactions: Handler<"describeTransactions"> = ({ names },
       : describeTransaction(name, state);
   }),
 });
-
-const matchMsMax = 100;
-
-/** Returns the names that match a pattern as a whole. undefined: the pattern is invalid, or backtracks for too long. */
-function namesMatching(names: readonly string[], pattern: string): readonly string[] | undefined {
-  try {
-    const expression = new RegExp(`^(?:${new RegExp(pattern).source})$`);
-    const program = "names.filter((name) => expression.test(name))";
-    return runInNewContext(program, { names, expression }, { timeout: matchMsMax }) as readonly string[];
-  } catch {
-    return undefined;
-  }
-}
 
 export const listTransactions: Handler<"listTransactions"> = (request, { broker }) => {
   const { states, producerIds, durationMs, pattern } = request;

@@ -1,0 +1,89 @@
+import { checkOptions, formatAddress, showValue } from "@tutti/stdx";
+import { invalidOptions } from "../client/option-checks.ts";
+import { listen } from "./listen-for-clients.ts";
+import { healthOf, metricsOf, type WatchedServer } from "./metrics.ts";
+
+/** An HTTP port with `/metrics` for Prometheus, and `/health`. It has no authentication. */
+export interface MetricsOptions {
+  /** Default 0: any free port. */
+  readonly port?: number;
+  /** Default 127.0.0.1. */
+  readonly host?: string;
+}
+
+/** The result of a health check. */
+export interface ServerHealth {
+  /** True if the server runs, is in sync with a leader, and has no partition whose files have failed. */
+  readonly isHealthy: boolean;
+  /** undefined: the server is healthy. */
+  readonly problem: string | undefined;
+}
+
+/** The state of a server, for operators. */
+export interface Monitoring {
+  /** Address of `/metrics` and `/health`. undefined: the option `metrics` is not set. */
+  readonly metricsAddress: string | undefined;
+  /** Returns the content of `/metrics`, for an HTTP server of your own. */
+  readMetrics(): string;
+  checkHealth(): ServerHealth;
+}
+
+const requestMsMax = 10_000;
+const connectionsMax = 64;
+
+export function checkMetricsOptions(options: MetricsOptions | undefined): void {
+  checkOptions("metrics", options, { port: true, host: true }, { bare: "port" });
+  const port = options?.port ?? 0;
+  if (!Number.isInteger(port) || port < 0 || port > 65_535)
+    throw invalidOptions(`metrics.port must be an integer from 0 to 65535, got ${showValue(port)}`);
+}
+
+function pageOf(path: string | undefined, server: WatchedServer): readonly [status: number, body: string] {
+  if (path === "/metrics") return [200, metricsOf(server)];
+  if (path !== "/health") return [404, "the pages are /metrics and /health\n"];
+  const { problem } = healthOf(server);
+  return problem === undefined ? [200, "ok\n"] : [503, `${problem}\n`];
+}
+
+async function servePages(
+  server: WatchedServer,
+  { host = "127.0.0.1", port = 0 }: MetricsOptions,
+): Promise<{ readonly address: string; readonly close: () => Promise<void> }> {
+  const { createServer } = await import("node:http");
+  const http = createServer({ requestTimeout: requestMsMax, headersTimeout: requestMsMax }, ({ method, url }, response) => {
+    if (method !== "GET" && method !== "HEAD") return void response.writeHead(405, { allow: "GET, HEAD" }).end();
+    const [status, body] = pageOf(url?.split("?")[0], server);
+    response.writeHead(status, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(body);
+  });
+  http.maxConnections = connectionsMax;
+  const close = (): Promise<void> =>
+    new Promise((resolve) => {
+      http.close(() => resolve());
+      http.closeAllConnections();
+    });
+  return { address: formatAddress({ host, port: await listen(http, host, port) }), close };
+}
+
+/** Starts to watch a server. `close` closes the port for clients, too, and so does a failure. */
+export async function openMonitoring(
+  server: WatchedServer,
+  options: MetricsOptions | undefined,
+): Promise<{ readonly monitoring: Monitoring; readonly close: () => Promise<void> }> {
+  const { listener } = server;
+  const pages = await (options ? servePages(server, options) : undefined)?.catch(async (thrown: unknown) => {
+    await listener.close();
+    throw thrown;
+  });
+  let isClosed = false;
+  return {
+    monitoring: {
+      metricsAddress: pages?.address,
+      readMetrics: () => metricsOf(server),
+      checkHealth: () => (isClosed ? { isHealthy: false, problem: "the server is closed" } : healthOf(server)),
+    },
+    async close() {
+      isClosed = true;
+      await Promise.all([listener.close(), pages?.close()]);
+    },
+  };
+}
