@@ -73,6 +73,7 @@ const guides = [
       { text: "Machine learning", link: "/guide/ml" },
       { text: "Kafka", link: "/guide/kafka" },
       { text: "Topics", link: "/guide/topics" },
+      { text: "Topics with TLS and SASL", link: "/guide/topics-security" },
       { text: "Threads and jobs", link: "/guide/executor" },
       { text: "Clusters", link: "/guide/cluster" },
       { text: "When one machine is not enough", link: "/guide/spark" },

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { connect as connectTcp, createServer as createTcpServer, type AddressInfo, type Server } from "node:net";
+import { isIP, connect as connectTcp, createServer as createTcpServer, type AddressInfo, type Server } from "node:net";
 import type * as Tls from "node:tls";
 import { processClock } from "@tutti/stdx";
 import type { SocketServerOptions, LinkAddress, SocketServer, LinkHost } from "./link-host.ts";
@@ -14,7 +14,13 @@ export const nodeHost: LinkHost = {
   connect: ({ host, port }, tls) =>
     tls === undefined
       ? connectTcp({ host, port })
-      : loadTls().connect({ host, port, minVersion: "TLSv1.2", ...tls, servername: tls.servername ?? host }),
+      : loadTls().connect({
+          host,
+          port,
+          minVersion: "TLSv1.2",
+          ...tls,
+          servername: tls.servername ?? (isIP(host) === 0 ? host : undefined),
+        }),
   listen,
   ...processClock,
   every: (intervalMs, run) => processClock.every(intervalMs, run, { unref: true }),

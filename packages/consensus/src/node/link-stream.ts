@@ -11,7 +11,8 @@ export function streamOver(link: Link): Duplex {
     read: () => link.setPaused?.(false),
     write(chunk: Buffer, _encoding, done) {
       // The link keeps its frames, and the writer may use its memory again.
-      for (let at = 0; at < chunk.length; at += chunkBytesMax) link.send(Buffer.from(chunk.subarray(at, at + chunkBytesMax)));
+      for (let at = 0; at < chunk.length; at += chunkBytesMax)
+        link.send(Buffer.from(chunk.subarray(at, at + chunkBytesMax)));
       if (link.unsentBytes < chunkBytesMax) done();
       else onDrained = done;
     },

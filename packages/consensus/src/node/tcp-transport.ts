@@ -1,5 +1,13 @@
 import type { Duplex } from "node:stream";
-import { dial, keepDialing, LinkError, listenForLinks, type Link, type LinkOptions, type LinkServer } from "@tutti/link";
+import {
+  dial,
+  keepDialing,
+  LinkError,
+  listenForLinks,
+  type Link,
+  type LinkOptions,
+  type LinkServer,
+} from "@tutti/link";
 import { checkOptions, isLoopback, type OptionNames, runGuarded, showValue, withValidCallback } from "@tutti/stdx";
 import type { LinkId } from "../core/effects.ts";
 import type { NodeId } from "../core/entry.ts";
@@ -217,7 +225,8 @@ class LinkHub implements Transport, TransportPort {
       admit: ({ node }) => {
         const peer = Number(node);
         if (this.#listener === undefined) return "not ready yet";
-        if (node.endsWith(channelSuffix)) return this.#options.onChannel === undefined ? "channels are not accepted" : undefined;
+        if (node.endsWith(channelSuffix))
+          return this.#options.onChannel === undefined ? "channels are not accepted" : undefined;
         if (!Number.isSafeInteger(peer) || peer < 1 || peer === this.#options.id)
           return `${node} is not a valid peer id`;
         return this.#refusalOf(peer);

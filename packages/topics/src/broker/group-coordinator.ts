@@ -1,5 +1,11 @@
 import type { Clock } from "@tutti/consensus";
-import { ConsumerGroup, type ConsumerHeartbeat, epochs, type FindTopics, type HeartbeatOutcome } from "../core/consumer-group.ts";
+import {
+  ConsumerGroup,
+  type ConsumerHeartbeat,
+  epochs,
+  type FindTopics,
+  type HeartbeatOutcome,
+} from "../core/consumer-group.ts";
 import { Group, type JoinAnswer, type JoinRequest, type MemberRequest } from "../core/group.ts";
 import type { SyncAnswer, SyncRequest } from "../core/group.ts";
 import type { CommittedOffset, PendingOffset, TopicPartition } from "../core/transaction.ts";
@@ -69,7 +75,10 @@ export class GroupCoordinator {
     }
     const found = this.#groups.get(name);
     if (found instanceof ConsumerGroup && !found.isEmpty)
-      throw new TopicsError("inconsistent-protocol", `the members of consumer group ${name} use group.protocol=consumer`);
+      throw new TopicsError(
+        "inconsistent-protocol",
+        `the members of consumer group ${name} use group.protocol=consumer`,
+      );
     if (request.memberId === "") this.keep(name);
     const group = this.#classic(name) ?? new Group();
     this.#groups.set(name, group);

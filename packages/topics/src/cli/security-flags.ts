@@ -2,7 +2,15 @@ import { readFileSync } from "node:fs";
 import { invalidOptions } from "../client/option-checks.ts";
 import type { SaslMechanism, SecurityOptions, ServerSasl, ServerTls } from "../server/security/security-options.ts";
 
-const valueFlags = ["tls-cert", "tls-key", "tls-ca", "tls-crl", "tls-passphrase-file", "users-file", "sasl-mechanisms"] as const;
+const valueFlags = [
+  "tls-cert",
+  "tls-key",
+  "tls-ca",
+  "tls-crl",
+  "tls-passphrase-file",
+  "users-file",
+  "sasl-mechanisms",
+] as const;
 
 type SecurityFlag = (typeof valueFlags)[number];
 type Values = { readonly [Flag in SecurityFlag]?: string | undefined };
@@ -25,12 +33,16 @@ export function readFlagFile(flag: string, file: string): string {
 /** Parses lines of `tutti-topics user`. Messages do not quote a line, because it may contain a password. */
 function parseUsers(content: string): ServerSasl["users"] {
   const users = new Map<string, { readonly keys: string }>();
-  for (const [index, line] of content.split("\n").map((one) => one.trim()).entries()) {
+  for (const [index, line] of content
+    .split("\n")
+    .map((one) => one.trim())
+    .entries()) {
     if (line === "" || line.startsWith("#")) continue;
     const [, name, keys] = /^(.*\S)\s+(scram:\S+)$/.exec(line) ?? [];
     if (name === undefined || keys === undefined)
       throw invalidOptions(`--users-file: line ${index + 1} must be the output of tutti-topics user NAME`);
-    if (users.has(name)) throw invalidOptions(`--users-file: line ${index + 1} repeats the user ${name}; remove the old line`);
+    if (users.has(name))
+      throw invalidOptions(`--users-file: line ${index + 1} repeats the user ${name}; remove the old line`);
     users.set(name, { keys });
   }
   if (users.size === 0) throw invalidOptions("--users-file has no users; add one with tutti-topics user NAME");
@@ -38,11 +50,13 @@ function parseUsers(content: string): ServerSasl["users"] {
 }
 
 function tlsOf(values: Values): ServerTls | undefined {
-  const read = (flag: SecurityFlag): string | undefined => (values[flag] === undefined ? undefined : readFlagFile(flag, values[flag]));
+  const read = (flag: SecurityFlag): string | undefined =>
+    values[flag] === undefined ? undefined : readFlagFile(flag, values[flag]);
   const passphrase = read("tls-passphrase-file")?.replace(/\r?\n$/, "");
   const tls = { cert: read("tls-cert"), key: read("tls-key"), ca: read("tls-ca"), crl: read("tls-crl"), passphrase };
   if (Object.values(tls).every((one) => one === undefined)) return undefined;
-  if (tls.cert === undefined || tls.key === undefined) throw invalidOptions("TLS requires both --tls-cert and --tls-key");
+  if (tls.cert === undefined || tls.key === undefined)
+    throw invalidOptions("TLS requires both --tls-cert and --tls-key");
   return tls;
 }
 

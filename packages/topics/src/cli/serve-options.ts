@@ -68,16 +68,28 @@ function sharedOptions(values: Values): Pick<KafkaServerOptions, "tls" | "sasl" 
   if (port === undefined && host !== undefined) refuse("--metrics-host requires --metrics-port");
   return {
     ...securityOptionsOf(values),
-    metrics: port === undefined ? undefined : { port: numberOf("metrics-port", port), host: withoutBrackets(host ?? "127.0.0.1") },
+    metrics:
+      port === undefined
+        ? undefined
+        : { port: numberOf("metrics-port", port), host: withoutBrackets(host ?? "127.0.0.1") },
     logger: lineLogger({ level, format, write: (line) => process.stderr.write(line) }, invalidOptions),
   };
 }
 
-function linkTlsOf({ "tls-cert": cert, "tls-key": key, "link-tls-ca": ca, ...values }: Values): KafkaMemberOptions["linkTls"] {
+function linkTlsOf({
+  "tls-cert": cert,
+  "tls-key": key,
+  "link-tls-ca": ca,
+  ...values
+}: Values): KafkaMemberOptions["linkTls"] {
   if (ca === undefined) return undefined;
   if (cert === undefined || key === undefined || values["tls-passphrase-file"] !== undefined)
     return refuse("--link-tls-ca requires --tls-cert, and a --tls-key without a passphrase");
-  return { cert: readFlagFile("tls-cert", cert), key: readFlagFile("tls-key", key), ca: readFlagFile("link-tls-ca", ca) };
+  return {
+    cert: readFlagFile("tls-cert", cert),
+    key: readFlagFile("tls-key", key),
+    ca: readFlagFile("link-tls-ca", ca),
+  };
 }
 
 function memberOptions(values: Values): KafkaMemberOptions {
@@ -105,7 +117,8 @@ function memberOptions(values: Values): KafkaMemberOptions {
 
 function serverOptions(values: Values): KafkaServerOptions {
   const { directory, host, advertised, port = "9092", partitions = "1", sync = false } = values;
-  for (const flag of [...timingFlags.map(([one]) => one), "link-tls-ca" as const]) if (values[flag] !== undefined) refuse(`--${flag} can only be used in an ensemble`);
+  for (const flag of [...timingFlags.map(([one]) => one), "link-tls-ca" as const])
+    if (values[flag] !== undefined) refuse(`--${flag} can only be used in an ensemble`);
   return {
     ...(directory === undefined ? {} : { directory }),
     ...(host === undefined ? {} : { host: withoutBrackets(host) }),

@@ -1,4 +1,12 @@
-import { checkLoggerMethods, checkOptions, type ForeignOption, type OptionNames, type OptionRules, showValue, warnOnce } from "@tutti/stdx";
+import {
+  checkLoggerMethods,
+  checkOptions,
+  type ForeignOption,
+  type OptionNames,
+  type OptionRules,
+  showValue,
+  warnOnce,
+} from "@tutti/stdx";
 import { listSettings } from "../core/topic-settings.ts";
 import { compressions } from "../log/compression.ts";
 import { TopicsError } from "../topics-error.ts";

@@ -7,7 +7,8 @@ const drop = (): void => undefined;
 /** Returns one logger for the options `logger` and `onWarning`. Without both, warnings become those of the process. */
 export function resolveLogger({ logger, onWarning }: Pick<TopicsOptions, "logger" | "onWarning">): Logger {
   const given = logger ? guardLogger(logger) : { debug: drop, info: drop, warn: drop, error: drop };
-  const notify = onWarning ?? (typeof logger?.warn === "function" ? drop : (message: string) => process.emitWarning(message));
+  const notify =
+    onWarning ?? (typeof logger?.warn === "function" ? drop : (message: string) => process.emitWarning(message));
   return {
     ...given,
     warn: (message) => {

@@ -114,7 +114,11 @@ export class ConsumerGroup {
     if (typeof member === "string") return { error: member };
     if (epoch < 0) return this.#end(member, epoch, nowMs);
     if (epoch !== epochs.join && epoch !== member.epoch) {
-      const isRepeated = epoch === member.previousEpoch && member.epoch > 0 && owned !== null && without(owned, member.assigned).size === 0;
+      const isRepeated =
+        epoch === member.previousEpoch &&
+        member.epoch > 0 &&
+        owned !== null &&
+        without(owned, member.assigned).size === 0;
       if (!isRepeated) return { error: "fenced-epoch" };
     }
     const isChanged = this.#update(member, request, findTopics);
@@ -132,7 +136,10 @@ export class ConsumerGroup {
     return instanceId === null ? undefined : [...this.members.values()].find((one) => one.instanceId === instanceId);
   }
 
-  #identify({ memberId, instanceId }: Pick<MemberRequest, "memberId" | "instanceId">): ConsumerMember | "unknown-member" | "fenced-member" {
+  #identify({
+    memberId,
+    instanceId,
+  }: Pick<MemberRequest, "memberId" | "instanceId">): ConsumerMember | "unknown-member" | "fenced-member" {
     const member = instanceId === null ? this.members.get(memberId) : this.#staticMember(instanceId);
     return member === undefined ? "unknown-member" : member.id === memberId ? member : "fenced-member";
   }
@@ -178,8 +185,12 @@ export class ConsumerGroup {
     this.assignor = votes("range") > votes("uniform") ? "range" : "uniform";
     this.generation += 1;
     // A static member keeps its place in the order of `range` after a restart.
-    const nameOf = ({ id, instanceId }: ConsumerMember): string => (instanceId === null ? `member ${id}` : `instance ${instanceId}`);
-    const targets = targetAssignment(this.assignor, members.map((member) => ({ ...member, id: nameOf(member) })));
+    const nameOf = ({ id, instanceId }: ConsumerMember): string =>
+      instanceId === null ? `member ${id}` : `instance ${instanceId}`;
+    const targets = targetAssignment(
+      this.assignor,
+      members.map((member) => ({ ...member, id: nameOf(member) })),
+    );
     for (const member of members) member.target = targets.get(nameOf(member)) ?? none;
   }
 
@@ -240,12 +251,15 @@ export class ConsumerGroup {
     if (generation < 0 && this.isEmpty) return undefined;
     const member = this.members.get(memberId);
     if (member === undefined) return "unknown-member";
-    const isValid = generation > 0 && generation <= member.epoch && generation >= Math.min(member.commitEpochMin, member.epoch);
+    const isValid =
+      generation > 0 && generation <= member.epoch && generation >= Math.min(member.commitEpochMin, member.epoch);
     return isValid ? undefined : "illegal-generation";
   }
 
   tick(nowMs: number): void {
-    this.#remove([...this.members.values()].filter((one) => Math.min(one.sessionDeadlineMs, one.revokeDeadlineMs) <= nowMs));
+    this.#remove(
+      [...this.members.values()].filter((one) => Math.min(one.sessionDeadlineMs, one.revokeDeadlineMs) <= nowMs),
+    );
   }
 
   /** Returns the time of the next `tick` that may change something. */

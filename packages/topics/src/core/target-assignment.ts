@@ -51,8 +51,15 @@ function levelOnce(shares: Share[]): boolean {
 }
 
 /** Balances the partitions of all topics, and leaves them with their members if it can. */
-function assignUniformly(members: readonly AssignedMember[], counts: ReadonlyMap<string, number>): ReadonlyMap<string, Set<string>> {
-  const shares = members.map((member): Share => ({ member, count: 0, keys: new Map([...member.topics.keys()].map((topic) => [topic, []])) }));
+function assignUniformly(
+  members: readonly AssignedMember[],
+  counts: ReadonlyMap<string, number>,
+): ReadonlyMap<string, Set<string>> {
+  const shares = members.map((member): Share => ({
+    member,
+    count: 0,
+    keys: new Map([...member.topics.keys()].map((topic) => [topic, []])),
+  }));
   const owners = new Map(shares.flatMap((share) => [...share.member.target].map((key) => [key, share] as const)));
   const free: (readonly [topic: string, key: string])[] = [];
   for (const [topic, count] of counts) {
@@ -65,17 +72,25 @@ function assignUniformly(members: readonly AssignedMember[], counts: ReadonlyMap
   }
   for (const [topic, key] of free) {
     const readers = shares.filter(({ keys }) => keys.has(topic));
-    give(readers.reduce((least, one) => (one.count < least.count ? one : least)), topic, key);
+    give(
+      readers.reduce((least, one) => (one.count < least.count ? one : least)),
+      topic,
+      key,
+    );
   }
   while (levelOnce(shares));
   return new Map(shares.map(({ member, keys }) => [member.id, new Set([...keys.values()].flat())]));
 }
 
 /** Returns the partitions that each member should have. Each partition of a subscribed topic has one member. */
-export function targetAssignment(assignor: string, members: readonly AssignedMember[]): ReadonlyMap<string, Set<string>> {
+export function targetAssignment(
+  assignor: string,
+  members: readonly AssignedMember[],
+): ReadonlyMap<string, Set<string>> {
   // Members learn of new partitions one after the other.
   const counts = new Map<string, number>();
-  for (const { topics } of members) for (const [topic, count] of topics) counts.set(topic, Math.max(count, counts.get(topic) ?? 0));
+  for (const { topics } of members)
+    for (const [topic, count] of topics) counts.set(topic, Math.max(count, counts.get(topic) ?? 0));
   if (assignor !== "range") return assignUniformly(members, counts);
   const subscribed = members.map(({ id, topics }) => ({ memberId: id, topics: [...topics.keys()] }));
   return new Map(

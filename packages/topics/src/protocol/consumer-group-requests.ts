@@ -55,10 +55,11 @@ export interface DescribeConsumerGroupsRequest {
   readonly includesOperations: boolean;
 }
 
-export const describeConsumerGroupsRequest: Codec<DescribeConsumerGroupsRequest> = record<DescribeConsumerGroupsRequest>({
-  groups: list(text),
-  includesOperations: bool,
-});
+export const describeConsumerGroupsRequest: Codec<DescribeConsumerGroupsRequest> =
+  record<DescribeConsumerGroupsRequest>({
+    groups: list(text),
+    includesOperations: bool,
+  });
 
 export interface DescribedAssignment {
   readonly topics: readonly (ByTopic<number> & { readonly id: string })[];
@@ -96,7 +97,9 @@ export interface DescribeConsumerGroupsAnswer {
   readonly groups: readonly DescribedConsumerGroup[];
 }
 
-const assignment = record<DescribedAssignment>({ topics: list(record({ id: uuid, topic: text, partitions: list(int32) })) });
+const assignment = record<DescribedAssignment>({
+  topics: list(record({ id: uuid, topic: text, partitions: list(int32) })),
+});
 
 const consumer = record<DescribedConsumer>({
   memberId: text,

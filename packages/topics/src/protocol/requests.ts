@@ -124,7 +124,12 @@ export const requests: { readonly [N in RequestName]: RequestRow<Requests[N][0],
   createAcls: row(30, [0, 3, 2], tool.changeAclsRequest, tool.createAclsAnswer),
   deleteAcls: row(31, [0, 3, 2], tool.changeAclsRequest, tool.deleteAclsAnswer),
   consumerHeartbeat: row(68, [0, 1, 0], consumer.consumerHeartbeatRequest, consumer.consumerHeartbeatAnswer),
-  describeConsumerGroups: row(69, [0, 1, 0], consumer.describeConsumerGroupsRequest, consumer.describeConsumerGroupsAnswer),
+  describeConsumerGroups: row(
+    69,
+    [0, 1, 0],
+    consumer.describeConsumerGroupsRequest,
+    consumer.describeConsumerGroupsAnswer,
+  ),
   saslHandshake: row(17, [0, 1, 2], sasl.saslHandshakeRequest, sasl.saslHandshakeAnswer),
   saslAuthenticate: row(36, [0, 2, 2], sasl.saslAuthenticateRequest, sasl.saslAuthenticateAnswer),
 };

@@ -1,5 +1,13 @@
 import type { ConnectionOptions } from "node:tls";
-import { checkOptions, guardLogger, type HostPort, type OptionNames, type OptionRules, parseAddress, showValue } from "@tutti/stdx";
+import {
+  checkOptions,
+  guardLogger,
+  type HostPort,
+  type OptionNames,
+  type OptionRules,
+  parseAddress,
+  showValue,
+} from "@tutti/stdx";
 import { checkLogger, invalidOptions, orNone } from "../client/option-checks.ts";
 import type { PortableTopics } from "../client/topics.ts";
 import type { Logger } from "../ports/logger.ts";

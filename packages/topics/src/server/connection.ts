@@ -83,7 +83,9 @@ export class Connection {
     if (this.#closed.signal.aborted) return;
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     // The reason may quote a client id.
-    this.#options.logger.warn(`closed the connection of ${this.#client.clientHost}: ${reason.replaceAll(/\p{Cc}/gu, " ")}`);
+    this.#options.logger.warn(
+      `closed the connection of ${this.#client.clientHost}: ${reason.replaceAll(/\p{Cc}/gu, " ")}`,
+    );
     this.#socket.destroy();
   }
 
@@ -120,9 +122,10 @@ export class Connection {
 
   /** Old clients exchange tokens as frames without a head. Only the end of the connection tells them of an error. */
   async #answerBareToken(login: ClientLogin, frame: Uint8Array): Promise<Answer | undefined> {
-    const { error, token } = await login.authenticate(frame);
+    const { error, token } = await login.authenticate(frame, this.#closed.signal);
     frame.fill(0);
-    if (error !== 0) return void this.close();
+    if (error !== 0) this.close();
+    if (error !== 0) return undefined;
     const size = Buffer.alloc(4);
     size.writeInt32BE(token.length);
     return { parts: [Buffer.concat([size, token])], onSent: undefined };

@@ -7,5 +7,10 @@ export {
 } from "./start-kafka-member.ts";
 export { type MetricsOptions, type Monitoring, type ServerHealth } from "./monitoring.ts";
 export { hashPassword } from "./security/scram-keys.ts";
-export { type SaslMechanism, type SecurityOptions, type ServerSasl, type ServerTls } from "./security/security-options.ts";
+export {
+  type SaslMechanism,
+  type SecurityOptions,
+  type ServerSasl,
+  type ServerTls,
+} from "./security/security-options.ts";
 export { TopicsError, type TopicsErrorCode } from "../topics-error.ts";

@@ -61,7 +61,9 @@ function warnOfExposure({ host, security, logger }: ListenOptions, port: number)
   const address = formatAddress({ host, port });
   if (security?.isAuthenticated !== true) {
     const remedy = "set sasl (--users-file), or demand client certificates";
-    logger.warn(`clients are not authenticated: everyone who can reach ${address} can read, write and delete all topics; ${remedy}`);
+    logger.warn(
+      `clients are not authenticated: everyone who can reach ${address} can read, write and delete all topics; ${remedy}`,
+    );
   } else if (security.hasClearPasswords) {
     logger.warn(`SASL PLAIN sends passwords to ${address} without encryption; set tls, or offer only SCRAM`);
   }
@@ -76,7 +78,8 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     rejectedCount += 1;
     logger.warn(`rejected ${clientHost === "" ? "a client" : `the client at ${clientHost}`}: ${reason}`);
   };
-  const pending = security && new PendingConnections(security, (socket, reason) => reject(hostOf(socket.remoteAddress), reason));
+  const pending =
+    security && new PendingConnections(security, (socket, reason) => reject(hostOf(socket.remoteAddress), reason));
   const serve = (socket: Socket): void => {
     const clientHost = hostOf(socket.remoteAddress);
     const release = pending?.releaserOf(socket);
@@ -90,7 +93,15 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     if (login === undefined) release?.();
     const local = { host: hostOf(socket.localAddress), port: socket.localPort ?? 0 };
     // Members of earlier releases copy records through this port. They have neither TLS nor SASL.
-    new Connection(socket, { node, logger, intercept, login, clientHost, local, mayCopy: security === undefined }).start();
+    new Connection(socket, {
+      node,
+      logger,
+      intercept,
+      login,
+      clientHost,
+      local,
+      mayCopy: security === undefined,
+    }).start();
   };
   const tlsServer = security?.tlsServer;
   tlsServer?.on("secureConnection", serve).on("tlsClientError", (error: NodeJS.ErrnoException, socket) => {

@@ -48,7 +48,10 @@ export function memberDialer({ ownId, transport, serve, plainAddressOf }: Channe
     // A member of an earlier release has no channels.
     const address = plainAddressOf(id);
     if (address !== undefined) return connect({ ...address, noDelay: true });
-    throw new TopicsError("connection-lost", `member ${id} is not ready, or must be upgraded before tls or sasl is set`);
+    throw new TopicsError(
+      "connection-lost",
+      `member ${id} is not ready, or must be upgraded before tls or sasl is set`,
+    );
   };
   return async (id, signal) => wireOver(await open(id, signal), id);
 }

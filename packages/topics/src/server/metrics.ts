@@ -33,7 +33,9 @@ function lagsOf(broker: Broker): readonly Sample[] {
     broker.groups.offsetsOf(group).flatMap(({ topic, partition, offset }): Sample[] => {
       const found = broker.findPartition({ topic, partition });
       if (found === undefined) return [];
-      return [[{ group, topic, partition }, Math.max(0, found.endFor("committed") - Math.max(offset, found.log.startOffset))]];
+      return [
+        [{ group, topic, partition }, Math.max(0, found.endFor("committed") - Math.max(offset, found.log.startOffset))],
+      ];
     }),
   );
 }
@@ -61,14 +63,40 @@ export function metricsOf(server: WatchedServer): string {
   const { node, listener, directory } = server;
   const { leader, term } = node.identityFor(anyAddress);
   const byTopic = (count: (partition: Partition) => number): readonly Sample[] =>
-    node.table.topics().map(({ name, partitions }) => [{ topic: name }, partitions.reduce((sum, one) => sum + count(one), 0)]);
+    node.table
+      .topics()
+      .map(({ name, partitions }) => [{ topic: name }, partitions.reduce((sum, one) => sum + count(one), 0)]);
   return [
-    metric("records_in_total", "Records that were stored", byTopic(({ traffic }) => traffic.storedRecords)),
-    metric("bytes_in_total", "Bytes of the batches that were stored", byTopic(({ traffic }) => traffic.storedBytes)),
-    metric("bytes_out_total", "Bytes of the batches that were read", byTopic(({ traffic }) => traffic.readBytes)),
-    metric("failed_writes_total", "Batches that could not be stored", byTopic(({ traffic }) => traffic.failedWrites)),
-    metric("group_lag", "Offsets after the last commit of a group; only on the leader", node.broker ? lagsOf(node.broker) : []),
-    metric("log_bytes", "Size of the records of a topic", byTopic(({ log }) => log.byteCount)),
+    metric(
+      "records_in_total",
+      "Records that were stored",
+      byTopic(({ traffic }) => traffic.storedRecords),
+    ),
+    metric(
+      "bytes_in_total",
+      "Bytes of the batches that were stored",
+      byTopic(({ traffic }) => traffic.storedBytes),
+    ),
+    metric(
+      "bytes_out_total",
+      "Bytes of the batches that were read",
+      byTopic(({ traffic }) => traffic.readBytes),
+    ),
+    metric(
+      "failed_writes_total",
+      "Batches that could not be stored",
+      byTopic(({ traffic }) => traffic.failedWrites),
+    ),
+    metric(
+      "group_lag",
+      "Offsets after the last commit of a group; only on the leader",
+      node.broker ? lagsOf(node.broker) : [],
+    ),
+    metric(
+      "log_bytes",
+      "Size of the records of a topic",
+      byTopic(({ log }) => log.byteCount),
+    ),
     metric("disk_free_bytes", "Free space on the disk of the directory", freeBytesOf(directory)),
     metric("is_leader", "1 if this server leads", Number(node.broker !== undefined)),
     metric("leader_id", "Id of the leader, or -1", leader?.nodeId ?? -1),

@@ -50,11 +50,14 @@ async function servePages(
   { host = "127.0.0.1", port = 0 }: MetricsOptions,
 ): Promise<{ readonly address: string; readonly close: () => Promise<void> }> {
   const { createServer } = await import("node:http");
-  const http = createServer({ requestTimeout: requestMsMax, headersTimeout: requestMsMax }, ({ method, url }, response) => {
-    if (method !== "GET" && method !== "HEAD") return void response.writeHead(405, { allow: "GET, HEAD" }).end();
-    const [status, body] = pageOf(url?.split("?")[0], server);
-    response.writeHead(status, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(body);
-  });
+  const http = createServer(
+    { requestTimeout: requestMsMax, headersTimeout: requestMsMax },
+    ({ method, url }, response) => {
+      if (method !== "GET" && method !== "HEAD") return void response.writeHead(405, { allow: "GET, HEAD" }).end();
+      const [status, body] = pageOf(url?.split("?")[0], server);
+      response.writeHead(status, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(body);
+    },
+  );
   http.maxConnections = connectionsMax;
   const close = (): Promise<void> =>
     new Promise((resolve) => {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { createFileDisk, createTcpTransport, type MemberAddress, type TcpTransport } from "@tutti/consensus";
-import { formatAddress } from "@tutti/stdx";
+import { formatAddress, withValidCallback } from "@tutti/stdx";
 import { checkKind, ensembleDirectory, openMemberIdentity } from "../broker/store-identity.ts";
 import { invalidOptions } from "../client/option-checks.ts";
 import { resolveLogger } from "../client/resolve-logger.ts";
@@ -33,7 +33,9 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
   const logger = resolveLogger(options);
   const security = await loadSecurity(options);
   if (security?.isAuthenticated && options.secret === undefined && !options.isNetworkTrusted && servers.size > 1)
-    throw invalidOptions("an ensemble that authenticates clients requires secret (--secret-file), so that none can pose as a member");
+    throw invalidOptions(
+      "an ensemble that authenticates clients requires secret (--secret-file), so that none can pose as a member",
+    );
   const host = options.listenHost ?? own.host;
   const others = [...servers.keys()].filter((other) => other !== id);
   const store = await openFileStore(directory);
@@ -52,7 +54,17 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
       security === undefined ? clientAddressOf(servers.get(other) ?? own) : undefined;
     const dial = memberDialer({ ownId: id, transport, serve, plainAddressOf });
     member = await TopicsMember.open({
-      ...{ id, transport, store, warn: logger.warn, inform: logger.info, cleanEveryMs, bootstrap, clock: idleClock, timing: options },
+      ...{
+        id,
+        transport,
+        store,
+        warn: logger.warn,
+        inform: logger.info,
+        cleanEveryMs,
+        bootstrap,
+        clock: idleClock,
+        timing: options,
+      },
       members: { voters: [...servers.keys()], observers: [] },
       storage: createFileDisk(join(directory, ensembleDirectory)),
       read: readFromMembers({ id, others, dial, warn: logger.warn }),
@@ -77,7 +89,14 @@ function openTransport(
   options: KafkaMemberOptions,
   { listen, serve, logger }: Pick<ChannelParts, "serve"> & { readonly listen: MemberAddress; readonly logger: Logger },
 ): Promise<TcpTransport> {
-  const { id, servers, secret, linkTls, isNetworkTrusted = false, onLinkProblem } = options;
+  const {
+    id,
+    servers,
+    secret,
+    linkTls,
+    isNetworkTrusted = false,
+    onLinkProblem,
+  } = withValidCallback("startKafkaMember", options, "onLinkProblem");
   return createTcpTransport({
     ...{ id, listen, isNetworkTrusted, onChannel: serve },
     addressOf: (other) => servers.get(other),
@@ -87,7 +106,7 @@ function openTransport(
     onProblem: (problem) => {
       // Links fail in each start and stop, so this is no warning.
       logger.info(`link to server ${problem.peer ?? "?"}: ${problem.message}`);
-      if (typeof onLinkProblem === "function") onLinkProblem(problem);
+      onLinkProblem?.(problem);
     },
   });
 }
@@ -144,7 +163,11 @@ function handleOf({ id, address, member, ports, dial, seeds, logger }: MemberPar
   const topics = remoteTopics(cluster);
   let closing: Promise<void> | undefined;
   // The consumers commit and leave while the member still serves them.
-  const close = (): Promise<void> => (closing ??= topics.close().then(ports.close).then(() => member.close()));
+  const close = (): Promise<void> =>
+    (closing ??= topics
+      .close()
+      .then(ports.close)
+      .then(() => member.close()));
   const stopped = member.stopped.then(async (error) => {
     if (error !== undefined) logger.error(error.message);
     // Calls cannot succeed without the member, so they must not wait for their timeout.

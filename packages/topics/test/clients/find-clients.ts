@@ -116,7 +116,11 @@ export function findClient(name: (typeof clientNames)[number]): ForeignClient {
     case "java":
     case "java-consumer": {
       const options = ["-XX:TieredStopAtLevel=1", "-cp", findJavaClient().classPath];
-      return { name, command: "java", args: [...options, program(name === "java" ? "Client.java" : "ConsumerProtocol.java")] };
+      return {
+        name,
+        command: "java",
+        args: [...options, program(name === "java" ? "Client.java" : "ConsumerProtocol.java")],
+      };
     }
     case "spark":
       return { name, command: "java", args: [...sparkOptions(), program("Spark.java")] };

@@ -12,7 +12,9 @@ import { contract } from "./contract.ts";
 /** Passes the topics of a member to `run`, while another member leads. */
 async function withFollower(run: (topics: PortableTopics) => Promise<void>): Promise<void> {
   const [servers, directory] = [await drawServers(3), await mkdtemp(path.join(tmpdir(), "tutti-contract-"))];
-  const members = await Promise.all([...servers.keys()].map((id) => startKafkaMember({ id, servers, directory: path.join(directory, String(id)) })));
+  const members = await Promise.all(
+    [...servers.keys()].map((id) => startKafkaMember({ id, servers, directory: path.join(directory, String(id)) })),
+  );
   const findFollower = (): KafkaMember | undefined => members.find(({ id, leaderId }) => (leaderId ?? id) !== id);
   try {
     await eventually(() => findFollower() !== undefined, true);
@@ -23,7 +25,7 @@ async function withFollower(run: (topics: PortableTopics) => Promise<void>): Pro
   }
 }
 
-/** Runs the contract in this process, on our server, on Apache Kafka, and on our ensemble, there also with killed leaders. */
+/** Runs the contract in this process, on our server, on Apache Kafka, on a member, and on our ensemble, there also with killed leaders. */
 export async function checkContract(apache: string, tally: Tally): Promise<void> {
   const check = async (
     place: string,

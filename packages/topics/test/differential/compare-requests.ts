@@ -24,7 +24,12 @@ export const comparableSettings: Readonly<Record<string, string>> = {
 const completeRequestCount = 20_000;
 const problemCountMax = 30;
 /** These depend on the state of a connection, or on Kafka's timing of assignments. Programs with real clients check them. */
-const comparedByClients: ReadonlySet<RequestName> = new Set(["saslHandshake", "saslAuthenticate", "consumerHeartbeat", "describeConsumerGroups"]);
+const comparedByClients: ReadonlySet<RequestName> = new Set([
+  "saslHandshake",
+  "saslAuthenticate",
+  "consumerHeartbeat",
+  "describeConsumerGroups",
+]);
 
 export interface CompareOptions {
   /** The address of a broker with `comparableSettings`. */
@@ -60,11 +65,13 @@ function compareVersions(ours: Ranges, kafka: Ranges): string | undefined {
 }
 
 function allVersions(firstVersions: SessionOptions["firstVersions"]): readonly string[] {
-  return (Object.keys(requests) as RequestName[]).filter((name) => !comparedByClients.has(name)).flatMap((name) => {
-    const { key, versions } = requests[name];
-    const first = Math.max(versions[0], firstVersions.get(key) ?? 0);
-    return Array.from({ length: versions[1] - first + 1 }, (_, index) => `${name} ${first + index}`);
-  });
+  return (Object.keys(requests) as RequestName[])
+    .filter((name) => !comparedByClients.has(name))
+    .flatMap((name) => {
+      const { key, versions } = requests[name];
+      const first = Math.max(versions[0], firstVersions.get(key) ?? 0);
+      return Array.from({ length: versions[1] - first + 1 }, (_, index) => `${name} ${first + index}`);
+    });
 }
 
 /** Sends random sequences of requests to a new server of ours and to Apache Kafka. Each sequence is one check. */

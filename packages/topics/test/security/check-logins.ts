@@ -52,26 +52,55 @@ export async function checkLogins(tally: Tally): Promise<void> {
     const [tls, revoked] = [authority.issue("/CN=localhost"), authority.issue("/CN=bob")];
     authority.revoke(revoked);
     await using topics = await openTopics();
-    const [sasl, common] = [{ users: { ada: password } }, { topics, onWarning: () => undefined }];
+    const warnings: string[] = [];
+    const [sasl, common] = [
+      { users: { ada: password } },
+      { topics, onWarning: (message: string) => warnings.push(message) },
+    ];
     await using secure = await startKafkaServer({ ...common, tls, sasl });
     await using clear = await startKafkaServer({ ...common, sasl });
-    await using mutual = await startKafkaServer({ ...common, tls: { ...tls, ca: authority.cert, crl: authority.revoked() } });
+    await using mutual = await startKafkaServer({
+      ...common,
+      tls: { ...tls, ca: authority.cert, crl: authority.revoked() },
+    });
     const ca = save("ca", authority.cert);
-    const [login, certified] = [{ address: secure.address, ca, password }, { address: mutual.address, ca }];
-    const refused = /ssl|tls|certificate|disconnect|closed|ECONNRESET|EPIPE|Timeout/i;
+    const [login, certified] = [
+      { address: secure.address, ca, password },
+      { address: mutual.address, ca },
+    ];
+    const refused = /ssl|tls|certificate|disconnect|closed|ECONNRESET|EPIPE|Timeout|brokers are down/i;
     const cases: readonly LoginCase[] = [
       ...["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"].flatMap((mechanism) => [
         { ...login, name: `TLS and ${mechanism}`, mechanism },
-        { ...login, name: `a wrong password with ${mechanism}`, mechanism, password: "wrong", error: /invalid username or password/ },
+        {
+          ...login,
+          name: `a wrong password with ${mechanism}`,
+          mechanism,
+          password: "wrong",
+          error: /authentication failed/i,
+        },
       ]),
       { name: "SCRAM without TLS", address: clear.address, mechanism: "SCRAM-SHA-256", password },
-      { ...login, name: "a server of another authority", mechanism: "PLAIN", ca: save("other", other.cert), error: /ssl|certificate/i },
+      {
+        ...login,
+        name: "a server of another authority",
+        mechanism: "PLAIN",
+        ca: save("other", other.cert),
+        error: /ssl|certificate/i,
+      },
       { ...certified, name: "a client certificate", identity: saveIdentity("ada", authority.issue("/CN=ada")) },
-      { ...certified, name: "a client of another authority", identity: saveIdentity("eve", other.issue("/CN=ada")), error: refused },
+      {
+        ...certified,
+        name: "a client of another authority",
+        identity: saveIdentity("eve", other.issue("/CN=ada")),
+        error: refused,
+      },
       { ...certified, name: "a revoked client certificate", identity: saveIdentity("bob", revoked), error: refused },
       { ...certified, name: "no client certificate", error: refused },
     ];
-    const lines = cases.map((one) => [one.name, one.address, one.mechanism, one.password, one.ca, one.identity].join("\t"));
+    const lines = cases.map((one) =>
+      [one.name, one.address, one.mechanism, one.password, one.ca, one.identity].join("\t"),
+    );
     const file = save("cases", lines.join("\n"));
     for (const [client, [command = "", ...args]] of Object.entries(clientCommands())) {
       console.log(`logins: ${client}`);
@@ -85,6 +114,7 @@ export async function checkLogins(tally: Tally): Promise<void> {
         });
       }
     }
+    await tally.check("the log names the cause", () => assert.match(warnings.join(), /wrong password[^]*CERT_REVOKED/));
     await tally.check("each request before the login is rejected", () => checkRequestsBeforeLogin(clear.port));
   } finally {
     for (const one of [authority, other]) one.close();

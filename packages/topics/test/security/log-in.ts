@@ -26,7 +26,13 @@ const senders: Readonly<Record<string, (login: Login, value: string) => Promise<
     }
   },
   async platformatic({ address, ...security }, value) {
-    const producer = new Producer({ clientId: "test", bootstrapBrokers: [address], serializers: stringSerializers, retries: 0, ...security });
+    const producer = new Producer({
+      clientId: "test",
+      bootstrapBrokers: [address],
+      serializers: stringSerializers,
+      retries: 0,
+      ...security,
+    });
     try {
       await producer.send({ messages: [{ topic, value }] });
     } finally {
@@ -47,7 +53,8 @@ for (const line of readFileSync(file, "utf8").split("\n")) {
     ...(ca && { tls: { ca: readFileSync(ca, "utf8"), ...(pem && { cert: pem, key: pem }) } }),
     ...(mechanism && { sasl: { mechanism: mechanism as "PLAIN", username: "ada", password } }),
   };
-  const describe = (thrown: unknown): string => `rejected ${inspect(thrown, { depth: 4 }).replaceAll(/\n\s*(at .*)?/g, " ")}`;
+  const describe = (thrown: unknown): string =>
+    `rejected ${inspect(thrown, { depth: 4 }).replaceAll(/\n\s*(at .*)?/g, " ")}`;
   console.log(await senders[client]?.(login, name).then(() => "stored", describe));
 }
 // A client may keep a timer of a failed connection.

@@ -1,5 +1,6 @@
 """Sends a record for each line of a file with librdkafka. check-logins.ts describes the arguments."""
 
+import os
 import sys
 import time
 
@@ -27,3 +28,7 @@ for line in open(sys.argv[1]).read().splitlines():
         producer.poll(0.05)
     print(str(outcomes[0] if outcomes else "no result").replace("\n", " "))
     producer.purge()
+
+# The binding can crash if it reports an error while Python shuts down.
+sys.stdout.flush()
+os._exit(0)

@@ -38,7 +38,11 @@ async function begin(mechanism: string, port: number = server.port) {
     const answer = await call("saslAuthenticate", 2, { token: Buffer.from(token) });
     return { ...answer, text: Buffer.from(answer.token).toString() };
   };
-  const isServed = (): Promise<boolean> => call("listGroups", 0, { states: [], types: [] }).then(() => true, () => false);
+  const isServed = (): Promise<boolean> =>
+    call("listGroups", 0, { states: [], types: [] }).then(
+      () => true,
+      () => false,
+    );
   return { call, handshake, send, isServed };
 }
 
@@ -114,7 +118,14 @@ test("an old client sends its token without a head", async () => {
 });
 
 test("a user cannot fetch as a member, but members of earlier releases can without SASL", async () => {
-  const position = { partition: 0, offset: 0, leaderEpoch: -1, lastFetchedEpoch: -1, logStartOffset: -1, bytesMax: 1000 };
+  const position = {
+    partition: 0,
+    offset: 0,
+    leaderEpoch: -1,
+    lastFetchedEpoch: -1,
+    logStartOffset: -1,
+    bytesMax: 1000,
+  };
   const request = {
     ...{ replicaId: 2, waitMsMax: 0, bytesMin: 0, bytesMax: 1000, isolation: 0, sessionId: 0, sessionEpoch: -1 },
     ...{ forgotten: [], rack: "", topics: [{ topic: "t", partitions: [position] }] },
@@ -158,7 +169,7 @@ test("frames, time and connections are bounded until the login, and not after it
 
 test.each<[object, string]>([
   [{ sasl: { users: {} } }, "at least one user"],
-  [{ sasl: true }, "at least one user"],
+  [{ sasl: true }, "an object with users"],
   [{ sasl: { users: { ada: undefined } } }, "ada must have a non-empty password"],
   [{ sasl: { users: { ada: "" } } }, "ada must have a non-empty password"],
   [{ sasl: { users: { ada: { keys: "scram:1" } } } }, "a result of hashPassword"],

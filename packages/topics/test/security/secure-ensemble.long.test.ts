@@ -28,11 +28,22 @@ test("with TLS and SASL, members offer the API, and one with a new disk copies r
   const servers = await drawServers(3);
   const links = { secret: Buffer.from("sixteen bytes at least"), linkTls: { ...certificate, ca: certificate.cert } };
   const start = (id: number, name: string = String(id)): Promise<KafkaMember> =>
-    startKafkaMember({ id, servers, directory: path.join(directory, name), ...links, tls: certificate, sasl, onWarning: () => undefined });
+    startKafkaMember({
+      id,
+      servers,
+      directory: path.join(directory, name),
+      ...links,
+      tls: certificate,
+      sasl,
+      onWarning: () => undefined,
+    });
   const members = await Promise.all([1, 2, 3].map((id) => start(id)));
   for (const { id, topics } of members) await (await topics.openTopic("small")).send({ value: String(id) });
   await members[2]?.close();
-  await using topics = await connectTopics(members.map(({ address }) => address), client);
+  await using topics = await connectTopics(
+    members.map(({ address }) => address),
+    client,
+  );
   const files = await topics.openTopic("files");
   const values = Array.from({ length: 45 }, (_, index) => String(index % 10).repeat(900_000));
   for (const value of values) await files.send({ value });
@@ -48,26 +59,37 @@ test("with TLS and SASL, members offer the API, and one with a new disk copies r
 });
 
 test("an ensemble that authenticates clients needs a secret", async () => {
-  await expect(startKafkaMember({ id: 1, servers: await drawServers(3), directory, sasl })).rejects.toThrow("requires secret");
+  await expect(startKafkaMember({ id: 1, servers: await drawServers(3), directory, sasl })).rejects.toThrow(
+    "requires secret",
+  );
 });
 
 test("the command takes its users and certificates from files, and logs no secret", async () => {
   const command = ["--conditions=@tutti/source", main];
   const hashing = promisify(execFile)(process.execPath, [...command, "user", "ada"]);
   hashing.child.stdin?.end(`${login.password}\r\n`);
-  const files = { "users-file": `# users\r\n${(await hashing).stdout}`, "tls-cert": certificate.cert, "tls-key": certificate.key };
+  const files = {
+    "users-file": `# users\r\n${(await hashing).stdout}`,
+    "tls-cert": certificate.cert,
+    "tls-key": certificate.key,
+  };
   for (const [flag, content] of Object.entries(files)) await writeFile(path.join(directory, flag), content);
   const flags = Object.keys(files).flatMap((flag) => [`--${flag}`, path.join(directory, flag)]);
   const server = spawn(process.execPath, [...command, "serve", "--port", "0", "--log-level", "debug", ...flags]);
   const [log, closed] = [[] as string[], once(server, "close")];
   try {
-    await once(createInterface({ input: server.stderr }).on("line", (line) => log.push(line)), "line");
+    await once(
+      createInterface({ input: server.stderr }).on("line", (line) => log.push(line)),
+      "line",
+    );
     const address = / on (\S+),/.exec(log[0] ?? "")?.[1] ?? "";
     await (await connectTopics(address, client)).close();
     const wrong = { ...client, sasl: { ...login, password: "another password" } };
     await expect(connectTopics(address, wrong)).rejects.toMatchObject({ code: "not-authorized" });
     await expect(connectTopics(address, { ...client, tls: true })).rejects.toMatchObject({ code: "tls-failed" });
-    await expect(connectTopics(address, { tls: client.tls, connectTimeoutMs: 0 })).rejects.toThrow("check the options sasl and tls");
+    await expect(connectTopics(address, { tls: client.tls, connectTimeoutMs: 0 })).rejects.toThrow(
+      "check the options sasl and tls",
+    );
   } finally {
     server.kill();
     await closed;

@@ -24,8 +24,14 @@ test("a partition moves after its owner has given it up, and the old epoch then 
     return (await call(server, "offsetCommit", request)).topics[0]?.partitions[0]?.error;
   };
   expect(await beat(server, {})).toMatchObject({ epoch: 1, assignment: { topics: owning(0, 1) } });
-  expect(await beat(server, { memberId: "b", names: null, pattern: "t|u" })).toMatchObject({ epoch: 2, assignment: { topics: [] } });
-  expect(await beat(server, { epoch: 1, owned: owning(0, 1) })).toMatchObject({ epoch: 1, assignment: { topics: owning(0) } });
+  expect(await beat(server, { memberId: "b", names: null, pattern: "t|u" })).toMatchObject({
+    epoch: 2,
+    assignment: { topics: [] },
+  });
+  expect(await beat(server, { epoch: 1, owned: owning(0, 1) })).toMatchObject({
+    epoch: 1,
+    assignment: { topics: owning(0) },
+  });
   expect(await commit(1)).toBe(0);
   expect(await beat(server, { epoch: 1, owned: owning(0) })).toMatchObject({ epoch: 2 });
   expect(await beat(server, { memberId: "b", epoch: 2 })).toMatchObject({ assignment: { topics: owning(1) } });

@@ -25,7 +25,8 @@ test("the metrics show throughput, lag by group, size and the leader", async () 
 
 test("the health check fails when the topics are closed", async () => {
   await using server = await startKafkaServer({ metrics: {} });
-  const status = async (page: string): Promise<number> => (await fetch(`http://${server.metricsAddress}${page}`)).status;
+  const status = async (page: string): Promise<number> =>
+    (await fetch(`http://${server.metricsAddress}${page}`)).status;
   expect([await status("/health"), await status("/")]).toEqual([200, 404]);
   await server.topics.close();
   expect([await status("/health"), server.checkHealth().problem]).toEqual([503, "the topics are closed"]);
@@ -34,7 +35,14 @@ test("the health check fails when the topics are closed", async () => {
 test("a logger gets the start and the warnings of a server", async () => {
   const log: string[] = [];
   const at = (level: string) => (message: string) => void log.push(`${level} ${message}`);
-  await using server = await startKafkaServer({ logger: { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") } });
+  await using server = await startKafkaServer({
+    logger: { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") },
+  });
   (await dial(server)).end("GET / HTTP/1.1\r\n");
-  await expect.poll(() => log).toEqual([expect.stringContaining(`info serving Kafka's clients on ${server.address}`), expect.stringMatching(/^warn closed/)]);
+  await expect
+    .poll(() => log)
+    .toEqual([
+      expect.stringContaining(`info serving Kafka's clients on ${server.address}`),
+      expect.stringMatching(/^warn closed/),
+    ]);
 });

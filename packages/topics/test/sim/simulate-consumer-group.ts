@@ -1,6 +1,12 @@
 import { strict as assert } from "node:assert";
 import { createPrng, type Prng } from "@tutti/stdx";
-import { ConsumerGroup, type ConsumerHeartbeat, consumerSessionMs, epochs, type FindTopics } from "../../src/core/consumer-group.ts";
+import {
+  ConsumerGroup,
+  type ConsumerHeartbeat,
+  consumerSessionMs,
+  epochs,
+  type FindTopics,
+} from "../../src/core/consumer-group.ts";
 import { parsePartitionKey, partitionKey } from "../../src/core/target-assignment.ts";
 
 const stepMs = 5000;
@@ -84,14 +90,16 @@ class World {
     const request = one.request(this.assignor);
     const outcome = happens() ? undefined : this.group.heartbeat(request, this.#findTopics, this.#nowMs);
     if (outcome === undefined || happens()) one.sent = undefined;
-    else if (outcome.error !== undefined) Object.assign(one, { epoch: 0, owned: new Set(), wanted: new Set(), sent: undefined });
+    else if (outcome.error !== undefined)
+      Object.assign(one, { epoch: 0, owned: new Set(), wanted: new Set(), sent: undefined });
     else Object.assign(one, { epoch: outcome.epoch, wanted: outcome.assigned ?? one.wanted });
   }
 
   /** No partition has two readers whose commits count. */
   #checkOwners(): void {
     const valid = [...this.consumers].filter(
-      ({ memberId, instanceId, epoch }) => this.group.checkCommit({ memberId, instanceId, generation: epoch }) === undefined,
+      ({ memberId, instanceId, epoch }) =>
+        this.group.checkCommit({ memberId, instanceId, generation: epoch }) === undefined,
     );
     const keys = valid.flatMap(({ owned }) => [...owned]);
     assert.equal(new Set(keys).size, keys.length, "two members read one partition");

@@ -1,5 +1,11 @@
 import type { TopicTable } from "../../broker/topic-table.ts";
-import { ConsumerGroup, type ConsumerMember, epochs, type FindTopics, type HeartbeatError } from "../../core/consumer-group.ts";
+import {
+  ConsumerGroup,
+  type ConsumerMember,
+  epochs,
+  type FindTopics,
+  type HeartbeatError,
+} from "../../core/consumer-group.ts";
 import { assignorNames, parsePartitionKey, partitionKey } from "../../core/target-assignment.ts";
 import type * as wire from "../../protocol/consumer-group-requests.ts";
 import { errorNumberOf, errorNumbers } from "../../protocol/error-numbers.ts";
@@ -16,8 +22,14 @@ const patternsMax = 256;
 const refusals: Readonly<Record<HeartbeatError, Refusal>> = {
   "unknown-member": { error: errorNumberOf("unknown-member"), message: "the group has no such member" },
   "fenced-member": { error: errorNumberOf("fenced-member"), message: "another member has this group.instance.id" },
-  "fenced-epoch": { error: errorNumbers.fencedMemberEpoch, message: "the member must give up its partitions and join again" },
-  "unreleased-instance": { error: errorNumbers.unreleasedInstanceId, message: "a running member has this group.instance.id" },
+  "fenced-epoch": {
+    error: errorNumbers.fencedMemberEpoch,
+    message: "the member must give up its partitions and join again",
+  },
+  "unreleased-instance": {
+    error: errorNumbers.unreleasedInstanceId,
+    message: "a running member has this group.instance.id",
+  },
 };
 
 /** The last matches of each pattern, because each heartbeat needs them. */
@@ -48,16 +60,22 @@ function topicFinder(table: TopicTable): FindTopics {
 /** Returns the broken rule of a request. undefined: it is valid. */
 function ruleBrokenBy(request: wire.ConsumerHeartbeatRequest, version: number): string | undefined {
   const { group, memberId, epoch, instanceId, rackId, rebalanceTimeoutMs, names, pattern, owned } = request;
-  if (group === "" || instanceId === "" || rackId === "") return "the ids of group, instance and rack must not be empty";
+  if (group === "" || instanceId === "" || rackId === "")
+    return "the ids of group, instance and rack must not be empty";
   if (memberId === "" && (version >= 1 || epoch !== epochs.join)) return "the member id must not be empty";
   if (epoch < epochs.pause) return `the member epoch must be at least ${epochs.pause}, got ${epoch}`;
   if (epoch === epochs.pause && instanceId === null) return "only a static member can leave with epoch -2";
   const isComplete = rebalanceTimeoutMs >= 0 && owned?.length === 0 && (names !== null || pattern !== null);
-  if (epoch === epochs.join && !isComplete) return "a join must have a rebalance timeout, a subscription and no partitions";
+  if (epoch === epochs.join && !isComplete)
+    return "a join must have a rebalance timeout, a subscription and no partitions";
   return undefined;
 }
 
-function checkHeartbeat(request: wire.ConsumerHeartbeatRequest, version: number, table: TopicTable): Refusal | undefined {
+function checkHeartbeat(
+  request: wire.ConsumerHeartbeatRequest,
+  version: number,
+  table: TopicTable,
+): Refusal | undefined {
   const { assignor, pattern } = request;
   const rule = ruleBrokenBy(request, version);
   if (rule !== undefined) return { error: errorNumbers.invalidRequest, message: rule };
@@ -76,7 +94,8 @@ export function refusedHeartbeat(refusal: Refusal): wire.ConsumerHeartbeatAnswer
 export const consumerHeartbeat: Handler<"consumerHeartbeat"> = (request, { broker, version, clientId, clientHost }) => {
   const refusal = checkHeartbeat(request, version, broker.table);
   if (refusal !== undefined) return refusedHeartbeat(refusal);
-  const owned = request.owned && new Set(placesOf(request.owned).map(({ topic, partition }) => partitionKey(topic, partition)));
+  const owned =
+    request.owned && new Set(placesOf(request.owned).map(({ topic, partition }) => partitionKey(topic, partition)));
   const memberId = request.memberId || broker.groups.drawMemberId(clientId);
   try {
     const heartbeat = { ...request, memberId, owned, clientId, clientHost };
@@ -84,7 +103,15 @@ export const consumerHeartbeat: Handler<"consumerHeartbeat"> = (request, { broke
     if (outcome.error !== undefined) return refusedHeartbeat(refusals[outcome.error]);
     const { epoch, assigned } = outcome;
     const assignment = assigned && { topics: groupByTopic([...assigned].map(parsePartitionKey)) };
-    return { throttleMs: 0, error: 0, message: null, memberId, epoch, intervalMs: epoch < 0 ? 0 : intervalMs, assignment };
+    return {
+      throttleMs: 0,
+      error: 0,
+      message: null,
+      memberId,
+      epoch,
+      intervalMs: epoch < 0 ? 0 : intervalMs,
+      assignment,
+    };
   } catch (thrown) {
     return refusedHeartbeat(refusalOf(thrown));
   }
@@ -106,10 +133,22 @@ function describeMember(member: ConsumerMember, table: TopicTable): wire.Describ
 }
 
 export function refusedConsumerGroup(group: string, refusal: Refusal): wire.DescribedConsumerGroup {
-  return { ...refusal, group, state: "", epoch: 0, assignmentEpoch: 0, assignor: "", members: [], operations: noOperations };
+  return {
+    ...refusal,
+    group,
+    state: "",
+    epoch: 0,
+    assignmentEpoch: 0,
+    assignor: "",
+    members: [],
+    operations: noOperations,
+  };
 }
 
-export const describeConsumerGroups: Handler<"describeConsumerGroups"> = ({ groups, includesOperations }, { broker }) => ({
+export const describeConsumerGroups: Handler<"describeConsumerGroups"> = (
+  { groups, includesOperations },
+  { broker },
+) => ({
   throttleMs: 0,
   groups: groups.map((name) => {
     const group = broker.groups.find(name);
@@ -130,5 +169,8 @@ export const describeConsumerGroups: Handler<"describeConsumerGroups"> = ({ grou
 /** Returns a test for the topics that the members of a group read. */
 export function readsTopic(group: ConsumerGroup, table: TopicTable): (topic: string) => boolean {
   const members = [...group.members.values()];
-  return (topic) => members.some(({ subscription, topics }) => subscription.names.includes(topic) || topics.has(table.find(topic)?.uuid ?? ""));
+  return (topic) =>
+    members.some(
+      ({ subscription, topics }) => subscription.names.includes(topic) || topics.has(table.find(topic)?.uuid ?? ""),
+    );
 }

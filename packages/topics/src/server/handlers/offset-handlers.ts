@@ -54,7 +54,8 @@ export function checkCommitter(
 export const offsetCommit: Handler<"offsetCommit"> = (request, { broker, version }) =>
   commitValid(request.topics, broker, async (commits) => {
     const refused = checkCommitter(request, broker, version >= 9);
-    if (refused === "illegal-generation" && broker.groups.find(request.group) instanceof ConsumerGroup) return errorNumbers.staleMemberEpoch;
+    if (refused === "illegal-generation" && broker.groups.find(request.group) instanceof ConsumerGroup)
+      return errorNumbers.staleMemberEpoch;
     return errorNumberOf(refused) || (await attempt(() => broker.groups.commit(request.group, commits))).error;
   });
 

@@ -7,5 +7,10 @@ const error = errorNumbers.illegalSaslState;
 export const saslHandshake: Handler<"saslHandshake"> = ({ mechanism }, { login, version }) =>
   login?.handshake(mechanism, version) ?? { error, mechanisms: [] };
 
-export const saslAuthenticate: Handler<"saslAuthenticate"> = ({ token }, { login }) =>
-  login?.authenticate(token) ?? { error, message: "this server does not use SASL", token: new Uint8Array(0), lifetimeMs: 0 };
+export const saslAuthenticate: Handler<"saslAuthenticate"> = ({ token }, { login, signal }) =>
+  login?.authenticate(token, signal) ?? {
+    error,
+    message: "this server does not use SASL",
+    token: new Uint8Array(0),
+    lifetimeMs: 0,
+  };

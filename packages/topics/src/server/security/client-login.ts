@@ -59,14 +59,16 @@ export class ClientLogin {
     return { error: 0, mechanisms };
   }
 
-  async authenticate(token: Uint8Array): Promise<SaslAuthenticateAnswer> {
+  async authenticate(token: Uint8Array, signal: AbortSignal): Promise<SaslAuthenticateAnswer> {
     const state = this.#state;
-    if (!("exchange" in state)) return { ...noToken, error: errorNumbers.illegalSaslState, message: "the login has ended" };
+    if (!("exchange" in state))
+      return { ...noToken, error: errorNumbers.illegalSaslState, message: "the login has ended" };
     const { mechanism } = state;
     this.#state = { kind: "checking" };
-    const step = await state.exchange(Buffer.from(token).toString());
+    const step = await state.exchange(Buffer.from(token).toString(), signal);
     if (step.kind === "rejected") {
-      const reason = step.user === undefined ? "unknown user or malformed token" : `wrong password for user ${step.user}`;
+      const reason =
+        step.user === undefined ? "unknown user or malformed token" : `wrong password for user ${step.user}`;
       this.#reject(`${reason} (${mechanism})`);
       const message = `Authentication failed: invalid username or password (${mechanism})`;
       return { ...noToken, error: errorNumberOf("not-authorized"), message };

@@ -18,7 +18,10 @@ export class PendingConnections {
   readonly #limits: PendingLimits;
   readonly #onDrop: (socket: Socket, reason: string) => void;
   /** The oldest comes first. */
-  readonly #pending = new Map<string, { readonly socket: Socket; readonly sinceMs: number; readonly timer: NodeJS.Timeout }>();
+  readonly #pending = new Map<
+    string,
+    { readonly socket: Socket; readonly sinceMs: number; readonly timer: NodeJS.Timeout }
+  >();
 
   constructor(limits: PendingLimits, onDrop: (socket: Socket, reason: string) => void) {
     this.#limits = limits;

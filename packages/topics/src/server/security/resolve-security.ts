@@ -58,6 +58,7 @@ async function keysOf(name: string, secret: ServerSasl["users"][string]): Promis
 }
 
 async function loginRulesOf(sasl: ServerSasl): Promise<LoginRules> {
+  if (typeof sasl !== "object") throw invalidOptions(`sasl must be an object with users, got a ${typeof sasl}`);
   const clientOption = { remedy: "use users: { name: password }" };
   const foreign = { mechanism: { use: "mechanisms" }, username: clientOption, password: clientOption } as const;
   checkOptions<ServerSasl>("sasl", sasl, { users: true, mechanisms: true }, { ...strict, foreign });
@@ -69,7 +70,10 @@ async function loginRulesOf(sasl: ServerSasl): Promise<LoginRules> {
   const mechanisms = wanted.flatMap((one) => allMechanisms.find((name) => name === String(one).toUpperCase()) ?? []);
   if (mechanisms.length === 0 || mechanisms.length < wanted.length)
     throw invalidOptions(`sasl.mechanisms must be a list of ${allMechanisms.join(", ")}, got ${showValue(given)}`);
-  return { mechanisms, users: new Map(await Promise.all(Object.entries(users).map(([name, one]) => keysOf(name, one)))) };
+  return {
+    mechanisms,
+    users: new Map(await Promise.all(Object.entries(users).map(([name, one]) => keysOf(name, one)))),
+  };
 }
 
 /** Checks the options, and derives the keys of passwords. */

@@ -1,6 +1,15 @@
 // The server's side of PLAIN (RFC 4616) and SCRAM (RFC 5802). An unknown user causes the same work and responses as a wrong password.
 import { randomBytes, timingSafeEqual } from "node:crypto";
-import { deriveKeys, digest, hashes, type HashName, hmac, iterationCount, saltByteCount, type UserKeys } from "./scram-keys.ts";
+import {
+  deriveKeys,
+  digest,
+  hashes,
+  type HashName,
+  hmac,
+  iterationCount,
+  saltByteCount,
+  type UserKeys,
+} from "./scram-keys.ts";
 import type { SaslMechanism } from "./security-options.ts";
 
 /** The result of a token. `user` of a rejection is undefined if there is no such user, because the name may be a mistyped password. */
@@ -9,13 +18,15 @@ export type SaslStep =
   | { readonly kind: "accepted"; readonly token: string; readonly user: string }
   | { readonly kind: "rejected"; readonly user: string | undefined };
 
-/** Takes the next token of a client. */
-export type SaslExchange = (token: string) => SaslStep | Promise<SaslStep>;
+/** Takes the next token of a client. `signal` is aborted when its connection closes. */
+export type SaslExchange = (token: string, signal: AbortSignal) => SaslStep | Promise<SaslStep>;
 
 export type Users = ReadonlyMap<string, UserKeys>;
 
 const malformed: SaslStep = { kind: "rejected", user: undefined };
 const decoySecret = randomBytes(32);
+/** Passwords are checked one at a time, so that strangers cannot fill the thread pool, which the files need, too. */
+let lastDerivation: Promise<unknown> = Promise.resolve();
 
 /** Returns keys that no password has. The salt of a name is constant, as that of a real user is. */
 function decoyKeys(name: string): UserKeys {
@@ -32,11 +43,14 @@ function findKeys(users: Users, name: string): { readonly keys: UserKeys; readon
   return { keys: known ?? decoy, rejected: { kind: "rejected", user: known && name } };
 }
 
-async function checkPlain(users: Users, token: string): Promise<SaslStep> {
+async function checkPlain(users: Users, token: string, signal: AbortSignal): Promise<SaslStep> {
   const [actingAs, user = "", password, ...rest] = token.split("\0");
   if (password === undefined || rest.length > 0 || (actingAs !== "" && actingAs !== user)) return malformed;
   const { keys, rejected } = findKeys(users, user);
-  const { storedKey } = await deriveKeys("sha256", password, keys);
+  const deriving = lastDerivation.then(() => (signal.aborted ? undefined : deriveKeys("sha256", password, keys)));
+  lastDerivation = deriving.catch(() => undefined);
+  const { storedKey } = (await deriving) ?? {};
+  if (storedKey === undefined) return rejected;
   return timingSafeEqual(storedKey, keys.sha256.storedKey) ? { kind: "accepted", token: "", user } : rejected;
 }
 
@@ -64,6 +78,6 @@ function beginScram(users: Users, hash: HashName, first: string): SaslStep {
 }
 
 export function beginExchange(mechanism: SaslMechanism, users: Users): SaslExchange {
-  if (mechanism === "PLAIN") return (token) => checkPlain(users, token);
+  if (mechanism === "PLAIN") return (token, signal) => checkPlain(users, token, signal);
   return (token) => beginScram(users, mechanism === "SCRAM-SHA-256" ? "sha256" : "sha512", token);
 }

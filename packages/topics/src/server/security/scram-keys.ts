@@ -43,7 +43,10 @@ export async function deriveKeys(
 /** Returns the keys of a password with a new salt. */
 export async function keysOfPassword(password: string): Promise<UserKeys> {
   const given = { salt: randomBytes(saltByteCount), iterationCount };
-  const [sha256, sha512] = await Promise.all([deriveKeys("sha256", password, given), deriveKeys("sha512", password, given)]);
+  const [sha256, sha512] = await Promise.all([
+    deriveKeys("sha256", password, given),
+    deriveKeys("sha512", password, given),
+  ]);
   return { ...given, sha256, sha512 };
 }
 

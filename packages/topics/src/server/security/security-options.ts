@@ -4,8 +4,10 @@ import type { SecureContextOptions } from "node:tls";
 export type SaslMechanism = "PLAIN" | "SCRAM-SHA-256" | "SCRAM-SHA-512";
 
 /** TLS for the port for clients, with options of Node.js. Certificates and keys are PEM texts, not paths. */
-export interface ServerTls
-  extends Pick<SecureContextOptions, "cert" | "key" | "passphrase" | "ca" | "crl" | "minVersion" | "maxVersion" | "ciphers"> {
+export interface ServerTls extends Pick<
+  SecureContextOptions,
+  "cert" | "key" | "passphrase" | "ca" | "crl" | "minVersion" | "maxVersion" | "ciphers"
+> {
   /** `need`: clients must have a certificate that `ca` has signed. Default: `need` if `ca` is given. Kafka's `ssl.client.auth`. */
   readonly clientAuth?: "none" | "need";
 }
