@@ -57,6 +57,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "scikit-learn",
+    about: "the same models here and in scikit-learn, on its bundled data sets",
+    program: "packages/dataset/test/ml/scikit-learn/main.ts",
+    tools: ["venv"],
+    nightly: "",
+  },
+  {
+    kind: "interop",
     name: "s3",
     about: "files on an S3 server that verifies signatures, and the bytes that queries transfer",
     program: "packages/dataset/test/remote/main-s3.ts",

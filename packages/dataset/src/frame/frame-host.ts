@@ -49,6 +49,8 @@ export interface FrameHost {
   readonly slotCount: () => number;
   /** The zone of dates and local times. undefined: the engine has its own setting. */
   readonly timeZone?: string;
+  /** True if the engine cannot call JavaScript functions. */
+  readonly lacksJsFunctions?: true;
   /** Starts a query on a stream. Loads the code for it at the first call. */
   readonly startStream: StartStream;
   /** Shows the progress of a query on a stream to those who watch the executor. */

@@ -81,7 +81,15 @@ export interface FrameSource {
 
 interface SourceParts extends Pick<
   FrameHost,
-  "checkOpen" | "newKey" | "toRdd" | "createRdd" | "slotCount" | "startStream" | "reportStream" | "timeZone"
+  | "checkOpen"
+  | "newKey"
+  | "toRdd"
+  | "createRdd"
+  | "slotCount"
+  | "startStream"
+  | "reportStream"
+  | "timeZone"
+  | "lacksJsFunctions"
 > {
   /** Called once, when a frame first needs the engine. */
   readonly openEngine: () => Promise<FrameEngine>;

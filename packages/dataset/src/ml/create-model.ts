@@ -1,12 +1,12 @@
 import { checkFraction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { NamedColumns, DataFrame } from "../frame/data-frame.ts";
+import type { DataFrame } from "../frame/data-frame.ts";
 import { planOf } from "../frame/frame-plan.ts";
 import { shorten } from "../base/shorten.ts";
-import { featureNames, type FeatureList } from "./data/feature-columns.ts";
-
-/** Version of the plain data of models. */
-export const modelVersion = 1;
+import { widthOf, type FeatureList } from "./data/feature-columns.ts";
+import { createPredictor, type PlainRow } from "./steps/predict-row.ts";
+import { applySteps } from "./steps/step-chain.ts";
+import type { Step } from "./steps/step.ts";
 
 /** Plain data of all models. */
 export interface ModelData {
@@ -18,30 +18,54 @@ export interface ModelData {
 /** Plain data of models on features. */
 export interface FeatureData extends ModelData, FeatureList {}
 
-/** Creates a model of plain data, whose fields it has, too. `M` has the types. */
-export function createModel<M>(data: object, columns: () => NamedColumns): M {
-  return createModelFrom<M>(data, (frame) => addColumns(frame, columns()));
+/** Plain data of models that an iterative method fits. */
+export interface ConvergenceData {
+  /** False if `fit` stopped before its result was stable; it then emits a warning. Missing in models that were saved without it. */
+  readonly hasConverged?: boolean;
 }
 
-/** The same for models that do more than add columns. */
-export function createModelFrom<M>(data: object, transform: (frame: DataFrame) => unknown): M {
-  return createTransformer<M>(transform, { ...data, toJSON: () => ({ version: modelVersion, ...data }) });
+/** The functions of every transformer, without their types. */
+export interface StageFunctions {
+  readonly transform: (frame: unknown) => DataFrame;
+  readonly predict: (row: unknown) => PlainRow;
 }
 
-/** Creates a transformer with these other members. `T` has the types. */
-export function createTransformer<T>(transform: (frame: DataFrame) => unknown, others: object = {}): T {
-  return Object.freeze({
-    ...others,
-    transform(frame: unknown): unknown {
+const knownSteps = new WeakMap<object, () => readonly Step[]>();
+
+/** Returns the steps of a stage. undefined: the stage is not made of steps. */
+export function stepsOf(stage: object): readonly Step[] | undefined {
+  return knownSteps.get(stage)?.();
+}
+
+/** Creates a model of plain data, whose fields it has, too. `version`: the first format that can hold the data. `M` has the types. */
+export function createModel<M>(data: object, makeSteps: () => readonly Step[], version: number = 1): M {
+  return createTransformer<M>(makeSteps, { ...data, toJSON: () => ({ version, ...data }) });
+}
+
+/** Creates a transformer with these other members. Makes the steps when they are first needed. `T` has the types. */
+export function createTransformer<T>(makeSteps: () => readonly Step[], others: object = {}): T {
+  let made: readonly Step[] | undefined;
+  let predictor: StageFunctions["predict"] | undefined;
+  const steps = (): readonly Step[] => (made ??= makeSteps());
+  const functions: StageFunctions = {
+    transform(frame) {
       planOf("transform", frame);
-      return transform(frame as DataFrame);
+      return applySteps(frame as DataFrame, steps());
     },
-  }) as unknown as T;
+    predict: (row) =>
+      (predictor ??= createPredictor(
+        steps(),
+        steps().map(({ output }) => output),
+      ))(row),
+  };
+  const transformer = Object.freeze({ ...functions, ...others });
+  knownSteps.set(transformer, steps);
+  return transformer as unknown as T;
 }
 
-/** Adds columns to a frame whose columns the compiler does not know. */
-export function addColumns(frame: DataFrame, columns: NamedColumns): DataFrame {
-  return frame.withColumns(() => columns) as unknown as DataFrame;
+export function convergenceOf(data: unknown): ConvergenceData {
+  const { hasConverged } = data as ConvergenceData;
+  return typeof hasConverged === "boolean" ? { hasConverged } : {};
 }
 
 export function checkRidge(operation: string, ridge: number): void {
@@ -66,21 +90,29 @@ export function checkModelData(
   return given;
 }
 
-export function checkVersion({ version = modelVersion }: { readonly version?: unknown }): void {
-  if (version === modelVersion) return;
+/** The kinds that have a second format: with a tokenizer's rule, with several classes, and with vectors. */
+const kindsOfVersion2: ReadonlySet<unknown> = new Set(["pipeline", "logistic-regression", "standard-scaler"]);
+
+export function checkVersion({ kind, version = 1 }: { readonly kind?: unknown; readonly version?: unknown }): void {
+  const versionMax = kindsOfVersion2.has(kind) ? 2 : 1;
+  if (version === 1 || version === versionMax) return;
   throw new DatasetError(
     "invalid-argument",
-    `load: unsupported model version ${shorten(version)}; this release reads version ${modelVersion}, so update @tutti/dataset`,
+    `load: unsupported model version ${shorten(version)}; this release reads up to version ${versionMax}, so update @tutti/dataset`,
   );
 }
 
 /** Checks that data belongs to a model of this kind with these features, and returns them with the lengths of their vectors. */
 export function featuresOf(data: unknown, expected: FeatureData): FeatureList {
-  const { vectorSizes } = checkModelData(data, { ...expected });
+  const { vectorSizes, sparseFeatures } = checkModelData(data, { ...expected });
   if (vectorSizes === undefined) return { features: expected.features };
   const entries = Object.entries((vectorSizes ?? {}) as object) as [string, unknown][];
   if (entries.every(([name, length]) => expected.features.includes(name) && Number.isSafeInteger(length)))
-    return { features: expected.features, vectorSizes: Object.fromEntries(entries) as Record<string, number> };
+    return {
+      features: expected.features,
+      vectorSizes: Object.fromEntries(entries) as Record<string, number>,
+      ...(Array.isArray(sparseFeatures) && { sparseFeatures: sparseFeatures as string[] }),
+    };
   throw new DatasetError(
     "invalid-argument",
     `load: vectorSizes must map features to integer lengths, got ${shorten(vectorSizes)}`,
@@ -89,7 +121,7 @@ export function featuresOf(data: unknown, expected: FeatureData): FeatureList {
 
 /** Returns a list with a number for each of the features from the data of a model. */
 export function numbersOfFeatures(data: unknown, field: string, list: FeatureList): readonly number[] {
-  return numbersOf(data, field, featureNames(list).length);
+  return numbersOf(data, field, widthOf(list));
 }
 
 /** Returns a list of `count` numbers from the data of a model. */
@@ -104,4 +136,24 @@ export function numbersOf(data: unknown, field: string, count: number): readonly
 
 export function numberOf(data: unknown, field: string): number {
   return numbersOf({ [field]: [(data as Readonly<Record<string, unknown>>)[field]] }, field, 1)[0] as number;
+}
+
+/** Returns `count` lists with a number for each of the features from the data of a model. */
+export function listsOfFeatures(
+  data: unknown,
+  field: string,
+  list: FeatureList,
+  count: number,
+): readonly (readonly number[])[] {
+  const lists = (data as Readonly<Record<string, unknown>>)[field];
+  return Array.from({ length: count }, (_, index) => {
+    const name = `${field}[${index}]`;
+    return numbersOfFeatures({ [name]: Array.isArray(lists) ? (lists[index] as unknown) : undefined }, name, list);
+  });
+}
+
+/** Returns a list of at least one number from the data of a model. */
+export function someNumbersOf(data: unknown, field: string): readonly number[] {
+  const list = (data as Readonly<Record<string, unknown>>)[field];
+  return numbersOf(data, field, Array.isArray(list) ? Math.max(1, list.length) : 1);
 }

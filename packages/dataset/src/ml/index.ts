@@ -3,7 +3,10 @@
  *
  * @module
  */
-export { als, type AlsModel, type AlsModelData, type AlsOptions } from "./models/als.ts";
+export { als, type AlsOptions } from "./models/als.ts";
+export type { AlsModel, AlsModelData } from "./models/als-model.ts";
+export type { ConfusionMatrix, ScoresOfClass } from "./evaluation/class-scores.ts";
+export type { ConvergenceData } from "./create-model.ts";
 export type { ClassColumns } from "./data/class-columns.ts";
 export { crossValidate, type CrossValidation, type CrossValidationOptions } from "./evaluation/cross-validate.ts";
 export {
@@ -12,13 +15,24 @@ export {
   type TreeClassifier,
   type TreeRegressor,
 } from "./trees/decision-tree.ts";
-export { evaluateClasses, type ClassesScores } from "./evaluation/evaluate-classes.ts";
+export { evaluateClasses, type ClassesOptions, type ClassesScores } from "./evaluation/evaluate-classes.ts";
 export {
   evaluateClassification,
   evaluateRegression,
   type ClassificationScores,
   type RegressionScores,
 } from "./evaluation/evaluate.ts";
+export {
+  gradientBoostingClassifier,
+  gradientBoostingRegressor,
+  type BoostingClassifier,
+  type BoostingData,
+  type BoostingOptions,
+  type BoostingRegressor,
+  type ClassBoostingData,
+} from "./trees/gradient-boosting.ts";
+export { hashingTf, type HashingOptions } from "./features/hashing-tf.ts";
+export { imputer, type ImputerModel, type ImputerModelData, type ImputerOptions } from "./features/imputer.ts";
 export { kMeans, type KMeansModel, type KMeansModelData, type KMeansOptions } from "./models/k-means.ts";
 export {
   linearRegression,
@@ -39,10 +53,16 @@ export {
   type NaiveBayesModelData,
   type NaiveBayesOptions,
 } from "./models/naive-bayes.ts";
+export { nGrams, type NGramOptions } from "./features/n-grams.ts";
 export { oneHotEncoder, type OneHotModel, type OneHotModelData } from "./features/one-hot-encoder.ts";
+export { pca, type PcaModel, type PcaModelData, type PcaOptions } from "./features/pca.ts";
 export { createPipeline, type Pipeline, type PipelineModel, type PipelineModelData, type Stage } from "./pipeline.ts";
 export { randomForestClassifier, randomForestRegressor, type ForestOptions } from "./trees/random-forest.ts";
-export type { Unseen } from "./data/read-labels.ts";
+export type { Unseen } from "./steps/label-steps.ts";
+export type { SparseVector } from "./steps/vector.ts";
+export type { SparseOptions } from "./data/vector-output.ts";
+export type { ClassWeightOptions, WeightOptions } from "./data/weights.ts";
+export { englishStopWords, stopWordsRemover, type StopWordsOptions, type WordOptions } from "./features/stop-words.ts";
 export type { Estimator, FitOptions, Model, Transformer } from "./stage.ts";
 export { standardScaler, type ScalerModel, type ScalerModelData } from "./features/standard-scaler.ts";
 export {

@@ -30,6 +30,14 @@ const peerNames: Readonly<Record<string, readonly string[]>> = {
   candidates: ["estimator", "estimatorParamMaps"],
   evaluate: ["evaluator", "scoring"],
   foldCount: ["numFolds", "cv"],
+  weight: ["weightCol", "sample_weight"],
+  classWeights: ["class_weight"],
+  learningRate: ["stepSize", "learning_rate"],
+  componentCount: ["k", "n_components"],
+  size: ["n", "numFeatures", "n_features", "ngram_range"],
+  words: ["stopWords", "stop_words"],
+  isMultinomial: ["family", "multi_class"],
+  isSparse: ["sparse", "sparse_output"],
   testShare: ["test_size"],
 };
 

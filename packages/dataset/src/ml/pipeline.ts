@@ -1,6 +1,7 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
-import { checkVersion, modelVersion, type ModelData } from "./create-model.ts";
+import { checkVersion, stepsOf, type ModelData } from "./create-model.ts";
+import { createPredictor, type PlainRow } from "./steps/predict-row.ts";
 import type { AddedBy, Estimator, FitOptions, Model, ModelOf, NeededBy, WithColumns } from "./stage.ts";
 import { checkFitOptions } from "./ml-options.ts";
 
@@ -18,7 +19,7 @@ type ModelsOf<T extends readonly unknown[]> = { readonly [I in keyof T]: ModelOf
 /** Plain data of a {@link PipelineModel}. */
 export interface PipelineModelData extends ModelData {
   readonly kind: "pipeline";
-  /** Data of each stage. `null`: the stage is a transformer, which has no data. */
+  /** Data of each stage. `null`: the stage is a transformer without data. */
   readonly stages: readonly unknown[];
 }
 
@@ -26,7 +27,8 @@ export interface PipelineModelData extends ModelData {
 export interface PipelineModel<T extends readonly unknown[]> extends Model<
   NeededByAll<ModelsOf<T>>,
   AddedByAll<T>,
-  PipelineModelData
+  PipelineModelData,
+  T extends readonly [...unknown[], infer Last] ? AddedBy<ModelOf<Last>> : unknown
 > {
   readonly stages: ModelsOf<T>;
 }
@@ -49,6 +51,7 @@ interface AnyStage {
 }
 interface AnyModel {
   readonly transform: (frame: unknown) => unknown;
+  readonly predict?: (row: unknown) => PlainRow;
   readonly toJSON?: () => unknown;
 }
 
@@ -93,13 +96,38 @@ function isStage(stage: unknown): boolean {
 }
 
 function modelOf(stages: readonly AnyModel[]): unknown {
-  return Object.freeze({
+  let predictor: ((row: unknown) => PlainRow) | undefined;
+  const members = {
     stages,
     transform: (frame: unknown) => stages.reduce((current, stage) => stage.transform(current), frame),
-    toJSON: (): PipelineModelData => ({
-      version: modelVersion,
-      kind: "pipeline",
-      stages: stages.map((stage) => stage.toJSON?.() ?? null),
-    }),
-  });
+    predict: (row: unknown) => (predictor ??= predictorOf(stages))(row),
+    toJSON(): PipelineModelData {
+      const parts = stages.map((stage) => stage.toJSON?.() ?? null);
+      // A release that reads only version 1 would ignore the data of a tokenizer.
+      const hasTokenizer = parts.some((part) => (part as ModelData | null)?.kind === "tokenizer");
+      return { version: hasTokenizer ? 2 : 1, kind: "pipeline", stages: parts };
+    },
+  };
+  return Object.freeze(members);
+}
+
+/** Runs the steps of all stages as one program if it can, so that vectors stay sparse. */
+function predictorOf(stages: readonly AnyModel[]): (row: unknown) => PlainRow {
+  const steps = stages.map(stepsOf);
+  if (steps.every((own) => own !== undefined))
+    return createPredictor(steps.flat(), steps.at(-1)?.map(({ output }) => output) ?? []);
+  const lacking = stages.findIndex((stage) => stage.predict === undefined);
+  if (lacking >= 0)
+    throw new DatasetError(
+      "invalid-argument",
+      `predict: stage ${lacking} of the pipeline has no predict(row); add that method to the stage, or use transform`,
+    );
+  return (row) => {
+    let [current, added] = [row, {} as PlainRow];
+    for (const stage of stages) {
+      added = stage.predict?.(current) ?? {};
+      current = { ...(current as PlainRow), ...added };
+    }
+    return added;
+  };
 }

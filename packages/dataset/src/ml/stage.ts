@@ -1,6 +1,7 @@
 import type { ActionOptions } from "../rdd/actions.ts";
 import type { Flat, NullIn, Numeric, Shape } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
+import type { SparseVector } from "./steps/vector.ts";
 
 declare const neededType: unique symbol;
 declare const addedType: unique symbol;
@@ -9,8 +10,8 @@ declare const modelType: unique symbol;
 /** Options of `fit` and of evaluators. Aborting the signal ends the work with `canceled`. */
 export type FitOptions = Pick<ActionOptions, "signal">;
 
-/** Values of a feature: numbers, booleans, or vectors, which are arrays of numbers. */
-export type FeatureValue = Numeric | boolean | readonly (Numeric | null)[];
+/** Values of a feature: numbers, booleans, or vectors, which are arrays of numbers or sparse. */
+export type FeatureValue = Numeric | boolean | readonly (Numeric | null)[] | SparseVector;
 
 /** Values of a label. */
 export type LabelValue = Numeric | boolean;
@@ -42,18 +43,46 @@ export type HasColumns<S, N> = string extends keyof S
 export type WithColumns<S, A> = Flat<Omit<S, keyof A> & A>;
 
 /** The columns that a transformer adds to a frame. They can be NULL if a column that it reads can be NULL. */
-type AddedTo<S, N, A> = string extends keyof S ? A : { readonly [K in keyof A]: A[K] | NullIn<S[keyof N & keyof S]> };
+type AddedTo<S, N, A> = string extends keyof S
+  ? A
+  : {
+      readonly [K in keyof A]:
+        | (K extends keyof N & keyof S ? InShapeOf<S[K], A[K]> : A[K])
+        | NullIn<S[keyof N & keyof S]>;
+    };
 
-/** Adds columns to frames. `N`: the columns that it reads. `A`: the columns that it adds or replaces. */
-export interface Transformer<N = Shape, A = Shape> {
+/** A stage that replaces a vector by numbers returns a vector. */
+type InShapeOf<Given, Added> = [Added] extends [number]
+  ? NonNullable<Given> extends readonly unknown[] | SparseVector
+    ? readonly number[]
+    : Added
+  : Added;
+
+/** A row with the columns `N`, as a program or `collect` has it. */
+export type RowOf<N> = { readonly [K in keyof N]: N[K] | null | undefined };
+
+/** The columns `A` of a row `R`. They can be null if a value that the stage reads can be null. */
+export type PredictedRow<R, N, A> = Flat<{
+  readonly [K in keyof A]:
+    | (K extends keyof N & keyof R ? InShapeOf<R[K], A[K]> : A[K])
+    | ([Extract<R[keyof N & keyof R], null | undefined>] extends [never] ? never : null);
+}>;
+
+/** Adds columns to frames. `N`: the columns that it reads. `A`: the columns that it adds or replaces. `P`: those that `predict` returns. */
+export interface Transformer<N = Shape, A = Shape, P = A> {
   readonly [neededType]: N;
   readonly [addedType]: A;
-  /** Returns the frame with the new columns. Runs nothing: the columns are expressions of the query. */
+  /** Returns the frame with the new columns. Runs nothing: the columns are a part of the query. */
   transform<S extends Shape>(frame: DataFrame<S> & HasColumns<S, N>): DataFrame<WithColumns<S, AddedTo<S, N, A>>>;
+  /**
+   * Returns the new columns for one row, synchronously and without a context. A pipeline returns those of its last stage. They are null
+   * if a feature is null or NaN. Spark and scikit-learn: `predict`.
+   */
+  predict<R extends RowOf<N>>(row: R): PredictedRow<R, N, P>;
 }
 
 /** A transformer that `fit` has computed. `D`: its plain data. */
-export interface Model<N = Shape, A = Shape, D = unknown> extends Transformer<N, A> {
+export interface Model<N = Shape, A = Shape, D = unknown, P = A> extends Transformer<N, A, P> {
   /** Returns the model as plain data, for `JSON.stringify` and for the estimator's `load`. */
   toJSON(): D;
 }

@@ -150,6 +150,7 @@ function createSpark(session: SparkSession, version: string, { sqlDialect }: Spa
     toRdd: refuse(noRdds),
     createRdd: refuse(noRdds),
     slotCount: () => 1,
+    lacksJsFunctions: true,
     sqlDialect,
     sqlAccess: { readsFiles: true, hasCatalog: true },
     startStream: refuse(

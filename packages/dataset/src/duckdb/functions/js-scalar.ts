@@ -49,14 +49,17 @@ export function scalarFunction(
     name: signature.id,
     parameterTypes: signature.params.map(toEngineType),
     returnType: toEngineType(signature.result),
+    specialHandling: signature.takesBatches === true,
     mainFunction: (_, input, output) => {
       const { rowCount } = input;
       const columns = readers.map((read, index) => read(input.getColumnVector(index), rowCount));
       const callAll = (): unknown[] =>
-        Array.from({ length: rowCount }, (_row, row) => {
-          const args = columns.map((column) => column[row]);
-          return args.some((arg) => arg === null || arg === undefined) ? null : callOnce(args);
-        });
+        signature.takesBatches === true
+          ? (fn({ columns, rowCount }) as unknown[])
+          : Array.from({ length: rowCount }, (_row, row) => {
+              const args = columns.map((column) => column[row]);
+              return args.some((arg) => arg === null || arg === undefined) ? null : callOnce(args);
+            });
       const values = runCallback(() => runEach(columns.at(-1)?.[0], callAll));
       writerOf({ name: signature.name, type: signature.result, nullable: true }, values)(output, {
         from: 0,

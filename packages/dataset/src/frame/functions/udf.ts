@@ -1,5 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { checkFunction } from "../../base/check-argument.ts";
+import type { ColumnBatch } from "../../plan/column-batch.ts";
+import type { JsSignature } from "../../plan/functions/js-call.ts";
 import type { Expression } from "../../plan/expression.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -42,13 +44,23 @@ export function udf<const P extends readonly AnyType[], R>(
   const wrong = [...params, result].find((type) => typeof type?.dataType?.kind !== "string");
   if (wrong !== undefined)
     throw new DatasetError("invalid-argument", `udf: expected a type such as t.string, got ${shorten(wrong)}`);
-  const id = `tutti_udf_${randomUUID().replaceAll("-", "")}`;
-  const signature = {
-    id,
-    name: fn.name === "" ? "udf" : fn.name,
-    params: params.map((type) => type.dataType),
-    result: result.dataType,
-  };
+  const name = fn.name === "" ? "udf" : fn.name;
+  return callerOf<R>({ name, params: params.map((type) => type.dataType), result: result.dataType }, fn);
+}
+
+/** Creates a function of columns from a function of this package that computes a batch of rows at once. It also gets NULL. */
+export function batchUdf(
+  signature: Pick<JsSignature, "name" | "params" | "result">,
+  fn: (batch: ColumnBatch) => readonly unknown[],
+): (...args: readonly Column<unknown>[]) => Column<unknown> {
+  return callerOf({ ...signature, takesBatches: true }, fn);
+}
+
+function callerOf<R>(
+  described: Omit<JsSignature, "id">,
+  fn: unknown,
+): (...args: readonly unknown[]) => Column<R | null> {
+  const signature = { id: `tutti_udf_${randomUUID().replaceAll("-", "")}`, ...described };
   const made: JsFunction = { signature, fn: fn as (...args: unknown[]) => unknown };
   registerJsFunction(made);
   const named: Expression = Object.freeze({ kind: "literal", value: JSON.stringify(signature) });

@@ -1,11 +1,11 @@
 import type { Column } from "../../frame/column.ts";
-import type { DataFrame } from "../../frame/data-frame.ts";
+import { arrayOf, doubleType } from "../../plan/data-type.ts";
 import { arrayMax, arrayPosition, get, tryElementAt } from "../../frame/functions/collection-functions.ts";
 import { col, when } from "../../frame/functions/core-functions.ts";
 import { exp } from "../../frame/functions/math-functions.ts";
 import { array, reduce, transform } from "../../frame/functions/special-functions.ts";
-import { addColumns } from "../create-model.ts";
-import { doubleOf } from "./feature-columns.ts";
+import { kernelOf, type Step } from "../steps/step.ts";
+import { doubleOf, withoutNaN } from "./feature-columns.ts";
 
 /** The columns that models for any number of classes add. */
 export interface ClassColumns {
@@ -19,37 +19,43 @@ export interface ClassColumns {
 
 const probabilities = col<readonly number[]>("probabilities");
 
-/** Adds the {@link ClassColumns}. `shares`: a column for each class. All are NULL in the same rows. */
-export function addClasses(frame: DataFrame, shares: readonly Column<number>[], classes: readonly number[]): DataFrame {
-  const [first] = shares as [Column<number>];
-  return addPredictions(addColumns(frame, { probabilities: when(first.isNotNull(), array(...shares)) }), classes);
+/** Returns the steps for the {@link ClassColumns}. `shares` computes the probabilities. */
+export function classSteps(shares: Omit<Step, "output" | "type">, classes: readonly number[]): Step[] {
+  const derived = { inputs: [{ name: "probabilities", kind: "vector" }], type: doubleType, isSmall: true } as const;
+  const position = arrayPosition(probabilities, arrayMax(probabilities) as Column<number>);
+  return [
+    { ...shares, output: "probabilities", type: arrayOf(doubleType), size: classes.length },
+    {
+      ...derived,
+      kernel: kernelOf("share", undefined),
+      output: "probability",
+      expressions: () => [get(probabilities, classes.length - 1)],
+    },
+    {
+      ...derived,
+      kernel: kernelOf("class", { classes }),
+      output: "prediction",
+      expressions: () => [tryElementAt(array(...classes.map(doubleOf)), position)],
+    },
+  ];
 }
 
-/** The same for logarithms of probabilities that may have a common factor. */
-export function addClassesOfLogs(
-  frame: DataFrame,
-  logs: readonly Column<number>[],
-  classes: readonly number[],
-): DataFrame {
-  const [first] = logs as [Column<number>];
+/** Returns the expression of the probabilities. `shares`: a column for each class. All are NULL in the same rows. */
+export function sharesColumn(shares: readonly Column<number>[]): Column<unknown> {
+  return when((shares[0] as Column<number>).isNotNull(), array(...shares));
+}
+
+/** Returns the expressions of the probabilities, for logarithms of probabilities that may have a common factor. */
+export function softmaxColumns(logs: readonly Column<number>[]): Column<unknown>[] {
   // Without the largest logarithm, all could become 0. Each step is a column of its own, so that it is computed once.
   const largest = arrayMax(probabilities) as Column<number>;
   const total = reduce(probabilities, doubleOf(0), (sum, value) => sum.plus(value) as Column<number>) as Column<number>;
-  const steps = [
-    when(first.isNotNull(), array(...logs)),
+  return [
+    sharesColumn(logs),
     transform(probabilities, (value) => exp(value.minus(largest))),
-    transform(probabilities, (value) => value.div(total)),
+    when(
+      withoutNaN(total).isNotNull(),
+      transform(probabilities, (value) => value.div(total)),
+    ),
   ];
-  return addPredictions(
-    steps.reduce((current, step) => addColumns(current, { probabilities: step }), frame),
-    classes,
-  );
-}
-
-function addPredictions(frame: DataFrame, classes: readonly number[]): DataFrame {
-  const position = arrayPosition(probabilities, arrayMax(probabilities) as Column<number>);
-  return addColumns(frame, {
-    probability: get(probabilities, classes.length - 1),
-    prediction: tryElementAt(array(...classes.map(doubleOf)), position),
-  });
 }

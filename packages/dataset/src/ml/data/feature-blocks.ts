@@ -1,49 +1,32 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Column } from "../../frame/column.ts";
-import type { DataFrame } from "../../frame/data-frame.ts";
 import { sessionOf } from "../../frame/data-frame-handle.ts";
-import type { FrameActions } from "../../frame/frame-actions.ts";
+import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { size } from "../../frame/functions/collection-functions.ts";
 import { col } from "../../frame/functions/core-functions.ts";
-import { isNumeric, typeText, type DataType, type Field, type Schema } from "../../plan/data-type.ts";
 import { indexOfName } from "../../plan/analyze/scope.ts";
-import type { Rdd } from "../../rdd/rdd.ts";
-import type { TransformationsHandle } from "../../rdd/transformations-handle.ts";
-import type { FeatureBlock } from "../kernels/feature-block.ts";
-import { featureColumns, featureNames, numberColumn, type FeatureList, type VectorSizes } from "./feature-columns.ts";
-import type { KernelArgs, KernelName, KernelResult } from "../kernels/kernels.ts";
-import { emptyFrame } from "./read-moments.ts";
+import { isNumeric, typeText, type DataType, type Field, type Schema } from "../../plan/data-type.ts";
 import type { FitOptions } from "../stage.ts";
-import { mlTools } from "./task-tools.ts";
-
-/** Blocks of numbers in the partitions of an RDD. */
-export interface Blocks {
-  /** Runs a kernel on each partition, and returns its results. */
-  run<K extends KernelName>(kernel: K, args: KernelArgs<K>): Promise<KernelResult<K>[]>;
-}
-
-/** Blocks that the executor keeps until `release`. */
-export interface KeptBlocks extends Blocks {
-  release(): void;
-}
+import { chainOf } from "../steps/step-chain.ts";
+import { planSteps, writerOf } from "../steps/step-program.ts";
+import type { SparseVector } from "../steps/vector.ts";
+import { blocksOf, type Blocks } from "./blocks.ts";
+import { featureInputs, featureNames, shapesOf, widthOf, type FeatureList } from "./feature-columns.ts";
+import { readNumbers, readThroughSteps } from "./read-batches.ts";
+import { emptyFrame } from "./read-moments.ts";
 
 /** Columns of a frame as blocks. */
 export interface FeatureBlocks extends Blocks {
-  /** A name for each number of a row. */
+  /** A name for each number of a row: the features, and then the label. */
   readonly names: readonly string[];
   /** The features, with the lengths of their vectors. */
   readonly list: FeatureList;
+  /** True for CSR blocks, false for dense ones. */
+  readonly isSparse: boolean;
+  readonly isWeighted: boolean;
   /** Number of tasks that run at once. */
   readonly partCount: number;
-  /** Returns the blocks that a kernel makes of these. */
-  derive<K extends KernelName>(kernel: K, args: KernelArgs<K>): KeptBlocks;
-  /** Sends blocks to other partitions. `cut` returns pairs of a partition and a block, and `merge` gets the blocks of a partition. */
-  regroup<K extends KernelName>(
-    cut: K,
-    merge: KernelName,
-    args: KernelArgs<K> & { readonly partCount: number },
-  ): KeptBlocks;
 }
 
 /** The columns to read. */
@@ -51,92 +34,89 @@ export interface BlockColumns {
   readonly frame: unknown;
   /** Columns of numbers or vectors. */
   readonly features?: readonly string[];
-  /** Columns of numbers. They follow the features. */
+  /** Columns of numbers. They follow the features, and the last one is the label. */
   readonly numbers?: readonly string[];
-  /** True if `use` reads the blocks several times, so that the executor keeps them. */
-  readonly isKept?: boolean;
+  /** Column with the weight of each row. */
+  readonly weight?: string | undefined;
+  /** True for CSR blocks in any case. Default: only for long vectors. */
+  readonly isSparse?: boolean;
+  /** True if NULL and NaN in features become NaN. Default: they are errors. */
+  readonly allowsMissing?: boolean;
+  /** True if `use` reads the blocks several times, so that the executor keeps them. A function decides by the number of features. */
+  readonly isKept?: boolean | ((featureCount: number) => boolean);
 }
+
+/** Rows with more entries are CSR blocks if they have vectors. */
+const denseWidthMax = 64;
 
 /** Reads columns of a frame as numbers, for the time of `use`. */
 export async function withBlocks<R>(
-  { frame, features = [], numbers = [], isKept = false }: BlockColumns,
+  columns: BlockColumns,
   { signal }: FitOptions,
   use: (blocks: FeatureBlocks) => Promise<R>,
 ): Promise<R> {
-  planOf("fit", frame);
-  const list = await sizeFeatures(frame as DataFrame, { features, numbers }, signal);
+  const { features = [], numbers = [], weight, allowsMissing = false, isKept = false } = columns;
+  planOf("fit", columns.frame);
+  const frame = columns.frame as DataFrame;
+  const others = weight === undefined ? numbers : [...numbers, weight];
+  const list = await sizeFeatures(frame, { features, numbers: others }, signal);
   const names = [...featureNames(list), ...numbers];
-  const read = await readBlocks(
-    frame,
-    { names, columns: [...featureColumns(list), ...numbers.map(numberColumn)] },
-    signal,
-  );
-  const blocks = isKept ? read.persist() : read;
-  const keep = (made: Rdd<unknown>): KeptBlocks => {
-    const kept = made.persist();
-    return { run: runnerOf(kept, signal), release: () => kept.unpersist() };
-  };
+  const hasVectors = list.vectorSizes !== undefined;
+  const isSparse = columns.isSparse ?? (hasVectors && widthOf(list) > denseWidthMax);
+  const wanted = [...featureInputs(list), ...featureInputs({ features: others })];
+  const hasKernels = planSteps(chainOf(frame).steps, wanted).used.some(({ isSmall }) => !isSmall);
+  const shapes = [...shapesOf(list), ...shapesOf({ features: numbers.slice(0, -1) })];
+  const layout = { shapes, label: numbers.at(-1), weight, isSparse, allowsMissing };
+  const rdd =
+    isSparse || hasVectors || hasKernels || weight !== undefined
+      ? await readThroughSteps(frame, wanted, { layout, signal })
+      : await readNumbers(frame, names, signal);
+  const read = blocksOf(rdd, signal);
+  const kept = (typeof isKept === "boolean" ? isKept : isKept(widthOf(list))) ? read.keep() : undefined;
+  const partCount = sessionOf(frame).host.slotCount();
   try {
-    return await use({
-      ...{ names, list, partCount: sessionOf(frame).host.slotCount() },
-      run: runnerOf(blocks, signal),
-      derive: (name, args) => keep(blocks.mapPartitionsWithIndex(kernelStep(name, args))),
-      regroup(cut, merge, args) {
-        const pairs = blocks.mapPartitionsWithIndex(kernelStep(cut, args)) as Rdd<readonly [number, unknown]>;
-        const moved = pairs.partitionBy(args.partCount, { partitioner: (part: number) => part }).values();
-        return keep(moved.mapPartitionsWithIndex(kernelStep(merge, undefined)));
-      },
-    });
+    return await use({ ...(kept ?? read), names, list, isSparse, isWeighted: weight !== undefined, partCount });
   } finally {
-    if (isKept) blocks.unpersist();
+    kept?.release();
   }
 }
 
-/** Returns a step that replaces the blocks of a partition by those that a kernel makes of them. */
-function kernelStep(
-  name: KernelName,
-  args: unknown,
-): (blocks: Iterable<unknown>, partition: number) => Iterable<unknown> {
-  const tools = mlTools.find;
-  return (own, partition) => tools().runKernel(name, own as readonly unknown[], args, partition) as Iterable<unknown>;
-}
-
-function runnerOf(blocks: Rdd<unknown>, signal: FitOptions["signal"]): Blocks["run"] {
-  return async <K extends KernelName>(kernel: K, args: KernelArgs<K>) => {
-    const tools = mlTools.find;
-    const results = blocks.mapPartitionsWithIndex((own, index) => [tools().runKernel(kernel, own, args, index)]);
-    return (await results.collect({ signal })) as KernelResult<K>[];
-  };
-}
-
-/** Checks the types of the columns, and finds the lengths of the vectors in the first row that has them. */
+/** Checks the types of the columns, and finds the lengths of the vectors: from their steps, or in the first row that has them. */
 async function sizeFeatures(
   frame: DataFrame,
   { features, numbers }: Required<Pick<BlockColumns, "features" | "numbers">>,
   signal: FitOptions["signal"],
 ): Promise<FeatureList> {
   const schema = await frame.schema();
+  const { steps } = chainOf(frame);
   for (const name of numbers) checkType(schema, name, isNumber);
-  const vectors = features.filter((name) => {
-    const type = checkType(schema, name, (one) => isNumber(one) || isVector(one));
-    return isVector(type);
-  });
   const sizes: [string, number][] = [];
-  for (const name of vectors) {
-    const length = size(col<readonly number[]>(name)).as("length");
-    const found = await frame
-      .filter(col(name).isNotNull())
-      .select(length)
-      .first(signal && { signal });
-    if (found === undefined) throw emptyFrame([name]);
-    sizes.push([name, found.length]);
+  const sparseFeatures: string[] = [];
+  for (const name of features) {
+    const type = checkType(schema, name, (one) => isNumber(one) || isVector(one));
+    if (isNumber(type)) continue;
+    if (type.kind === "struct") sparseFeatures.push(name);
+    const length = type.kind === "struct" ? col<SparseVector>(name).field("size") : size(col<readonly number[]>(name));
+    sizes.push([name, steps[writerOf(steps, name)]?.size ?? (await firstOf(frame, { name, length }, signal))]);
   }
-  return vectors.length === 0
-    ? { features }
-    : { features, vectorSizes: Object.fromEntries(sizes) satisfies VectorSizes };
+  if (sizes.length === 0) return { features };
+  return { features, vectorSizes: Object.fromEntries(sizes), ...(sparseFeatures.length > 0 && { sparseFeatures }) };
 }
 
-function checkType(schema: Schema, name: string, fits: (type: DataType) => boolean): DataType {
+async function firstOf(
+  frame: DataFrame,
+  { name, length }: { readonly name: string; readonly length: Column<number> },
+  signal: FitOptions["signal"],
+): Promise<number> {
+  const found = await frame
+    .filter(col(name).isNotNull())
+    .select(length.as("length"))
+    .first(signal && { signal });
+  if (found === undefined) throw emptyFrame([name]);
+  return Number(found.length);
+}
+
+export function checkType(schema: Schema, name: string, fits: (type: DataType) => boolean): DataType {
   const { type } = schema[indexOfName(schema, name)] as Field;
   if (fits(type)) return type;
   throw new DatasetError(
@@ -145,25 +125,11 @@ function checkType(schema: Schema, name: string, fits: (type: DataType) => boole
   );
 }
 
-function isNumber(type: DataType): boolean {
+export function isNumber(type: DataType): boolean {
   return isNumeric(type) || type.kind === "boolean";
 }
 
 function isVector(type: DataType): boolean {
+  if (type.kind === "struct") return type.fields.map(({ name }) => name).join() === "size,indices,values";
   return type.kind === "array" && isNumeric(type.element);
-}
-
-async function readBlocks(
-  frame: unknown,
-  { names, columns }: { readonly names: readonly string[]; readonly columns: readonly Column<number>[] },
-  signal: FitOptions["signal"],
-): Promise<Rdd<FeatureBlock>> {
-  const selected = (frame as DataFrame).select(...columns.map((column, index) => column.as(`c${index}`)));
-  const splits = await (selected as unknown as FrameActions).split(signal);
-  const { host } = sessionOf(frame);
-  const batches = host.createRdd({ kind: "frame", as: "columns", open: () => Promise.resolve(splits) });
-  const tools = mlTools.find;
-  const open = () => tools().blockOperator(names);
-  const blocks = (batches as unknown as TransformationsHandle).operate(open) as unknown as Rdd<FeatureBlock>;
-  return splits.length < host.slotCount() ? blocks.repartition(host.slotCount()) : blocks;
 }

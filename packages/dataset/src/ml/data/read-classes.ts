@@ -5,10 +5,16 @@ import { emptyFrame } from "./read-moments.ts";
 /** More values are numbers to predict, not classes. */
 const classesMax = 1000;
 
-/** Returns the different values of the last column, in ascending order. A single one is an error. */
-export async function readClasses(blocks: FeatureBlocks): Promise<readonly number[]> {
+/** The classes in ascending order, and the weight of the rows of each. */
+export interface ClassTotals {
+  readonly classes: readonly number[];
+  readonly totals: readonly number[];
+}
+
+/** Reads the different values of the label. A single one is an error. */
+export async function readClasses(blocks: FeatureBlocks): Promise<ClassTotals> {
   const parts = await blocks.run("classes", { valuesMax: classesMax });
-  const classes = [...new Set(parts.flatMap((part) => [...part]))].toSorted((a, b) => a - b);
+  const classes = [...new Set(parts.flatMap((part) => [...part.keys()]))].toSorted((a, b) => a - b);
   const [first] = classes;
   if (first === undefined) throw emptyFrame(blocks.names);
   if (classes.length > classesMax)
@@ -16,16 +22,17 @@ export async function readClasses(blocks: FeatureBlocks): Promise<readonly numbe
       blocks,
       `has more than ${classesMax} distinct values, which is too many classes; use a regression model`,
     );
-  if (classes.length > 1) return classes;
+  if (classes.length > 1)
+    return { classes, totals: classes.map((one) => parts.reduce((sum, part) => sum + (part.get(one) ?? 0), 0)) };
   throw badLabel(
     blocks,
     `has only one class (${first}), but a classifier requires at least two; check the filters on the input`,
   );
 }
 
-/** Checks that the last column has the values 0 and 1, each in at least one row. */
-export async function checkTwoClasses(blocks: FeatureBlocks): Promise<void> {
-  const third = (await readClasses(blocks)).find((value) => value !== 0 && value !== 1);
+/** Checks that the classes are 0 and 1. */
+export function checkTwoClasses(blocks: FeatureBlocks, classes: readonly number[]): void {
+  const third = classes.find((value) => value !== 0 && value !== 1);
   if (third === undefined) return;
   throw badLabel(
     blocks,

@@ -8,16 +8,11 @@ import { array, coalesce, concat, raiseError } from "../../frame/functions/speci
 import { t } from "../../frame/schema.ts";
 import { shorten } from "../../base/shorten.ts";
 import { emptyFrame } from "./read-moments.ts";
+import { unseenTexts, type Unseen } from "../steps/label-steps.ts";
 import type { FitOptions } from "../stage.ts";
 
-/**
- * Treatment of NULL, and of labels that the rows of `fit` did not have. `error` fails with `invalid-value`, `null` gives NULL, and `other`
- * treats them as one more label. Spark: `error`, `skip` and `keep`.
- */
-export type Unseen = "error" | "null" | "other";
-
-/** More labels are refused, because the query of a model has them all. */
-const labelsMax = 10_000;
+/** More labels are rejected, because this process and each task have them all in memory. */
+const labelsMax = 1_000_000;
 
 export function checkUnseen(operation: string, unseen: unknown): void {
   if (unseen === "error" || unseen === "null" || unseen === "other") return;
@@ -68,11 +63,8 @@ export function labelIndex(name: string, labels: readonly string[], unseen: Unse
   const known = when(position.gt(0), position.minus(1).cast(t.int)) as Column<number | null>;
   if (unseen === "null") return known;
   if (unseen === "other") return known.otherwise(lit(labels.length)) as Column<number>;
-  const message = concat(
-    lit(`column ${JSON.stringify(name)} has the unseen label `),
-    coalesce(text, "NULL"),
-    lit('; fit the model on rows with this label, or set unseen to "null" or "other"'),
-  );
+  const [before, after] = unseenTexts(name);
+  const message = concat(lit(before), coalesce(text, "NULL"), lit(after));
   return known.otherwise(raiseError(message as Column<string>)) as Column<number>;
 }
 

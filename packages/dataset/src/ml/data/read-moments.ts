@@ -2,10 +2,13 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { FeatureBlocks } from "./feature-blocks.ts";
 import { mergeMoments, type Moments } from "../kernels/moments.ts";
 
+/** The moments of more columns would exceed 32 MiB. */
+export const momentsWidthMax = 2048;
+
 /** Computes the moments of all rows. No rows are an error. */
-export async function readMoments(blocks: FeatureBlocks, isDiagonal: boolean = false): Promise<Moments> {
+export async function readMoments(blocks: FeatureBlocks): Promise<Moments> {
   const width = blocks.names.length;
-  const moments = mergeMoments(await blocks.run("moments", { width, isDiagonal }), width);
+  const moments = mergeMoments(await blocks.run(blocks.isSparse ? "sparseMoments" : "moments", { width }), width);
   if (moments.rowCount === 0) throw emptyFrame(blocks.names);
   return moments;
 }
@@ -18,7 +21,8 @@ export function emptyFrame(names: readonly string[]): DatasetError {
 }
 
 export function namesText(names: readonly string[]): string {
-  return names.map((name) => JSON.stringify(name)).join(", ");
+  const shown = names.slice(0, 20).map((name) => JSON.stringify(name));
+  return shown.join(", ") + (names.length > shown.length ? ` and ${names.length - shown.length} more` : "");
 }
 
 /** Returns the error for a column whose coefficient is not unique. */

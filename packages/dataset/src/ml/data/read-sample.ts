@@ -21,7 +21,11 @@ export async function readSample(
   { seed = 0, rowsMax = sampleRowsMax }: { readonly seed?: number; readonly rowsMax?: number } = {},
 ): Promise<Sample> {
   const width = blocks.names.length;
-  const parts = await blocks.run("sample", { rowsMax: Math.min(rowsMax, Math.ceil(sampleValuesMax / width)), seed });
+  const parts = await blocks.run("sample", {
+    width,
+    rowsMax: Math.min(rowsMax, Math.ceil(sampleValuesMax / width)),
+    seed,
+  });
   const values = new Float64Array(parts.reduce((sum, part) => sum + part.values.length, 0));
   let end = 0;
   for (const part of parts) {

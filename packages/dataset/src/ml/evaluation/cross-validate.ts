@@ -7,6 +7,8 @@ import { planOf } from "../../frame/frame-plan.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { AddedBy, Estimator, FitOptions, HasColumns, WithColumns } from "../stage.ts";
+import { checkColumnNames } from "../data/feature-columns.ts";
+import { splitStrata } from "./split-rows.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link crossValidate}. */
@@ -17,10 +19,12 @@ export interface CrossValidationOptions<S extends Shape, N, M> extends FitOption
   readonly evaluate: (predicted: DataFrame<WithColumns<S, AddedBy<M>>>) => Promise<number>;
   /** The best score. `lowest`: the score is an error. Default: `highest`. */
   readonly prefer?: "highest" | "lowest";
-  /** Number of parts of the rows. Each part evaluates models that were fitted on the others. Default: 3. Spark: `numFolds`. */
+  /** Number of parts of the rows. Each part evaluates models that were fitted on the others. Default: 3. Spark: `numFolds`. scikit-learn: `cv`. */
   readonly foldCount?: number;
   /** The same seed and input give the same parts. Default: 42. */
   readonly seed?: number;
+  /** Column with classes, whose rows each part gets in the same proportion. Spark: `foldCol`. scikit-learn: `StratifiedKFold`. */
+  readonly stratify?: string;
 }
 
 /** Result of {@link crossValidate}. */
@@ -41,6 +45,7 @@ const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>({
   prefer: true,
   foldCount: true,
   seed: true,
+  stratify: true,
   signal: true,
 });
 
@@ -56,9 +61,11 @@ export async function crossValidate<S extends Shape, N, M>(
     prefer = "highest",
     foldCount = 3,
     seed = 42,
+    stratify,
     ...fitOptions
   } = checkNames("crossValidate", options);
   checkPreference(prefer);
+  if (stratify !== undefined) checkColumnNames("crossValidate", { stratify });
   if (!Array.isArray(candidates) || candidates.length === 0)
     throw new DatasetError(
       "invalid-argument",
@@ -73,7 +80,10 @@ export async function crossValidate<S extends Shape, N, M>(
     );
   const sums = new Array<number>(candidates.length).fill(0);
   for (let fold = 0; fold < foldCount; fold += 1) {
-    const { train, test } = splitFold(frame, { fold, foldCount, seed });
+    const { train, test } =
+      stratify === undefined
+        ? splitFold(frame, { fold, foldCount, seed })
+        : splitStrata(frame, { stratify, seed, range: [fold / foldCount, (fold + 1) / foldCount] });
     for (const [index, candidate] of candidates.entries()) {
       const model: unknown = await (candidate as Estimator<N, M>).fit(train as never, fitOptions);
       const { transform } = model as { readonly transform: (frame: unknown) => unknown };

@@ -3,59 +3,119 @@ import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
-import { numberColumn } from "../data/feature-columns.ts";
+import { doubleOf, numberColumn } from "../data/feature-columns.ts";
 import { emptyFrame } from "../data/read-moments.ts";
 import type { FeaturesAndLabel, FitOptions, HasColumns } from "../stage.ts";
+import { shorten } from "../../base/shorten.ts";
+import type { Column } from "../../frame/column.ts";
+import { count, sum } from "../../frame/functions/aggregate-functions.ts";
+import { arrayPosition, size, tryElementAt } from "../../frame/functions/collection-functions.ts";
+import { col, when } from "../../frame/functions/core-functions.ts";
+import { ln } from "../../frame/functions/math-functions.ts";
+import { array, greatest, raiseError } from "../../frame/functions/special-functions.ts";
+import {
+  comparedColumn,
+  probabilityMin,
+  scoresOfClass,
+  type ConfusionMatrix,
+  type ScoresOfClass,
+} from "./class-scores.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
-/** How often the predicted classes are right. */
-export interface ClassesScores {
+/**
+ * How often the predicted classes are right. Precision, recall and F1 are the means of those of the classes, so that rare classes count as
+ * much as others. scikit-learn: `average="macro"`.
+ */
+export interface ClassesScores extends ScoresOfClass {
   /** Share of the rows whose class was predicted. */
   readonly accuracy: number;
-  /** Mean of the F1 scores of the classes: the harmonic mean of precision and recall. Rare classes count as much as others. */
-  readonly f1: number;
+  /** The values of the label and the prediction, in ascending order. */
+  readonly classes: readonly number[];
+  /** The scores of each of the `classes`. Spark: `precisionByLabel` and its like. scikit-learn: `average=None`. */
+  readonly byClass: readonly ScoresOfClass[];
+  /** In the order of `classes`. */
+  readonly confusion: ConfusionMatrix;
+  /** Mean negative logarithm of the probability of each row's class. Only with the option `classes`. Spark: `logLoss`. scikit-learn: `log_loss`. */
+  readonly logLoss?: number;
 }
 
-type ClassesOptions = FitOptions & { readonly label: string; readonly prediction?: string };
+/** Options of {@link evaluateClasses}. */
+export interface ClassesOptions<L extends string = string, P extends string = string> extends FitOptions {
+  /** Spark: `labelCol`. */
+  readonly label: L;
+  /** Default: `prediction`. Spark: `predictionCol`. */
+  readonly prediction?: P;
+  /** The `classes` of the model, to compute `logLoss` from the column `probabilities`. scikit-learn: `labels`. */
+  readonly classes?: readonly number[] | undefined;
+}
 
 const checkNames: OptionChecker<ClassesOptions> = mlOptionChecker<ClassesOptions>(
-  { label: true, prediction: true, signal: true },
+  { label: true, prediction: true, classes: true, signal: true },
   { bare: "label" },
 );
+
+/** The confusion matrix of more classes would exceed 200 MB. */
+const classesMax = 5000;
 
 /** Compares the column `prediction`, or another one, with the label, for any number of classes. */
 export async function evaluateClasses<S extends Shape, const L extends string, const P extends string = "prediction">(
   frame: DataFrame<S> & HasColumns<S, FeaturesAndLabel<never, L | P>>,
-  { label, prediction, signal }: FitOptions & { readonly label: L; readonly prediction?: P },
+  options: ClassesOptions<L, P>,
 ): Promise<ClassesScores>;
 export async function evaluateClasses(frame: unknown, options: ClassesOptions): Promise<ClassesScores> {
-  const { label, prediction, signal } = checkNames("evaluateClasses", options);
+  const { label, prediction, classes: known, signal } = checkNames("evaluateClasses", options);
   planOf("evaluateClasses", frame);
-  const names = [label, prediction ?? "prediction"] as const;
-  const pairs = (frame as DataFrame)
-    .select(numberColumn(names[0]).as("label"), numberColumn(names[1]).as("prediction"))
+  const names = [label, comparedColumn(label, prediction, "prediction")] as const;
+  const losses = known === undefined ? doubleOf(0) : lossColumn(label, known);
+  const pairs = await (frame as DataFrame)
+    .select(numberColumn(names[0]).as("label"), numberColumn(names[1]).as("prediction"), losses.as("loss"))
     .groupBy("label", "prediction")
-    .count();
-  const [actual, predicted] = [new Map<number, number>(), new Map<number, number>()];
-  const right = new Map<number, number>();
-  const add = (counts: Map<number, number>, value: number, count: number): void =>
-    void counts.set(value, (counts.get(value) ?? 0) + count);
-  for (const row of await pairs.collect(signal && { signal })) {
-    const missing = names.find((_, index) => [row.label, row.prediction][index] === null);
-    if (missing !== undefined)
+    .agg((c) => ({ count: count(), loss: sum(c.loss) }))
+    .collect(signal && { signal });
+  if (pairs.length === 0) throw emptyFrame(names);
+  for (const row of pairs) {
+    const values = [row.label, row.prediction];
+    const bad = values.findIndex((value) => value === null || Number.isNaN(value));
+    if (bad >= 0)
       throw new DatasetError(
         "invalid-value",
-        `column ${JSON.stringify(missing)} contains NULL; remove such rows with na.drop`,
+        `column ${JSON.stringify(names[bad])} contains ${values[bad] ?? "NULL"}; remove such rows with na.drop`,
       );
-    add(actual, row.label, Number(row.count));
-    add(predicted, row.prediction, Number(row.count));
-    if (row.label === row.prediction) add(right, row.label, Number(row.count));
   }
-  if (actual.size === 0) throw emptyFrame(names);
-  const total = (counts: ReadonlyMap<number, number>): number => [...counts.values()].reduce((a, b) => a + b, 0);
-  const classes = [...new Set([...actual.keys(), ...predicted.keys()])];
-  const scores = classes.map(
-    (one) => (2 * (right.get(one) ?? 0)) / ((actual.get(one) ?? 0) + (predicted.get(one) ?? 0)),
-  );
-  return { accuracy: total(right) / total(actual), f1: scores.reduce((a, b) => a + b, 0) / classes.length };
+  const classes = [...new Set(pairs.flatMap((row) => [row.label, row.prediction]))].toSorted((a, b) => a - b);
+  if (classes.length > classesMax)
+    throw new DatasetError(
+      "invalid-value",
+      `evaluateClasses: the columns must have at most ${classesMax} classes, got ${classes.length}; use evaluateRegression for numbers`,
+    );
+  const confusion = classes.map(() => classes.map(() => 0));
+  const indexes = new Map(classes.map((one, index) => [one, index]));
+  for (const row of pairs)
+    (confusion[indexes.get(row.label) as number] as number[])[indexes.get(row.prediction) as number] = Number(
+      row.count,
+    );
+  const total = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
+  const rowCount = total(confusion.map(total));
+  const byClass = classes.map((_, index) => scoresOfClass(confusion, index));
+  const meanOf = (score: keyof ScoresOfClass): number => total(byClass.map((own) => own[score])) / classes.length;
+  return {
+    accuracy: total(confusion.map((row, index) => row[index] as number)) / rowCount,
+    ...{ f1: meanOf("f1"), precision: meanOf("precision"), recall: meanOf("recall"), classes, byClass, confusion },
+    ...(known && { logLoss: total(pairs.map((row) => Number(row.loss))) / rowCount }),
+  };
+}
+
+/** Returns the log loss of a row. A label that the model does not have has the probability 0. */
+function lossColumn(label: string, classes: readonly number[]): Column<number> {
+  if (!Array.isArray(classes) || classes.length === 0 || !classes.every(Number.isFinite))
+    throw new DatasetError(
+      "invalid-argument",
+      `evaluateClasses: classes must be an array of numbers, got ${shorten(classes)}`,
+    );
+  const probabilities = col<readonly number[]>("probabilities");
+  const position = arrayPosition(array(...classes.map(doubleOf)), numberColumn(label));
+  const own = when(position.gt(0), tryElementAt(probabilities, position)) as Column<number>;
+  const message = `column "probabilities" must have an entry for each of the ${classes.length} classes`;
+  const loss = ln(greatest(own, doubleOf(probabilityMin))).neg();
+  return when(size(probabilities).ne(classes.length), raiseError(message)).otherwise(loss) as Column<number>;
 }

@@ -1,18 +1,27 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import { checkTwoClasses } from "../data/read-classes.ts";
+import { checkTwoClasses, readClasses } from "../data/read-classes.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
 import { mergeMoments } from "../kernels/moments.ts";
 import { joinScores, type ClassScores } from "../kernels/scores.ts";
 import { emptyFrame } from "../data/read-moments.ts";
 import type { FeaturesAndLabel, FitOptions, HasColumns } from "../stage.ts";
+import {
+  comparedColumn,
+  probabilityMin,
+  scoresOfClass,
+  type ConfusionMatrix,
+  type ScoresOfClass,
+} from "./class-scores.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
 /** How far predictions are from the label. */
 export interface RegressionScores {
   /** Root of the mean squared error. */
   readonly rmse: number;
+  /** Mean absolute error. Spark: `mae`. scikit-learn: `mean_absolute_error`. */
+  readonly mae: number;
   /** Share of the label's variance that the predictions explain. NaN: all rows have the same label. */
   readonly r2: number;
 }
@@ -34,22 +43,28 @@ export async function evaluateRegression<
   options: FitOptions & { readonly label: L; readonly prediction?: P },
 ): Promise<RegressionScores> {
   checkRegressionOptions("evaluateRegression", options);
-  const names = [options.label, options.prediction ?? "prediction"];
+  const names = [options.label, comparedColumn(options.label, options.prediction, "prediction")];
   return await withBlocks({ frame, numbers: names }, options, async (blocks) => {
-    const { rowCount, means, products } = mergeMoments(await blocks.run("errors", undefined), names.length);
+    const parts = await blocks.run("errors", undefined);
+    const { rowCount, means, products } = mergeMoments(parts, names.length);
     if (rowCount === 0) throw emptyFrame(names);
     const [spread = 0, , , errorSpread = 0] = products;
     const squares = errorSpread + rowCount * (means[1] as number) ** 2;
-    return { rmse: Math.sqrt(squares / rowCount), r2: spread === 0 ? Number.NaN : 1 - squares / spread };
+    const mae = parts.reduce((sum, { absolute }) => sum + absolute, 0) / rowCount;
+    return { rmse: Math.sqrt(squares / rowCount), mae, r2: spread === 0 ? Number.NaN : 1 - squares / spread };
   });
 }
 
-/** How well probabilities tell two classes apart. */
-export interface ClassificationScores {
+/** How well probabilities tell two classes apart. Precision, recall and F1 are those of class 1, which a probability from 0.5 predicts. */
+export interface ClassificationScores extends ScoresOfClass {
   /** Area under the ROC curve: the chance that a row of class 1 has a higher probability than one of class 0. */
   readonly auc: number;
   /** Share of the rows whose class is the more probable one. */
   readonly accuracy: number;
+  /** Mean negative logarithm of the probability of each row's class. NaN: a value is not from 0 to 1. Spark: `logLoss`. scikit-learn: `log_loss`. */
+  readonly logLoss: number;
+  /** `[[true negatives, false positives], [false negatives, true positives]]`. */
+  readonly confusion: ConfusionMatrix;
 }
 
 type ClassificationOptions = FitOptions & { readonly label: string; readonly probability?: string };
@@ -72,14 +87,26 @@ export async function evaluateClassification<
   options: FitOptions & { readonly label: L; readonly probability?: P },
 ): Promise<ClassificationScores> {
   checkClassificationOptions("evaluateClassification", options);
-  const names = [options.probability ?? "probability", options.label];
+  const names = [comparedColumn(options.label, options.probability, "probability"), options.label];
   return await withBlocks({ frame, numbers: names, isKept: true }, options, async (blocks) => {
-    await checkTwoClasses(blocks);
+    checkTwoClasses(blocks, (await readClasses(blocks)).classes);
     const scores = joinScores(await blocks.run("scores", undefined));
     const { negatives, positives } = scores;
-    const right = countBelow(negatives, 0.5) + positives.length - countBelow(positives, 0.5);
-    return { auc: areaOf(scores), accuracy: right / (negatives.length + positives.length) };
+    const rowCount = negatives.length + positives.length;
+    const [rejected, missed] = [countBelow(negatives, 0.5), countBelow(positives, 0.5)];
+    const confusion = [
+      [rejected, negatives.length - rejected],
+      [missed, positives.length - missed],
+    ];
+    const losses =
+      negatives.reduce((sum, one) => sum + lossOf(1 - one), 0) + positives.reduce((sum, one) => sum + lossOf(one), 0);
+    const accuracy = (rejected + positives.length - missed) / rowCount;
+    return { auc: areaOf(scores), accuracy, ...scoresOfClass(confusion, 1), logLoss: losses / rowCount, confusion };
   });
+}
+
+function lossOf(probability: number): number {
+  return probability < -1e-9 || probability > 1 + 1e-9 ? Number.NaN : -Math.log(Math.max(probability, probabilityMin));
 }
 
 function countBelow(sorted: Float64Array, limit: number): number {

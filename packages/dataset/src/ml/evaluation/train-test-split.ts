@@ -4,6 +4,9 @@ import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
+import { checkSeed } from "../../base/check-argument.ts";
+import { checkColumnNames } from "../data/feature-columns.ts";
+import { splitStrata } from "./split-rows.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link trainTestSplit}. */
@@ -12,26 +15,33 @@ export interface SplitOptions {
   readonly testShare?: number;
   /** The same seed and input give the same parts. Default: 42. */
   readonly seed?: number;
+  /** Column with classes, each of which gets `testShare` of its rows into `test`, to the nearest row. Spark: `sampleBy`. scikit-learn: `stratify`. */
+  readonly stratify?: string;
 }
 
 const checkNames: OptionChecker<SplitOptions> = mlOptionChecker<SplitOptions>(
-  { testShare: true, seed: true },
+  { testShare: true, seed: true, stratify: true },
   { bare: "testShare" },
 );
 
 /** Splits the rows randomly: a part to fit models, and a part to evaluate them. */
 export function trainTestSplit<S extends Shape>(
   frame: DataFrame<S>,
-  { testShare, seed }?: SplitOptions,
+  options?: SplitOptions,
 ): { readonly train: DataFrame<S>; readonly test: DataFrame<S> };
 export function trainTestSplit<S extends Shape>(frame: DataFrame<S>, options?: SplitOptions): unknown {
-  const { testShare = 0.25, seed } = checkNames("trainTestSplit", options);
+  const { testShare = 0.25, seed = 42, stratify } = checkNames("trainTestSplit", options);
   planOf("trainTestSplit", frame);
   if (!(testShare > 0 && testShare < 1))
     throw new DatasetError(
       "invalid-argument",
       `trainTestSplit: testShare must be greater than 0 and less than 1, got ${shorten(testShare)}`,
     );
+  if (stratify !== undefined) {
+    checkColumnNames("trainTestSplit", { stratify });
+    checkSeed("trainTestSplit", seed);
+    return splitStrata(frame, { stratify, seed, range: [0, testShare] });
+  }
   const [train, test] = frame.randomSplit([1 - testShare, testShare], seed) as [DataFrame<S>, DataFrame<S>];
   return { train, test };
 }

@@ -1,9 +1,13 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { col, lit, when } from "../../frame/functions/core-functions.ts";
 import { array, transform } from "../../frame/functions/special-functions.ts";
-import { addColumns, checkModelData, createModelFrom, type ModelData } from "../create-model.ts";
+import { checkModelData, createModel, type ModelData } from "../create-model.ts";
 import { doubleOf } from "../data/feature-columns.ts";
-import { checkUnseen, labelIndex, labelsOf, readLabels, type Unseen } from "../data/read-labels.ts";
+import { checkUnseen, labelIndex, labelsOf, readLabels } from "../data/read-labels.ts";
+import { vectorOutput, type SparseOptions, type VectorOf } from "../data/vector-output.ts";
+import type { Column } from "../../frame/column.ts";
+import type { Unseen } from "../steps/label-steps.ts";
+import { kernelOf, smallTermsMax } from "../steps/step.ts";
 import type { Estimator, FitOptions, Model } from "../stage.ts";
 import type { LabelOptions, LabelText, NullOf } from "./string-indexer.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
@@ -18,50 +22,63 @@ export interface OneHotModelData extends ModelData {
 }
 
 /** Adds a vector for each label. */
-export interface OneHotModel<C extends string, O extends string, U extends Unseen>
+export interface OneHotModel<C extends string, O extends string, U extends Unseen, S extends boolean = false>
   extends
     OneHotModelData,
-    Model<{ readonly [K in C]: LabelText }, { readonly [K in O]: readonly number[] | NullOf<U> }, OneHotModelData> {}
+    Model<{ readonly [K in C]: LabelText }, { readonly [K in O]: VectorOf<S> | NullOf<U> }, OneHotModelData> {}
 
-type EncoderOptions = LabelOptions<string, string, Unseen> & { readonly keepsLast?: boolean };
+type EncoderOptions = LabelOptions<string, string, Unseen> & SparseOptions<boolean> & { readonly keepsLast?: boolean };
 
 const checkNames: OptionChecker<EncoderOptions> = mlOptionChecker<EncoderOptions>(
-  { column: true, output: true, unseen: true, keepsLast: true },
-  { flags: ["keepsLast"], foreign: { dropLast: { remedy: "use keepsLast, which is the opposite" } } },
+  { column: true, output: true, unseen: true, keepsLast: true, isSparse: true },
+  { flags: ["keepsLast", "isSparse"], foreign: { dropLast: { remedy: "use keepsLast, which is the opposite" } } },
 );
 
 /**
  * Replaces labels by vectors with a 1 for the label and 0 for the others. The last label has only zeros, because its entry would depend on
  * the others. With `unseen: "other"`, the unseen labels have only zeros.
  */
-export function oneHotEncoder<const C extends string, const O extends string, const U extends Unseen = "error">(
-  options: LabelOptions<C, O, U> & {
-    /** True if the last label has an entry, too. Default: false. Spark: the opposite of `dropLast`. */
-    readonly keepsLast?: boolean;
-  },
-): Estimator<{ readonly [K in C]: LabelText }, OneHotModel<C, O, U>> {
+export function oneHotEncoder<
+  const C extends string,
+  const O extends string,
+  const U extends Unseen = "error",
+  const S extends boolean = false,
+>(
+  options: LabelOptions<C, O, U> &
+    SparseOptions<S> & {
+      /** True if the last label has an entry, too. Default: false. Spark: the opposite of `dropLast`. scikit-learn: `drop=None`. */
+      readonly keepsLast?: boolean;
+    },
+): Estimator<{ readonly [K in C]: LabelText }, OneHotModel<C, O, U, S>> {
   checkNames("oneHotEncoder", options);
-  const { column, output, unseen = "error", keepsLast = false } = options;
+  const { column, output, unseen = "error", keepsLast = false, isSparse } = options;
   checkUnseen("oneHotEncoder", unseen);
   const kind = "one-hot";
-  const modelOf = (labels: readonly string[]): OneHotModel<C, O, U> => {
+  const modelOf = (labels: readonly string[]): OneHotModel<C, O, U, S> => {
     const count = labels.length + (unseen === "other" ? 1 : 0);
-    const entries = array(
-      ...Array.from({ length: Math.max(1, keepsLast ? count : count - 1) }, (_, entry) => lit(entry)),
-    );
-    return createModelFrom({ kind, column, output, labels }, (frame) => {
+    const size = Math.max(1, keepsLast ? count : count - 1);
+    const expressions = (): Column<unknown>[] => {
+      const entries = array(...Array.from({ length: size }, (_, entry) => lit(entry)));
       // The index is a column of its own first, so that it is computed once for each row, and not for each entry.
       const index = col<number>(output);
       const vector = transform(entries, (entry) => when(entry.eq(index), doubleOf(1)).otherwise(doubleOf(0)));
-      return addColumns(addColumns(frame, { [output]: labelIndex(column, labels, unseen) }), {
-        [output]: when(index.isNotNull(), vector),
-      });
-    });
+      return [labelIndex(column, labels, unseen), when(index.isNotNull(), vector)];
+    };
+    return createModel({ kind, column, output, labels }, () => [
+      {
+        kernel: kernelOf("oneHot", { column, labels, unseen, size }),
+        inputs: [{ name: column, kind: "label" }],
+        output,
+        ...vectorOutput(size, isSparse),
+        isSmall: size <= smallTermsMax,
+        expressions: isSparse ? undefined : expressions,
+      },
+    ]);
   };
   const estimator = {
-    fit: async (frame: unknown, fitOptions: FitOptions = {}): Promise<OneHotModel<C, O, U>> =>
+    fit: async (frame: unknown, fitOptions: FitOptions = {}): Promise<OneHotModel<C, O, U, S>> =>
       modelOf(await readLabels(frame, { name: column, unseen }, checkFitOptions("fit", fitOptions))),
-    load: (data: unknown): OneHotModel<C, O, U> => modelOf(labelsOf(checkModelData(data, { kind, column, output }))),
+    load: (data: unknown): OneHotModel<C, O, U, S> => modelOf(labelsOf(checkModelData(data, { kind, column, output }))),
   };
-  return estimator as unknown as Estimator<{ readonly [K in C]: LabelText }, OneHotModel<C, O, U>>;
+  return estimator as unknown as Estimator<{ readonly [K in C]: LabelText }, OneHotModel<C, O, U, S>>;
 }

@@ -1,16 +1,27 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
-import { checkModelData, createModel, numbersOf, type ModelData } from "../create-model.ts";
-import { checkFeatures, doubleOf, numberColumn } from "../data/feature-columns.ts";
+import { array } from "../../frame/functions/special-functions.ts";
+import { col, when } from "../../frame/functions/core-functions.ts";
+import { arrayOf, doubleType } from "../../plan/data-type.ts";
+import { createModel, featuresOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
-import { readMoments } from "../data/read-moments.ts";
-import type { Estimator, FitOptions, LabelValue, Model } from "../stage.ts";
+import {
+  checkFeatures,
+  doubleOf,
+  featureColumns,
+  featureInputs,
+  shapesOf,
+  type FeatureList,
+} from "../data/feature-columns.ts";
+import { emptyFrame } from "../data/read-moments.ts";
+import { mergeSpreads } from "../kernels/spreads.ts";
+import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
+import { kernelOf, type Step } from "../steps/step.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Plain data of a {@link ScalerModel}. */
-export interface ScalerModelData extends ModelData {
+export interface ScalerModelData extends FeatureData {
   readonly kind: "standard-scaler";
-  readonly features: readonly string[];
-  /** In the order of the features. */
+  /** In the order of the features. A vector has one for each entry. */
   readonly means: readonly number[];
   /** Standard deviations of the population. 1 for constant columns. */
   readonly deviations: readonly number[];
@@ -18,42 +29,66 @@ export interface ScalerModelData extends ModelData {
 
 /** Replaces the features. */
 export interface ScalerModel<F extends string = string>
-  extends ScalerModelData, Model<{ readonly [K in F]: LabelValue }, { readonly [K in F]: number }, ScalerModelData> {}
+  extends ScalerModelData, Model<FeaturesAndLabel<F>, { readonly [K in F]: number }, ScalerModelData> {}
 
 const checkNames: OptionChecker<{ readonly features: readonly string[] }> = mlOptionChecker<{
   readonly features: readonly string[];
 }>({ features: true });
 
-/** Scales columns to a mean of 0 and a standard deviation of 1, and replaces them. Constant columns become 0. */
+/**
+ * Scales columns and the entries of vectors to a mean of 0 and a standard deviation of 1, and replaces them. Constant columns become 0.
+ * NULL and NaN do not count, and stay as they are. Spark and scikit-learn: `StandardScaler`.
+ */
 export function standardScaler<const F extends string>(options: {
   readonly features: readonly F[];
-}): Estimator<{ readonly [K in F]: LabelValue }, ScalerModel<F>> {
+}): Estimator<FeaturesAndLabel<F>, ScalerModel<F>> {
   checkNames("standardScaler", options);
   const features = checkFeatures("standardScaler", options.features);
   const kind = "standard-scaler";
-  const modelOf = (means: readonly number[], deviations: readonly number[]): ScalerModel<F> => {
-    const scaled = features.map((name, index) => {
-      const distance = numberColumn(name).minus(doubleOf(means[index] as number));
-      return [name, distance.div(doubleOf(deviations[index] as number))] as const;
-    });
-    return createModel({ kind, features, means, deviations }, () => Object.fromEntries(scaled));
+  const modelOf = (list: FeatureList, means: readonly number[], deviations: readonly number[]): ScalerModel<F> => {
+    const data: ScalerModelData = { kind, ...list, means, deviations };
+    return createModel(data, () => scalingSteps(data), list.vectorSizes === undefined ? 1 : 2);
   };
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<ScalerModel<F>> {
-      const fitOptions = checkFitOptions("fit", given);
-      const { means, products, rowCount } = await withBlocks({ frame, numbers: features }, fitOptions, (blocks) =>
-        readMoments(blocks, true),
-      );
-      const deviations = features.map((_, i) => Math.sqrt((products[i * features.length + i] as number) / rowCount));
-      return modelOf(
-        [...means],
-        deviations.map((deviation) => (deviation === 0 ? 1 : deviation)),
-      );
+      const columns = { frame, features, isSparse: true, allowsMissing: true };
+      return await withBlocks(columns, checkFitOptions("fit", given), async (blocks) => {
+        const parts = await blocks.run("spreads", { featureCount: blocks.names.length, classes: undefined });
+        const { weights, means, squares } = mergeSpreads(parts);
+        if (weights.every((weight) => weight === 0)) throw emptyFrame(blocks.names);
+        const deviations = Array.from(squares, (sum, i) => Math.sqrt(sum / (weights[i] as number)) || 1);
+        return modelOf(blocks.list, [...means], deviations);
+      });
     },
     load(data: unknown): ScalerModel<F> {
-      checkModelData(data, { kind, features });
-      return modelOf(numbersOf(data, "means", features.length), numbersOf(data, "deviations", features.length));
+      const list = featuresOf(data, { kind, features });
+      return modelOf(list, numbersOfFeatures(data, "means", list), numbersOfFeatures(data, "deviations", list));
     },
   };
-  return estimator as unknown as Estimator<{ readonly [K in F]: LabelValue }, ScalerModel<F>>;
+  return estimator as unknown as Estimator<FeaturesAndLabel<F>, ScalerModel<F>>;
+}
+
+function scalingSteps(data: ScalerModelData): Step[] {
+  const inputs = featureInputs(data);
+  let end = 0;
+  return shapesOf(data).map(({ name, size }, feature) => {
+    const start = end;
+    end += size ?? 1;
+    const [means, deviations] = [data.means.slice(start, end), data.deviations.slice(start, end)];
+    const expressions: Step["expressions"] = () => {
+      const scaled = featureColumns({ ...data, features: [name] }).map((column, at) =>
+        column.minus(doubleOf(means[at] as number)).div(doubleOf(deviations[at] as number)),
+      );
+      return size === undefined ? scaled : [when(col(name).isNotNull(), array(...scaled))];
+    };
+    return {
+      kernel: kernelOf("scale", { name, size, means, deviations }),
+      inputs: inputs.slice(feature, feature + 1),
+      output: name,
+      type: size === undefined ? doubleType : arrayOf(doubleType),
+      size,
+      isSmall: size === undefined,
+      expressions: inputs[feature]?.kind === "sparse" ? undefined : expressions,
+    };
+  });
 }

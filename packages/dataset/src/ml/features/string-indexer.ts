@@ -1,7 +1,10 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Int } from "../../frame/schema.ts";
 import { checkModelData, createModel, type ModelData } from "../create-model.ts";
-import { checkUnseen, labelIndex, labelsOf, readLabels, type Unseen } from "../data/read-labels.ts";
+import { checkUnseen, labelIndex, labelsOf, readLabels } from "../data/read-labels.ts";
+import { intType } from "../../plan/data-type.ts";
+import type { Unseen } from "../steps/label-steps.ts";
+import { kernelOf, smallTermsMax } from "../steps/step.ts";
 import type { Estimator, FitOptions, Model } from "../stage.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
@@ -14,7 +17,7 @@ export interface LabelOptions<C extends string, O extends string, U extends Unse
   readonly column: C;
   /** Name of the new column. Spark: `outputCol`. */
   readonly output: O;
-  /** Treatment of NULL, and of labels that the rows of `fit` did not have. Default: `error`. Spark: `handleInvalid`. */
+  /** Treatment of NULL, and of labels that the rows of `fit` did not have. Default: `error`. Spark: `handleInvalid`. scikit-learn: `handle_unknown`. */
   readonly unseen?: U;
 }
 
@@ -49,7 +52,16 @@ export function stringIndexer<const C extends string, const O extends string, co
   checkUnseen("stringIndexer", unseen);
   const kind = "string-indexer";
   const modelOf = (labels: readonly string[]): StringIndexerModel<C, O, U> =>
-    createModel({ kind, column, output, labels }, () => ({ [output]: labelIndex(column, labels, unseen) }));
+    createModel({ kind, column, output, labels }, () => [
+      {
+        kernel: kernelOf("labelIndex", { column, labels, unseen }),
+        inputs: [{ name: column, kind: "label" }],
+        output,
+        type: intType,
+        isSmall: labels.length <= smallTermsMax,
+        expressions: () => [labelIndex(column, labels, unseen)],
+      },
+    ]);
   const estimator = {
     fit: async (frame: unknown, fitOptions: FitOptions = {}): Promise<StringIndexerModel<C, O, U>> =>
       modelOf(await readLabels(frame, { name: column, unseen }, checkFitOptions("fit", fitOptions))),

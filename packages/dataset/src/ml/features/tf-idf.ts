@@ -4,8 +4,13 @@ import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { arrayDistinct, explode } from "../../frame/functions/collection-functions.ts";
 import { col } from "../../frame/functions/core-functions.ts";
-import { udf } from "../../frame/functions/udf.ts";
-import { t } from "../../frame/schema.ts";
+import { sessionOf } from "../../frame/data-frame-handle.ts";
+import { blocksOf } from "../data/blocks.ts";
+import { readThroughSteps } from "../data/read-batches.ts";
+import { vectorOutput, type SparseOptions, type VectorOf } from "../data/vector-output.ts";
+import { topWordsKernel, type WordCounts } from "../kernels/count-words.ts";
+import type { WordOptions } from "./stop-words.ts";
+import { kernelOf } from "../steps/step.ts";
 import { checkModelData, createModel, numbersOf, type ModelData } from "../create-model.ts";
 import { labelsOf } from "../data/read-labels.ts";
 import { emptyFrame } from "../data/read-moments.ts";
@@ -13,12 +18,9 @@ import type { Estimator, FitOptions, Model } from "../stage.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link tfIdf}. */
-export interface TfIdfOptions<C extends string, O extends string> {
-  /** Column with arrays of words, such as `tokenizer` adds. */
-  readonly column: C;
-  /** Name of the new column, with a vector. */
-  readonly output: O;
-  /** Maximum number of words that count: those that are in most rows. The vectors have as many entries. Default: 1000. Spark: `vocabSize`. */
+export interface TfIdfOptions<C extends string, O extends string, S extends boolean = false>
+  extends WordOptions<C, O>, SparseOptions<S> {
+  /** Maximum number of words that count: those that are in most rows. The vectors have as many entries. Default: 1000. Spark: `vocabSize`. scikit-learn: `max_features`, which counts occurrences instead of rows. */
   readonly wordsMax?: number;
 }
 
@@ -34,74 +36,86 @@ export interface TfIdfModelData extends ModelData {
 }
 
 /** Adds a vector for each list of words. */
-export interface TfIdfModel<C extends string, O extends string>
+export interface TfIdfModel<C extends string, O extends string, S extends boolean = false>
   extends
     TfIdfModelData,
-    Model<{ readonly [K in C]: readonly string[] }, { readonly [K in O]: readonly number[] }, TfIdfModelData> {}
+    Model<{ readonly [K in C]: readonly string[] }, { readonly [K in O]: VectorOf<S> }, TfIdfModelData> {}
 
-const checkNames: OptionChecker<TfIdfOptions<string, string>> = mlOptionChecker<TfIdfOptions<string, string>>({
-  column: true,
-  output: true,
-  wordsMax: true,
-});
+type AnyOptions = TfIdfOptions<string, string, boolean>;
+
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
+  { column: true, output: true, wordsMax: true, isSparse: true },
+  { flags: ["isSparse"] },
+);
 
 /**
  * Turns lists of words into vectors: how often each word occurs, times its weight, scaled to length 1. The weight of a word that is in
- * `n` of `N` rows is `ln((1 + N) / (1 + n)) + 1`, as in scikit-learn. The model computes the
- * vectors in this process.
+ * `n` of `N` rows is `ln((1 + N) / (1 + n)) + 1`, as in scikit-learn.
  */
-export function tfIdf<const C extends string, const O extends string>(
-  options: TfIdfOptions<C, O>,
-): Estimator<{ readonly [K in C]: readonly string[] }, TfIdfModel<C, O>> {
+export function tfIdf<const C extends string, const O extends string, const S extends boolean = false>(
+  options: TfIdfOptions<C, O, S>,
+): Estimator<{ readonly [K in C]: readonly string[] }, TfIdfModel<C, O, S>> {
   checkNames("tfIdf", options);
-  const { column, output, wordsMax = 1000 } = options;
+  const { column, output, wordsMax = 1000, isSparse } = options;
   checkCount("tfIdf: wordsMax", wordsMax);
   const kind = "tf-idf";
-  const modelOf = (words: readonly string[], weights: readonly number[]): TfIdfModel<C, O> =>
-    createModel({ kind, column, output, words, weights }, () => {
-      const weigh = udf([t.array(t.string)], t.array(t.double), weigher(words, weights));
-      return { [output]: weigh(col<readonly string[]>(column)) };
-    });
+  const modelOf = (words: readonly string[], weights: readonly number[]): TfIdfModel<C, O, S> =>
+    createModel({ kind, column, output, words, weights }, () => [
+      {
+        kernel: kernelOf("tfIdf", { words, weights }),
+        inputs: [{ name: column, kind: "words" }],
+        output,
+        ...vectorOutput(words.length, isSparse),
+        isSmall: false,
+      },
+    ]);
   const estimator = {
-    async fit(frame: unknown, given?: FitOptions): Promise<TfIdfModel<C, O>> {
+    async fit(frame: unknown, given?: FitOptions): Promise<TfIdfModel<C, O, S>> {
       const { signal } = checkFitOptions("fit", given);
       planOf("fit", frame);
-      const lists = (frame as DataFrame).select(col<readonly string[]>(column).as("words"));
-      const rowCount = await lists.count(signal && { signal });
-      const counts = lists
-        .select(explode(arrayDistinct(col<readonly string[]>("words"))).as("word"))
-        .groupBy("word")
-        .count();
-      const most = await counts
-        .orderBy((c) => [c.count.desc(), c.word])
-        .limit(wordsMax)
-        .collect(signal && { signal });
+      const { rowCount, words, counts } = await countWords(frame as DataFrame, { column, wordsMax }, signal);
+      const most = words.map((word, at) => ({ word, count: counts[at] as number }));
       if (most.length === 0) throw emptyFrame([column]);
       const inOrder = most.toSorted((a, b) => (a.word < b.word ? -1 : 1));
       return modelOf(
         inOrder.map(({ word }) => word),
-        inOrder.map(({ count }) => Math.log((1 + rowCount) / (1 + Number(count))) + 1),
+        inOrder.map(({ count }) => Math.log((1 + rowCount) / (1 + count)) + 1),
       );
     },
-    load(data: unknown): TfIdfModel<C, O> {
+    load(data: unknown): TfIdfModel<C, O, S> {
       const words = labelsOf(checkModelData(data, { kind, column, output }), "words");
       return modelOf(words, numbersOf(data, "weights", words.length));
     },
   };
-  return estimator as unknown as Estimator<{ readonly [K in C]: readonly string[] }, TfIdfModel<C, O>>;
+  return estimator as unknown as Estimator<{ readonly [K in C]: readonly string[] }, TfIdfModel<C, O, S>>;
 }
 
-/** Returns the function that turns a list of words into a vector. Expressions would compare each word of a row with all others. */
-function weigher(words: readonly string[], weights: readonly number[]): (found: readonly string[]) => number[] {
-  const entries = new Map(words.map((word, entry) => [word, entry]));
-  return function tfIdf(found) {
-    const vector = new Array<number>(words.length).fill(0);
-    for (const word of found) {
-      const entry = entries.get(word);
-      if (entry !== undefined) vector[entry] = (vector[entry] as number) + (weights[entry] as number);
-    }
-    const length = Math.sqrt(vector.reduce((sum, value) => sum + value * value, 0));
-    // A row without any of the words stays at 0.
-    return length === 0 ? vector : vector.map((value) => value / length);
-  };
+/** Returns the words that are in most rows. */
+async function countWords(
+  frame: DataFrame,
+  { column, wordsMax: count }: { readonly column: string; readonly wordsMax: number },
+  signal: FitOptions["signal"],
+): Promise<WordCounts> {
+  const { host } = sessionOf(frame);
+  if (host.lacksJsFunctions === true) return await countOnEngine(frame, { column, count }, signal);
+  const partCount = host.slotCount();
+  const counted = blocksOf(await readThroughSteps(frame, [{ name: column, kind: "words" }], { signal }), signal);
+  const cut = partCount === 1 ? counted : counted.map("cutWords", { partCount }).shuffle(partCount);
+  return topWordsKernel(await cut.run("topWords", { count }), { count });
+}
+
+async function countOnEngine(
+  frame: DataFrame,
+  { column, count }: { readonly column: string; readonly count: number },
+  signal: FitOptions["signal"],
+): Promise<WordCounts> {
+  const most = await frame
+    .select(explode(arrayDistinct(col<readonly string[]>(column))).as("word"))
+    .groupBy("word")
+    .count()
+    .orderBy((c) => [c.count.desc(), c.word])
+    .limit(count)
+    .collect(signal && { signal });
+  const rowCount = await frame.count(signal && { signal });
+  return { rowCount, words: most.map(({ word }) => word), counts: most.map((row) => Number(row.count)) };
 }

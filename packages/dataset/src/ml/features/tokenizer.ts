@@ -1,8 +1,12 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { lower, regexpExtractAll } from "../../frame/functions/string-functions.ts";
-import { createTransformer } from "../create-model.ts";
+import { checkModelData, createTransformer } from "../create-model.ts";
 import type { Transformer } from "../stage.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { shorten } from "../../base/shorten.ts";
+import { arrayOf, stringType } from "../../plan/data-type.ts";
+import { kernelOf } from "../steps/step.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
 interface TokenizerOptions {
@@ -12,7 +16,7 @@ interface TokenizerOptions {
 
 const checkNames: OptionChecker<TokenizerOptions> = mlOptionChecker<TokenizerOptions>({ column: true, output: true });
 
-/** Splits texts into words: sequences of letters and digits, in lower case. */
+/** Splits texts into words: sequences of letters and digits with their combining marks, in lower case. Spark: `RegexTokenizer`. */
 export function tokenizer<const C extends string, const O extends string>({
   column,
   output,
@@ -24,7 +28,30 @@ export function tokenizer<const C extends string, const O extends string>({
 }): Transformer<{ readonly [K in C]: string }, { readonly [K in O]: readonly string[] }>;
 export function tokenizer(options: TokenizerOptions): unknown {
   const { column, output } = checkNames("tokenizer", options);
-  return createTransformer((frame) =>
-    frame.withColumn(output, regexpExtractAll(lower(col<string>(column)), "[\\p{L}\\p{N}]+", 0)),
-  );
+  return tokenizerOf({ column, output }, "marks");
+}
+
+/** The pattern of a word for each rule. A mark cannot start a word, because emoji have marks, too. */
+const patterns = { letters: "[\\p{L}\\p{N}]+", marks: "[\\p{L}\\p{N}][\\p{L}\\p{N}\\p{M}]*" };
+
+/** A saved pipeline keeps its rule, because its vocabulary depends on it. One without data has the rule `letters`. */
+function tokenizerOf({ column, output }: TokenizerOptions, rule: keyof typeof patterns): unknown {
+  const [kind, pattern] = ["tokenizer", patterns[rule]];
+  const load = (data: unknown): unknown => {
+    const saved = data === null ? "letters" : checkModelData(data, { kind })["rule"];
+    if (saved === "letters" || saved === "marks") return tokenizerOf({ column, output }, saved);
+    throw new DatasetError(
+      "invalid-argument",
+      `load: the rule of a tokenizer must be "letters" or "marks", got ${shorten(saved)}`,
+    );
+  };
+  const step = {
+    kernel: kernelOf("words", { pattern }),
+    inputs: [{ name: column, kind: "text" }] as const,
+    output,
+    type: arrayOf(stringType, false),
+    isSmall: true,
+    expressions: () => [regexpExtractAll(lower(col<string>(column)), pattern, 0)],
+  };
+  return createTransformer(() => [step], { load, toJSON: () => (rule === "letters" ? null : { kind, rule }) });
 }

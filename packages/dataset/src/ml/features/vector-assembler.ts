@@ -1,8 +1,10 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { array } from "../../frame/functions/special-functions.ts";
 import { createTransformer } from "../create-model.ts";
-import { checkFeatures, numberColumn } from "../data/feature-columns.ts";
+import { checkFeatures, featureInputs, numberColumn } from "../data/feature-columns.ts";
 import type { LabelValue, Transformer } from "../stage.ts";
+import { arrayOf, doubleType } from "../../plan/data-type.ts";
+import { kernelOf } from "../steps/step.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
 interface AssemblerOptions {
@@ -24,5 +26,15 @@ export function vectorAssembler<const F extends string, const O extends string>(
 export function vectorAssembler(options: AssemblerOptions): unknown {
   const { features, output } = checkNames("vectorAssembler", options);
   const names = checkFeatures("vectorAssembler", features);
-  return createTransformer((frame) => frame.withColumn(output, array(...names.map(numberColumn))));
+  return createTransformer(() => [
+    {
+      kernel: kernelOf("assemble", undefined),
+      inputs: featureInputs({ features: names }),
+      output,
+      type: arrayOf(doubleType),
+      size: names.length,
+      isSmall: true,
+      expressions: () => [array(...names.map(numberColumn))],
+    },
+  ]);
 }

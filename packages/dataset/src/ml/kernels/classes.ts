@@ -1,65 +1,52 @@
-import { DatasetError } from "../../base/dataset-error.ts";
-import type { FeatureBlock } from "./feature-block.ts";
-import { momentsKernel, type Moments } from "./moments.ts";
+import { labelsIn, type AnyBlock } from "./sparse-block.ts";
 
-/** Returns the different values of the last column, but not many more than `valuesMax`. */
+/** Returns the weight of the rows with each label, but not for many more than `valuesMax` labels. */
 export function classesKernel(
-  blocks: readonly FeatureBlock[],
+  blocks: readonly AnyBlock[],
   { valuesMax }: { readonly valuesMax: number },
-): Float64Array {
-  const found = new Set<number>();
-  for (const { values, width } of blocks) {
-    let last = Number.NaN;
-    for (let at = width - 1; at < values.length; at += width) {
-      const value = values[at] as number;
-      if (value === last) continue;
-      found.add(value);
-      last = value;
-      if (found.size > valuesMax) return Float64Array.from(found);
+): ReadonlyMap<number, number> {
+  const positions = new Map<number, number>();
+  const sums = new Float64Array(valuesMax + 1);
+  for (const block of blocks) {
+    const labels = labelsIn(block);
+    for (let row = 0; row < labels.length && positions.size <= valuesMax; row += 1) {
+      const label = labels[row] as number;
+      let position = positions.get(label);
+      if (position === undefined) positions.set(label, (position = positions.size));
+      sums[position] = (sums[position] as number) + (block.weights?.[row] ?? 1);
     }
   }
-  return Float64Array.from(found);
+  return new Map(Array.from(positions, ([label, position]) => [label, sums[position] as number]));
 }
 
-export interface ClassMomentsArgs {
-  /** Values of the last column. */
-  readonly classes: readonly number[];
-  /** Names of all columns. */
-  readonly names: readonly string[];
-  /** True if features below 0 are an error. */
-  readonly areCounts: boolean;
+/** Multiplies the weight of each row by the factor of its class. */
+export function weighKernel(
+  blocks: readonly AnyBlock[],
+  { factors }: { readonly factors: ReadonlyMap<number, number> },
+): readonly AnyBlock[] {
+  return blocks.map((block) => ({
+    ...block,
+    weights: labelsIn(block).map((label, row) => (factors.get(label) as number) * (block.weights?.[row] ?? 1)),
+  }));
 }
 
-/** Computes the means and the spreads of the columns for each class. */
-export function classMomentsKernel(
-  blocks: readonly FeatureBlock[],
-  { classes, names, areCounts }: ClassMomentsArgs,
-): readonly Moments[] {
-  if (areCounts) for (const block of blocks) checkCounts(block, names);
-  return classes.map((one) =>
-    momentsKernel(
-      blocks.map((block) => rowsOfClass(block, one)).filter(({ values }) => values.length > 0),
-      { width: names.length, isDiagonal: true },
-    ),
-  );
-}
-
-function rowsOfClass({ values, width }: FeatureBlock, one: number): FeatureBlock {
-  const own = new Float64Array(values.length);
-  let end = 0;
-  for (let start = 0; start < values.length; start += width) {
-    if (values[start + width - 1] !== one) continue;
-    for (let i = 0; i < width; i += 1) own[end + i] = values[start + i] as number;
-    end += width;
+/** Returns the sum of the weights, and the weighted sum of the labels. */
+export function labelSumKernel(blocks: readonly AnyBlock[]): Float64Array {
+  let [total, sum] = [0, 0];
+  for (const block of blocks) {
+    const labels = labelsIn(block);
+    for (let row = 0; row < labels.length; row += 1) {
+      const weight = block.weights?.[row] ?? 1;
+      total += weight;
+      sum += weight * (labels[row] as number);
+    }
   }
-  return { width, values: own.subarray(0, end) };
+  return Float64Array.of(total, sum);
 }
 
-function checkCounts({ values, width }: FeatureBlock, names: readonly string[]): void {
-  const negative = values.findIndex((value, at) => value < 0 && at % width < width - 1);
-  if (negative < 0) return;
-  throw new DatasetError(
-    "invalid-value",
-    `column ${JSON.stringify(names[negative % width])} must be non-negative for the distribution "counts", got ${values[negative]}; use the distribution "normal"`,
-  );
+/** Returns the function that finds the index of a label among the classes. */
+export function classFinder(classes: readonly number[]): (label: number) => number {
+  if (classes.every((value, index) => value === index)) return (label) => label | 0;
+  const indexes = new Map(classes.map((value, index) => [value, index]));
+  return (label) => indexes.get(label) as number;
 }

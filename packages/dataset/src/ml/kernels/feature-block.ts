@@ -2,6 +2,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { PartitionOperator } from "../../rdd/partition-steps.ts";
 import { shorten } from "../../base/shorten.ts";
+import { sharedDoubles } from "./shared-arrays.ts";
 
 /** Rows of numbers, one after the other in a single array. */
 export interface FeatureBlock {
@@ -9,18 +10,19 @@ export interface FeatureBlock {
   readonly width: number;
   /** On shared memory, so that tasks on threads read it in place. Nobody writes to it after the block is full. */
   readonly values: Float64Array;
+  /** One for each row, above 0. undefined: each row has the weight 1. */
+  readonly weights?: Float64Array | undefined;
 }
 
 /** Small enough to spread a partition over several tasks. */
-const blockRowsMax = 16_384;
-const blockValuesMax = 512 * 1024;
+export const blockRowsMax = 16_384;
+export const blockValuesMax: number = 512 * 1024;
 
 /** Returns an operator that packs batches of columns into blocks. `names`: the columns, for errors. */
 export function blockOperator(names: readonly string[]): PartitionOperator {
   const width = names.length;
   const rowsMax = Math.max(1, Math.min(blockRowsMax, Math.floor(blockValuesMax / width)));
-  const create = (rowCount: number): Float64Array =>
-    new Float64Array(new SharedArrayBuffer(rowCount * width * Float64Array.BYTES_PER_ELEMENT));
+  const create = (rowCount: number): Float64Array => sharedDoubles(rowCount * width);
   let values = create(rowsMax);
   let filled = 0;
   return {
@@ -69,9 +71,9 @@ function copyColumn(
   return -1;
 }
 
-function badNumber(name: string, value: unknown): DatasetError {
+export function badNumber(name: string, value: unknown): DatasetError {
   return new DatasetError(
     "invalid-value",
-    `column ${JSON.stringify(name)} contains ${shorten(value)}; remove such rows with filter or na.drop, or replace the value with na.fill`,
+    `column ${JSON.stringify(name)} contains ${shorten(value)}; remove such rows with filter or na.drop, or replace the value with na.fill or imputer`,
   );
 }

@@ -1,5 +1,6 @@
 import { createPrng, mixSeed } from "@tutti/stdx";
 import type { BinnedBlock } from "./bins.ts";
+import { shortsIn } from "./shared-arrays.ts";
 
 /** A tree that is growing, as a list of nodes. The root is at 0. */
 export interface GrowingTree {
@@ -18,15 +19,15 @@ export interface GrowArgs {
   /** The features that each slot may be split by, one slot after the other. */
   readonly choices: Int32Array;
   readonly binCount: number;
-  /** Number of classes. 0: the label is a number, with a count, a sum and a sum of squares for each bin. */
+  /** Number of classes. 0: the label is a number, with a weight, a sum and a sum of squares for each bin. */
   readonly classCount: number;
   /** Each tree draws the rows with replacement by this seed. undefined: it gets each row once. */
   readonly seed: number | undefined;
 }
 
-/** Numbers of a bin: a count for each class, or the moments of the labels. */
+/** Numbers of a bin: a weight for each class, or the moments of the labels; and last the number of rows. */
 export function statisticCount(classCount: number): number {
-  return classCount === 0 ? 3 : classCount;
+  return (classCount === 0 ? 3 : classCount) + 1;
 }
 
 /**
@@ -41,17 +42,20 @@ export function growKernel(blocks: readonly BinnedBlock[], args: GrowArgs, parti
   for (const [treeIndex, tree] of trees.entries()) {
     const draw = seed === undefined ? undefined : createPrng(mixSeed(mixSeed(seed, treeIndex), partition));
     if (!tree.slots.some((slot) => slot >= 0)) continue;
-    for (const { width, bins, labels } of blocks) {
+    for (const { width, bins: packed, labels, weights } of blocks) {
+      const bins = shortsIn(packed);
       for (let row = 0; row < labels.length; row += 1) {
-        const weight = draw === undefined ? 1 : drawCount(draw.nextUnit());
-        if (weight === 0) continue;
-        const slot = slotOf(tree, bins, row * width);
+        const count = draw === undefined ? 1 : drawCount(draw.nextUnit());
+        if (count === 0) continue;
+        const slot = tree.slots[nodeOf(tree, bins, row * width)] as number;
         if (slot < 0) continue;
+        const weight = count * (weights?.[row] ?? 1);
         const label = labels[row] as number;
         for (let choice = 0; choice < choiceCount; choice += 1) {
           const place = slot * choiceCount + choice;
           const bin = bins[row * width + (choices[place] as number)] as number;
           const at = (place * binCount + bin) * size;
+          histograms[at + size - 1] = (histograms[at + size - 1] as number) + count;
           if (classCount > 0) histograms[at + label] = (histograms[at + label] as number) + weight;
           else {
             histograms[at] = (histograms[at] as number) + weight;
@@ -65,13 +69,14 @@ export function growKernel(blocks: readonly BinnedBlock[], args: GrowArgs, parti
   return histograms;
 }
 
-function slotOf({ features, bins: limits, children, slots }: GrowingTree, bins: Uint16Array, start: number): number {
+/** Returns the node without children that a row reaches. */
+export function nodeOf({ features, bins: limits, children }: GrowingTree, bins: Uint16Array, start: number): number {
   let node = 0;
   for (let feature = features[0] as number; feature >= 0; feature = features[node] as number) {
     const isAbove = (bins[start + feature] as number) > (limits[node] as number);
-    node = (children[node] as number) + (isAbove ? 1 : 0);
+    node = (children[node] as number) + Number(isAbove);
   }
-  return slots[node] as number;
+  return node;
 }
 
 /** Shares of a Poisson distribution with mean 1, added up. How often a row is drawn with replacement has this distribution. */

@@ -15,15 +15,11 @@ export interface LogisticSums {
   readonly gradient: Float64Array;
   /** The derivative for weights `i` and `j >= i` is at `i * size + j`. */
   readonly curvature: Float64Array;
-  /** Number of rows with the label 1. */
-  positives: number;
-  /** Number of rows whose label is neither 0 nor 1. */
-  others: number;
 }
 
 function emptySums(size: number): LogisticSums {
   const [gradient, curvature] = [new Float64Array(size), new Float64Array(size * size)];
-  return { loss: 0, gradient, curvature, positives: 0, others: 0 };
+  return { loss: 0, gradient, curvature };
 }
 
 /** The last column of the blocks is the label, 0 or 1. */
@@ -37,8 +33,7 @@ export function logisticKernel(blocks: readonly FeatureBlock[], args: LogisticAr
   const slopes = new Float64Array(tileRows);
   let filled = 0;
   let loss = 0;
-  let positives = 0;
-  for (const { values, width } of blocks) {
+  for (const { values, width, weights: rowWeights } of blocks) {
     for (let start = 0; start < values.length; start += width) {
       const first = filled * size;
       let score = weights[size - 1] as number;
@@ -49,14 +44,13 @@ export function logisticKernel(blocks: readonly FeatureBlock[], args: LogisticAr
       }
       tile[first + size - 1] = 1;
       const label = values[start + size - 1] as number;
-      if (label === 1) positives += 1;
-      else if (label !== 0) sums.others += 1;
+      const weight = rowWeights?.[start / width] ?? 1;
       // Exact for scores of any size: ln(1 + e^score) - label * score.
       const small = Math.exp(-Math.abs(score));
-      loss += Math.log1p(small) + Math.max(score, 0) - label * score;
+      loss += weight * (Math.log1p(small) + Math.max(score, 0) - label * score);
       const less = small / (1 + small);
-      const error = (score >= 0 ? 1 - less : less) - label;
-      slopes[filled] = less / (1 + small);
+      const error = weight * ((score >= 0 ? 1 - less : less) - label);
+      slopes[filled] = (weight * less) / (1 + small);
       for (let i = 0; i < size; i += 1) gradient[i] = (gradient[i] as number) + error * (tile[first + i] as number);
       filled += 1;
       if (filled < tileRows) continue;
@@ -65,15 +59,13 @@ export function logisticKernel(blocks: readonly FeatureBlock[], args: LogisticAr
     }
   }
   addProducts(curvature, tile, slopes.fill(0, filled));
-  return { ...sums, loss, positives };
+  return { ...sums, loss };
 }
 
 export function addLogisticSums(parts: readonly LogisticSums[], size: number): LogisticSums {
   const total = emptySums(size);
-  for (const { loss, gradient, curvature, positives, others } of parts) {
+  for (const { loss, gradient, curvature } of parts) {
     total.loss += loss;
-    total.positives += positives;
-    total.others += others;
     for (const [index, value] of gradient.entries()) total.gradient[index] = (total.gradient[index] as number) + value;
     for (const [index, value] of curvature.entries())
       total.curvature[index] = (total.curvature[index] as number) + value;

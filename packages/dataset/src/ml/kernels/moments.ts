@@ -2,6 +2,7 @@ import type { FeatureBlock } from "./feature-block.ts";
 
 /** Means of columns, and the sums of the products of their deviations from the means. */
 export interface Moments {
+  /** Sum of the weights of the rows. */
   readonly rowCount: number;
   readonly means: Float64Array;
   /** The sum for columns `i` and `j >= i` is at `i * width + j`. */
@@ -23,21 +24,23 @@ export function momentsKernel(blocks: readonly FeatureBlock[], args: MomentsArgs
 }
 
 /** Reads the block twice, because sums of squares would lose the digits of columns with a large mean. */
-function blockMoments({ width, values }: FeatureBlock, { isDiagonal = false }: MomentsArgs): Moments {
-  const rowCount = values.length / width;
+function blockMoments({ width, values, weights }: FeatureBlock, { isDiagonal = false }: MomentsArgs): Moments {
+  const rowCount = weights?.reduce((sum, weight) => sum + weight, 0) ?? values.length / width;
   // Sums of the distances from the first row. They are exactly 0 for constant columns.
   const sums = new Float64Array(width);
   for (let start = 0; start < values.length; start += width) {
+    const weight = weights?.[start / width] ?? 1;
     for (let i = 0; i < width; i += 1)
-      sums[i] = (sums[i] as number) + (values[start + i] as number) - (values[i] as number);
+      sums[i] = (sums[i] as number) + weight * ((values[start + i] as number) - (values[i] as number));
   }
   const means = sums.map((sum, i) => (values[i] as number) + sum / rowCount);
   const products = new Float64Array(width * width);
   const row = new Float64Array(width);
   for (let start = 0; start < values.length; start += width) {
+    const weight = weights?.[start / width] ?? 1;
     for (let i = 0; i < width; i += 1) row[i] = (values[start + i] as number) - (means[i] as number);
     for (let i = 0; i < width; i += 1) {
-      const own = row[i] as number;
+      const own = weight * (row[i] as number);
       const end = isDiagonal ? i + 1 : width;
       for (let j = i; j < end; j += 1) {
         products[i * width + j] = (products[i * width + j] as number) + own * (row[j] as number);

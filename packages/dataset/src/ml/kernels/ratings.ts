@@ -1,5 +1,7 @@
 import type { FeatureBlock } from "./feature-block.ts";
 import { solveSymmetric } from "./solve-symmetric.ts";
+import type { FactorPart, SentFactors } from "./factors.ts";
+import { addArrays, dot } from "./vector-math.ts";
 
 /** Ratings by the users or the items that they belong to. Both sides are numbered from 0. */
 export interface RatingBlock {
@@ -21,84 +23,113 @@ export function cutRatingsKernel(
   blocks: readonly FeatureBlock[],
   { side, partCount }: CutArgs,
 ): readonly (readonly [part: number, RatingBlock])[] {
-  return blocks.flatMap(({ values }) =>
-    Array.from({ length: partCount }, (_, part) => {
-      const own = values.filter((_value, at) => (values[at - (at % 3) + side] as number) % partCount === part);
-      const column = (index: number): Float64Array => own.filter((_value, at) => at % 3 === index);
+  return blocks.flatMap(({ values }) => {
+    const starts = Array.from({ length: partCount }, (): number[] => []);
+    for (let start = 0; start < values.length; start += 3)
+      starts[(values[start + side] as number) % partCount]?.push(start);
+    return starts.map((own, part) => {
+      const column = (index: number): Float64Array =>
+        new Float64Array(own).map((start) => values[start + index] as number);
       return [
         part,
-        { owners: Int32Array.from(column(side)), others: Int32Array.from(column(1 - side)), values: column(2) },
+        { owners: new Int32Array(column(side)), others: new Int32Array(column(1 - side)), values: column(2) },
       ] as const;
-    }),
-  );
+    });
+  });
 }
 
 /** Ratings of a partition, sorted by owner. */
 export interface RatingPart {
-  readonly owners: Int32Array;
-  /** The ratings of `owners[i]` are from `starts[i]` to `starts[i + 1]`. */
+  /** The ratings of the owner at position `i` are from `starts[i]` to `starts[i + 1]`. */
   readonly starts: Int32Array;
+  /** For each rating: the index of its other side in all lists of `needed`, one after the other. */
   readonly others: Int32Array;
   readonly values: Float64Array;
+  /** For each partition of the other side: the positions whose factors these ratings need. */
+  readonly needed: readonly Int32Array[];
 }
 
-export function groupRatingsKernel(blocks: readonly RatingBlock[]): readonly RatingPart[] {
-  const counts = new Map<number, number>();
-  for (const { owners } of blocks) for (const owner of owners) counts.set(owner, (counts.get(owner) ?? 0) + 1);
-  const owners = Int32Array.from(counts.keys()).sort();
-  const starts = new Int32Array(owners.length + 1);
-  const next = new Map<number, number>();
-  for (const [index, owner] of owners.entries()) {
-    next.set(owner, starts[index] as number);
-    starts[index + 1] = (starts[index] as number) + (counts.get(owner) as number);
+export interface GroupArgs {
+  readonly partCount: number;
+  readonly ownerCount: number;
+  readonly otherCount: number;
+}
+
+export function groupRatingsKernel(
+  blocks: readonly RatingBlock[],
+  args: GroupArgs,
+  part: number,
+): readonly RatingPart[] {
+  const { partCount, ownerCount, otherCount } = args;
+  const starts = new Int32Array(Math.max(0, Math.ceil((ownerCount - part) / partCount)) + 1);
+  const indexes = new Int32Array(otherCount);
+  for (const { owners, others } of blocks) {
+    for (const other of others) indexes[other] = 1;
+    for (const owner of owners) {
+      const next = Math.floor(owner / partCount) + 1;
+      starts[next] = (starts[next] as number) + 1;
+    }
   }
+  for (let i = 1; i < starts.length; i += 1) starts[i] = (starts[i] as number) + (starts[i - 1] as number);
+  let neededCount = 0;
+  const needed = Array.from({ length: partCount }, (_, first) => {
+    const positions: number[] = [];
+    for (let other = first; other < otherCount; other += partCount) {
+      if (indexes[other] === 0) continue;
+      indexes[other] = neededCount++;
+      positions.push(Math.floor(other / partCount));
+    }
+    return new Int32Array(positions);
+  });
+  const next = starts.slice();
   const others = new Int32Array(starts.at(-1) as number);
   const values = new Float64Array(others.length);
   for (const block of blocks) {
-    for (const [index, owner] of block.owners.entries()) {
-      const place = next.get(owner) as number;
-      next.set(owner, place + 1);
-      others[place] = block.others[index] as number;
-      values[place] = block.values[index] as number;
+    for (let at = 0; at < block.owners.length; at += 1) {
+      const position = Math.floor((block.owners[at] as number) / partCount);
+      const place = next[position] as number;
+      next[position] = place + 1;
+      others[place] = indexes[block.others[at] as number] as number;
+      values[place] = block.values[at] as number;
     }
   }
-  return [{ owners, starts, others, values }];
+  return [{ starts, others, values, needed }];
 }
 
-export interface SolveArgs {
-  /** Factors of the other side, one after the other. */
-  readonly factors: Float64Array;
+export interface SolveSettings {
   readonly rank: number;
   readonly ridge: number;
   /** Confidence that each unit of a count adds. undefined: the ratings themselves are predicted. */
   readonly alpha: number | undefined;
+}
+
+interface SolveArgs extends SolveSettings {
+  /** The needed factors of the other side, one after the other. */
+  readonly factors: Float64Array;
   /** With `alpha`: sums of the products of all factors of the other side, at `i * rank + j`. */
   readonly products: Float64Array;
 }
 
-/** Factors of the owners in a partition. */
-export interface SolvedFactors {
-  readonly owners: Int32Array;
-  readonly factors: Float64Array;
-  /** Number of ratings whose penalty counts, for each owner. */
-  readonly counts: Float64Array;
-  /** Sum of the weighted squared errors of all ratings. */
-  readonly error: number;
-}
+type Solved = { -readonly [K in keyof FactorPart]: FactorPart[K] };
 
 /** Finds the factors with the least squared error for each owner, while the other side is fixed. */
-export function solveFactorsKernel(parts: readonly RatingPart[], args: SolveArgs): readonly SolvedFactors[] {
-  return parts.map((part) => {
-    const { owners } = part;
-    const solved: SolvedFactors = {
-      owners,
-      factors: new Float64Array(owners.length * args.rank),
-      counts: new Float64Array(owners.length),
-      error: 0,
-    };
-    let error = 0;
-    for (let index = 0; index < owners.length; index += 1) error += solveOwner(part, index, { args, solved });
-    return { ...solved, error };
+export function solveFactorsKernel(
+  pairs: readonly (readonly [RatingPart, readonly SentFactors[]])[],
+  settings: SolveSettings,
+): readonly FactorPart[] {
+  return pairs.map(([part, sent]) => {
+    const inOrder = sent.toSorted((a, b) => a.part - b.part);
+    const factors = new Float64Array(sent.reduce((sum, one) => sum + one.factors.length, 0));
+    let end = 0;
+    for (const one of inOrder) {
+      factors.set(one.factors, end);
+      end += one.factors.length;
+    }
+    const args = { ...settings, factors, products: addArrays(inOrder.map(({ products }) => products)) };
+    const ownerCount = part.starts.length - 1;
+    const solved = { factors: new Float64Array(ownerCount * settings.rank), penalty: 0, error: 0 };
+    for (let index = 0; index < ownerCount; index += 1) solved.error += solveOwner(part, index, { args, solved });
+    return solved;
   });
 }
 
@@ -106,7 +137,7 @@ export function solveFactorsKernel(parts: readonly RatingPart[], args: SolveArgs
 function solveOwner(
   { starts, others, values }: RatingPart,
   index: number,
-  { args, solved }: { readonly args: SolveArgs; readonly solved: SolvedFactors },
+  { args, solved }: { readonly args: SolveArgs; readonly solved: Solved },
 ): number {
   const { factors, rank, ridge, alpha, products } = args;
   const matrix = alpha === undefined ? new Float64Array(rank * rank) : products.slice();
@@ -134,7 +165,7 @@ function solveOwner(
   // With a ridge above 0, only rounding makes a system without a solution. Such an owner keeps the factors 0.
   const found = solution.isUnique ? solution.values : new Float64Array(rank);
   solved.factors.set(found, index * rank);
-  solved.counts[index] = count;
+  solved.penalty += count * dot(found, found);
   return errorOf({ others, values, found, range: [from, to] }, args);
 }
 

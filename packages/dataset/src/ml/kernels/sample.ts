@@ -1,28 +1,29 @@
 import { createPrng, mixSeed } from "@tutti/stdx";
-import type { FeatureBlock } from "./feature-block.ts";
+import { copyRow, rowCountIn, type AnyBlock } from "./sparse-block.ts";
 
 export interface SampleArgs {
+  readonly width: number;
   readonly rowsMax: number;
   readonly seed: number;
 }
 
 /** Draws at most `rowsMax` rows. Each has the same chance, and they keep their order. */
 export function sampleKernel(
-  blocks: readonly FeatureBlock[],
-  { rowsMax, seed }: SampleArgs,
+  blocks: readonly AnyBlock[],
+  { width, rowsMax, seed }: SampleArgs,
   partition: number,
 ): { readonly values: Float64Array; readonly totalCount: number } {
-  const width = blocks[0]?.width ?? 1;
   const prng = createPrng(mixSeed(seed, partition));
-  const totalCount = blocks.reduce((sum, { values }) => sum + values.length / width, 0);
+  const totalCount = blocks.reduce((sum, block) => sum + rowCountIn(block), 0);
   let left = totalCount;
   let wanted = Math.min(totalCount, rowsMax);
   const sampled = new Float64Array(wanted * width);
   let end = 0;
-  for (const { values } of blocks) {
-    for (let start = 0; start < values.length && wanted > 0; start += width) {
+  for (const block of blocks) {
+    const rowCount = rowCountIn(block);
+    for (let row = 0; row < rowCount && wanted > 0; row += 1) {
       if (prng.nextUnit() * left < wanted) {
-        for (let i = 0; i < width; i += 1) sampled[end + i] = values[start + i] as number;
+        copyRow(block, row, sampled.subarray(end, end + width));
         end += width;
         wanted -= 1;
       }

@@ -1,16 +1,18 @@
 import type { FeatureBlock } from "./feature-block.ts";
 import { mergeMoments, momentsKernel, type Moments } from "./moments.ts";
 
-/** Computes the moments of the label and of its difference from the prediction. These are the columns of the blocks. */
-export function errorsKernel(blocks: readonly FeatureBlock[]): Moments {
+/** Computes the moments of the label and of its difference from the prediction. These are the columns of the blocks. `absolute`: the sum of the absolute differences. */
+export function errorsKernel(blocks: readonly FeatureBlock[]): Moments & { readonly absolute: number } {
+  let absolute = 0;
   const parts = blocks.map(({ values, width }) => {
     const errors = values.slice();
     for (let at = 0; at < errors.length; at += width) {
       errors[at + 1] = (values[at] as number) - (values[at + 1] as number);
+      absolute += Math.abs(errors[at + 1] as number);
     }
     return momentsKernel([{ values: errors, width }], { width, isDiagonal: true });
   });
-  return mergeMoments(parts, 2);
+  return { ...mergeMoments(parts, 2), absolute };
 }
 
 /** Probabilities of the rows of both classes, in ascending order. */

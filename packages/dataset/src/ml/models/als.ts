@@ -2,12 +2,17 @@ import { checkCount, checkFraction, checkSeed } from "../../base/check-argument.
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
-import { checkModelData, createModelFrom, numbersOf, type ModelData } from "../create-model.ts";
+import { checkModelData, convergenceOf, numbersOf, someNumbersOf } from "../create-model.ts";
+import { warnUnconverged } from "../../base/convergence.ts";
+import type { DataFrame } from "../../frame/data-frame.ts";
+import { planOf } from "../../frame/frame-plan.ts";
+import type { AlsModel, AlsModelData, Pairs } from "./als-model.ts";
+import { recommenderOf } from "./recommend.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
 import { findFactors } from "./find-factors.ts";
-import { numberRatings, readIds, type RatingId } from "./read-ratings.ts";
+import { numberRatings, readIds } from "./read-ratings.ts";
 import { addRatings } from "./rating-column.ts";
-import type { Estimator, FitOptions, LabelValue, Model } from "../stage.ts";
+import type { Estimator, FitOptions, LabelValue } from "../stage.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link als}. */
@@ -32,30 +37,9 @@ export interface AlsOptions<U extends string, I extends string, R extends string
   readonly seed?: number;
 }
 
-/** Plain data of an {@link AlsModel}. */
-export interface AlsModelData extends ModelData {
-  readonly kind: "als";
-  readonly user: string;
-  readonly item: string;
-  readonly users: readonly RatingId[];
-  readonly items: readonly RatingId[];
-  /** In the order of the users and the items. The rating of a pair is the sum of the products of its factors. */
-  readonly userFactors: readonly (readonly number[])[];
-  readonly itemFactors: readonly (readonly number[])[];
-  /** Squared errors and penalties after each round. They never rise. */
-  readonly costs: readonly number[];
-}
-
-type Pairs<U extends string, I extends string> = { readonly [K in U | I]: string | number | bigint };
-
-/** Adds the column `prediction`, the rating of a pair. NULL if the user or the item is unknown. */
-export interface AlsModel<U extends string = string, I extends string = string>
-  extends AlsModelData, Model<Pairs<U, I>, { readonly prediction: number | null }, AlsModelData> {
-  /** Returns the items with the highest predictions for a user, also those that the user has rated. Empty: the user is unknown. */
-  recommend(user: RatingId, count?: number): readonly { readonly item: RatingId; readonly prediction: number }[];
-}
-
 const defaultRidge = 0.1;
+/** The factors have converged if the last round reduces the cost by less than this part of it. */
+const settledShare = 0.01;
 
 const checkNames: OptionChecker<AlsOptions<string, string, string>> = mlOptionChecker<
   AlsOptions<string, string, string>
@@ -77,11 +61,8 @@ export function als<const U extends string, const I extends string, const R exte
   if (!(ridge > 0 && ridge < Infinity))
     throw new DatasetError("invalid-argument", `als: ridge must be a finite positive number, got ${shorten(ridge)}`);
   const kind = "als";
-  const modelOf = (fitted: Omit<AlsModelData, "kind" | "user" | "item">): AlsModel<U, I> => {
-    const data: AlsModelData = { kind, user, item, ...fitted };
-    const model = createModelFrom<AlsModel<U, I>>(data, (frame) => addRatings(frame, data));
-    return Object.freeze({ ...model, recommend: (id: RatingId, count?: number) => recommend(data, id, count) });
-  };
+  const modelOf = (fitted: Omit<AlsModelData, "kind" | "user" | "item">): AlsModel<U, I> =>
+    createAlsModel({ kind, user, item, ...fitted });
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<AlsModel<U, I>> {
       const fitOptions = checkFitOptions("fit", given);
@@ -90,16 +71,16 @@ export function als<const U extends string, const I extends string, const R exte
       const read = { frame: numberRatings(frame, { user, item, rating }), numbers: ["user", "item", "rating"] };
       return await withBlocks({ ...read, isKept: true }, fitOptions, async (blocks) => {
         const counts = { userCount: users.length, itemCount: items.length };
-        return modelOf({
-          users,
-          items,
-          ...(await findFactors(blocks, { ...counts, rank, rounds, ridge, alpha, seed })),
-        });
+        const found = await findFactors(blocks, { ...counts, rank, rounds, ridge, alpha, seed });
+        const [before = Infinity, last = 0] = [found.costs.at(-2), found.costs.at(-1)];
+        const hasConverged = before - last <= settledShare * last;
+        if (!hasConverged) warnUnconverged("als", rounds, "raise rounds or ridge");
+        return modelOf({ users, items, ...found, hasConverged });
       });
     },
     load(data: unknown): AlsModel<U, I> {
       const given = checkModelData(data, { kind, user, item });
-      const { users, items, userFactors, itemFactors, costs } = given as unknown as AlsModelData;
+      const { users, items, userFactors, itemFactors } = given as unknown as AlsModelData;
       const factorsOf = (lists: unknown, ids: unknown): (readonly number[])[] => {
         if (!Array.isArray(ids) || ids.length === 0)
           throw new DatasetError(
@@ -112,26 +93,19 @@ export function als<const U extends string, const I extends string, const R exte
         ...{ users, items },
         userFactors: factorsOf(userFactors, users),
         itemFactors: factorsOf(itemFactors, items),
-        costs: numbersOf(given, "costs", Array.isArray(costs) ? costs.length : 1),
+        costs: someNumbersOf(given, "costs"),
+        ...convergenceOf(given),
       });
     },
   };
   return estimator as unknown as Estimator<Pairs<U, I> & { readonly [K in R]: LabelValue }, AlsModel<U, I>>;
 }
 
-function recommend(
-  { users, items, userFactors, itemFactors }: AlsModelData,
-  user: RatingId,
-  count: number = 10,
-): ReturnType<AlsModel["recommend"]> {
-  checkCount("recommend: count", count);
-  const own = userFactors[users.indexOf(user)];
-  if (own === undefined) return [];
-  return items
-    .map((item, index) => {
-      const factors = itemFactors[index] as readonly number[];
-      return { item, prediction: own.reduce((sum, value, i) => sum + value * (factors[i] as number), 0) };
-    })
-    .toSorted((a, b) => b.prediction - a.prediction)
-    .slice(0, count);
+/** The model adds its column by joins, because its factors may be too large for one task. */
+function createAlsModel<M>(data: AlsModelData): M {
+  const transform = (frame: unknown): DataFrame => {
+    planOf("transform", frame);
+    return addRatings(frame as DataFrame, data);
+  };
+  return Object.freeze({ ...data, ...recommenderOf(data), transform, toJSON: () => ({ version: 1, ...data }) }) as M;
 }

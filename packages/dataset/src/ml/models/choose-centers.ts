@@ -22,11 +22,10 @@ export async function chooseCenters(
   let distances = new Float64Array(rowCount).fill(1);
   for (let index = 0; index < clusterCount; index += 1) {
     const total = distances.reduce((sum, distance) => sum + distance, 0);
-    if (total === 0)
-      throw new DatasetError(
-        "invalid-value",
-        `cannot find ${clusterCount} clusters, because the columns ${namesText(blocks.names)} have only ${index} distinct rows${rowCount === sample.totalCount ? "" : " in a sample"}; reduce clusterCount`,
-      );
+    if (total === 0) {
+      centers.set(await findRareRow(blocks, centers.slice(0, index * width), clusterCount), index * width);
+      continue;
+    }
     const candidateCount = index === 0 ? 1 : 2 + Math.floor(Math.log(clusterCount));
     let best = { row: 0, cost: Infinity, distances };
     for (let candidate = 0; candidate < candidateCount; candidate += 1) {
@@ -39,6 +38,18 @@ export async function chooseCenters(
     ({ distances } = best);
   }
   return centers;
+}
+
+/** Returns the row that is farthest from the centers, after each row of the sample has become one. */
+async function findRareRow(blocks: FeatureBlocks, centers: Float64Array, clusterCount: number): Promise<Float64Array> {
+  const width = blocks.names.length;
+  const parts = await blocks.run("farthest", { centers, width });
+  const { row, distance } = parts.reduce((best, part) => (part.distance > best.distance ? part : best));
+  if (distance > 0) return row;
+  throw new DatasetError(
+    "invalid-value",
+    `cannot find ${clusterCount} clusters, because the columns ${namesText(blocks.names)} have only ${centers.length / width} distinct rows; reduce clusterCount`,
+  );
 }
 
 /** Draws a row by its weight. */

@@ -1,14 +1,11 @@
-import { createPrng } from "@tutti/stdx";
+import type { Blocks, KeptBlocks } from "../data/blocks.ts";
 import type { FeatureBlocks } from "../data/feature-blocks.ts";
-import type { SolvedFactors } from "../kernels/ratings.ts";
+import type { SolveSettings } from "../kernels/ratings.ts";
 
-export interface FactorSettings {
+export interface FactorSettings extends SolveSettings {
   readonly userCount: number;
   readonly itemCount: number;
-  readonly rank: number;
   readonly rounds: number;
-  readonly ridge: number;
-  readonly alpha: number | undefined;
   readonly seed: number;
 }
 
@@ -18,89 +15,66 @@ export interface FoundFactors {
   readonly costs: readonly number[];
 }
 
-/** Factors of one side. */
+/** The ratings by users or by items. */
 interface Side {
-  readonly factors: Float64Array;
-  /** Sum of their squares, each times the number of ratings. */
-  readonly penalty: number;
+  readonly ratings: Blocks;
+  /** In the partitions of the other side: the factors that each partition of this side needs. */
+  readonly routes: Blocks;
 }
 
-/** Finds the factors of users and items in turn. The columns of the blocks are user, item and rating. */
+/** Bounds the factors of one side in a partition. */
+const partBytesMax = 16 * 1024 * 1024;
+
+/**
+ * Finds the factors of users and items in turn. The columns of the blocks are user, item and rating. Factors stay in their partitions
+ * until the end, and each partition receives only those that its ratings name.
+ */
 export async function findFactors(blocks: FeatureBlocks, settings: FactorSettings): Promise<FoundFactors> {
   const { userCount, itemCount, rank, rounds, ridge, alpha, seed } = settings;
-  const byUser = blocks.regroup("cutRatings", "groupRatings", { side: 0, partCount: blocks.partCount });
-  const byItem = blocks.regroup("cutRatings", "groupRatings", { side: 1, partCount: blocks.partCount });
+  const partCount = Math.max(blocks.partCount, Math.ceil((Math.max(userCount, itemCount) * rank * 8) / partBytesMax));
+  const held = new Set<KeptBlocks>();
+  const keep = (made: Blocks): KeptBlocks => {
+    const kept = made.keep();
+    held.add(kept);
+    return kept;
+  };
+  const gathered = (pairs: Blocks): Blocks => pairs.shuffle(partCount).map("gather", undefined);
+  const sideOf = (side: 0 | 1, ownerCount: number, otherCount: number): Side => {
+    const cut = blocks.map("cutRatings", { side, partCount }).shuffle(partCount);
+    const ratings = keep(cut.map("groupRatings", { partCount, ownerCount, otherCount }));
+    return { ratings, routes: keep(gathered(ratings.map("askFactors", undefined))) };
+  };
+  const solve = async ({ ratings, routes }: Side, others: Blocks) => {
+    const sent = gathered(others.zip(routes).map("sendFactors", { rank, isImplicit: alpha !== undefined }));
+    const factors = keep(ratings.zip(sent).map("solveFactors", { rank, ridge, alpha }));
+    const parts = await factors.run("readFactors", { isWhole: false });
+    const sumOf = (field: "penalty" | "error"): number => parts.reduce((sum, part) => sum + part[field], 0);
+    return { factors, penalty: sumOf("penalty"), error: sumOf("error") };
+  };
+  const listsOf = async (factors: Blocks, count: number): Promise<number[][]> => {
+    const parts = await factors.run("readFactors", { isWhole: true });
+    return Array.from({ length: count }, (_, index) => {
+      const start = Math.floor(index / partCount) * rank;
+      return [...(parts[index % partCount]?.factors.subarray(start, start + rank) ?? [])];
+    });
+  };
   try {
-    const solve = async (
-      own: typeof byUser,
-      ownCount: number,
-      { factors }: Side,
-    ): Promise<Side & { error: number }> => {
-      const products = alpha === undefined ? new Float64Array(0) : productsOf(factors, rank);
-      const parts = (await own.run("solveFactors", { factors, rank, ridge, alpha, products })).flat();
-      return joinSide(parts, ownCount, rank);
-    };
-    let users: Side = { factors: new Float64Array(0), penalty: 0 };
-    let items: Side = { factors: drawFactors(itemCount, rank, seed), penalty: 0 };
+    const [byUser, byItem] = [sideOf(0, userCount, itemCount), sideOf(1, itemCount, userCount)];
     const costs: number[] = [];
-    for (let round = 0; round < rounds; round += 1) {
-      users = await solve(byUser, userCount, items);
-      const solved = await solve(byItem, itemCount, users);
+    for (let items = keep(byItem.ratings.map("drawFactors", { count: itemCount, rank, partCount, seed })); ;) {
+      const users = await solve(byUser, items);
+      const solved = await solve(byItem, users.factors);
       costs.push(solved.error + ridge * (users.penalty + solved.penalty));
-      items = solved;
+      if (costs.length === rounds)
+        return {
+          userFactors: await listsOf(users.factors, userCount),
+          itemFactors: await listsOf(solved.factors, itemCount),
+          costs,
+        };
+      for (const old of [items, users.factors]) if (held.delete(old)) old.release();
+      items = solved.factors;
     }
-    return { userFactors: listsOf(users.factors, rank), itemFactors: listsOf(items.factors, rank), costs };
   } finally {
-    byUser.release();
-    byItem.release();
+    for (const kept of held) kept.release();
   }
-}
-
-/** Returns a vector of length 1 in a random direction for each item. */
-function drawFactors(count: number, rank: number, seed: number): Float64Array {
-  const prng = createPrng(seed);
-  const factors = new Float64Array(count * rank);
-  for (let start = 0; start < factors.length; start += rank) {
-    const own = factors.subarray(start, start + rank);
-    // Numbers with a normal distribution (Box and Muller) have no preferred direction.
-    for (let i = 0; i < rank; i += 1)
-      own[i] = Math.sqrt(-2 * Math.log(1 - prng.nextUnit())) * Math.cos(2 * Math.PI * prng.nextUnit());
-    const length = Math.sqrt(own.reduce((sum, value) => sum + value * value, 0));
-    for (let i = 0; i < rank; i += 1) own[i] = (own[i] as number) / length;
-  }
-  return factors;
-}
-
-function joinSide(parts: readonly SolvedFactors[], count: number, rank: number): Side & { error: number } {
-  const factors = new Float64Array(count * rank);
-  let [penalty, error] = [0, 0];
-  for (const part of parts) {
-    error += part.error;
-    for (const [index, owner] of part.owners.entries()) {
-      const own = part.factors.subarray(index * rank, (index + 1) * rank);
-      factors.set(own, owner * rank);
-      penalty += (part.counts[index] as number) * own.reduce((sum, value) => sum + value * value, 0);
-    }
-  }
-  return { factors, penalty, error };
-}
-
-/** Returns the sums of the products of all factors. */
-function productsOf(factors: Float64Array, rank: number): Float64Array {
-  const products = new Float64Array(rank * rank);
-  for (let start = 0; start < factors.length; start += rank) {
-    for (let i = 0; i < rank; i += 1) {
-      for (let j = i; j < rank; j += 1) {
-        products[i * rank + j] =
-          (products[i * rank + j] as number) + (factors[start + i] as number) * (factors[start + j] as number);
-      }
-    }
-  }
-  return products;
-}
-
-function listsOf(factors: Float64Array, rank: number): (readonly number[])[] {
-  return Array.from({ length: factors.length / rank }, (_, index) => [
-    ...factors.subarray(index * rank, (index + 1) * rank),
-  ]);
 }

@@ -1,8 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { FeatureBlocks } from "../data/feature-blocks.ts";
+import type { ClassBlocks } from "../data/weights.ts";
 import { addLogisticSums, logisticKernel, type LogisticArgs, type LogisticSums } from "../kernels/logistic.ts";
 import { momentsKernel } from "../kernels/moments.ts";
-import { checkTwoClasses } from "../data/read-classes.ts";
 import { dependentColumn } from "../data/read-moments.ts";
 import { readSample, type Sample } from "../data/read-sample.ts";
 import { solveSymmetric } from "../kernels/solve-symmetric.ts";
@@ -14,10 +13,10 @@ const tolerance = 1e-9;
 /** Sums over many rows can differ by this part of them. */
 const roundingShare = 1e-9;
 /** A smaller mean loss is only possible if the classes can be separated. */
-const separatedLoss = 1e-8;
+export const separatedLoss = 1e-8;
 
 /** The coefficients of a logistic regression. */
-export interface ClassWeights {
+export interface LogisticFit {
   readonly coefficients: readonly number[];
   readonly intercept: number;
 }
@@ -29,18 +28,18 @@ const sampleProductsMax = 1e8;
  * Minimizes the loss by Newton's method, on features with a mean of about 0 and a deviation of about 1. The last column of the blocks is
  * the label. The weights of a sample are near those of all rows, so that two or three rounds over all rows are enough.
  */
-export async function fitClasses(blocks: FeatureBlocks, ridge: number): Promise<ClassWeights> {
+export async function fitClasses(blocks: ClassBlocks, ridge: number): Promise<LogisticFit> {
   const { names } = blocks;
   const rowsMax = Math.min(10_000, Math.ceil(sampleProductsMax / names.length ** 2));
   const sample = await readSample(blocks, { rowsMax });
   const { rowCount, totalCount } = sample;
-  const isComplete = rowCount === totalCount;
-  if (isComplete) await checkTwoClasses(blocks);
+  const isComplete = rowCount === totalCount && !blocks.isWeighted;
+  const totalWeight = blocks.totals.reduce((sum, total) => sum + total, 0);
   const scale = scaleOf(sample);
   const start = new Float64Array(names.length);
   const ofSample: Problem = {
     ...{ names, rowCount, ...scale },
-    ridge: (ridge * rowCount) / totalCount,
+    ridge: (ridge * rowCount) / totalWeight,
     run: (args) => [logisticKernel([sample], args)],
   };
   const found = await minimize(ofSample, start).catch((thrown: unknown) => {
@@ -49,16 +48,7 @@ export async function fitClasses(blocks: FeatureBlocks, ridge: number): Promise<
     return start;
   });
   if (isComplete) return unscale(found, scale);
-  const ofAll: Problem = {
-    ...{ names, ridge, rowCount: totalCount, ...scale },
-    async run(args) {
-      const parts = await blocks.run("logistic", args);
-      const positives = parts.reduce((sum, part) => sum + part.positives, 0);
-      const isSingle = positives === 0 || positives === totalCount;
-      if (isSingle || parts.some(({ others }) => others > 0)) await checkTwoClasses(blocks);
-      return parts;
-    },
-  };
+  const ofAll: Problem = { names, ridge, rowCount: totalWeight, ...scale, run: (args) => blocks.run("logistic", args) };
   return unscale(await minimize(ofAll, found), scale);
 }
 
@@ -71,7 +61,7 @@ function scaleOf({ width, values, rowCount }: Sample): Scale {
 }
 
 /** Returns the coefficients for the features as they are. */
-function unscale(weights: Float64Array, { means, deviations }: Scale): ClassWeights {
+function unscale(weights: Float64Array, { means, deviations }: Scale): LogisticFit {
   const coefficients = Array.from(deviations, (deviation, i) => (weights[i] as number) / deviation);
   const last = weights.at(-1) as number;
   return { coefficients, intercept: coefficients.reduce((rest, c, i) => rest - c * (means[i] as number), last) };
@@ -134,8 +124,9 @@ function addPenalty(sums: LogisticSums, weights: Float64Array, penalties: Float6
 }
 
 function separated(names: readonly string[]): DatasetError {
-  return new DatasetError(
-    "invalid-value",
-    `the features perfectly separate the classes of column ${JSON.stringify(names.at(-1))}, in all rows or in some, so the coefficients diverge; set ridge above 0`,
-  );
+  return new DatasetError("invalid-value", separatedText(names));
+}
+
+export function separatedText(names: readonly string[]): string {
+  return `the features perfectly separate the classes of column ${JSON.stringify(names.at(-1))}, in all rows or in some, so the coefficients diverge; set ridge above 0`;
 }

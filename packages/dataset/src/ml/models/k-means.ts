@@ -7,28 +7,49 @@ import { array, namedStruct } from "../../frame/functions/special-functions.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { chooseCenters } from "./choose-centers.ts";
-import { createModel, featuresOf, numbersOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
-import { checkFeatures, doubleOf, featureColumns, sumOfColumns, type FeatureList } from "../data/feature-columns.ts";
+import {
+  convergenceOf,
+  createModel,
+  featuresOf,
+  listsOfFeatures,
+  someNumbersOf,
+  type ConvergenceData,
+  type FeatureData,
+} from "../create-model.ts";
+import {
+  checkFeatures,
+  doubleOf,
+  featureColumns,
+  featureStep,
+  shapesOf,
+  sumOfColumns,
+  widthOf,
+  withoutNaN,
+  type FeatureList,
+} from "../data/feature-columns.ts";
 import { withBlocks, type FeatureBlocks } from "../data/feature-blocks.ts";
 import type { AssignedRows } from "../kernels/clusters.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
+import { warnUnconverged } from "../../base/convergence.ts";
+import { intType } from "../../plan/data-type.ts";
+import { kernelOf } from "../steps/step.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link kMeans}. */
 export interface KMeansOptions<F extends string> {
   readonly features: readonly F[];
-  /** Number of clusters. Spark: `k`. */
+  /** Number of clusters. Spark: `k`. scikit-learn: `n_clusters`. */
   readonly clusterCount: number;
   /** The same seed, rows and partitions give the same clusters. Default: 0. */
   readonly seed?: number;
-  /** Maximum number of rounds. Default: 100. Spark: `maxIter`. */
+  /** Maximum number of rounds. Default: 100. Spark: `maxIter`. scikit-learn: `max_iter`. */
   readonly rounds?: number;
-  /** Stops when a round reduces the cost by less than this part of it. Default: 1e-6. Spark: `tol`. */
+  /** Stops when a round reduces the cost by less than this part of it. Default: 1e-6. Spark and scikit-learn: `tol`. */
   readonly tolerance?: number;
 }
 
 /** Plain data of a {@link KMeansModel}. */
-export interface KMeansModelData extends FeatureData {
+export interface KMeansModelData extends FeatureData, ConvergenceData {
   readonly kind: "k-means";
   /** A list for each cluster, in the order of the features. */
   readonly centers: readonly (readonly number[])[];
@@ -64,30 +85,42 @@ export function kMeans<const F extends string>(
   checkCount("kMeans: rounds", rounds);
   checkFraction("kMeans: tolerance", tolerance, 1);
   const kind = "k-means";
-  const modelOf = (list: FeatureList, { centers, costs }: Pick<KMeansModelData, "centers" | "costs">): KMeansModel<F> =>
-    createModel({ kind, ...list, centers, costs }, () => ({ cluster: clusterColumn(list, centers) }));
+  const modelOf = (list: FeatureList, fitted: Omit<KMeansModelData, keyof FeatureData>): KMeansModel<F> =>
+    createModel({ kind, ...list, ...fitted }, () => [
+      {
+        kernel: kernelOf("nearest", { shapes: shapesOf(list), centers: fitted.centers }),
+        ...featureStep(list, {
+          termCount: widthOf(list) * clusterCount,
+          expressions: () => [clusterColumn(list, fitted.centers)],
+        }),
+        output: "cluster",
+        type: intType,
+      },
+    ]);
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<KMeansModel<F>> {
       const fitOptions = checkFitOptions("fit", given);
       return await withBlocks({ frame, features, isKept: true }, fitOptions, async (blocks) => {
         const start = await chooseCenters(blocks, { clusterCount, seed });
-        const { centers, costs } = await moveCenters(blocks, start, { rounds, tolerance });
+        const { centers, costs, hasConverged } = await moveCenters(blocks, start, { rounds, tolerance });
+        if (!hasConverged) warnUnconverged("kMeans", rounds, "raise rounds or tolerance");
         const width = blocks.names.length;
         const lists = Array.from({ length: clusterCount }, (_, i) => [...centers.subarray(i * width, (i + 1) * width)]);
-        return modelOf(blocks.list, { centers: lists, costs });
+        return modelOf(blocks.list, { centers: lists, costs, hasConverged });
       });
     },
     load(data: unknown): KMeansModel<F> {
       const list = featuresOf(data, { kind, features });
-      const { centers, costs } = data as Partial<KMeansModelData>;
+      const { centers } = data as Partial<KMeansModelData>;
       if (!Array.isArray(centers) || centers.length !== clusterCount)
         throw new DatasetError(
           "invalid-argument",
           `load: centers must be an array of ${clusterCount} centers, got ${shorten(centers)}`,
         );
       return modelOf(list, {
-        centers: centers.map((_, index) => numbersOfFeatures(centers, String(index), list)),
-        costs: numbersOf(data, "costs", Array.isArray(costs) ? costs.length : 1),
+        centers: listsOfFeatures(data, "centers", list, clusterCount),
+        costs: someNumbersOf(data, "costs"),
+        ...convergenceOf(data),
       });
     },
   };
@@ -99,10 +132,10 @@ async function moveCenters(
   blocks: FeatureBlocks,
   start: Float64Array,
   { rounds, tolerance }: { readonly rounds: number; readonly tolerance: number },
-): Promise<{ readonly centers: Float64Array; readonly costs: readonly number[] }> {
+): Promise<{ readonly centers: Float64Array; readonly costs: readonly number[]; readonly hasConverged: boolean }> {
   const width = blocks.names.length;
   const assign = async (centers: Float64Array): Promise<AssignedRows[]> =>
-    await blocks.run("assign", { width, centers });
+    await blocks.run(blocks.isSparse ? "assignSparse" : "assign", { width, centers });
   let centers = start;
   let assigned = await assign(centers);
   const costs = [costOf(assigned)];
@@ -112,12 +145,12 @@ async function moveCenters(
     const before = costs.at(-1) as number;
     const cost = costOf(assigned);
     // Only rounding can raise the cost.
-    if (!(cost < before)) break;
+    if (!(cost < before)) return { centers, costs, hasConverged: true };
     centers = moved;
     costs.push(cost);
-    if (before - cost < tolerance * before) break;
+    if (before - cost < tolerance * before) return { centers, costs, hasConverged: true };
   }
-  return { centers, costs };
+  return { centers, costs, hasConverged: costs.at(-1) === 0 };
 }
 
 function costOf(assigned: readonly AssignedRows[]): number {
@@ -133,7 +166,7 @@ function meansOf(assigned: readonly AssignedRows[], centers: Float64Array, width
   });
 }
 
-/** Returns the index of the nearest center. NULL if a feature is NULL. */
+/** Returns the index of the nearest center. NULL if a feature is NULL or NaN. */
 function clusterColumn(list: FeatureList, centers: KMeansModelData["centers"]): Column<number | null> {
   const columns = featureColumns(list);
   const distances = centers.map((center) =>
@@ -147,5 +180,5 @@ function clusterColumn(list: FeatureList, centers: KMeansModelData["centers"]): 
   // Structs are ordered by their first field. So the query has each distance once, however many clusters there are.
   const clusters = distances.map((distance, cluster) => namedStruct({ distance, cluster: lit(cluster) }));
   const nearest = arrayMin(array(...clusters)).field("cluster");
-  return when((distances[0] as Column<number>).isNotNull(), nearest);
+  return when(withoutNaN(distances[0] as Column<number>).isNotNull(), nearest);
 }

@@ -1,15 +1,28 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
-import { checkRidge, createModel, featuresOf, numberOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
-import { checkFeatures, linearColumn, type FeatureList } from "../data/feature-columns.ts";
+import {
+  checkRidge,
+  convergenceOf,
+  createModel,
+  featuresOf,
+  numberOf,
+  numbersOfFeatures,
+  type ConvergenceData,
+  type FeatureData,
+} from "../create-model.ts";
+import { checkFeatures, type FeatureList } from "../data/feature-columns.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
 import type { Moments } from "../kernels/moments.ts";
-import { dependentColumn, readMoments } from "../data/read-moments.ts";
+import { dependentColumn, momentsWidthMax, readMoments } from "../data/read-moments.ts";
 import { solveSymmetric } from "../kernels/solve-symmetric.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
+import { doubleType } from "../../plan/data-type.ts";
+import { checkWeights, type WeightOptions } from "../data/weights.ts";
+import { fitByGradient } from "./fit-by-gradient.ts";
+import { linearScores } from "./linear-scores.ts";
 import { checkFitOptions, mlOptionChecker, regParam } from "../ml-options.ts";
 
 /** Options of {@link linearRegression}. */
-export interface LinearRegressionOptions<F extends string, L extends string> {
+export interface LinearRegressionOptions<F extends string, L extends string> extends WeightOptions {
   /** Columns to predict from. Spark: `featuresCol`. */
   readonly features: readonly F[];
   /** Column to predict. Spark: `labelCol`. */
@@ -19,7 +32,7 @@ export interface LinearRegressionOptions<F extends string, L extends string> {
 }
 
 /** Plain data of a {@link LinearModel}. */
-export interface LinearModelData extends FeatureData {
+export interface LinearModelData extends FeatureData, ConvergenceData {
   readonly kind: "linear-regression";
   /** In the order of the features. A vector has one for each entry. */
   readonly coefficients: readonly number[];
@@ -32,10 +45,11 @@ export interface LinearModel<F extends string = string>
 
 const checkNames: OptionChecker<LinearRegressionOptions<string, string>> = mlOptionChecker<
   LinearRegressionOptions<string, string>
->({ features: true, label: true, ridge: true }, { foreign: { regParam } });
+>({ features: true, label: true, ridge: true, weight: true }, { foreign: { regParam } });
 
 /**
- * Predicts a number as a weighted sum of columns, with the least squared error.
+ * Predicts a number as a weighted sum of columns, with the least squared error. It solves the normal equations, and uses L-BFGS for
+ * vectors with 2,048 entries or more.
  *
  * ```ts
  * import { createContext } from "@tutti/dataset";
@@ -56,18 +70,34 @@ export function linearRegression<const F extends string, const L extends string>
   options: LinearRegressionOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, LinearModel<F>> {
   checkNames("linearRegression", options);
-  const { label, ridge = 0 } = options;
+  const { label, weight, ridge = 0 } = options;
   const features = checkFeatures("linearRegression", options.features);
   checkRidge("linearRegression", ridge);
+  checkWeights("linearRegression", { ...(weight !== undefined && { weight }) });
   const kind = "linear-regression";
-  const modelOf = (list: FeatureList, coefficients: readonly number[], intercept: number): LinearModel<F> => {
-    const data: LinearModelData = { kind, ...list, coefficients, intercept };
-    return createModel(data, () => ({ prediction: linearColumn(list, data) }));
-  };
+  const modelOf = (list: FeatureList, fitted: Omit<LinearModelData, keyof FeatureData>): LinearModel<F> =>
+    createModel({ kind, ...list, ...fitted }, () => {
+      const scores = linearScores(list, {
+        coefficients: [fitted.coefficients],
+        intercepts: [fitted.intercept],
+        link: "score",
+      });
+      return [{ ...scores, output: "prediction", type: doubleType }];
+    });
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<LinearModel<F>> {
-      const fitOptions = checkFitOptions("fit", given);
-      return await withBlocks({ frame, features, numbers: [label] }, fitOptions, async (blocks) => {
+      const isWide = (featureCount: number): boolean => featureCount >= momentsWidthMax;
+      const columns = { frame, features, numbers: [label], weight, isKept: isWide };
+      return await withBlocks(columns, checkFitOptions("fit", given), async (blocks) => {
+        if (blocks.isSparse && isWide(blocks.names.length - 1)) {
+          const settings = { operation: "linearRegression", loss: "squares", classes: [], ridge } as const;
+          const {
+            coefficients: [coefficients = []],
+            intercepts: [intercept = 0],
+            hasConverged,
+          } = await fitByGradient(blocks, settings);
+          return modelOf(blocks.list, { coefficients, intercept, hasConverged });
+        }
         const moments = await readMoments(blocks);
         const coefficients = solveLeastSquares(moments, blocks.names.slice(0, -1), ridge);
         const { means } = moments;
@@ -75,12 +105,13 @@ export function linearRegression<const F extends string, const L extends string>
           (rest, coefficient, index) => rest - coefficient * (means[index] as number),
           means.at(-1) as number,
         );
-        return modelOf(blocks.list, coefficients, intercept);
+        return modelOf(blocks.list, { coefficients, intercept, hasConverged: true });
       });
     },
     load(data: unknown): LinearModel<F> {
       const list = featuresOf(data, { kind, features });
-      return modelOf(list, numbersOfFeatures(data, "coefficients", list), numberOf(data, "intercept"));
+      const coefficients = numbersOfFeatures(data, "coefficients", list);
+      return modelOf(list, { coefficients, intercept: numberOf(data, "intercept"), ...convergenceOf(data) });
     },
   };
   return estimator as unknown as Estimator<FeaturesAndLabel<F, L>, LinearModel<F>>;
@@ -90,7 +121,7 @@ export function linearRegression<const F extends string, const L extends string>
 function solveLeastSquares({ products }: Moments, features: readonly string[], ridge: number): number[] {
   const size = features.length;
   const width = size + 1;
-  const lengths = features.map((_, i) => Math.sqrt(products[i * width + i] as number));
+  const lengths = features.map((_, i) => Math.sqrt(Math.max(0, products[i * width + i] as number)));
   const constant = lengths.indexOf(0);
   if (constant >= 0 && ridge === 0) throw dependentColumn(features, constant);
   const scales = lengths.map((length) => (length === 0 ? 1 : length));

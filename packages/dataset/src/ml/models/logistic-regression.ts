@@ -1,73 +1,177 @@
+import { checkCount, checkFraction } from "../../base/check-argument.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
-import { exp } from "../../frame/functions/math-functions.ts";
+import { col } from "../../frame/functions/core-functions.ts";
 import { t } from "../../frame/schema.ts";
-import { checkRidge, createModel, featuresOf, numberOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
-import { checkFeatures, doubleOf, linearColumn, type FeatureList } from "../data/feature-columns.ts";
+import { doubleType } from "../../plan/data-type.ts";
+import {
+  checkRidge,
+  convergenceOf,
+  createModel,
+  featuresOf,
+  listsOfFeatures,
+  numberOf,
+  numbersOf,
+  numbersOfFeatures,
+  someNumbersOf,
+  type ConvergenceData,
+  type FeatureData,
+} from "../create-model.ts";
+import { classSteps, type ClassColumns } from "../data/class-columns.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
+import { checkFeatures, type FeatureList } from "../data/feature-columns.ts";
+import { checkTwoClasses } from "../data/read-classes.ts";
+import { checkWeights, weighClasses, type ClassBlocks, type ClassWeightOptions } from "../data/weights.ts";
+import { checkFitOptions, mlOptionChecker, regParam } from "../ml-options.ts";
+import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
+import { kernelOf, type Step } from "../steps/step.ts";
+import { fitByGradient } from "./fit-by-gradient.ts";
 import { fitClasses } from "./fit-classes.ts";
 import type { LinearRegressionOptions } from "./linear-regression.ts";
-import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
-import { checkFitOptions, mlOptionChecker, regParam } from "../ml-options.ts";
+import { linearScores } from "./linear-scores.ts";
 
 /** Options of {@link logisticRegression}. */
-export interface LogisticRegressionOptions<F extends string, L extends string> extends Pick<
-  LinearRegressionOptions<F, L>,
-  "features"
-> {
-  /** Column with the class: a boolean, or 0 and 1. Spark: `labelCol`. */
+export interface LogisticRegressionOptions<F extends string, L extends string, M extends boolean = false>
+  extends Pick<LinearRegressionOptions<F, L>, "features">, ClassWeightOptions {
+  /** Column with the class: a boolean, 0 and 1, or more than two numbers. Spark: `labelCol`. */
   readonly label: L;
   /** Penalty on half the sum of the squared coefficients, as `1 / C` of scikit-learn. Default: 0. Spark: `regParam`, on another scale. */
   readonly ridge?: number;
+  /**
+   * True: each class has its own coefficients, and the type of the model has the column `probabilities`. False: more than two classes are
+   * an error. Default: true for more than two classes, as in scikit-learn. Spark: `family`.
+   */
+  readonly isMultinomial?: M;
+  /** Maximum number of rounds of L-BFGS. Default: 1000. Spark: `maxIter`. scikit-learn: `max_iter`. */
+  readonly rounds?: number;
+  /** L-BFGS stops when the scaled gradient is this small. Default: 1e-10. Spark and scikit-learn: `tol`, on other scales. */
+  readonly tolerance?: number;
 }
 
 /** Plain data of a {@link LogisticModel}. */
-export interface LogisticModelData extends FeatureData {
+export interface LogisticModelData extends FeatureData, ConvergenceData {
   readonly kind: "logistic-regression";
-  /** In the order of the features. A vector has one for each entry. */
+  /** In the order of the features. A vector has one for each entry. In a multinomial model: those of the last class. */
   readonly coefficients: readonly number[];
   readonly intercept: number;
+  /** Values of the label, in ascending order. Only multinomial models have this field and the next two. */
+  readonly classes?: readonly number[];
+  /** The coefficients of each class. Spark: `coefficientMatrix`. scikit-learn: `coef_`. */
+  readonly classCoefficients?: readonly (readonly number[])[];
+  /** Spark: `interceptVector`. scikit-learn: `intercept_`. */
+  readonly classIntercepts?: readonly number[];
 }
 
-/** Adds the columns `probability`, of class 1, and `prediction`, which is the more probable class. */
-export interface LogisticModel<F extends string = string>
+/** Adds the columns `probability`, of the last class, and `prediction`, the most probable class. A multinomial model adds `probabilities`. */
+export interface LogisticModel<F extends string = string, M extends boolean = false>
   extends
     LogisticModelData,
-    Model<FeaturesAndLabel<F>, { readonly probability: number; readonly prediction: number }, LogisticModelData> {}
+    Model<
+      FeaturesAndLabel<F>,
+      [M] extends [true] ? ClassColumns : Omit<ClassColumns, "probabilities">,
+      LogisticModelData
+    > {}
 
-const checkNames: OptionChecker<LogisticRegressionOptions<string, string>> = mlOptionChecker<
-  LogisticRegressionOptions<string, string>
->({ features: true, label: true, ridge: true }, { foreign: { regParam, C: { remedy: "use ridge, which is 1 / C" } } });
+type AnyOptions = LogisticRegressionOptions<string, string, boolean>;
+type Fitted = Omit<LogisticModelData, keyof FeatureData>;
 
-/** Predicts the probability of one of two classes. */
-export function logisticRegression<const F extends string, const L extends string>(
-  options: LogisticRegressionOptions<F, L>,
-): Estimator<FeaturesAndLabel<F, L>, LogisticModel<F>> {
-  checkNames("logisticRegression", options);
-  const { label, ridge = 0 } = options;
-  const features = checkFeatures("logisticRegression", options.features);
-  checkRidge("logisticRegression", ridge);
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
+  {
+    features: true,
+    label: true,
+    ridge: true,
+    weight: true,
+    classWeights: true,
+    isMultinomial: true,
+    rounds: true,
+    tolerance: true,
+  },
+  { flags: ["isMultinomial"], foreign: { regParam, C: { remedy: "use ridge, which is 1 / C" } } },
+);
+
+const operation = "logisticRegression";
+
+/**
+ * Predicts the probabilities of classes. It uses Newton's method for two classes, and L-BFGS for more classes, for long vectors, and if
+ * `rounds` or `tolerance` is set.
+ */
+export function logisticRegression<const F extends string, const L extends string, const M extends boolean = false>(
+  options: LogisticRegressionOptions<F, L, M>,
+): Estimator<FeaturesAndLabel<F, L>, LogisticModel<F, M>> {
+  const settings = checkNames(operation, options);
+  const { label, weight, ridge = 0, rounds = 1, tolerance = 0 } = settings;
+  const features = checkFeatures(operation, options.features);
+  checkRidge(operation, ridge);
+  checkWeights(operation, settings);
+  checkCount(`${operation}: rounds`, rounds, 1);
+  checkFraction(`${operation}: tolerance`, tolerance, 1);
   const kind = "logistic-regression";
-  const modelOf = (list: FeatureList, coefficients: readonly number[], intercept: number): LogisticModel<F> => {
-    const data: LogisticModelData = { kind, ...list, coefficients, intercept };
-    return createModel(data, () => {
-      const score = linearColumn(list, data);
-      const one = doubleOf(1);
-      // e^-score may be Infinity, and then the probability is 0.
-      return { probability: one.div(exp(score.neg()).plus(one)), prediction: score.ge(0).cast(t.double) };
-    });
-  };
+  const modelOf = (list: FeatureList, fitted: Fitted): LogisticModel<F, M> =>
+    createModel({ kind, ...list, ...fitted }, () => logisticSteps(list, fitted), fitted.classes === undefined ? 1 : 2);
   const estimator = {
-    async fit(frame: unknown, given?: FitOptions): Promise<LogisticModel<F>> {
-      const fitOptions = checkFitOptions("fit", given);
-      return await withBlocks({ frame, features, numbers: [label], isKept: true }, fitOptions, async (blocks) => {
-        const { coefficients, intercept } = await fitClasses(blocks, ridge);
-        return modelOf(blocks.list, coefficients, intercept);
+    async fit(frame: unknown, given?: FitOptions): Promise<LogisticModel<F, M>> {
+      const columns = { frame, features, numbers: [label], weight, isKept: true };
+      return await withBlocks(columns, checkFitOptions("fit", given), async (blocks) =>
+        modelOf(blocks.list, await fitLogistic(await weighClasses(blocks, settings), settings)),
+      );
+    },
+    load(data: unknown): LogisticModel<F, M> {
+      const list = featuresOf(data, { kind, features });
+      const classes = (data as Fitted).classes && someNumbersOf(data, "classes");
+      return modelOf(list, {
+        coefficients: numbersOfFeatures(data, "coefficients", list),
+        intercept: numberOf(data, "intercept"),
+        ...(classes && {
+          classes,
+          classCoefficients: listsOfFeatures(data, "classCoefficients", list, classes.length),
+          classIntercepts: numbersOf(data, "classIntercepts", classes.length),
+        }),
+        ...convergenceOf(data),
       });
     },
-    load(data: unknown): LogisticModel<F> {
-      const list = featuresOf(data, { kind, features });
-      return modelOf(list, numbersOfFeatures(data, "coefficients", list), numberOf(data, "intercept"));
-    },
   };
-  return estimator as unknown as Estimator<FeaturesAndLabel<F, L>, LogisticModel<F>>;
+  return estimator as unknown as Estimator<FeaturesAndLabel<F, L>, LogisticModel<F, M>>;
+}
+
+async function fitLogistic(blocks: ClassBlocks, options: AnyOptions): Promise<Fitted> {
+  const { classes } = blocks;
+  const { ridge = 0, isMultinomial = classes.length > 2, rounds, tolerance } = options;
+  if (!isMultinomial) checkTwoClasses(blocks, classes);
+  if (!isMultinomial && !blocks.isSparse && rounds === undefined && tolerance === undefined)
+    return { ...(await fitClasses(blocks, ridge)), hasConverged: true };
+  const loss = isMultinomial ? "softmax" : "logistic";
+  const { coefficients, intercepts, hasConverged } = await fitByGradient(blocks, {
+    operation,
+    loss,
+    classes,
+    ridge,
+    rounds,
+    tolerance,
+  });
+  return {
+    coefficients: coefficients.at(-1) as readonly number[],
+    intercept: intercepts.at(-1) as number,
+    ...(isMultinomial && { classes, classCoefficients: coefficients, classIntercepts: intercepts }),
+    hasConverged,
+  };
+}
+
+function logisticSteps(list: FeatureList, fitted: Fitted): Step[] {
+  const {
+    classes,
+    classCoefficients: coefficients = [fitted.coefficients],
+    classIntercepts: intercepts = [fitted.intercept],
+  } = fitted;
+  if (classes !== undefined)
+    return classSteps(linearScores(list, { coefficients, intercepts, link: "softmax" }), classes);
+  return [
+    { ...linearScores(list, { coefficients, intercepts, link: "logistic" }), output: "probability", type: doubleType },
+    {
+      kernel: kernelOf("threshold", undefined),
+      inputs: [{ name: "probability", kind: "number" }],
+      output: "prediction",
+      type: doubleType,
+      isSmall: true,
+      expressions: () => [col<number>("probability").ge(0.5).cast(t.double)],
+    },
+  ];
 }

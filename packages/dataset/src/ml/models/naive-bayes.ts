@@ -3,19 +3,31 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { Column } from "../../frame/column.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
-import { addClassesOfLogs, type ClassColumns } from "../data/class-columns.ts";
-import { createModelFrom, featuresOf, numbersOf, numbersOfFeatures, type FeatureData } from "../create-model.ts";
+import {
+  createModel,
+  featuresOf,
+  listsOfFeatures,
+  numbersOf,
+  someNumbersOf,
+  type FeatureData,
+} from "../create-model.ts";
+import { classSteps, softmaxColumns, type ClassColumns } from "../data/class-columns.ts";
+import { withBlocks } from "../data/feature-blocks.ts";
 import {
   checkFeatures,
   doubleOf,
   featureColumns,
-  linearColumn,
+  featureStep,
+  shapesOf,
   sumOfColumns,
+  widthOf,
+  withoutNaN,
   type FeatureList,
 } from "../data/feature-columns.ts";
-import { withBlocks } from "../data/feature-blocks.ts";
-import { mergeMoments, type Moments } from "../kernels/moments.ts";
-import { readClasses } from "../data/read-classes.ts";
+import { checkWeights, weighClasses, type ClassBlocks, type ClassWeightOptions } from "../data/weights.ts";
+import { mergeSpreads, type Spreads } from "../kernels/spreads.ts";
+import { kernelOf, type Step } from "../steps/step.ts";
+import { linearScores } from "./linear-scores.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
@@ -26,15 +38,15 @@ import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 export type BayesFeatures = "counts" | "normal";
 
 /** Options of {@link naiveBayes}. */
-export interface NaiveBayesOptions<F extends string, L extends string> {
+export interface NaiveBayesOptions<F extends string, L extends string> extends ClassWeightOptions {
   readonly features: readonly F[];
   /** Column with the class, which is a boolean or a number. */
   readonly label: L;
-  /** Spark: `modelType`. */
+  /** Spark: `modelType`. scikit-learn: `MultinomialNB` or `GaussianNB`. */
   readonly distribution: BayesFeatures;
   /**
    * Added to each count, so that a word which a class did not have is possible (`counts`), or the part of the largest variance that is added to
-   * all (`normal`). Default: 1 and 1e-9.
+   * all (`normal`). Default: 1 and 1e-9. Spark: `smoothing`. scikit-learn: `alpha` and `var_smoothing`.
    */
   readonly smoothing?: number;
 }
@@ -58,15 +70,15 @@ export interface NaiveBayesModel<F extends string = string>
   extends NaiveBayesModelData, Model<FeaturesAndLabel<F>, ClassColumns, NaiveBayesModelData> {}
 
 const checkNames: OptionChecker<NaiveBayesOptions<string, string>> = mlOptionChecker<NaiveBayesOptions<string, string>>(
-  { features: true, label: true, distribution: true, smoothing: true },
+  { features: true, label: true, distribution: true, smoothing: true, weight: true, classWeights: true },
 );
 
-/** Predicts classes as if the features did not depend on each other. It reads the rows once. */
+/** Predicts classes as if the features did not depend on each other. */
 export function naiveBayes<const F extends string, const L extends string>(
   options: NaiveBayesOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, NaiveBayesModel<F>> {
   checkNames("naiveBayes", options);
-  const { label, distribution } = options;
+  const { label, weight, distribution } = options;
   const features = checkFeatures("naiveBayes", options.features);
   const given: unknown = distribution;
   if (given !== "counts" && given !== "normal")
@@ -76,43 +88,34 @@ export function naiveBayes<const F extends string, const L extends string>(
     );
   const { smoothing = distribution === "counts" ? 1 : 1e-9 } = options;
   checkFraction("naiveBayes: smoothing", smoothing, Infinity);
+  checkWeights("naiveBayes", options);
   const kind = "naive-bayes";
   const modelOf = (list: FeatureList, fitted: Omit<NaiveBayesModelData, keyof FeatureData | "distribution">) => {
     const data: NaiveBayesModelData = { kind, ...list, distribution, ...fitted };
-    return createModelFrom<NaiveBayesModel<F>>(data, (frame) =>
-      addClassesOfLogs(frame, logColumns(list, data), fitted.classes),
-    );
+    return createModel<NaiveBayesModel<F>>(data, () => classSteps(sharesStep(list, data), fitted.classes));
   };
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<NaiveBayesModel<F>> {
       const fitOptions = checkFitOptions("fit", given);
-      return await withBlocks({ frame, features, numbers: [label], isKept: true }, fitOptions, async (blocks) => {
-        const classes = await readClasses(blocks);
-        const { names } = blocks;
-        const parts = await blocks.run("classMoments", { classes, names, areCounts: distribution === "counts" });
-        const moments = classes.map((_, index) =>
-          mergeMoments(
-            parts.map((part) => part[index] as Moments),
-            names.length,
-          ),
-        );
-        const rowCount = moments.reduce((sum, one) => sum + one.rowCount, 0);
-        const priors = moments.map((one) => Math.log(one.rowCount / rowCount));
-        const fitted = distribution === "counts" ? fitCounts(moments, smoothing) : fitNormal(moments, names, smoothing);
+      const columns = { frame, features, numbers: [label], weight, isSparse: true, isKept: true };
+      return await withBlocks(columns, fitOptions, async (read) => {
+        const blocks = await weighClasses(read, options);
+        const { classes, totals, names } = blocks;
+        const spreads = await readSpreads(blocks, distribution);
+        const total = totals.reduce((sum, own) => sum + own, 0);
+        const priors = totals.map((own) => Math.log(own / total));
+        const fitted = distribution === "counts" ? fitCounts(spreads, smoothing) : fitNormal(spreads, names, smoothing);
         return modelOf(blocks.list, { classes, priors, ...fitted });
       });
     },
     load(data: unknown): NaiveBayesModel<F> {
       const list = featuresOf(data, { kind, features, ...{ distribution } });
-      const { classes, centers, variances } = data as NaiveBayesModelData;
-      const count = Array.isArray(classes) ? classes.length : 1;
-      const listsOf = (lists: unknown): (readonly number[])[] =>
-        Array.from({ length: count }, (_, index) => numbersOfFeatures(lists ?? {}, String(index), list));
+      const classes = someNumbersOf(data, "classes");
       return modelOf(list, {
-        classes: numbersOf(data, "classes", count),
-        priors: numbersOf(data, "priors", count),
-        centers: listsOf(centers),
-        ...(distribution === "normal" ? { variances: listsOf(variances) } : {}),
+        classes,
+        priors: numbersOf(data, "priors", classes.length),
+        centers: listsOfFeatures(data, "centers", list, classes.length),
+        ...(distribution === "normal" && { variances: listsOfFeatures(data, "variances", list, classes.length) }),
       });
     },
   };
@@ -121,42 +124,68 @@ export function naiveBayes<const F extends string, const L extends string>(
 
 type FittedClasses = Pick<NaiveBayesModelData, "centers" | "variances">;
 
-function fitCounts(moments: readonly Moments[], smoothing: number): FittedClasses {
-  const centers = moments.map(({ means, rowCount }) => {
-    const sums = Array.from(means.subarray(0, -1), (mean) => mean * rowCount + smoothing);
+/** Returns the spreads of each class. */
+async function readSpreads(blocks: ClassBlocks, distribution: BayesFeatures): Promise<readonly Spreads[]> {
+  const { classes, names } = blocks;
+  const featureCount = names.length - 1;
+  const parts = await blocks.run("spreads", { featureCount, classes });
+  const negative = parts.find((part) => part.negative !== undefined)?.negative;
+  if (distribution === "counts" && negative !== undefined)
+    throw new DatasetError(
+      "invalid-value",
+      `column ${JSON.stringify(names[negative.feature])} must be non-negative for the distribution "counts", got ${negative.value}; use the distribution "normal"`,
+    );
+  const { weights, means, squares } = mergeSpreads(parts);
+  return classes.map((_, index) => {
+    const own = (all: Float64Array): Float64Array => all.subarray(index * featureCount, (index + 1) * featureCount);
+    return { weights: own(weights), means: own(means), squares: own(squares) };
+  });
+}
+
+function fitCounts(spreads: readonly Spreads[], smoothing: number): FittedClasses {
+  const centers = spreads.map(({ means, weights }) => {
+    const sums = means.map((mean, i) => Math.max(0, mean) * (weights[i] as number) + smoothing);
     const total = sums.reduce((all, sum) => all + sum, 0);
-    return sums.map((sum) => Math.log(sum / total));
+    // JSON cannot hold the logarithm of 0.
+    return [...sums.map((sum) => Math.log(sum / total || Number.MIN_VALUE))];
   });
   return { centers };
 }
 
-function fitNormal(moments: readonly Moments[], names: readonly string[], smoothing: number): FittedClasses {
-  const width = names.length;
-  const variancesOf = ({ rowCount, products }: Moments): number[] =>
-    Array.from({ length: width - 1 }, (_, i) => (products[i * width + i] as number) / rowCount);
-  const added = smoothing * variancesOf(mergeMoments(moments, width)).reduce((a, b) => Math.max(a, b), 0);
-  const variances = moments.map((one) => variancesOf(one).map((variance) => variance + added));
+function fitNormal(spreads: readonly Spreads[], names: readonly string[], smoothing: number): FittedClasses {
+  const variancesOf = ({ weights, squares }: Spreads): number[] =>
+    Array.from(squares, (sum, i) => sum / (weights[i] as number));
+  const added = smoothing * variancesOf(mergeSpreads(spreads)).reduce((a, b) => Math.max(a, b), 0);
+  const variances = spreads.map((one) => variancesOf(one).map((variance) => variance + added));
   const constant = variances.map((own) => own.indexOf(0)).find((index) => index >= 0);
   if (constant !== undefined)
     throw new DatasetError(
       "invalid-value",
       `column ${JSON.stringify(names[constant])} has zero variance within a class; remove it from the features, or set smoothing above 0`,
     );
-  return { centers: moments.map(({ means }) => [...means.subarray(0, -1)]), variances };
+  return { centers: spreads.map(({ means }) => [...means]), variances };
 }
 
-/** Returns the logarithm of each class's probability, without the factor that all have. */
-function logColumns(list: FeatureList, { priors, centers, variances }: NaiveBayesModelData): Column<number>[] {
-  const columns = featureColumns(list);
-  return priors.map((prior, index) => {
-    const center = centers[index] as readonly number[];
-    const spread = variances?.[index];
-    if (spread === undefined) return linearColumn(list, { coefficients: center, intercept: prior });
-    const constant = spread.reduce((sum, variance) => sum - Math.log(2 * Math.PI * variance) / 2, prior);
-    const distances = columns.map((column, i) => {
-      const difference = column.minus(doubleOf(center[i] as number));
-      return difference.times(difference).times(doubleOf(-0.5 / (spread[i] as number)));
+function sharesStep(
+  list: FeatureList,
+  { priors, centers, variances }: NaiveBayesModelData,
+): Omit<Step, "output" | "type"> {
+  if (variances === undefined)
+    return linearScores(list, { coefficients: centers, intercepts: priors, link: "softmax" });
+  const factors = variances.map((own) => own.map((variance) => -0.5 / variance));
+  const constants = variances.map((own, index) =>
+    own.reduce((sum, variance) => sum - Math.log(2 * Math.PI * variance) / 2, priors[index] as number),
+  );
+  const logColumn = (index: number): Column<number> => {
+    const distances = featureColumns(list).map((column, i) => {
+      const difference = column.minus(doubleOf(centers[index]?.[i] as number));
+      return difference.times(difference).times(doubleOf(factors[index]?.[i] as number));
     });
-    return sumOfColumns([doubleOf(constant), ...distances]);
-  });
+    return withoutNaN(sumOfColumns([doubleOf(constants[index] as number), ...distances]));
+  };
+  const expressions = (): Column<unknown>[] => softmaxColumns(priors.map((_, index) => logColumn(index)));
+  return {
+    kernel: kernelOf("normal", { shapes: shapesOf(list), centers, factors, constants }),
+    ...featureStep(list, { termCount: widthOf(list) * priors.length, expressions }),
+  };
 }

@@ -1,11 +1,11 @@
 import type { Column } from "../../frame/column.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import { createFrame, sessionOf } from "../../frame/data-frame-handle.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { reduce, zipWith } from "../../frame/functions/special-functions.ts";
-import { arrayOf, doubleType, stringType } from "../../plan/data-type.ts";
-import type { AlsModelData } from "./als.ts";
-import { addColumns } from "../create-model.ts";
+import { arrayOf, doubleType } from "../../plan/data-type.ts";
+import type { AlsModelData } from "./als-model.ts";
+import { addColumns } from "../steps/step-chain.ts";
+import { idFrame } from "./recommend.ts";
 import { doubleOf } from "../data/feature-columns.ts";
 import type { RatingId } from "./read-ratings.ts";
 
@@ -33,15 +33,7 @@ interface SideFactors {
 }
 
 function joinFactors(frame: DataFrame, name: string, { side, ids, factors }: SideFactors): DataFrame {
-  const session = sessionOf(frame);
   const id = nameOf(side, "id");
-  const schema = [
-    { name: id, type: typeof ids[0] === "string" ? stringType : doubleType, nullable: false },
-    { name: nameOf(side), type: arrayOf(doubleType, false), nullable: false },
-  ];
-  const known = createFrame<DataFrame>(
-    session,
-    session.local({ schema, rowCount: ids.length, columns: [ids, factors] }),
-  );
+  const known = idFrame(frame, ids, { id, name: nameOf(side), type: arrayOf(doubleType, false), values: factors });
   return frame.join(known, () => col<RatingId>(name).eq(col<RatingId>(id)), "left").drop(id);
 }

@@ -32,13 +32,13 @@ export function bestSplit(node: NodeHistogram, rowsMin: number): BinSplit | unde
     const above = total.slice();
     for (let bin = 0; bin + 1 < binCount; bin += 1) {
       const start = (choice * binCount + bin) * size;
-      if (isEmpty(values, start, size)) continue;
+      if (values[start + size - 1] === 0) continue;
       for (let i = 0; i < size; i += 1) {
         const own = values[start + i] as number;
         below[i] = (below[i] as number) + own;
         above[i] = (above[i] as number) - own;
       }
-      if (rowCountOf(below, classCount) < rowsMin || rowCountOf(above, classCount) < rowsMin) continue;
+      if (rowCountOf(below) < rowsMin || rowCountOf(above) < rowsMin) continue;
       const impurity = impurityOf(below, classCount) + impurityOf(above, classCount);
       if (!(impurity < bestImpurity)) continue;
       bestImpurity = impurity;
@@ -57,26 +57,28 @@ export function totalOf({ values, binCount, classCount }: NodeHistogram): Float6
   return total;
 }
 
-export function rowCountOf(statistics: Float64Array, classCount: number): number {
-  return classCount === 0 ? (statistics[0] as number) : statistics.reduce((sum, count) => sum + count, 0);
+export function rowCountOf(statistics: Float64Array): number {
+  return statistics[statistics.length - 1] as number;
 }
 
-/** Gini impurity or variance, times the number of rows. */
-function impurityOf(statistics: Float64Array, classCount: number): number {
-  const rowCount = rowCountOf(statistics, classCount);
-  if (rowCount === 0) return 0;
-  if (classCount > 0) return rowCount - statistics.reduce((sum, count) => sum + count * count, 0) / rowCount;
-  const [, sum = 0, squares = 0] = statistics;
-  return squares - (sum * sum) / rowCount;
+export function weightOf(statistics: Float64Array, classCount: number): number {
+  let weight = statistics[0] as number;
+  for (let i = 1; i < classCount; i += 1) weight += statistics[i] as number;
+  return weight;
+}
+
+/** Gini impurity or variance, times the weight of the rows. */
+export function impurityOf(statistics: Float64Array, classCount: number): number {
+  const weight = weightOf(statistics, classCount);
+  if (!(weight > 0)) return 0;
+  if (classCount === 0) return (statistics[2] as number) - (statistics[1] as number) ** 2 / weight;
+  let squares = 0;
+  for (let i = 0; i < classCount; i += 1) squares += (statistics[i] as number) ** 2;
+  return weight - squares / weight;
 }
 
 /** True if all rows have the same label, apart from rounding. */
 export function isPure(statistics: Float64Array, classCount: number): boolean {
-  const scale = classCount === 0 ? (statistics[2] as number) : rowCountOf(statistics, classCount);
+  const scale = classCount === 0 ? (statistics[2] as number) : weightOf(statistics, classCount);
   return impurityOf(statistics, classCount) <= 1e-12 * scale;
-}
-
-function isEmpty(values: Float64Array, start: number, size: number): boolean {
-  for (let i = 0; i < size; i += 1) if (values[start + i] !== 0) return false;
-  return true;
 }

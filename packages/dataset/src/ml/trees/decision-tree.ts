@@ -9,6 +9,7 @@ import {
   type RegressionTreeData,
   type TreeOptions,
 } from "./tree-estimator.ts";
+import type { ClassWeightOptions } from "../data/weights.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
 /** A tree or a forest that predicts classes. Adds their probabilities, and the most probable class. */
@@ -23,15 +24,21 @@ const checkNames: OptionChecker<TreeOptions<string, string>> = mlOptionChecker<T
   foreign: { maxDepth },
 });
 
+type ClassifierOptions = TreeOptions<string, string> & ClassWeightOptions;
+
+const checkClassifier: OptionChecker<ClassifierOptions> = mlOptionChecker<ClassifierOptions>(
+  { ...treeNames, classWeights: true },
+  { foreign: { maxDepth } },
+);
+
 /** Predicts a class by questions such as “is the distance at most 500?”. */
 export function decisionTreeClassifier<const F extends string, const L extends string>(
-  options: TreeOptions<F, L>,
+  options: TreeOptions<F, L> & ClassWeightOptions,
 ): Estimator<FeaturesAndLabel<F, L>, TreeClassifier<F>> {
-  checkNames("decisionTreeClassifier", options);
   return createTreeEstimator({
     operation: "decisionTreeClassifier",
     kind: "decision-tree-classifier",
-    options,
+    options: checkClassifier("decisionTreeClassifier", options),
     forest: { isClassifier: true, treeCount: 1, seed: undefined },
   });
 }
@@ -40,11 +47,10 @@ export function decisionTreeClassifier<const F extends string, const L extends s
 export function decisionTreeRegressor<const F extends string, const L extends string>(
   options: TreeOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, TreeRegressor<F>> {
-  checkNames("decisionTreeRegressor", options);
   return createTreeEstimator({
     operation: "decisionTreeRegressor",
     kind: "decision-tree-regressor",
-    options,
+    options: checkNames("decisionTreeRegressor", options),
     forest: { isClassifier: false, treeCount: 1, seed: undefined },
   });
 }

@@ -1,14 +1,17 @@
 import { createPrng, type Prng } from "@tutti/stdx";
-import { bestSplit, isPure, rowCountOf, totalOf, type NodeHistogram } from "./best-split.ts";
-import type { Blocks, FeatureBlocks } from "../data/feature-blocks.ts";
+import { bestSplit, impurityOf, isPure, rowCountOf, totalOf, weightOf, type NodeHistogram } from "./best-split.ts";
+import type { Blocks } from "../data/blocks.ts";
+import type { FeatureBlocks } from "../data/feature-blocks.ts";
 import { findBinLimits } from "./find-bin-limits.ts";
-import { statisticCount, type GrowingTree } from "../kernels/grow-trees.ts";
-import { readClasses } from "../data/read-classes.ts";
-import { readMoments } from "../data/read-moments.ts";
+import { statisticCount } from "../kernels/grow-trees.ts";
+import { emptyFrame } from "../data/read-moments.ts";
+import { addArrays } from "../kernels/vector-math.ts";
+import { finishTree, importancesOf, packTree, type SplitNode } from "./growing-tree.ts";
 import type { TreeNode } from "./tree.ts";
 
 export interface ForestSettings {
-  readonly isClassifier: boolean;
+  /** Empty: the label is a number to predict. */
+  readonly classes: readonly number[];
   readonly treeCount: number;
   readonly depthMax: number;
   readonly leafRowsMin: number;
@@ -19,11 +22,10 @@ export interface ForestSettings {
   readonly seed: number | undefined;
 }
 
-interface GrowingNode {
+interface GrowingNode extends SplitNode {
   readonly depth: number;
   /** undefined until the first histogram of a root. */
   statistics: Float64Array | undefined;
-  split?: { readonly feature: number; readonly bin: number; readonly child: number };
 }
 
 interface ForestParts extends ForestSettings {
@@ -37,16 +39,16 @@ const histogramBytesMax = 32 * 1024 * 1024;
 
 /**
  * Grows trees level by level. In each round, the partitions count their rows by node, feature and bin, and the best splits are chosen from
- * the sums. Returns the classes, which are empty for a regression, and the trees.
+ * the sums.
  */
 export async function growForest(
   blocks: FeatureBlocks,
   settings: ForestSettings,
-): Promise<{ readonly classes: readonly number[]; readonly trees: readonly TreeNode[] }> {
-  const classes = settings.isClassifier ? await readClasses(blocks) : [];
-  const mean = settings.isClassifier ? 0 : ((await readMoments(blocks, true)).means.at(-1) as number);
+): Promise<{ readonly trees: readonly TreeNode[]; readonly featureImportances: readonly number[] }> {
+  const { classes } = settings;
+  const mean = classes.length > 0 ? 0 : await readLabelMean(blocks);
   const limits = await findBinLimits(blocks, settings.binsMax);
-  const binned = blocks.derive("bin", { limits, label: settings.isClassifier ? { classes } : { mean } });
+  const binned = blocks.map("bin", { limits, classes, mean }).keep();
   try {
     const parts: ForestParts = { ...settings, limits, mean, classCount: classes.length };
     const prng = createPrng(settings.seed ?? 0);
@@ -56,10 +58,20 @@ export async function growForest(
     for (let open = openNodes(trees, parts); open.length > 0; open = openNodes(trees, parts)) {
       await growNodes(trees, open, { binned, parts, prng });
     }
-    return { classes, trees: trees.map((nodes) => finishNode(nodes, 0, parts)) };
+    return {
+      trees: trees.map((nodes) => finishTree(nodes, limits, (leaf) => leafValues(leaf, parts))),
+      featureImportances: importancesOf(trees, limits.length),
+    };
   } finally {
     binned.release();
   }
+}
+
+/** No rows are an error. */
+export async function readLabelMean(blocks: FeatureBlocks): Promise<number> {
+  const [total = 0, sum = 0] = addArrays(await blocks.run("labelSum", undefined));
+  if (total === 0) throw emptyFrame(blocks.names);
+  return sum / total;
 }
 
 interface OpenNode {
@@ -73,7 +85,7 @@ function openNodes(trees: readonly GrowingNode[][], { depthMax, classCount, leaf
     nodes.flatMap(({ depth, statistics, split }, index) => {
       if (split !== undefined || depth >= depthMax) return [];
       if (statistics === undefined) return [{ tree, index }];
-      const isSettled = rowCountOf(statistics, classCount) < 2 * leafRowsMin || isPure(statistics, classCount);
+      const isSettled = rowCountOf(statistics) < 2 * leafRowsMin || isPure(statistics, classCount);
       return isSettled ? [] : [{ tree, index }];
     }),
   );
@@ -91,16 +103,17 @@ async function growNodes(
   { binned, parts, prng }: GrowParts,
 ): Promise<void> {
   const { limits, classCount, seed, choicesOf = (count) => count } = parts;
-  const binCount = Math.max(...limits.map(({ length }) => length)) + 1;
+  const binCount = limits.reduce((most, { length }) => Math.max(most, length), 0) + 1;
   const choiceCount = choicesOf(limits.length);
   const nodeSize = choiceCount * binCount * statisticCount(classCount);
   const nodesMax = Math.max(1, Math.floor(histogramBytesMax / 8 / nodeSize));
   for (let from = 0; from < open.length; from += nodesMax) {
     const own = open.slice(from, from + nodesMax);
     const choices = Int32Array.from(own.flatMap(() => chooseFeatures(limits.length, choiceCount, prng)));
-    const growing = trees.map((nodes, tree) => packTree(nodes, own, tree));
+    const growing = trees.map((nodes) => packTree(nodes, new Int32Array(nodes.length).fill(-1)));
+    for (const [slot, { tree, index }] of own.entries()) growing[tree]?.slots.fill(slot, index, index + 1);
     const args = { trees: growing, slotCount: own.length, choices, binCount, classCount, seed };
-    const histograms = addAll(await binned.run("grow", args));
+    const histograms = addArrays(await binned.run("grow", args));
     for (const [slot, { tree, index }] of own.entries()) {
       const values = histograms.subarray(slot * nodeSize, (slot + 1) * nodeSize);
       const ownChoices = choices.subarray(slot * choiceCount, (slot + 1) * choiceCount);
@@ -130,19 +143,16 @@ function splitNode(
     return;
   }
   const child = nodes.length;
-  node.split = { feature: ownChoices[best.choice] as number, bin: best.bin, child };
-  for (const statistics of [best.below, best.above]) nodes.push({ depth: node.depth + 1, statistics });
-}
-
-function packTree(nodes: readonly GrowingNode[], open: readonly OpenNode[], tree: number): GrowingTree {
-  const slots = new Int32Array(nodes.length).fill(-1);
-  for (const [slot, one] of open.entries()) if (one.tree === tree) slots[one.index] = slot;
-  return {
-    features: Int32Array.from(nodes, ({ split }) => split?.feature ?? -1),
-    bins: Int32Array.from(nodes, ({ split }) => split?.bin ?? 0),
-    children: Int32Array.from(nodes, ({ split }) => split?.child ?? 0),
-    slots,
+  const [whole = 0, below = 0, above = 0] = [node.statistics, best.below, best.above].map((own) =>
+    impurityOf(own, histogram.classCount),
+  );
+  node.split = {
+    feature: ownChoices[best.choice] as number,
+    bin: best.bin,
+    child,
+    gain: Math.max(0, whole - below - above),
   };
+  for (const statistics of [best.below, best.above]) nodes.push({ depth: node.depth + 1, statistics });
 }
 
 /** Chooses `count` different features. */
@@ -156,29 +166,11 @@ function chooseFeatures(featureCount: number, count: number, prng: Prng): number
   return all.slice(0, count);
 }
 
-function addAll(parts: readonly Float64Array[]): Float64Array {
-  const total = new Float64Array(parts[0]?.length ?? 0);
-  for (const part of parts)
-    for (let i = 0; i < part.length; i += 1) total[i] = (total[i] as number) + (part[i] as number);
-  return total;
-}
-
-function finishNode(nodes: readonly GrowingNode[], index: number, parts: ForestParts): TreeNode {
-  const { split, statistics = new Float64Array(1) } = nodes[index] as GrowingNode;
-  if (split === undefined) {
-    const rowCount = rowCountOf(statistics, parts.classCount);
-    // A tree may have drawn none of a few rows.
-    if (rowCount === 0) {
-      const { classCount, mean } = parts;
-      return { values: classCount === 0 ? [mean] : new Array<number>(classCount).fill(1 / classCount) };
-    }
-    if (parts.classCount === 0) return { values: [parts.mean + (statistics[1] as number) / rowCount] };
-    return { values: Array.from(statistics, (count) => count / rowCount) };
-  }
-  return {
-    feature: split.feature,
-    threshold: parts.limits[split.feature]?.[split.bin] as number,
-    below: finishNode(nodes, split.child, parts),
-    above: finishNode(nodes, split.child + 1, parts),
-  };
+function leafValues({ statistics = new Float64Array(1) }: GrowingNode, { classCount, mean }: ForestParts): number[] {
+  // A tree may have drawn none of a few rows.
+  if (rowCountOf(statistics) === 0)
+    return classCount === 0 ? [mean] : new Array<number>(classCount).fill(1 / classCount);
+  const weight = weightOf(statistics, classCount);
+  if (classCount === 0) return [mean + (statistics[1] as number) / weight];
+  return Array.from(statistics.subarray(0, classCount), (own) => Math.max(0, own / weight));
 }

@@ -3,11 +3,12 @@ import type { OptionChecker } from "../../base/option-checker.ts";
 import type { TreeClassifier, TreeRegressor } from "./decision-tree.ts";
 import type { Estimator, FeaturesAndLabel } from "../stage.ts";
 import { createTreeEstimator, maxDepth, treeNames, type TreeOptions } from "./tree-estimator.ts";
+import type { ClassWeightOptions } from "../data/weights.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link randomForestClassifier} and {@link randomForestRegressor}. */
 export interface ForestOptions<F extends string, L extends string> extends TreeOptions<F, L> {
-  /** Default: 20. Spark: `numTrees`. */
+  /** Default: 20. Spark: `numTrees`. scikit-learn: `n_estimators`. */
   readonly treeCount?: number;
   /** The same seed, rows and partitions give the same trees. Default: 0. */
   readonly seed?: number;
@@ -18,12 +19,19 @@ const checkNames: OptionChecker<ForestOptions<string, string>> = mlOptionChecker
   { foreign: { maxDepth } },
 );
 
+type ClassifierOptions = ForestOptions<string, string> & ClassWeightOptions;
+
+const checkClassifier: OptionChecker<ClassifierOptions> = mlOptionChecker<ClassifierOptions>(
+  { ...treeNames, treeCount: true, seed: true, classWeights: true },
+  { foreign: { maxDepth } },
+);
+
 /** Predicts a class by the mean of many trees. Each has its own sample of the rows, and each split a sample of the features. */
 export function randomForestClassifier<const F extends string, const L extends string>(
-  options: ForestOptions<F, L>,
+  options: ForestOptions<F, L> & ClassWeightOptions,
 ): Estimator<FeaturesAndLabel<F, L>, TreeClassifier<F>> {
   const operation = "randomForestClassifier";
-  const { treeCount = 20, seed = 0 } = checkNames(operation, options);
+  const { treeCount = 20, seed = 0 } = checkClassifier(operation, options);
   checkSeed(operation, seed);
   const choicesOf = (featureCount: number): number => Math.ceil(Math.sqrt(featureCount));
   const forest = { isClassifier: true, treeCount, choicesOf, seed };
@@ -35,8 +43,9 @@ export function randomForestRegressor<const F extends string, const L extends st
   options: ForestOptions<F, L>,
 ): Estimator<FeaturesAndLabel<F, L>, TreeRegressor<F>> {
   const operation = "randomForestRegressor";
-  const { treeCount = 20, seed = 0 } = checkNames(operation, options);
+  const known = checkNames(operation, options);
+  const { treeCount = 20, seed = 0 } = known;
   checkSeed(operation, seed);
   const forest = { isClassifier: false, treeCount, seed };
-  return createTreeEstimator({ operation, kind: "random-forest-regressor", options, forest });
+  return createTreeEstimator({ operation, kind: "random-forest-regressor", options: known, forest });
 }

@@ -1,44 +1,51 @@
 import type { ForeignOption, OptionNames } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Column } from "../../frame/column.ts";
-import type { DataFrame } from "../../frame/data-frame.ts";
+import { doubleType } from "../../plan/data-type.ts";
+import { checkWeights, weighClasses, type ClassWeightOptions, type WeightOptions } from "../data/weights.ts";
+import type { Step } from "../steps/step.ts";
 import { when } from "../../frame/functions/core-functions.ts";
 import { shorten } from "../../base/shorten.ts";
-import { addClasses } from "../data/class-columns.ts";
-import { addColumns, createModelFrom, featuresOf, numbersOf, type FeatureData } from "../create-model.ts";
+import { classSteps, sharesColumn } from "../data/class-columns.ts";
+import { createModel, featuresOf, numbersOfFeatures, someNumbersOf, type FeatureData } from "../create-model.ts";
 import {
   allPresent,
   checkFeatures,
   doubleOf,
   featureColumns,
-  featureNames,
   sumOfColumns,
+  widthOf,
   type FeatureList,
 } from "../data/feature-columns.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
 import { growForest, type ForestSettings } from "./grow-forest.ts";
 import type { FitOptions } from "../stage.ts";
-import { treeColumn, treesOf, type TreeNode } from "./tree.ts";
+import { treeColumn, treesOf, treesStep, type TreeNode } from "./tree.ts";
 import { checkFitOptions } from "../ml-options.ts";
 
 /** Options of all trees. */
-export interface TreeOptions<F extends string, L extends string> {
+export interface TreeOptions<F extends string, L extends string> extends WeightOptions {
   /** Columns to predict from. Spark: `featuresCol`. */
   readonly features: readonly F[];
   /** Column to predict: a number, or a class as a boolean or a number. Spark: `labelCol`. */
   readonly label: L;
-  /** Maximum number of splits from the root to a leaf. Default: 5. Spark: `maxDepth`. */
+  /** Maximum number of splits from the root to a leaf. Default: 5. Spark: `maxDepth`. scikit-learn: `max_depth`. */
   readonly depthMax?: number;
-  /** Minimum number of rows in a leaf. Default: 1. Spark: `minInstancesPerNode`. */
+  /** Minimum number of rows in a leaf. Default: 1. Spark: `minInstancesPerNode`. scikit-learn: `min_samples_leaf`. */
   readonly leafRowsMin?: number;
-  /** Maximum number of thresholds that a feature has, plus one. Default: 32. Spark: `maxBins`. */
+  /** Maximum number of thresholds that a feature has, plus one. Default: 32. Spark: `maxBins`. The trees of scikit-learn try all thresholds. */
   readonly binsMax?: number;
 }
 
 /** Plain data of trees that predict a number. */
 export interface RegressionTreeData extends FeatureData {
-  /** The prediction is the mean of the trees. */
+  /** A forest predicts the mean of its trees, and boosting their sum. */
   readonly trees: readonly TreeNode[];
+  /**
+   * Share of each feature in the gains of all splits. A vector has one for each entry. Missing in models that were saved without it.
+   * Spark: `featureImportances`. scikit-learn: `feature_importances_`.
+   */
+  readonly featureImportances?: readonly number[];
 }
 
 /** Plain data of trees that predict a class. */
@@ -51,8 +58,8 @@ interface TreeEstimatorParts {
   /** The function that users call, for errors. */
   readonly operation: string;
   readonly kind: string;
-  readonly options: TreeOptions<string, string>;
-  readonly forest: Pick<ForestSettings, "isClassifier" | "treeCount" | "choicesOf" | "seed">;
+  readonly options: TreeOptions<string, string> & ClassWeightOptions;
+  readonly forest: Pick<ForestSettings, "treeCount" | "choicesOf" | "seed"> & { readonly isClassifier: boolean };
 }
 
 const defaultDepthMax = 5;
@@ -63,6 +70,7 @@ export const treeNames: OptionNames<TreeOptions<string, string>> = {
   depthMax: true,
   leafRowsMin: true,
   binsMax: true,
+  weight: true,
 };
 
 /** Spark's name. To ignore it would grow trees of another depth. */
@@ -71,11 +79,15 @@ export const maxDepth: ForeignOption<TreeOptions<string, string>> = {
   isHarmful: (value) => Number(value) !== defaultDepthMax,
 };
 
-/** Creates the estimator of a tree or a forest. The caller has the types. */
-export function createTreeEstimator<E>({ operation, kind, options, forest }: TreeEstimatorParts): E {
-  const { label, depthMax = defaultDepthMax, leafRowsMin = 1, binsMax = 32 } = options;
-  const features = checkFeatures(operation, options.features);
-  const { isClassifier, treeCount } = forest;
+export function checkTreeLimits(
+  operation: string,
+  {
+    depthMax,
+    leafRowsMin,
+    binsMax,
+    treeCount,
+  }: Pick<ForestSettings, "depthMax" | "leafRowsMin" | "binsMax" | "treeCount">,
+): void {
   for (const [name, value, limit] of [
     ["depthMax", depthMax, 30],
     ["leafRowsMin", leafRowsMin, Infinity],
@@ -90,42 +102,65 @@ export function createTreeEstimator<E>({ operation, kind, options, forest }: Tre
       `${operation}: ${name} must be an integer ${range}, got ${shorten(name === "binsMax" ? binsMax : value)}`,
     );
   }
-  const modelOf = (list: FeatureList, fitted: Pick<ClassTreeData, "trees"> & Partial<ClassTreeData>): unknown =>
-    createModelFrom({ kind, ...list, ...fitted }, (frame) => addTreeColumns(frame, list, fitted));
+}
+
+type Fitted = Omit<RegressionTreeData, keyof FeatureData> & { readonly classes?: readonly number[] };
+
+/** Creates the estimator of a tree or a forest. The caller has the types. */
+export function createTreeEstimator<E>({ operation, kind, options, forest }: TreeEstimatorParts): E {
+  const { label, weight, depthMax = defaultDepthMax, leafRowsMin = 1, binsMax = 32 } = options;
+  const features = checkFeatures(operation, options.features);
+  const { isClassifier } = forest;
+  const settings = { ...forest, depthMax, leafRowsMin, binsMax };
+  checkTreeLimits(operation, settings);
+  checkWeights(operation, options);
+  const modelOf = (list: FeatureList, fitted: Fitted): unknown =>
+    createModel({ kind, ...list, ...fitted }, () => forestSteps(list, fitted));
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<unknown> {
-      const fitOptions = checkFitOptions("fit", given);
-      return await withBlocks({ frame, features, numbers: [label], isKept: true }, fitOptions, async (blocks) => {
-        const { classes, trees } = await growForest(blocks, { ...forest, depthMax, leafRowsMin, binsMax });
-        return modelOf(blocks.list, isClassifier ? { classes, trees } : { trees });
+      const columns = { frame, features, numbers: [label], weight, isKept: true };
+      return await withBlocks(columns, checkFitOptions("fit", given), async (read) => {
+        const blocks = isClassifier ? await weighClasses(read, options) : { ...read, classes: [] };
+        const { classes } = blocks;
+        return modelOf(blocks.list, {
+          ...(isClassifier && { classes }),
+          ...(await growForest(blocks, { ...settings, classes })),
+        });
       });
     },
     load(data: unknown): unknown {
       const list = featuresOf(data, { kind, features });
-      const { classes } = data as ClassTreeData;
-      const featureCount = featureNames(list).length;
       const given = data as Readonly<Record<string, unknown>>;
-      if (!isClassifier) return modelOf(list, { trees: treesOf(given, { featureCount, valueCount: 1 }) });
-      const known = numbersOf(data, "classes", Array.isArray(classes) ? classes.length : 2);
-      return modelOf(list, { classes: known, trees: treesOf(given, { featureCount, valueCount: known.length }) });
+      const classes = isClassifier ? someNumbersOf(data, "classes") : undefined;
+      return modelOf(list, {
+        ...(classes && { classes }),
+        trees: treesOf(given, { featureCount: widthOf(list), valueCount: classes?.length ?? 1 }),
+        ...("featureImportances" in given && {
+          featureImportances: numbersOfFeatures(data, "featureImportances", list),
+        }),
+      });
     },
   };
   return estimator as unknown as E;
 }
 
-function addTreeColumns(
-  frame: DataFrame,
-  list: FeatureList,
-  { classes, trees }: Pick<ClassTreeData, "trees"> & Partial<ClassTreeData>,
-): DataFrame {
-  const columns = featureColumns(list);
-  const isPresent = allPresent(columns);
+function forestSteps(list: FeatureList, { classes, trees }: Fitted): Step[] {
   const meanOf = (value: number): Column<number> => {
+    const columns = featureColumns(list);
     const sum = sumOfColumns(trees.map((tree) => treeColumn(tree, columns, value)));
-    return when(isPresent, trees.length === 1 ? sum : sum.div(doubleOf(trees.length))) as Column<number>;
+    return when(allPresent(columns), trees.length === 1 ? sum : sum.div(doubleOf(trees.length))) as Column<number>;
   };
-  if (classes === undefined) return addColumns(frame, { prediction: meanOf(0) });
-  // The shares of a leaf add up to 1.
-  const others = classes.slice(1).map((_, index) => meanOf(index + 1));
-  return addClasses(frame, [doubleOf(1).minus(sumOfColumns(others)) as Column<number>, ...others], classes);
+  if (classes === undefined) {
+    const step = treesStep(list, { trees, result: { kind: "mean" }, expressions: () => [meanOf(0)] });
+    return [{ ...step, output: "prediction", type: doubleType }];
+  }
+  const expressions = (): Column<unknown>[] => {
+    // The shares of a leaf add up to 1.
+    const others = classes.slice(1).map((_, index) => meanOf(index + 1));
+    return [sharesColumn([doubleOf(1).minus(sumOfColumns(others)) as Column<number>, ...others])];
+  };
+  return classSteps(
+    treesStep(list, { trees, result: { kind: "shares", classCount: classes.length }, expressions }),
+    classes,
+  );
 }

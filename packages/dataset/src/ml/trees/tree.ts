@@ -2,7 +2,9 @@ import type { Column } from "../../frame/column.ts";
 import { when } from "../../frame/functions/core-functions.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import { doubleOf } from "../data/feature-columns.ts";
+import { doubleOf, featureStep, shapesOf, type FeatureList } from "../data/feature-columns.ts";
+import type { ForestArgs, PackedForest } from "../steps/forest-step.ts";
+import { kernelOf, type Step } from "../steps/step.ts";
 
 /** A node of a decision tree, as plain data. */
 export type TreeNode = TreeSplit | TreeLeaf;
@@ -19,7 +21,7 @@ export interface TreeSplit {
 
 /** The end of a tree. */
 export interface TreeLeaf {
-  /** Shares of the classes among the rows of the leaf; or their mean, as the only value. */
+  /** Shares of the classes among the rows of the leaf; or their mean or a boosted score, as the only value. */
   readonly values: readonly number[];
 }
 
@@ -30,6 +32,44 @@ export function treeColumn(node: TreeNode, columns: readonly Column<number>[], v
   return when(isBelow, treeColumn(node.below, columns, value)).otherwise(
     treeColumn(node.above, columns, value),
   ) as Column<number>;
+}
+
+/** Returns the step that finds the leaves of a row in all trees. */
+export function treesStep(
+  list: FeatureList,
+  {
+    trees,
+    result,
+    expressions,
+  }: Pick<ForestArgs, "result"> & Pick<Step, "expressions"> & { readonly trees: readonly TreeNode[] },
+): Omit<Step, "output" | "type"> {
+  const forest = packForest(trees);
+  return {
+    kernel: kernelOf("forest", { shapes: shapesOf(list), forest, result }),
+    ...featureStep(list, { termCount: 2 * forest.values.length + list.features.length, expressions }),
+  };
+}
+
+function packForest(trees: readonly TreeNode[]): PackedForest {
+  const nodes: TreeNode[] = [];
+  const [children, values]: [number[], number[]] = [[], []];
+  const roots = Int32Array.from(trees, (tree) => {
+    const root = nodes.push(tree) - 1;
+    for (let at = root; at < nodes.length; at += 1) {
+      const node = nodes[at] as TreeNode;
+      children.push("values" in node ? values.length : nodes.length);
+      if ("values" in node) values.push(...node.values);
+      else nodes.push(node.below, node.above);
+    }
+    return root;
+  });
+  return {
+    roots,
+    features: Int32Array.from(nodes, (node) => ("values" in node ? -1 : node.feature)),
+    thresholds: Float64Array.from(nodes, (node) => ("values" in node ? 0 : node.threshold)),
+    children: Int32Array.from(children),
+    values: Float64Array.from(values),
+  };
 }
 
 /** Returns trees from the data of a model, whose leaves have `valueCount` values each. */

@@ -10,6 +10,8 @@ export interface JsSignature {
   readonly name: string;
   readonly params: readonly DataType[];
   readonly result: DataType;
+  /** True if the function gets a batch of columns, also with NULL, and returns a value for each row. */
+  readonly takesBatches?: true;
 }
 
 /** `js_call(signature as JSON, arguments …)`. */

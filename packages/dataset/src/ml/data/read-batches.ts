@@ -1,0 +1,61 @@
+import { serialize } from "node:v8";
+import type { Column } from "../../frame/column.ts";
+import { sessionOf } from "../../frame/data-frame-handle.ts";
+import type { DataFrame } from "../../frame/data-frame.ts";
+import type { FrameActions } from "../../frame/frame-actions.ts";
+import type { PartitionOperator } from "../../rdd/partition-steps.ts";
+import type { Rdd } from "../../rdd/rdd.ts";
+import type { TransformationsHandle } from "../../rdd/transformations-handle.ts";
+import type { RowLayout } from "../kernels/row-operator.ts";
+import type { FitOptions } from "../stage.ts";
+import { chainOf, inputColumns } from "../steps/step-chain.ts";
+import { planSteps } from "../steps/step-program.ts";
+import type { StepInput } from "../steps/step.ts";
+import { numberColumn } from "./feature-columns.ts";
+import { mlTools } from "./task-tools.ts";
+
+type Signal = FitOptions["signal"];
+type Open = () => PartitionOperator;
+
+/** Reads columns of numbers that the engine computes, as dense blocks. */
+export async function readNumbers(frame: DataFrame, names: readonly string[], signal: Signal): Promise<Rdd<unknown>> {
+  return await readBatches(frame, names.map(numberColumn), { open: openBlocks(names), signal });
+}
+
+/**
+ * Reads columns by running the steps of earlier stages in the tasks. Returns blocks with a `layout`, and otherwise the counts of the
+ * words in the only column.
+ */
+export async function readThroughSteps(
+  frame: DataFrame,
+  wanted: readonly StepInput[],
+  { layout, signal }: { readonly layout?: RowLayout; readonly signal: Signal },
+): Promise<Rdd<unknown>> {
+  const { base, steps } = chainOf(frame);
+  const { program } = planSteps(steps, wanted);
+  const columns = inputColumns(program, await base.schema()).map(({ column }) => column);
+  return await readBatches(base, columns, { open: openRows(new Uint8Array(serialize(program)), layout), signal });
+}
+
+function openBlocks(names: readonly string[]): Open {
+  const tools = mlTools.find;
+  return () => tools().blockOperator(names);
+}
+
+function openRows(program: Uint8Array, layout: RowLayout | undefined): Open {
+  const tools = mlTools.find;
+  return () => (layout === undefined ? tools().wordOperator(program) : tools().rowOperator(program, layout));
+}
+
+async function readBatches(
+  frame: DataFrame,
+  columns: readonly Column<unknown>[],
+  { open, signal }: { readonly open: Open; readonly signal: Signal },
+): Promise<Rdd<unknown>> {
+  const selected = frame.select(...columns.map((column, index) => column.as(`c${index}`)));
+  const splits = await (selected as unknown as FrameActions).split(signal);
+  const { host } = sessionOf(frame);
+  const batches = host.createRdd({ kind: "frame", as: "columns", open: () => Promise.resolve(splits) });
+  const blocks = (batches as unknown as TransformationsHandle).operate(open) as unknown as Rdd<unknown>;
+  return splits.length < host.slotCount() ? blocks.repartition(host.slotCount()) : blocks;
+}

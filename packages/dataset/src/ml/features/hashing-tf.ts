@@ -1,0 +1,48 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { OptionChecker } from "../../base/option-checker.ts";
+import { shorten } from "../../base/shorten.ts";
+import { createTransformer } from "../create-model.ts";
+import { checkColumnNames } from "../data/feature-columns.ts";
+import { vectorOutput, type SparseOptions, type VectorOf } from "../data/vector-output.ts";
+import { mlOptionChecker } from "../ml-options.ts";
+import type { Transformer } from "../stage.ts";
+import { kernelOf } from "../steps/step.ts";
+import type { WordOptions } from "./stop-words.ts";
+
+/** Options of {@link hashingTf}. */
+export interface HashingOptions<C extends string, O extends string, S extends boolean = false>
+  extends WordOptions<C, O>, SparseOptions<S> {
+  /** Number of entries of the vectors, at most 2^24. Default: 2^18. Spark: `numFeatures`. scikit-learn: `n_features`. */
+  readonly size?: number;
+  /** True to scale each vector to length 1. Default: false, as in Spark. scikit-learn: `norm="l2"`. */
+  readonly isNormalized?: boolean;
+}
+
+type AnyOptions = HashingOptions<string, string, boolean>;
+
+const sizeMax = 2 ** 24;
+
+const checkNames: OptionChecker<AnyOptions> = mlOptionChecker<AnyOptions>(
+  { column: true, output: true, size: true, isNormalized: true, isSparse: true },
+  { flags: ["isNormalized", "isSparse"] },
+);
+
+/**
+ * Counts words in the entries that their hashes choose, without a vocabulary. The entries are those of scikit-learn's `HashingVectorizer`
+ * with `alternate_sign=False`. Spark's `HashingTF` chooses other entries.
+ */
+export function hashingTf<const C extends string, const O extends string, const S extends boolean = false>(
+  options: HashingOptions<C, O, S>,
+): Transformer<{ readonly [K in C]: readonly string[] }, { readonly [K in O]: VectorOf<S> }> {
+  const { column, output, size = 2 ** 18, isNormalized = false, isSparse } = checkNames("hashingTf", options);
+  checkColumnNames("hashingTf", { column, output });
+  if (!Number.isSafeInteger(size) || size < 1 || size > sizeMax)
+    throw new DatasetError(
+      "invalid-argument",
+      `hashingTf: size must be an integer from 1 to ${sizeMax}, got ${shorten(size)}`,
+    );
+  const kernel = kernelOf("hashing", { size, isNormalized });
+  return createTransformer(() => [
+    { kernel, inputs: [{ name: column, kind: "words" }], output, ...vectorOutput(size, isSparse), isSmall: false },
+  ]);
+}

@@ -1,0 +1,120 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { ColumnBatch } from "../../plan/column-batch.ts";
+import type { PartitionOperator } from "../../rdd/partition-steps.ts";
+import { FeatureRow, type FeatureShape } from "../steps/feature-row.ts";
+import { runnerOf } from "../steps/run-batch.ts";
+import { denseOf, type Vector } from "../steps/vector.ts";
+import { badNumber, blockRowsMax, blockValuesMax } from "./feature-block.ts";
+import { packInts, sharedCopy } from "./shared-arrays.ts";
+import { denseBlockOf, type AnyBlock, type SparseBlock } from "./sparse-block.ts";
+
+/** The results of a program: the features, then the label and the weight if they have names. */
+export interface RowLayout {
+  readonly shapes: readonly FeatureShape[];
+  readonly label: string | undefined;
+  readonly weight: string | undefined;
+  readonly isSparse: boolean;
+  /** True if NULL and NaN in features become NaN. Otherwise they are errors. */
+  readonly allowsMissing: boolean;
+}
+
+/** Returns an operator that runs a program of steps on batches of columns, and packs the results into blocks. */
+export function rowOperator(program: Uint8Array, layout: RowLayout): PartitionOperator {
+  const { shapes, label, weight, isSparse } = layout;
+  const run = runnerOf(program);
+  const features = new FeatureRow(shapes);
+  const width = features.width + (label === undefined ? 0 : 1);
+  const rowsMax = isSparse ? blockRowsMax : Math.max(1, Math.min(blockRowsMax, Math.floor(blockValuesMax / width)));
+  const builder = new BlockBuilder(features.width, weight !== undefined);
+  const finish = (): AnyBlock => (isSparse ? builder.finish() : denseBlockOf(builder.finish(), width));
+  return {
+    push(batches) {
+      const full: AnyBlock[] = [];
+      for (const { columns, rowCount } of batches as readonly ColumnBatch[]) {
+        for (let row = 0; row < rowCount; row += 1) {
+          const values = run(columns, row);
+          features.read(values);
+          checkEntries(features, values, layout);
+          const ownLabel = label === undefined ? 0 : finite(label, values[shapes.length]);
+          const ownWeight = weight === undefined ? 1 : checkWeight(weight, values.at(-1));
+          if (ownWeight > 0) builder.add(features, ownLabel, ownWeight);
+          if (builder.rowCount === rowsMax || builder.entryCount >= blockValuesMax) full.push(finish());
+        }
+      }
+      return full;
+    },
+    end: () => (builder.rowCount === 0 ? [] : [finish()]),
+  };
+}
+
+function checkEntries(row: FeatureRow, given: readonly unknown[], { shapes, allowsMissing }: RowLayout): void {
+  for (let at = 0; at < row.count; at += 1) {
+    const value = row.values[at] as number;
+    if (Number.isFinite(value) || (allowsMissing && Number.isNaN(value))) continue;
+    let entry = row.indices[at] as number;
+    for (const [feature, { name, size }] of shapes.entries()) {
+      const own = given[feature];
+      if (entry >= (size ?? 1)) entry -= size ?? 1;
+      else if (size === undefined || own === null) throw badNumber(name, own);
+      else throw badNumber(`${name}[${entry}]`, denseOf(own as Vector)[entry]);
+    }
+  }
+}
+
+function finite(name: string, value: unknown): number {
+  if (Number.isFinite(value)) return value as number;
+  throw badNumber(name, value);
+}
+
+function checkWeight(name: string, value: unknown): number {
+  if (finite(name, value) >= 0) return value as number;
+  throw new DatasetError(
+    "invalid-value",
+    `weights in column ${JSON.stringify(name)} must be non-negative, got ${String(value)}`,
+  );
+}
+
+class BlockBuilder {
+  rowCount = 0;
+  entryCount = 0;
+  readonly #featureCount: number;
+  readonly #starts = new Int32Array(blockRowsMax + 1);
+  readonly #labels = new Float64Array(blockRowsMax);
+  readonly #weights: Float64Array | undefined;
+  readonly #indices: Int32Array;
+  readonly #values: Float64Array;
+
+  constructor(featureCount: number, isWeighted: boolean) {
+    const capacity = Math.min(blockValuesMax + featureCount, blockRowsMax * featureCount);
+    this.#featureCount = featureCount;
+    this.#weights = isWeighted ? new Float64Array(blockRowsMax) : undefined;
+    this.#indices = new Int32Array(capacity);
+    this.#values = new Float64Array(capacity);
+  }
+
+  add({ count, indices, values }: FeatureRow, label: number, weight: number): void {
+    for (let at = 0; at < count; at += 1) {
+      this.#indices[this.entryCount + at] = indices[at] as number;
+      this.#values[this.entryCount + at] = values[at] as number;
+    }
+    this.#labels[this.rowCount] = label;
+    if (this.#weights !== undefined) this.#weights[this.rowCount] = weight;
+    this.entryCount += count;
+    this.rowCount += 1;
+    this.#starts[this.rowCount] = this.entryCount;
+  }
+
+  /** Returns the rows so far, and starts the next block. */
+  finish(): SparseBlock {
+    const { rowCount, entryCount } = this;
+    [this.rowCount, this.entryCount] = [0, 0];
+    return {
+      featureCount: this.#featureCount,
+      starts: packInts(this.#starts.subarray(0, rowCount + 1)),
+      indices: packInts(this.#indices.subarray(0, entryCount)),
+      values: sharedCopy(this.#values.subarray(0, entryCount)),
+      labels: sharedCopy(this.#labels.subarray(0, rowCount)),
+      weights: this.#weights && sharedCopy(this.#weights.subarray(0, rowCount)),
+    };
+  }
+}

@@ -1,0 +1,58 @@
+import type { AssignArgs, AssignedRows } from "./clusters.ts";
+import { intsIn } from "./shared-arrays.ts";
+import { copyRow, rowCountIn, type AnyBlock, type SparseBlock } from "./sparse-block.ts";
+
+/** Assigns rows to their nearest centers. A distance is that of the zero vector, corrected for the entries of the row. */
+export function assignSparseKernel(blocks: readonly SparseBlock[], { centers, width }: AssignArgs): AssignedRows {
+  const counts = new Float64Array(centers.length / width);
+  const offsets = new Float64Array(centers.length);
+  const lengths = counts.map((_, index) =>
+    centers.subarray(index * width, (index + 1) * width).reduce((sum, value) => sum + value * value, 0),
+  );
+  let cost = 0;
+  for (const block of blocks) {
+    const [starts, indices, { values }] = [intsIn(block.starts), intsIn(block.indices), block];
+    for (let row = 0; row < block.labels.length; row += 1) {
+      const [from, to] = [starts[row] as number, starts[row + 1] as number];
+      let [nearest, least] = [0, Infinity];
+      for (let index = 0; index < counts.length; index += 1) {
+        let distance = lengths[index] as number;
+        for (let at = from; at < to; at += 1) {
+          const value = values[at] as number;
+          distance += value * (value - 2 * (centers[index * width + (indices[at] as number)] as number));
+        }
+        if (distance < least) [nearest, least] = [index, distance];
+      }
+      counts[nearest] = (counts[nearest] as number) + 1;
+      cost += Math.max(0, least);
+      for (let at = from; at < to; at += 1) {
+        const place = nearest * width + (indices[at] as number);
+        offsets[place] = (offsets[place] as number) + (values[at] as number);
+      }
+    }
+  }
+  const countAt = (place: number): number => counts[Math.floor(place / width)] as number;
+  return { cost, counts, offsets: offsets.map((sum, place) => sum - countAt(place) * (centers[place] as number)) };
+}
+
+/** Returns the row that is farthest from all centers, with its squared distance. */
+export function farthestKernel(
+  blocks: readonly AnyBlock[],
+  { centers, width }: AssignArgs,
+): { readonly row: Float64Array; readonly distance: number } {
+  const own = new Float64Array(width);
+  let best = { row: own, distance: 0 };
+  for (const block of blocks) {
+    for (let row = 0; row < rowCountIn(block); row += 1) {
+      copyRow(block, row, own.fill(0));
+      let distance = Infinity;
+      for (let first = 0; first < centers.length && distance > best.distance; first += width) {
+        let sum = 0;
+        for (let i = 0; i < width; i += 1) sum += ((own[i] as number) - (centers[first + i] as number)) ** 2;
+        distance = Math.min(distance, sum);
+      }
+      if (distance > best.distance) best = { row: own.slice(), distance };
+    }
+  }
+  return best;
+}

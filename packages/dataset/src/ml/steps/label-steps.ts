@@ -1,0 +1,59 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { SparseVector } from "./vector.ts";
+
+/**
+ * Treatment of NULL, and of labels that the rows of `fit` did not have. `error` fails with `invalid-value`, `null` gives NULL, and `other`
+ * treats them as one more label. Spark: `error`, `skip` and `keep`.
+ */
+export type Unseen = "error" | "null" | "other";
+
+export interface LabelArgs {
+  readonly column: string;
+  readonly labels: readonly string[];
+  readonly unseen: Unseen;
+}
+
+/** Returns the message for an unseen label: the parts before and after the label. */
+export function unseenTexts(column: string): readonly [string, string] {
+  return [
+    `column ${JSON.stringify(column)} has the unseen label `,
+    '; fit the model on rows with this label, or set unseen to "null" or "other"',
+  ];
+}
+
+export function labelIndexStep({ column, labels, unseen }: LabelArgs): (inputs: readonly unknown[]) => number | null {
+  const indexes = new Map<unknown, number>(labels.map((label, index) => [label, index]));
+  let numbers: ReadonlyMap<number, number> | undefined;
+  // A value that the engine has not cast. The label of the double 1 is "1.0".
+  const indexOfValue = (value: unknown): number | undefined => {
+    const index = indexes.get(textOf(value));
+    if (index !== undefined || typeof value !== "number") return index;
+    numbers ??= new Map(labels.flatMap((label, at) => (/[.E]/.test(label) ? [[Number(label), at] as const] : [])));
+    return Number.isNaN(value) ? undefined : numbers.get(value);
+  };
+  return (inputs) => {
+    const value = inputs[0];
+    const index = typeof value === "string" || value === null ? indexes.get(value) : indexOfValue(value);
+    if (index !== undefined) return index;
+    if (unseen !== "error") return unseen === "null" ? null : labels.length;
+    throw new DatasetError("invalid-value", unseenTexts(column).join(value === null ? "NULL" : textOf(value)));
+  };
+}
+
+function textOf(value: unknown): string {
+  return value instanceof Date ? value.toISOString().replace("T00:00:00.000Z", "") : String(value);
+}
+
+export function oneHotStep(
+  args: LabelArgs & { readonly size: number },
+): (inputs: readonly unknown[]) => SparseVector | null {
+  const { size, labels } = args;
+  const indexOf = labelIndexStep(args);
+  const [zeros, one] = [{ size, indices: [], values: [] }, [1]];
+  const vectors = new Array<SparseVector | undefined>(labels.length + 1);
+  return (inputs) => {
+    const index = indexOf(inputs);
+    if (index === null) return null;
+    return index < size ? (vectors[index] ??= { size, indices: [index], values: one }) : zeros;
+  };
+}

@@ -1,0 +1,109 @@
+import { FeatureRow, type FeatureShape } from "./feature-row.ts";
+import { applyLink, type Link } from "./link.ts";
+
+type ModelStep = (inputs: readonly unknown[]) => unknown;
+type Lists = readonly (readonly number[])[];
+
+export interface LinearArgs {
+  readonly shapes: readonly FeatureShape[];
+  /** A list for each score. */
+  readonly coefficients: Lists;
+  readonly intercepts: readonly number[];
+  readonly link: Link;
+}
+
+export function linearStep({ shapes, coefficients, intercepts, link }: LinearArgs): ModelStep {
+  const row = new FeatureRow(shapes);
+  const { indices, values } = row;
+  const count = intercepts.length;
+  const byFeature = new Float64Array(row.width * count);
+  for (const [score, own] of coefficients.entries())
+    for (let i = 0; i < own.length; i += 1) byFeature[i * count + score] = own[i] as number;
+  const scores = new Float64Array(count);
+  return (inputs) => {
+    if (!row.read(inputs)) return null;
+    for (let score = 0; score < count; score += 1) scores[score] = intercepts[score] as number;
+    for (let at = 0; at < row.count; at += 1) {
+      const [first, value] = [(indices[at] as number) * count, values[at] as number];
+      for (let score = 0; score < count; score += 1)
+        scores[score] = (scores[score] as number) + value * (byFeature[first + score] as number);
+    }
+    return applyLink(link, scores);
+  };
+}
+
+export interface DistanceArgs {
+  readonly shapes: readonly FeatureShape[];
+  readonly centers: Lists;
+}
+
+/** Returns the function that computes the squared distance of a row from each center. `factors` weigh the entries. */
+function distancesFrom(row: FeatureRow, centers: Lists, factors: Lists | undefined): () => Float64Array {
+  const termOf = (center: number, i: number, value: number): number =>
+    (value - (centers[center]?.[i] as number)) ** 2 * (factors?.[center]?.[i] ?? 1);
+  const ofZeros = centers.map((own, center) => own.reduce((sum, _, i) => sum + termOf(center, i, 0), 0));
+  const distances = new Float64Array(centers.length);
+  return () => {
+    const { indices, values, count, width } = row;
+    // To start from the distance of zeros loses digits, so that only rows with few entries do it.
+    const isThin = count * 16 < width;
+    for (let center = 0; center < centers.length; center += 1) {
+      let sum = isThin ? (ofZeros[center] as number) : 0;
+      if (isThin) {
+        for (let at = 0; at < count; at += 1) {
+          const i = indices[at] as number;
+          sum += termOf(center, i, values[at] as number) - termOf(center, i, 0);
+        }
+      } else {
+        for (let i = 0, at = 0; i < width; i += 1)
+          sum += termOf(center, i, at < count && indices[at] === i ? (values[at++] as number) : 0);
+      }
+      distances[center] = sum;
+    }
+    return distances;
+  };
+}
+
+/** Returns the index of the nearest center. */
+export function nearestStep({ shapes, centers }: DistanceArgs): ModelStep {
+  const row = new FeatureRow(shapes);
+  const measure = distancesFrom(row, centers, undefined);
+  return (inputs) => (row.read(inputs) ? indexOfBest(measure(), -1) : null);
+}
+
+export interface NormalArgs extends DistanceArgs {
+  /** The logarithm of a class is its constant, plus the squared distances from its center times these factors. */
+  readonly factors: Lists;
+  readonly constants: readonly number[];
+}
+
+/** Returns the probabilities of classes with normal distributions. */
+export function normalStep({ shapes, centers, factors, constants }: NormalArgs): ModelStep {
+  const row = new FeatureRow(shapes);
+  const measure = distancesFrom(row, centers, factors);
+  const logs = (): Float64Array => measure().map((sum, index) => sum + (constants[index] as number));
+  return (inputs) => (row.read(inputs) ? applyLink("softmax", logs()) : null);
+}
+
+/** Returns the last probability. */
+export function shareStep(_: undefined): ModelStep {
+  return (inputs) => (inputs[0] as readonly number[] | null)?.at(-1) ?? null;
+}
+
+/** Returns the most probable class. */
+export function classStep({ classes }: { readonly classes: readonly number[] }): ModelStep {
+  return (inputs) => (inputs[0] === null ? null : classes[indexOfBest(inputs[0] as readonly number[], 1)]);
+}
+
+/** Returns the class 0 or 1 of a probability. */
+export function thresholdStep(_: undefined): ModelStep {
+  return (inputs) => (inputs[0] === null ? null : Number((inputs[0] as number) >= 0.5));
+}
+
+/** Returns the index of the first largest value (`sign` 1) or smallest value (-1). */
+function indexOfBest(values: ArrayLike<number>, sign: 1 | -1): number {
+  let best = 0;
+  for (let at = 1; at < values.length; at += 1)
+    if (sign * (values[at] as number) > sign * (values[best] as number)) best = at;
+  return best;
+}

@@ -1,0 +1,37 @@
+import type { Column } from "../../frame/column.ts";
+import type { DataType } from "../../plan/data-type.ts";
+import type { StepArgs, StepName } from "./step-kernels.ts";
+
+/**
+ * The form in which a step reads a column. `label`: any value that is cast to a string. `vector` and `sparse` accept both forms of a
+ * vector, and name the one to expect in a frame whose columns are not known yet.
+ */
+export type InputKind = "number" | "label" | "text" | "words" | "vector" | "sparse";
+
+export interface StepInput {
+  readonly name: string;
+  readonly kind: InputKind;
+}
+
+/** A function from some columns of a row to one column. Each transformer and model is a list of steps. */
+export interface Step {
+  readonly kernel: { readonly name: StepName; readonly args: unknown };
+  readonly inputs: readonly StepInput[];
+  readonly output: string;
+  /** Type of the column in a frame. An array of doubles may be a sparse vector between steps. */
+  readonly type: DataType;
+  /** Length of a vector. undefined: the result is not a vector. */
+  readonly size?: number | undefined;
+  /** The same function as expressions, each of which replaces the output in turn. undefined: the step cannot run on Spark. */
+  readonly expressions?: (() => readonly Column<unknown>[]) | undefined;
+  /** True if the embedded engine computes the expressions faster than the kernel. */
+  readonly isSmall: boolean;
+}
+
+/** Pairs a kernel with its arguments, so that the compiler checks them. */
+export function kernelOf<K extends StepName>(name: K, args: StepArgs<K>): Step["kernel"] {
+  return { name, args };
+}
+
+/** Expressions with more terms take longer to plan than a kernel takes for thousands of rows. */
+export const smallTermsMax = 128;

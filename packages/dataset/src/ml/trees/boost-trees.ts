@@ -1,0 +1,180 @@
+import type { Blocks, KeptBlocks } from "../data/blocks.ts";
+import type { FeatureBlocks } from "../data/feature-blocks.ts";
+import type { ClassTotals } from "../data/read-classes.ts";
+import type { BoostTree } from "../kernels/boost.ts";
+import type { Loss } from "../kernels/gradient.ts";
+import { addArrays, addTimes } from "../kernels/vector-math.ts";
+import { findBinLimits } from "./find-bin-limits.ts";
+import { readLabelMean } from "./grow-forest.ts";
+import { finishTree, importancesOf, packTree, type SplitNode } from "./growing-tree.ts";
+import type { TreeNode } from "./tree.ts";
+
+export interface BoostSettings {
+  readonly treeCount: number;
+  readonly depthMax: number;
+  readonly leafRowsMin: number;
+  readonly binsMax: number;
+  readonly learningRate: number;
+  readonly ridge: number;
+}
+
+export interface BoostedTrees {
+  readonly baselines: readonly number[];
+  readonly trees: readonly TreeNode[];
+  readonly featureImportances: readonly number[];
+}
+
+/** Sums of both derivatives of the loss, and the number of rows. */
+type Sums = readonly [slope: number, curvature: number, rowCount: number];
+
+interface BoostNode extends SplitNode {
+  sums: Sums;
+}
+
+interface Growth extends BoostSettings {
+  readonly firstBins: Int32Array;
+  /** Pairs of binned rows and their derivatives. */
+  readonly rows: Blocks;
+}
+
+/** A node that may be split, and its histogram. */
+interface OpenNode {
+  readonly score: number;
+  readonly index: number;
+  readonly histogram: Float64Array;
+}
+
+/** A leaf with less curvature would get a huge value. scikit-learn has the same limit. */
+const curvatureMin = 1e-3;
+/** Maximum size of the histograms of a job. */
+const histogramBytesMax = 32 * 1024 * 1024;
+/** The scores are computed from the start after this number of rounds, which bounds the lineage that a lost worker repeats. */
+const lineageMax = 200;
+
+/** Fits trees one after the other, each to the derivatives of the loss after those before it. `classes` is empty for a regression. */
+export async function boostTrees(blocks: FeatureBlocks & ClassTotals, settings: BoostSettings): Promise<BoostedTrees> {
+  const { classes, totals } = blocks;
+  const loss: Loss = classes.length === 0 ? "squares" : classes.length === 2 ? "logistic" : "softmax";
+  const mean = loss === "squares" ? await readLabelMean(blocks) : 0;
+  const logs = totals.map(Math.log);
+  const baselines =
+    loss === "squares"
+      ? [0]
+      : loss === "logistic"
+        ? [(logs[1] as number) - (logs[0] as number)]
+        : logs.map((log) => log - logs.reduce((a, b) => a + b) / logs.length);
+  const limits = await findBinLimits(blocks, settings.binsMax);
+  const firstBins = new Int32Array(limits.length + 1);
+  for (const [at, { length }] of limits.entries()) firstBins[at + 1] = (firstBins[at] as number) + length + 1;
+  const valueOf = ({ sums }: BoostNode): number =>
+    (-settings.learningRate * sums[0]) / (sums[1] + settings.ridge + 1e-15) + 0;
+  const binned = blocks.map("bin", { limits, classes, mean }).keep();
+  const states: KeptBlocks[] = [];
+  const grown: BoostNode[][] = [];
+  const packed: BoostTree[] = [];
+  try {
+    for (let round = 0, rows: Blocks = binned; round < settings.treeCount; round += 1) {
+      const isFresh = round % lineageMax === 0;
+      const trees = packed.slice(isFresh ? 0 : -baselines.length);
+      const state = (isFresh ? binned : rows).map("boost", { loss, baselines, trees }).keep();
+      states.push(state);
+      rows = binned.zip(state);
+      for (const nodes of await growTrees(baselines.length, { ...settings, firstBins, rows })) {
+        grown.push(nodes);
+        packed.push({ ...packTree(nodes, new Int32Array(0)), values: Float64Array.from(nodes, valueOf) });
+      }
+      if (states.length > 1) states.shift()?.release();
+    }
+  } finally {
+    for (const kept of [binned, ...states]) kept.release();
+  }
+  return {
+    baselines: baselines.map((baseline) => baseline + mean),
+    trees: grown.map((nodes) => finishTree(nodes, limits, (leaf) => [valueOf(leaf)])),
+    featureImportances: importancesOf([grown.flat()], limits.length),
+  };
+}
+
+/** Grows a tree for each score, level by level. Only the smaller child of a split is summed; the other one is the rest of its parent. */
+async function growTrees(scoreCount: number, growth: Growth): Promise<BoostNode[][]> {
+  const trees = Array.from({ length: scoreCount }, (): BoostNode[] => [{ sums: [0, 0, 0] }]);
+  let open = await sumNodes(
+    trees,
+    trees.map((_, score) => ({ score, index: 0 })),
+    growth,
+  );
+  for (const { score, histogram } of open) {
+    const own = histogram.subarray(0, 3 * (growth.firstBins[1] as number));
+    const sumOf = (offset: number): number =>
+      own.reduce((sum, value, at) => (at % 3 === offset ? sum + value : sum), 0);
+    trees[score] = [{ sums: [sumOf(0), sumOf(1), sumOf(2)] }];
+  }
+  for (let depth = 1; open.length > 0; depth += 1) {
+    const parents = open.flatMap(({ score, index, histogram }) => {
+      const nodes = trees[score] as BoostNode[];
+      const [node, child] = [nodes[index] as BoostNode, nodes.length];
+      const best = bestSplit(histogram, node.sums, growth);
+      if (best === undefined) return [];
+      const { below, ...split } = best;
+      const above: Sums = [node.sums[0] - below[0], node.sums[1] - below[1], node.sums[2] - below[2]];
+      node.split = { ...split, child };
+      nodes.push({ sums: below }, { sums: above });
+      if (depth === growth.depthMax || Math.max(below[2], above[2]) < 2 * growth.leafRowsMin) return [];
+      const [smaller, larger] = below[2] <= above[2] ? [child, child + 1] : [child + 1, child];
+      return [{ score, index: smaller, larger, histogram }];
+    });
+    open = (await sumNodes(trees, parents, growth)).flatMap((smaller, at) => {
+      const { score, larger, histogram } = parents[at] as (typeof parents)[number];
+      addTimes(histogram, smaller.histogram, -1);
+      return [smaller, { score, index: larger, histogram }];
+    });
+  }
+  return trees;
+}
+
+async function sumNodes(
+  trees: readonly BoostNode[][],
+  wanted: readonly Omit<OpenNode, "histogram">[],
+  { rows, firstBins }: Growth,
+): Promise<OpenNode[]> {
+  const size = 3 * (firstBins.at(-1) as number);
+  const nodesMax = Math.max(1, Math.floor(histogramBytesMax / 8 / size));
+  const summed: OpenNode[] = [];
+  for (let from = 0; from < wanted.length; from += nodesMax) {
+    const own = wanted.slice(from, from + nodesMax);
+    const growing = trees.map((nodes) => packTree(nodes, new Int32Array(nodes.length).fill(-1)));
+    for (const [slot, { score, index }] of own.entries()) growing[score]?.slots.fill(slot, index, index + 1);
+    const sums = addArrays(await rows.run("slopeSums", { trees: growing, slotCount: own.length, firstBins }));
+    for (const [slot, { score, index }] of own.entries())
+      summed.push({ score, index, histogram: sums.subarray(slot * size, (slot + 1) * size) });
+  }
+  return summed;
+}
+
+/** Returns the split that reduces the loss most. undefined: no split reduces it. */
+function bestSplit(
+  histogram: Float64Array,
+  [slopes, curvatures, rowCount]: Sums,
+  { firstBins, leafRowsMin, ridge }: Growth,
+): { readonly feature: number; readonly bin: number; readonly gain: number; readonly below: Sums } | undefined {
+  const whole = slopes ** 2 / (curvatures + ridge);
+  let best: ReturnType<typeof bestSplit>;
+  let bestGain = 1e-12 * whole;
+  for (let feature = 0; feature + 1 < firstBins.length; feature += 1) {
+    const first = firstBins[feature] as number;
+    let [slope, curvature, count] = [0, 0, 0];
+    for (let bin = first; bin + 1 < (firstBins[feature + 1] as number); bin += 1) {
+      if (histogram[3 * bin + 2] === 0) continue;
+      slope += histogram[3 * bin] as number;
+      curvature += histogram[3 * bin + 1] as number;
+      count += histogram[3 * bin + 2] as number;
+      if (count < leafRowsMin || curvature < curvatureMin) continue;
+      if (rowCount - count < leafRowsMin || curvatures - curvature < curvatureMin) break;
+      const gain = slope ** 2 / (curvature + ridge) + (slopes - slope) ** 2 / (curvatures - curvature + ridge) - whole;
+      if (!(gain > bestGain)) continue;
+      bestGain = gain;
+      best = { feature, bin: bin - first, gain, below: [slope, curvature, count] };
+    }
+  }
+  return best;
+}

@@ -1,0 +1,15 @@
+"""Evaluates expressions with scikit-learn for main.ts. Reads one JSON object per line: {"code": "…", and the variables of the code}."""
+
+import json
+import sys
+
+import numpy as np
+import sklearn
+from sklearn import datasets, decomposition, ensemble, impute, linear_model, metrics, naive_bayes, preprocessing, tree
+from sklearn.feature_extraction import text
+
+print(json.dumps({"version": sklearn.__version__}), flush=True)
+for line in sys.stdin:
+    given = json.loads(line)
+    names = {name: np.array(value, dtype=float) if name in ("X", "y", "w", "T") else value for name, value in given.items()}
+    print(json.dumps(eval(given["code"], {**globals(), **names}), default=lambda value: value.tolist()), flush=True)
