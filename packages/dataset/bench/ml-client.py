@@ -1,12 +1,14 @@
 """Fits models of ml.bench.ts with another library: `ml-client.py spark|scikit-learn <Parquet file>`.
 
-Has the rows in memory before its first line. Reads one JSON object per line: {"fit": "k-means", …}, {"fit": "logistic"}, or {"loss": […]}.
+Has the rows in memory before its first line. Reads one JSON object per line: {"fit": "k-means", …}, {"fit": "logistic"}, {"loss": […]},
+or {"case": …} for a function of ml_tutorials.py.
 """
 
 import json
 import os
 import sys
 
+sys.dont_write_bytecode = True
 library, file = sys.argv[1:]
 
 
@@ -36,6 +38,7 @@ def open_scikit_learn():
     import numpy as np
     import polars
     import sklearn
+    import ml_tutorials
     from sklearn.linear_model import LogisticRegression
     from sklearn.metrics import log_loss
 
@@ -45,6 +48,8 @@ def open_scikit_learn():
     label = frame["label"].to_numpy().astype(int)
 
     def answer(query):
+        if "case" in query:
+            return getattr(ml_tutorials, query["case"])(features, label, **query.get("args", {}))
         if "loss" in query:
             *coefficients, intercept = query["loss"]
             return {"loss": log_loss(label, 1 / (1 + np.exp(-(features @ coefficients + intercept))))}

@@ -1,9 +1,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { Benchmark } from "@tutti/testkit";
+import { fetchFromPypi, type Benchmark, type BenchmarkCase } from "@tutti/testkit";
 import { createContext, rand, t, type Context, type DataFrame } from "../src/index.ts";
 import { kMeans, logisticRegression } from "../src/ml/index.ts";
+import { openTutorials } from "./ml-tutorials.ts";
 import { startPython } from "./python-process.ts";
 
 const rowCount = 1_000_000;
@@ -19,7 +20,8 @@ interface Hello {
 
 /**
  * Fits models on a million rows with ten features, on two threads: k-means beside `spark.ml`, and logistic regression beside scikit-learn.
- * These have the rows in memory. Our time includes reading them from a Parquet file.
+ * These have the rows in memory. Our time includes reading them from a Parquet file. `ml-tutorials.ts` has the other cases.
+ * The case with Spark needs a PEERS_PYTHON with pyspark.
  */
 export const benchmark: Benchmark = {
   name: "ml",
@@ -31,6 +33,13 @@ export const benchmark: Benchmark = {
       openLibrary("spark", directory),
       openLibrary("scikit-learn", directory),
     ]);
+    const tutorials = openTutorials(tutti, {
+      directory,
+      rows,
+      features,
+      ask: scikit.ask,
+      version: scikit.hello.version,
+    });
     const costs = { ours: [] as number[], reference: [] as number[] };
     let ours: readonly number[] = [];
     let theirs: readonly number[] = [];
@@ -43,25 +52,32 @@ export const benchmark: Benchmark = {
     return {
       processIds: [...(spark.hello.processes ?? []), ...(scikit.hello.processes ?? [])],
       cases: [
-        {
-          ...shared,
-          name: `k-means, ${clusters} clusters, ${rounds} rounds`,
-          reference: `spark.ml ${spark.hello.version} on the JVM`,
-          targetRatioMax: 1,
-          async runOurs() {
-            const seed = costs.ours.length;
-            const model = await kMeans({ features, clusterCount: clusters, rounds, tolerance: 0, seed }).fit(rows);
-            costs.ours.push(model.costs.at(-1) as number);
-            return "fitted";
-          },
-          async runReference() {
-            const query = { fit: "k-means", clusters, rounds, seed: costs.reference.length };
-            const { cost } = await spark.ask<{ readonly cost: number }>(query);
-            costs.reference.push(cost);
-            return "fitted";
-          },
-          note: () => `mean cost: ${(mean(costs.ours) / mean(costs.reference)).toFixed(3)} of the reference`,
-        },
+        ...tutorials,
+        ...(spark.hello.missing === undefined
+          ? [
+              {
+                ...shared,
+                name: `k-means, ${clusters} clusters, ${rounds} rounds`,
+                reference: `spark.ml ${spark.hello.version} on the JVM`,
+                targetRatioMax: 1,
+                async runOurs() {
+                  const seed = costs.ours.length;
+                  const model = await kMeans({ features, clusterCount: clusters, rounds, tolerance: 0, seed }).fit(
+                    rows,
+                  );
+                  costs.ours.push(model.costs.at(-1) as number);
+                  return "fitted";
+                },
+                async runReference() {
+                  const query = { fit: "k-means", clusters, rounds, seed: costs.reference.length };
+                  const { cost } = await spark.ask<{ readonly cost: number }>(query);
+                  costs.reference.push(cost);
+                  return "fitted";
+                },
+                note: () => `mean cost: ${(mean(costs.ours) / mean(costs.reference)).toFixed(3)} of the reference`,
+              } satisfies BenchmarkCase,
+            ]
+          : []),
         ...(["lbfgs", "newton-cholesky"] as const).map((solver) => ({
           ...shared,
           name: "logistic regression",
@@ -75,10 +91,15 @@ export const benchmark: Benchmark = {
         })),
       ],
       async notes() {
+        const skipped =
+          spark.hello.missing === undefined
+            ? []
+            : [`k-means was not measured: ${spark.hello.missing}; see PEERS_PYTHON in HACKING.md`];
+        if (ours.length === 0) return skipped;
         const lossOf = async (loss: readonly number[]): Promise<string> =>
           (await scikit.ask<{ readonly loss: number }>({ loss })).loss.toFixed(9);
         const losses = `log loss of the logistic regressions: ${await lossOf(ours)}, scikit-learn ${await lossOf(theirs)}`;
-        return [losses, await compareSizes(tutti, rows, path.join(directory, "large"))];
+        return [...skipped, losses, await compareSizes(tutti, rows, path.join(directory, "large"))];
       },
       async close() {
         spark.close();
@@ -92,8 +113,10 @@ export const benchmark: Benchmark = {
 
 async function openLibrary(name: "spark" | "scikit-learn", directory: string) {
   const script = path.join(import.meta.dirname, "ml-client.py");
-  const started = await startPython<Hello>(script, [name, path.join(directory, "rows")]);
-  if (started.hello.missing !== undefined)
+  const python =
+    process.env["PEERS_PYTHON"] ?? fetchFromPypi("scikit-learn-bench", ["scikit-learn==1.9.1", "polars==1.35.2"]);
+  const started = await startPython<Hello>(script, [name, path.join(directory, "rows")], python);
+  if (name !== "spark" && started.hello.missing !== undefined)
     throw new Error(`${name} is needed: ${started.hello.missing}; see PEERS_PYTHON in HACKING.md`);
   return started;
 }

@@ -10,7 +10,11 @@ export interface PythonProcess<H> {
 }
 
 /** Starts a program. Default: with the Python of PEERS_PYTHON, or python3. */
-export async function startPython<H>(script: string, args: readonly string[], python: string = process.env["PEERS_PYTHON"] ?? "python3"): Promise<PythonProcess<H>> {
+export async function startPython<H>(
+  script: string,
+  args: readonly string[],
+  python: string = process.env["PEERS_PYTHON"] ?? "python3",
+): Promise<PythonProcess<H>> {
   const child = spawn(python, [script, ...args], { stdio: ["pipe", "pipe", "ignore"] });
   const failed = new Promise<never>((_, reject) => child.once("error", reject));
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();

@@ -13,11 +13,8 @@ export interface ScoresOfClass {
 /** Rows by their class (first index) and their prediction. Spark: `confusionMatrix`. scikit-learn: `confusion_matrix`. */
 export type ConfusionMatrix = readonly (readonly number[])[];
 
-export function scoresOfClass(confusion: ConfusionMatrix, index: number): ScoresOfClass {
-  const own = confusion[index] as readonly number[];
-  const right = own[index] as number;
-  const actual = own.reduce((sum, count) => sum + count, 0);
-  const predicted = confusion.reduce((sum, row) => sum + (row[index] as number), 0);
+/** Numbers of rows: with a class and that prediction, with the class, and with the prediction. */
+export function scoresOfClass(right: number, actual: number, predicted: number): ScoresOfClass {
   return {
     precision: right / predicted || 0,
     recall: right / actual || 0,

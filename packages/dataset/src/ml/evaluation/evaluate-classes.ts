@@ -33,7 +33,7 @@ export interface ClassesScores extends ScoresOfClass {
   readonly classes: readonly number[];
   /** The scores of each of the `classes`. Spark: `precisionByLabel` and its like. scikit-learn: `average=None`. */
   readonly byClass: readonly ScoresOfClass[];
-  /** In the order of `classes`. */
+  /** In the order of `classes`. Empty for more than 5,000 classes. */
   readonly confusion: ConfusionMatrix;
   /** Mean negative logarithm of the probability of each row's class. Only with the option `classes`. Spark: `logLoss`. scikit-learn: `log_loss`. */
   readonly logLoss?: number;
@@ -83,23 +83,27 @@ export async function evaluateClasses(frame: unknown, options: ClassesOptions): 
       );
   }
   const classes = [...new Set(pairs.flatMap((row) => [row.label, row.prediction]))].toSorted((a, b) => a - b);
-  if (classes.length > classesMax)
-    throw new DatasetError(
-      "invalid-value",
-      `evaluateClasses: the columns must have at most ${classesMax} classes, got ${classes.length}; use evaluateRegression for numbers`,
-    );
-  const confusion = classes.map(() => classes.map(() => 0));
   const indexes = new Map(classes.map((one, index) => [one, index]));
-  for (const row of pairs)
-    (confusion[indexes.get(row.label) as number] as number[])[indexes.get(row.prediction) as number] = Number(
-      row.count,
-    );
+  const zeros = (): number[] => classes.map(() => 0);
+  const [right, actual, predicted] = [zeros(), zeros(), zeros()];
+  const confusion = classes.length > classesMax ? [] : classes.map(zeros);
+  for (const row of pairs) {
+    const [own, other, rows] = [
+      indexes.get(row.label) as number,
+      indexes.get(row.prediction) as number,
+      Number(row.count),
+    ];
+    actual[own] = (actual[own] as number) + rows;
+    predicted[other] = (predicted[other] as number) + rows;
+    if (own === other) right[own] = rows;
+    confusion[own]?.fill(rows, other, other + 1);
+  }
   const total = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
-  const rowCount = total(confusion.map(total));
-  const byClass = classes.map((_, index) => scoresOfClass(confusion, index));
+  const rowCount = total(actual);
+  const byClass = right.map((own, index) => scoresOfClass(own, actual[index] as number, predicted[index] as number));
   const meanOf = (score: keyof ScoresOfClass): number => total(byClass.map((own) => own[score])) / classes.length;
   return {
-    accuracy: total(confusion.map((row, index) => row[index] as number)) / rowCount,
+    accuracy: total(right) / rowCount,
     ...{ f1: meanOf("f1"), precision: meanOf("precision"), recall: meanOf("recall"), classes, byClass, confusion },
     ...(known && { logLoss: total(pairs.map((row) => Number(row.loss))) / rowCount }),
   };

@@ -94,14 +94,21 @@ export async function evaluateClassification<
     const { negatives, positives } = scores;
     const rowCount = negatives.length + positives.length;
     const [rejected, missed] = [countBelow(negatives, 0.5), countBelow(positives, 0.5)];
+    const found = positives.length - missed;
     const confusion = [
       [rejected, negatives.length - rejected],
-      [missed, positives.length - missed],
+      [missed, found],
     ];
     const losses =
       negatives.reduce((sum, one) => sum + lossOf(1 - one), 0) + positives.reduce((sum, one) => sum + lossOf(one), 0);
-    const accuracy = (rejected + positives.length - missed) / rowCount;
-    return { auc: areaOf(scores), accuracy, ...scoresOfClass(confusion, 1), logLoss: losses / rowCount, confusion };
+    const accuracy = (rejected + found) / rowCount;
+    return {
+      auc: areaOf(scores),
+      accuracy,
+      ...scoresOfClass(found, positives.length, found + negatives.length - rejected),
+      logLoss: losses / rowCount,
+      confusion,
+    };
   });
 }
 
