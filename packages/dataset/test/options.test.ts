@@ -194,14 +194,18 @@ function graphCalls(): Calls {
 }
 
 const estimators: Readonly<Record<string, readonly [options: object]>> = {
-  als: [{ user: "x", item: "x", rating: "y", rank: 1, rounds: 1 }],
+  als: [{ user: "x", item: "x", rating: "y", rank: 1 }],
   decisionTreeClassifier: [labeled],
   decisionTreeRegressor: [labeled],
+  gradientBoostingClassifier: [{ ...labeled, treeCount: 1 }],
+  gradientBoostingRegressor: [{ ...labeled, treeCount: 1 }],
+  imputer: [{ features: ["x"] }],
   kMeans: [{ features: ["x"], clusterCount: 1 }],
   linearRegression: [labeled],
   logisticRegression: [{ ...labeled, ridge: 1 }],
   naiveBayes: [{ ...labeled, distribution: "counts" }],
   oneHotEncoder: [named],
+  pca: [{ features: ["x"], output: "out", componentCount: 1 }],
   randomForestClassifier: [{ ...labeled, treeCount: 1 }],
   randomForestRegressor: [{ ...labeled, treeCount: 1 }],
   standardScaler: [{ features: ["x"] }],
@@ -228,7 +232,7 @@ function mlCalls(): Calls {
       crossValidate: [frame, validation],
       ...each("evaluateClasses evaluateRegression", () => [frame, { label: "y", prediction: "y" }]),
       evaluateClassification: [frame, { label: "y", probability: "y" }],
-      tokenizer: [named],
+      ...each("tokenizer stopWordsRemover nGrams hashingTf", () => [named]),
       trainTestSplit: [frame, {}],
       vectorAssembler: [{ features: ["x"], output: "out" }],
     }),

@@ -87,7 +87,7 @@ describe("sparse vectors", () => {
     const regression = ml.linearRegression({ features: ["at", "v"], label: "y", ridge: 1 });
     const sparse = (await ml.oneHotEncoder({ ...encoder, isSparse: true }).fit(frame)).transform(frame);
     const dense = (await ml.oneHotEncoder(encoder).fit(frame)).transform(frame);
-    expect((await sparse.first())?.v).toEqual({ size: 200, indices: [0], values: [1] });
+    expect((await sparse.first())?.["v"]).toEqual({ size: 200, indices: [0], values: [1] });
     const { coefficients } = await regression.fit(dense);
     for (const rows of [sparse, dense] as unknown as DataFrame[]) {
       const column = rows.select("at", "v", "y");

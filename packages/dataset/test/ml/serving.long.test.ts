@@ -3,6 +3,7 @@ import { afterAll, expect, expectTypeOf, test } from "vitest";
 import { createContext, type DataFrame } from "../../src/index.ts";
 import { stepsOf } from "../../src/ml/create-model.ts";
 import * as ml from "../../src/ml/index.ts";
+import type { Step } from "../../src/ml/steps/step.ts";
 import { storedEstimators, storedRows } from "./stored-estimators.ts";
 import stored from "./stored-models.json" with { type: "json" };
 
@@ -55,7 +56,9 @@ const estimators = {
 /** Computes the columns by the expressions that Spark gets. undefined: the model has none. */
 function byExpressions(model: AnyModel, rows: DataFrame): DataFrame | undefined {
   let current = rows;
-  for (const step of (model.stages ?? [model]).flatMap((stage) => stepsOf(stage) ?? [undefined])) {
+  for (const step of (model.stages ?? [model]).flatMap(
+    (stage): readonly (Step | undefined)[] => stepsOf(stage) ?? [undefined],
+  )) {
     if (step?.expressions === undefined) return undefined;
     for (const column of step.expressions()) current = current.withColumn(step.output, column) as unknown as DataFrame;
   }
