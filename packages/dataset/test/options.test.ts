@@ -188,6 +188,9 @@ function graphCalls(): Calls {
   return {
     createGraph: (unknown) => createGraph({ edges, ...unknown }),
     ...methodsOf("Graph", () => graph, { aggregateMessages: [messages], degrees: ["in"] }),
+    // Labels on a single edge oscillate, which is a second warning.
+    "Graph.labelPropagation": (unknown) =>
+      createGraph({ edges: edges.map(() => ({ source: 1, target: 1 })) }).labelPropagation(unknown),
     "Graph.pregel": (unknown) => graph.pregel({ ...messages, start: first, update: first, ...unknown }),
     "Graph.shortestPaths": (unknown) => graph.shortestPaths({ from: [1], ...unknown }),
   };

@@ -3,7 +3,7 @@ import { addTimes, dot } from "./vector-math.ts";
 
 export interface EigenPair {
   readonly value: number;
-  /** Of length 1. */
+  /** The eigenvector, of length 1. */
   readonly vector: Float64Array;
 }
 

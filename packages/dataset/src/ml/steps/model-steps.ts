@@ -86,7 +86,7 @@ export function normalStep({ shapes, centers, factors, constants }: NormalArgs):
 }
 
 /** Returns the last probability. */
-export function shareStep(_: undefined): ModelStep {
+export function shareStep(): ModelStep {
   return (inputs) => (inputs[0] as readonly number[] | null)?.at(-1) ?? null;
 }
 
@@ -96,7 +96,7 @@ export function classStep({ classes }: { readonly classes: readonly number[] }):
 }
 
 /** Returns the class 0 or 1 of a probability. */
-export function thresholdStep(_: undefined): ModelStep {
+export function thresholdStep(): ModelStep {
   return (inputs) => (inputs[0] === null ? null : Number((inputs[0] as number) >= 0.5));
 }
 

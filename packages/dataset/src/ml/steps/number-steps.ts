@@ -4,7 +4,7 @@ import { denseOf, wrongLengthText, type Vector } from "./vector.ts";
 
 type NumberStep = (inputs: readonly unknown[]) => unknown;
 
-export function assembleStep(_: undefined): NumberStep {
+export function assembleStep(): NumberStep {
   return (inputs) => [...inputs];
 }
 
