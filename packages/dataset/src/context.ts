@@ -19,6 +19,7 @@ import type { Rdd } from "./rdd/rdd.ts";
 import { openEmbeddedEngine } from "./embedded-engine.ts";
 import { engineSettings, type PartitionedPlans } from "./engine-settings.ts";
 import type { SqlDialect } from "./frame/frame-host.ts";
+import { findPlan } from "./frame/frame-plan.ts";
 import { checkSqlDialect, createFrameSource, type Frames, type FrameSource } from "./frame/frame-source.ts";
 import { shorten } from "./base/shorten.ts";
 import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
@@ -283,6 +284,11 @@ export function createContext(options: ContextOptions = {}): Context {
       return createAccumulator<T>(id, host.accumulators);
     },
     broadcast(value) {
+      if (findPlan(value) !== undefined)
+        throw new DatasetError(
+          "invalid-argument",
+          'broadcast: the value must not be a frame; for a join, use frame.hint("broadcast")',
+        );
       try {
         return broadcast(value);
       } catch (thrown) {

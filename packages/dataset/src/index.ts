@@ -33,6 +33,7 @@ export type {
   ArrowOptions,
   ExplainOptions,
   JoinHow,
+  JoinOptions,
   QueryOptions,
   QueryProgress,
   ShowOptions,

@@ -70,9 +70,9 @@ class ColumnHandle implements Methods {
   /** Casts the column and keeps its name. */
   #cast(type: unknown, isTry: boolean): ColumnHandle {
     const input = bare(this.expression);
-    const cast: Expression = { kind: "cast", input, type: dataTypeOf(type, isTry ? "tryCast" : "cast"), isTry };
-    const name = ownName(this.expression);
-    return new ColumnHandle(name === undefined ? cast : { kind: "alias", input: cast, name });
+    return this.#named(
+      new ColumnHandle({ kind: "cast", input, type: dataTypeOf(type, isTry ? "tryCast" : "cast"), isTry }),
+    );
   }
 
   eq(other: unknown): ColumnHandle {
@@ -173,6 +173,17 @@ class ColumnHandle implements Methods {
     const call: Expression = { kind: "call", name: "get_field", args: [this.expression, toExpression(name)] };
     return new ColumnHandle({ kind: "alias", input: call, name });
   }
+  withField(name: string, value: unknown): ColumnHandle {
+    return this.#named(this.#call("with_field", name, value));
+  }
+  dropFields(...names: readonly string[]): ColumnHandle {
+    return this.#named(this.#call("drop_fields", ...names));
+  }
+  /** Gives a column the name of this one. */
+  #named(column: ColumnHandle): ColumnHandle {
+    const name = ownName(this.expression);
+    return name === undefined ? column : new ColumnHandle({ kind: "alias", input: column.expression, name });
+  }
   item(key: unknown): ColumnHandle {
     return this.#call("get_item", key);
   }
@@ -230,6 +241,7 @@ class ColumnHandle implements Methods {
 }
 
 warnOfSurplusArguments("column", ColumnHandle.prototype, {
+  counts: { dropFields: Infinity },
   hints: {
     asc: "to place NULL, use ascNullsFirst() or ascNullsLast()",
     desc: "to place NULL, use descNullsFirst() or descNullsLast()",

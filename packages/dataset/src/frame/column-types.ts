@@ -181,8 +181,40 @@ type PlainValue<V> = V extends Int
 /** Rows of a frame. */
 export type RowOf<S> = string extends keyof S ? Row : { -readonly [K in keyof S]: Plain<S[K]> };
 
-/** Shows an intersection as a single object type. */
-export type Flat<T> = { readonly [K in keyof T]: T[K] } & {};
+/**
+ * Shows an intersection as a single object type. It is built from a list of entries, so that it does not refer to `T`. Otherwise the type
+ * of a frame would nest those of all earlier steps, and the compiler would give up on long pipelines.
+ */
+export type Flat<T> = Spread<string extends keyof T ? T : FromEntries<Entries<T, keyof T>>>;
+
+type Spread<T> = { readonly [K in keyof T]: T[K] } & {};
+type Entry<K, V> = { readonly key: K; readonly value: V };
+type Entries<T, K extends keyof T> = K extends unknown ? Entry<K, T[K]> : never;
+type FromEntries<E extends Entry<PropertyKey, unknown>> = { readonly [P in E as P["key"]]: P["value"] };
+
+/** A struct `V` that has the fields `F` after a change of the fields `K`. Unknown if `V` is, or if a field is nested. */
+export type ChangedStruct<V, K extends string, F> = [V] extends [never]
+  ? never
+  : [Extract<K, `${string}.${string}`>] extends [never]
+    ? Flat<F> | NullIn<V>
+    : never;
+
+/** A value after `collectJson`. */
+export type JsonOf<V> = V extends bigint
+  ? number | string
+  : V extends Int
+    ? number
+    : V extends number
+      ? number | null
+      : V extends Date | Timestamp | Decimal | Interval | Uint8Array
+        ? string
+        : V extends ReadonlyMap<unknown, infer W>
+          ? Record<string, JsonOf<W>>
+          : V extends readonly (infer E)[]
+            ? JsonOf<E>[]
+            : V extends object
+              ? { -readonly [K in keyof V]: JsonOf<V[K]> }
+              : V;
 
 /** Column types of rows from the program: numbers are doubles, and dates are instants. */
 export type ShapeOfRows<R> = { readonly [K in keyof R]: Stored<R[K]> };

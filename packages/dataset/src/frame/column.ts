@@ -4,6 +4,7 @@ import type {
   Addend,
   AnyFrame,
   Arithmetic,
+  ChangedStruct,
   Difference,
   EitherNull,
   Literal,
@@ -107,6 +108,13 @@ export interface Column<V, N extends string = string> extends Named<V, N> {
 
   /** A field of a struct. */
   field<K extends keyof NonNullable<V> & string>(name: K): Column<NonNullable<V>[K] | NullIn<V>, K>;
+  /** Adds a field to a struct, or replaces one. `"a.b"` is a field of a nested struct. A NULL struct stays NULL. */
+  withField<const K extends string, const B extends Literal | Valued<unknown>>(
+    name: K,
+    value: B,
+  ): Column<ChangedStruct<V, K, Omit<NonNullable<V>, K> & { readonly [P in K]: OperandValue<B> }>, N>;
+  /** Removes fields of a struct. `"a.b"` is a field of a nested struct. */
+  dropFields<const K extends string>(...names: readonly K[]): Column<ChangedStruct<V, K, Omit<NonNullable<V>, K>>, N>;
   /**
    * Returns an element of an array by its index from 0, or the value of a key in a map. An index outside of the array
    * is an error; a missing key gives NULL.

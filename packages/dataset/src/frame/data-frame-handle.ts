@@ -8,11 +8,11 @@ import { statefulPlan, type StatefulParts } from "./stateful-plan.ts";
 import type { Struct } from "./schema.ts";
 import { checkCount, checkFunction, checkFraction, checkSeed } from "../base/check-argument.ts";
 import { parseDuration } from "../plan/parse/parse-duration.ts";
-import type { JoinKind, JoinNode, PlanNode, PlanShape } from "../plan/plan-node.ts";
+import type { PlanNode, PlanShape } from "../plan/plan-node.ts";
 import { shorten } from "../base/shorten.ts";
 import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";
 import { createColumn, isColumn, toExpression, toSortKey } from "./column-handle.ts";
-import type { DataFrame } from "./data-frame.ts";
+import type { DataFrame, JoinOptions } from "./data-frame.ts";
 import { FrameActions } from "./frame-actions.ts";
 import { createFrameStatistics } from "./frame-statistics-handle.ts";
 import { createFrameWriter } from "./frame-writer-handle.ts";
@@ -30,8 +30,8 @@ import {
 import { computedPlan } from "./computed-rows.ts";
 import { createGroupedFrame, type GroupedHandle } from "./grouped-frame-handle.ts";
 import { layoutOf, withLayout } from "./row-layout.ts";
-import { buildColumns } from "./discarded-conditions.ts";
-import { columnsProxy } from "./columns-proxy.ts";
+import { crossJoinOptions, joinCondition, joinOptions } from "./join-arguments.ts";
+import { readsStream } from "./stream-batches.ts";
 import { callWith, checkTexts, itemExpression, namedColumns } from "./frame-arguments.ts";
 import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNames } from "./frame-options.ts";
 import { sparkFilter, sparkSelect } from "./spark-sql-clauses.ts";
@@ -89,7 +89,7 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   #sql(parts: readonly string[], kind: { readonly isFilter?: true } = {}): FrameHandle {
-    const holes = [{ kind: "frame", plan: this.plan }] as const;
+    const holes = [{ kind: "frame", plan: this.plan, label: "frame" }] as const;
     return this.derive({ kind: "sql", parts, holes, views: [], isNarrow: true, ...kind });
   }
 
@@ -257,26 +257,26 @@ class FrameHandle extends FrameActions implements Methods {
     return this.derive({ kind: "unpivot", input: this.plan, ids, values, variableName: variable, valueName: value });
   }
 
-  join(other: unknown, on: unknown, how: JoinKind = "inner"): FrameHandle {
-    const right = planOf("join", other);
-    const kinds: readonly JoinKind[] = ["inner", "left", "right", "full", "semi", "anti"];
-    if (!kinds.includes(how)) {
-      throw new DatasetError(
-        "invalid-argument",
-        `join: the join type must be one of ${kinds.join(", ")}, got ${shorten(how)}`,
-      );
-    }
-    return this.derive({ kind: "join", left: this.plan, right, how, on: joinCondition(on) });
+  alias(name: string): FrameHandle {
+    if (typeof name !== "string" || name === "")
+      throw new DatasetError("invalid-argument", `alias: the name must be a non-empty string, got ${shorten(name)}`);
+    return this.derive({ kind: "alias", input: this.plan, name });
   }
 
-  crossJoin(other: unknown): FrameHandle {
-    return this.derive({
-      kind: "join",
-      left: this.plan,
-      right: planOf("crossJoin", other),
-      how: "cross",
-      on: { kind: "none" },
-    });
+  hint(name: string): FrameHandle {
+    if (typeof name !== "string" || name.toLowerCase() !== "broadcast")
+      throw new DatasetError("invalid-argument", `hint: the name must be "broadcast", got ${shorten(name)}`);
+    return this.derive({ kind: "broadcast", input: this.plan });
+  }
+
+  join(other: unknown, on: unknown, how?: unknown): FrameHandle {
+    const right = planOf("join", other);
+    return this.derive({ kind: "join", left: this.plan, right, ...joinOptions(how), on: joinCondition(on) });
+  }
+
+  crossJoin(other: unknown, options?: Pick<JoinOptions, "suffixes">): FrameHandle {
+    const right = planOf("crossJoin", other);
+    return this.derive({ kind: "join", left: this.plan, right, ...crossJoinOptions(options), on: { kind: "none" } });
   }
 
   union(other: unknown): FrameHandle {
@@ -370,6 +370,10 @@ class FrameHandle extends FrameActions implements Methods {
     return new FrameHandle(this.session, computedPlan(plan, { kind: "batches", input: this.plan, compute }));
   }
 
+  get isStreaming(): boolean {
+    return readsStream(this.plan);
+  }
+
   get write(): unknown {
     return createFrameWriter(this.session, this.plan);
   }
@@ -445,7 +449,6 @@ warnOfSurplusArguments("frame", FrameHandle.prototype, {
     summary: Infinity,
     sample: 2,
     randomSplit: 2,
-    join: 3,
     writeTo: 2,
     mapAsync: 3,
     mapBatchesAsync: 3,
@@ -454,6 +457,7 @@ warnOfSurplusArguments("frame", FrameHandle.prototype, {
     distinct: "to compare only some columns, use dropDuplicates(...names)",
     limit: "to skip rows, use offset(n).limit(count)",
     union: "chain the calls: a.union(b).union(c)",
+    join: "pass { how, suffixes } as the third argument",
     filter: "combine conditions with and()",
     where: "combine conditions with and()",
     agg: "return all aggregates in one object",
@@ -473,19 +477,4 @@ export function frameOfRdd(
   const compute = async (signal: AbortSignal | undefined): Promise<RowsInMemory> =>
     rowsInMemory((await rdd.collect({ signal })) as Record<string, unknown>[], schema);
   return new FrameHandle(session, session.later(schema, compute));
-}
-
-function joinCondition(on: unknown): JoinNode["on"] {
-  if (typeof on === "string") return { kind: "names", names: [on] };
-  if (Array.isArray(on)) {
-    checkTexts("join", on);
-    return { kind: "names", names: on as readonly string[] };
-  }
-  const condition: unknown =
-    typeof on === "function" ? buildColumns(on as () => unknown, columnsProxy("left"), columnsProxy("right")) : on;
-  if (isColumn(condition)) return { kind: "condition", condition: toExpression(condition) };
-  throw new DatasetError(
-    "invalid-argument",
-    `join: the condition must be a column name, an array of names or a column, got ${shorten(on)}`,
-  );
 }

@@ -4,7 +4,7 @@ import type { Schema } from "../plan/data-type.ts";
 import type { StreamTarget } from "../streaming/sinks/sink-of.ts";
 import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";
 import type { Column } from "./column.ts";
-import type { AnyFrame, Flat, Named, Plain, Row, RowOf, Shape, Valued, ValueIn } from "./column-types.ts";
+import type { AnyFrame, Flat, JsonOf, Named, Plain, Row, RowOf, Shape, Valued, ValueIn } from "./column-types.ts";
 import type { FrameSource } from "./frame-source.ts";
 import type { FrameWriter } from "./frame-writer.ts";
 import type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./map-async.ts";
@@ -124,6 +124,34 @@ export type ShapeOfColumns<R extends NamedColumns> = { readonly [K in keyof R]: 
  * without one.
  */
 export type JoinHow = "inner" | "left" | "right" | "full" | "semi" | "anti";
+
+/** Options of `join`. */
+export interface JoinOptions<H extends JoinHow = JoinHow, X extends Suffixes = Suffixes> {
+  /** Default: `inner`. */
+  readonly how?: H;
+  /** Appended to the names of the left and the right columns that both sides have, as in `["", "_right"]`. */
+  readonly suffixes?: X;
+}
+
+type Suffixes = readonly [left: string, right: string];
+
+type Suffixed<S, C, X extends string> = { readonly [K in keyof S as K extends C & string ? `${K}${X}` : K]: S[K] };
+
+/** Columns of a join in which both sides may have the names `C`. Aliases give them names that the compiler does not know. */
+export type JoinedWith<
+  L,
+  R,
+  K extends PropertyKey,
+  H extends JoinHow,
+  X extends Suffixes,
+  C = Exclude<keyof L & keyof R, K>,
+> = [C] extends [never]
+  ? Joined<L, R, K, H>
+  : H extends "semi" | "anti"
+    ? Joined<L, R, K, H>
+    : [X] extends [never]
+      ? Row
+      : Joined<Suffixed<L, C, X[0]>, Suffixed<R, C, X[1]>, K, H>;
 
 type Nullable<S> = { readonly [K in keyof S]: S[K] | null };
 
@@ -274,21 +302,39 @@ export interface DataFrame<S extends Shape = Row> extends AnyFrame, AsyncIterabl
   ): DataFrame<Flat<Pick<S, I> & { readonly [K in V]: string } & { readonly [K in U]: S[W] }>>;
 
   /**
-   * Joins the rows of two frames. With names, rows match if these columns are equal, and the result has each of them
-   * once. With a condition over both frames, the frames must have no common column names.
+   * Names the frame, so that `col("name.column")` means one of its columns, and `"name.*"` all of them. After a join of two frames with
+   * aliases, the columns that both have are called `name.column`.
    */
-  join<R extends Shape, const K extends JoinKey<S, R>, const H extends JoinHow = "inner">(
+  alias(name: string): DataFrame<S>;
+  /**
+   * Asks the next join to send all rows of this frame to each task, whatever its size. It matters on workers and on Spark; a query that runs
+   * as a whole has no tasks.
+   */
+  hint(name: "broadcast"): DataFrame<S>;
+  /**
+   * Joins the rows of two frames. With names, rows match if these columns are equal, and the result has each of them
+   * once. If both frames have further columns of the same name, pass `suffixes`, or give each frame an `alias`.
+   */
+  join<
+    R extends Shape,
+    const K extends JoinKey<S, R>,
+    const H extends JoinHow = "inner",
+    const X extends Suffixes = never,
+  >(
     other: DataFrame<R>,
     on: K | readonly K[],
-    how?: H,
-  ): DataFrame<Joined<S, R, K, H>>;
-  join<R extends Shape, const H extends JoinHow = "inner">(
+    how?: H | JoinOptions<H, X>,
+  ): DataFrame<JoinedWith<S, R, K, H, X>>;
+  join<R extends Shape, const H extends JoinHow = "inner", const X extends Suffixes = never>(
     other: DataFrame<R>,
-    on: (left: Columns<S>, right: Columns<R>) => Valued<boolean | null>,
-    how?: H,
-  ): DataFrame<Joined<S, R, never, H>>;
+    on: ((left: Columns<S>, right: Columns<R>) => Valued<boolean | null>) | Valued<boolean | null>,
+    how?: H | JoinOptions<H, X>,
+  ): DataFrame<JoinedWith<S, R, never, H, X>>;
   /** Combines each row with each row of the other frame. */
-  crossJoin<R extends Shape>(other: DataFrame<R>): DataFrame<Joined<S, R, never, "inner">>;
+  crossJoin<R extends Shape, const X extends Suffixes = never>(
+    other: DataFrame<R>,
+    options?: { readonly suffixes?: X },
+  ): DataFrame<JoinedWith<S, R, never, "inner", X>>;
   /**
    * Appends the rows of the other frame. Keeps duplicates. Both frames must have the same column names in the same
    * order.
@@ -321,6 +367,8 @@ export interface DataFrame<S extends Shape = Row> extends AnyFrame, AsyncIterabl
    * later than their end by this delay. Has no effect on other frames.
    */
   withWatermark(name: keyof S & string, delay: string): DataFrame<S>;
+  /** True if the frame reads a stream. */
+  readonly isStreaming: boolean;
   /** Starts a query on a stream of `@tutti/dataset/streaming`. It processes new rows until it is stopped. */
   writeTo(target: StreamTarget<S>, options?: StreamOptions): Promise<StreamQuery>;
   /** Names the frame for SQL texts and `tutti.table`. */
@@ -356,6 +404,11 @@ export interface DataFrame<S extends Shape = Row> extends AnyFrame, AsyncIterabl
   foreachPartition(fn: (rows: readonly RowOf<S>[]) => void | Promise<void>, options?: QueryOptions): Promise<void>;
   /** Returns the columns as arrays. Numeric columns without NULL are typed arrays. */
   toColumns(options?: QueryOptions): Promise<{ readonly [K in keyof S]: ArrayLike<Plain<S[K]>> }>;
+  /**
+   * Like `collect`, with plain JSON values, for HTTP responses and chart libraries. A 64-bit integer is a number, or a string beyond 2^53.
+   * Decimals, dates, timestamps and intervals are strings, bytes are base64, maps are objects, and NaN and infinities are null.
+   */
+  collectJson(options?: CollectOptions): Promise<{ -readonly [K in keyof S]: JsonOf<S[K]> }[]>;
   /** Returns the rows as a JSON array. 64-bit integers keep all digits, and decimals are strings. */
   toJSON(options?: QueryOptions): Promise<string>;
   /** Streams the text of `toJSON` in pieces of a few thousand rows, for files and HTTP responses. */

@@ -2,6 +2,7 @@ import { inspect } from "node:util";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { typeText, type DataType, type Schema } from "../plan/data-type.ts";
+import { withoutOrigins } from "../plan/analyze/aliases.ts";
 import { explainPlan } from "../plan/explain-plan.ts";
 import type { PlanNode, PlanShape } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
@@ -15,7 +16,7 @@ import type { ColumnBatch } from "../plan/column-batch.ts";
 import type { FrameSession } from "./frame-host.ts";
 import type { FrameSource } from "./frame-source.ts";
 import { registerFrame } from "./frame-plan.ts";
-import { jsonText } from "./rows/json-rows.ts";
+import { jsonText, jsonValue } from "./rows/json-rows.ts";
 import { signalOf, untilAborted } from "./query-signal.ts";
 import { oneByOne } from "./one-by-one.ts";
 import { readsStream, streamBatches } from "./stream-batches.ts";
@@ -50,7 +51,7 @@ export abstract class FrameActions {
 
   async schema(options?: QueryOptions): Promise<Schema> {
     const signal = signalOf(checkQueryOptions("schema", options));
-    return (await untilAborted(() => this.session.analyze(this.plan, signal), signal)).schema;
+    return withoutOrigins((await untilAborted(() => this.session.analyze(this.plan, signal), signal)).schema);
   }
 
   async printSchema(): Promise<string> {
@@ -164,8 +165,7 @@ export abstract class FrameActions {
   async *#batchesAsTheyCome(options: QueryOptions, left: AbortSignal): AsyncGenerator<AnyRow[]> {
     const { session, plan } = this;
     const signal = signalOf(options);
-    if (!(await readsStream(session, plan, signal)))
-      return yield* this.#batches({ ...options, ...(signal && { signal }) });
+    if (!readsStream(plan)) return yield* this.#batches({ ...options, ...(signal && { signal }) });
     yield* streamBatches<AnyRow>(left, (target) =>
       session.host.startStream(session, plan, { target, options: { ...(signal && { signal }) } }),
     );
@@ -205,6 +205,10 @@ export abstract class FrameActions {
     for await (const { columns } of this.#run(plan, { ...options, signal }))
       columns.forEach((column, index) => parts[index]?.push(copy(column)));
     return Object.fromEntries(plan.schema.map(({ name }, index) => [name, joined(parts[index] ?? [])]));
+  }
+
+  async collectJson(options?: CollectOptions): Promise<unknown[]> {
+    return (await this.collect(checkCollectOptions("collectJson", options))).map(jsonValue);
   }
 
   async toJSON(given?: QueryOptions): Promise<string> {

@@ -15,6 +15,7 @@ import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";
 import { frameTooDeep, isStackOverflow } from "../base/too-deep.ts";
 import { callSite } from "./call-site.ts";
 import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
+import { withPivotLists } from "./pivot-lists.ts";
 import { pivotValuesPlan, readPivotValues } from "./pivot-values.ts";
 import { throwIfAborted } from "../base/aborted.ts";
 import { createSpools, type Spools } from "../files/spool.ts";
@@ -132,6 +133,12 @@ export function createFrameSession(host: FrameHost): FrameSession {
     return plan;
   };
 
+  const pivotValuesIn = async (query: PlanNode, signal: AbortSignal | undefined): Promise<readonly LiteralValue[]> => {
+    const values = optimize(analyzePlan(query, environment));
+    await keep(values, signal);
+    return await readPivotValues((await host.engine()).run(values, { signal, local: rowsOf(values) }));
+  };
+
   /** Adds the leaves whose columns it infers to `inferred`. */
   const look = async (plan: PlanNode, signal: AbortSignal | undefined, inferred: PlanNode[]): Promise<void> => {
     const engine = await host.engine();
@@ -148,11 +155,14 @@ export function createFrameSession(host: FrameHost): FrameSession {
         );
       } else if (leaf.kind === "aggregate") {
         if (pivotValues.has(leaf)) continue;
-        const values = optimize(analyzePlan(pivotValuesPlan(leaf), environment));
-        await keep(values, signal);
-        pivotValues.set(leaf, await readPivotValues(engine.run(values, { signal, local: rowsOf(values) })));
+        pivotValues.set(leaf, await pivotValuesIn(pivotValuesPlan(leaf), signal));
       } else if (leaf.kind === "sql") {
-        const text = analyzeSqlText(leaf, environment);
+        const valuesOf = async (query: PlanNode): Promise<readonly LiteralValue[]> => {
+          await look(query, signal, inferred);
+          return await pivotValuesIn(query, signal);
+        };
+        const listed = engine.partsOf === undefined ? leaf.parts : await withPivotLists(leaf, valuesOf);
+        const text = analyzeSqlText({ ...leaf, parts: listed }, environment);
         const parts = (await engine.partsOf?.(text)) ?? text.parts;
         sqlParts.set(leaf, parts);
         schemas.set(leaf, await engine.schemaOf({ ...text, parts }, { signal, local: columnsIn(text) }));

@@ -12,6 +12,7 @@ import { createFrameSession, type FrameHost, type FrameSession, type SqlDialect 
 import { findPlan } from "./frame-plan.ts";
 import { createFrameReader, type FrameReader } from "./frame-reader.ts";
 import { rowsInMemory } from "./rows/rows-in-memory.ts";
+import { withHoles, type SqlText } from "./sql-holes.ts";
 import { sqlParts } from "./sql-parameters.ts";
 import type { RowOf } from "./column-types.ts";
 import type { Struct } from "./schema.ts";
@@ -28,7 +29,10 @@ export interface Catalog {
 }
 
 /** Values and frames of an SQL text, by name or in order. */
-export type SqlParameters = Readonly<Record<string, Literal | AnyFrame>> | readonly (Literal | AnyFrame)[];
+export type SqlParameters = Readonly<Record<string, SqlParameter>> | readonly SqlParameter[];
+
+type SqlParameter = SqlValue | AnyFrame;
+type SqlValue = Literal | readonly SqlValue[];
 
 /** Creates frames. */
 export interface FrameSource {
@@ -71,7 +75,7 @@ export interface FrameSource {
    * `${frame}` inserts a relation, and any other `${value}` inserts a value, never
    * text of the query. The text can also name views. It cannot read anything else.
    */
-  sql<S extends Shape = Row>(parts: TemplateStringsArray, ...holes: readonly (Literal | AnyFrame)[]): DataFrame<S>;
+  sql<S extends Shape = Row>(parts: TemplateStringsArray, ...holes: readonly SqlParameter[]): DataFrame<S>;
   /**
    * The same for a text that the program holds. `:name` in it is a value or a frame of the second argument; with an array, each
    * `?` is the next one.
@@ -192,11 +196,6 @@ function catalogOf(views: FrameHost["views"]): Catalog {
   };
 }
 
-interface SqlText {
-  readonly parts: readonly string[];
-  readonly holes: readonly unknown[];
-}
-
 /** The text of a tag, or one with parameters. */
 function sqlTextOf(texts: unknown, given: readonly unknown[]): SqlText {
   if (typeof texts === "string") return sqlParts(texts, given[0]);
@@ -209,18 +208,14 @@ function sqlTextOf(texts: unknown, given: readonly unknown[]): SqlText {
   return { parts: texts as readonly string[], holes: given };
 }
 
-function sqlNode(session: FrameSession, { parts, holes }: SqlText): PlanNode {
+function sqlNode(session: FrameSession, given: SqlText): PlanNode {
+  const { parts, holes } = withHoles(given);
   const text = parts.join(" ").toLowerCase();
   return session.node({
     kind: "sql",
     // The text becomes a subquery, which cannot end with a semicolon.
     parts: parts.map((part, index) => (index === holes.length ? part.replace(/;[\s;]*$/, "") : part)),
-    holes: holes.map((hole): SqlHole => {
-      const plan = findPlan(hole);
-      return plan === undefined
-        ? { kind: "value", value: { kind: "literal", value: literalOf(hole) } }
-        : { kind: "frame", plan };
-    }),
+    holes,
     // Views whose name occurs in the text. The engine uses those that the query really reads.
     views: [...session.host.views.values()].filter(({ name }) => text.includes(name.toLowerCase())),
   });

@@ -5,7 +5,7 @@ import { literalOf } from "./column-handle.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
 
 /** Maximum number of values that become columns. Spark: `spark.sql.pivotMaxValues`. */
-const pivotValuesMax = 10_000;
+export const pivotValuesMax = 10_000;
 
 /** Returns the plan of the distinct values of a pivot's column, in order. */
 export function pivotValuesPlan({ input, pivot }: AggregateNode): PlanNode {

@@ -11,6 +11,8 @@ const narrowKinds: ReadonlySet<PlanNode["kind"]> = new Set([
   "rename",
   "renameAll",
   "drop",
+  "alias",
+  "broadcast",
   "filter",
   "kept",
   "conform",

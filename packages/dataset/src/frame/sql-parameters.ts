@@ -1,15 +1,13 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import { suggest } from "../plan/nearest-names.ts";
 import { shorten } from "../base/shorten.ts";
+import type { SqlText } from "./sql-holes.ts";
 
 /** Texts, names in quotes and comments, in which nothing is a parameter; then `::`, `:name` and `?`. */
 const pattern = /'(?:[^']|'')*'|"(?:[^"]|"")*"|--[^\n]*|\/\*[^]*?\*\/|\$\$[^]*?\$\$|::|:([A-Za-z_][A-Za-z0-9_]*)|\?/g;
 
 /** Cuts an SQL text at its parameters. Neither values nor frames become text. */
-export function sqlParts(
-  text: string,
-  parameters: unknown,
-): { readonly parts: readonly string[]; readonly holes: readonly unknown[] } {
+export function sqlParts(text: string, parameters: unknown): SqlText {
   if (typeof parameters !== "object" || parameters === null) {
     throw new DatasetError(
       "invalid-argument",
@@ -20,6 +18,7 @@ export function sqlParts(
   const names = Object.keys(parameters);
   const parts: string[] = [];
   const holes: unknown[] = [];
+  const labels: string[] = [];
   const used = new Set<string>();
   let end = 0;
   for (const match of text.matchAll(pattern)) {
@@ -34,11 +33,12 @@ export function sqlParts(
     }
     parts.push(text.slice(end, match.index));
     holes.push((parameters as Readonly<Record<string, unknown>>)[key]);
+    labels.push(whole);
     used.add(key);
     end = match.index + whole.length;
   }
   const unused = names.find((name) => !used.has(name));
   if (unused !== undefined)
     throw new DatasetError("invalid-argument", `the SQL query has no placeholder for the parameter ${shorten(unused)}`);
-  return { parts: [...parts, text.slice(end)], holes };
+  return { parts: [...parts, text.slice(end)], holes, labels };
 }

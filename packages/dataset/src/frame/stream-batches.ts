@@ -1,21 +1,16 @@
-import type { Attachment, PlanNode } from "../plan/plan-node.ts";
-import { walkPlan } from "../plan/walk-plan.ts";
+import { findInPlan } from "../plan/leaves.ts";
+import type { PlanNode } from "../plan/plan-node.ts";
 import type { StreamQuery } from "../streaming/stream-query.ts";
 import { computedRowsOf, isStreamLeaf } from "./computed-rows.ts";
-import type { FrameSession } from "./frame-host.ts";
 
 /** True if a plan reads a stream. */
-export async function readsStream(session: FrameSession, plan: PlanNode, signal?: AbortSignal): Promise<boolean> {
-  const leaves: Attachment[] = [];
-  walkPlan(await session.analyze(plan, signal), (one) => {
-    if (one.kind === "local") leaves.push(one.attachment);
+export function readsStream(plan: PlanNode): boolean {
+  const isLocal = (value: object): value is Extract<PlanNode, { kind: "local" }> =>
+    (value as PlanNode).kind === "local";
+  return findInPlan(plan, isLocal).some(({ attachment }) => {
+    const input = computedRowsOf(attachment)?.input;
+    return isStreamLeaf(attachment) || (input !== undefined && readsStream(input));
   });
-  if (leaves.some(isStreamLeaf)) return true;
-  for (const leaf of leaves) {
-    const input = computedRowsOf(leaf)?.input;
-    if (input !== undefined && (await readsStream(session, input, signal))) return true;
-  }
-  return false;
 }
 
 type BatchTarget<R> = (rows: { batches(): AsyncIterable<R[]> }) => Promise<void>;

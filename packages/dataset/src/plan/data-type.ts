@@ -46,6 +46,8 @@ export interface Field {
   readonly name: string;
   readonly type: DataType;
   readonly nullable: boolean;
+  /** The alias of the column's frame, and the column's name there. Only the analyzer sets it. @internal */
+  readonly origin?: { readonly alias: string; readonly name: string };
 }
 
 /** The columns of a frame, in their order. */

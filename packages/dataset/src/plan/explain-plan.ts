@@ -42,7 +42,7 @@ function describe(plan: ResolvedPlan): string {
     case "distinct":
       return `Distinct${plan.on === undefined ? "" : ` on ${plan.on.map((index) => plan.schema[index]?.name).join(", ")}`}`;
     case "join":
-      return `Join ${plan.how}${plan.condition === undefined ? "" : ` on ${resolvedText(plan.condition)}`}`;
+      return `Join ${plan.how}${plan.condition === undefined ? "" : ` on ${resolvedText(plan.condition)}`}${plan.broadcast === undefined ? "" : `, broadcast ${plan.broadcast}`}`;
     case "setOperation":
       return `${plan.operation[0]?.toUpperCase()}${plan.operation.slice(1)}${plan.isAll ? " all" : ""}`;
     case "sample":

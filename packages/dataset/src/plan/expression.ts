@@ -19,8 +19,13 @@ export interface Written {
 export type Label = readonly (string | Expression)[];
 
 export type ExpressionShape =
-  | { readonly kind: "column"; readonly path: readonly string[]; readonly side?: "left" | "right" | "outer" }
-  | { readonly kind: "literal"; readonly value: LiteralValue; readonly type?: DataType }
+  | {
+      readonly kind: "column";
+      readonly path: readonly string[];
+      readonly side?: "left" | "right" | "outer";
+      readonly role?: StringRole;
+    }
+  | { readonly kind: "literal"; readonly value: LiteralValue; readonly type?: DataType; readonly role?: StringRole }
   | {
       readonly kind: "call";
       readonly name: string;
@@ -44,6 +49,16 @@ export type ExpressionShape =
     }
   /** All columns. In Spark SQL, `path` names a relation or a struct, and `except` the columns to leave out. */
   | { readonly kind: "star"; readonly path?: readonly string[]; readonly except?: readonly (readonly string[])[] };
+
+/**
+ * The meaning of a string that a program passed to a function.
+ *
+ * - `name`: a column. If there is none, the string is a value if it looks like a number or a date, and else an error.
+ * - `nameOrWarning`: the same, but a value with a warning instead of the error.
+ * - `value`: a value, with a warning if a column has this name.
+ * - `valueIfString`: a value, unless it names a column of another type than string.
+ */
+export type StringRole = "name" | "nameOrWarning" | "value" | "valueIfString";
 
 export interface CaseBranch {
   readonly when: Expression;

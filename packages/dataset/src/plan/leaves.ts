@@ -7,7 +7,12 @@ type Leaf = (ScanNode & PlanNode) | Extract<PlanNode, { kind: "sql" }> | (Aggreg
  * and in other texts. Inner ones come first. A plan is plain data.
  */
 export function leavesOf(plan: PlanNode): readonly Leaf[] {
-  const found = new Set<Leaf>();
+  return findInPlan(plan, isLeaf);
+}
+
+/** Returns the matching parts of a plan, inner ones first. */
+export function findInPlan<T extends object>(plan: PlanNode, matches: (value: object) => value is T): readonly T[] {
+  const found = new Set<T>();
   const seen = new Set<object>([plan]);
   // A list replaces recursion, because a plan can be deeper than the stack.
   const open = [{ value: plan as object, parts: partsOf(plan) }];
@@ -15,7 +20,7 @@ export function leavesOf(plan: PlanNode): readonly Leaf[] {
     const part = top.parts.pop();
     if (part === undefined) {
       open.pop();
-      if (isLeaf(top.value)) found.add(top.value);
+      if (matches(top.value)) found.add(top.value);
     } else if (!seen.has(part)) {
       seen.add(part);
       open.push({ value: part, parts: partsOf(part) });

@@ -51,6 +51,9 @@ export type PlanShape =
       readonly names: readonly (readonly [from: string, to: string])[];
     }
   | { readonly kind: "renameAll"; readonly input: PlanNode; readonly names: readonly string[] }
+  | { readonly kind: "alias"; readonly input: PlanNode; readonly name: string }
+  /** Asks a join to send all rows of the input to each task. */
+  | { readonly kind: "broadcast"; readonly input: PlanNode }
   | { readonly kind: "drop"; readonly input: PlanNode; readonly names: readonly string[] }
   | { readonly kind: "filter"; readonly input: PlanNode; readonly predicate: Expression }
   | AggregateNode
@@ -149,6 +152,8 @@ export interface JoinNode {
     | { readonly kind: "names"; readonly names: readonly string[] }
     | { readonly kind: "condition"; readonly condition: Expression }
     | { readonly kind: "none" };
+  /** Appended to the names that both sides have. */
+  readonly suffixes?: readonly [left: string, right: string];
 }
 
 export interface UnpivotNode {
@@ -160,9 +165,11 @@ export interface UnpivotNode {
   readonly valueName: string;
 }
 
-export type SqlHole =
+/** `label`: how the program wrote the hole, for errors. */
+export type SqlHole = { readonly label?: string } & (
   | { readonly kind: "frame"; readonly plan: PlanNode }
-  | { readonly kind: "value"; readonly value: Expression };
+  | { readonly kind: "value"; readonly value: Expression }
+);
 
 /** Replaces NULL and NaN. Without names: in every column whose type fits. */
 export type GapNode =

@@ -99,6 +99,8 @@ export type ResolvedPlanShape =
       readonly right: ResolvedPlan;
       readonly how: JoinKind;
       readonly condition?: Resolved;
+      /** The side that the program wants sent to each task. */
+      readonly broadcast?: "left" | "right";
     }
   | {
       readonly kind: "setOperation";
@@ -138,9 +140,10 @@ export interface TextFlow {
   readonly copies: readonly ({ readonly input: number; readonly column: number } | undefined)[];
 }
 
-export type ResolvedHole =
+export type ResolvedHole = { readonly label?: string } & (
   | { readonly kind: "frame"; readonly plan: ResolvedPlan }
-  | { readonly kind: "value"; readonly value: Resolved };
+  | { readonly kind: "value"; readonly value: Resolved }
+);
 
 export interface ResolvedView {
   readonly name: string;

@@ -203,8 +203,8 @@ function createCompiler({ leaf, answerOf }: PlanLeaves): Compiler {
       const condition =
         plan.condition === undefined ? literal(true, { kind: "boolean" }) : compilePredicate(plan.condition, scope);
       const value = {
-        left: left.relation,
-        right: right.relation,
+        left: plan.broadcast === "left" ? withBroadcastHint(left.relation) : left.relation,
+        right: plan.broadcast === "right" ? withBroadcastHint(right.relation) : right.relation,
         joinType: isCross ? JoinType.CROSS : joinTypes[plan.how],
         ...(isCross ? {} : { joinCondition: condition }),
       };
@@ -214,6 +214,10 @@ function createCompiler({ leaf, answerOf }: PlanLeaves): Compiler {
   };
 
   return compile;
+}
+
+function withBroadcastHint(input: RelationInit): RelationInit {
+  return { relType: { case: "hint", value: { input, name: "broadcast" } } };
 }
 
 /** Gives a relation the number by which expressions name it. */

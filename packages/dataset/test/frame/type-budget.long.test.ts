@@ -44,9 +44,9 @@ ${body.join("\n")}
 `;
 }
 
-async function instantiationsOf(compiler: string, chains: number): Promise<number> {
-  const name = `${compiler}-${chains}`;
-  writeFileSync(path.join(folder, `${name}.ts`), program(chains));
+async function instantiationsOf(compiler: string, source: string): Promise<number> {
+  const name = `${compiler}-${source.length}`;
+  writeFileSync(path.join(folder, `${name}.ts`), source);
   const config = path.join(folder, `tsconfig-${name}.json`);
   const compilerOptions = {
     noEmit: true,
@@ -66,15 +66,31 @@ async function instantiationsOf(compiler: string, chains: number): Promise<numbe
   return Number(/Instantiations:\s*([\d,]+)/.exec(stdout)?.[1]?.replaceAll(",", ""));
 }
 
-/** Type instantiations of the chains, without the package itself: 23,405 with TypeScript 6.0, 23,756 with 7.0. */
-const instantiationsMax = 30_000;
+/** Type instantiations of the chains, without the package itself: about 52,000. Half of them keep the types of long pipelines flat. */
+const instantiationsMax = 60_000;
 
 test.each([
   ["TypeScript 6", "tsc6"],
   ["TypeScript 7", "tsc"],
 ])("ten chains of ten steps on fifty columns are cheap to check: %s", async (_, compiler) => {
-  const own = await instantiationsOf(compiler, 0);
-  const all = await instantiationsOf(compiler, chainCount);
+  const own = await instantiationsOf(compiler, program(0));
+  const all = await instantiationsOf(compiler, program(chainCount));
   expect(all).toBeGreaterThan(own);
   expect(all - own).toBeLessThan(instantiationsMax);
+});
+
+test("two hundred steps compile, with and without declared columns", async () => {
+  const kinds = [
+    (step: number) => `.withColumn("x${step}", (c) => c.n0.plus(${step}))`,
+    (step: number) => `.withColumns((c) => ({ y${step}: c.n1 }))`,
+    (step: number) => `.withColumnRenamed("x${step - 2}", "z${step}")`,
+    (step: number) => `.drop("y${step - 2}")`,
+    (step: number) => `.join(table.select("n0", (c) => c.n2.as("j${step}")), "n0", "left")`,
+  ];
+  const chain = Array.from({ length: 200 }, (_, step) => kinds[step % kinds.length]?.(step)).join("\n");
+  const loose = Array.from({ length: 200 }, (_, step) => `.withColumn("x${step}", max("a"))`).join("\n");
+  const source = `${program(0)}
+export const n: number = (await table${chain}.collect())[0]!.z197;
+export const rows = await tutti.read.csv("x")${loose}.collect();`;
+  expect(await instantiationsOf("tsc", source)).toBeGreaterThan(0);
 });

@@ -1,27 +1,56 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { sqlText as sqlLiteral } from "../../plan/functions/sql-type.ts";
+import { errorAt } from "../../plan/parse/sql-error.ts";
+import type { TextPlan } from "../../plan/resolved-plan.ts";
 import type { EngineConnection } from "./engine-connection.ts";
 
 /** A node of the engine's syntax tree, as `json_serialize_sql` writes it. */
 export type SyntaxNode = Readonly<Record<string, unknown>>;
 
+type Text = Pick<TextPlan, "parts" | "holes">;
+
 /** Parses a single query with the engine's parser, and returns all nodes of its syntax tree. */
-export async function parseSql(text: string, connection: EngineConnection): Promise<readonly SyntaxNode[]> {
-  const rows = await connection.rows(`SELECT json_serialize_sql(${sqlLiteral(text)})`);
+export async function parseSql(text: Text, connection: EngineConnection): Promise<readonly SyntaxNode[]> {
+  const rows = await connection.rows(`SELECT json_serialize_sql(${sqlLiteral(withPlaceholders(text))})`);
   const syntax = JSON.parse(rows[0]?.[0] as string) as {
     readonly error: boolean;
     readonly error_message?: string;
+    readonly position?: string;
     readonly statements?: readonly SyntaxNode[];
   };
-  if (syntax.error) {
-    throw new DatasetError(
-      "invalid-argument",
-      `the SQL text is not a valid query: ${syntax.error_message ?? "syntax error"}`,
-    );
-  }
+  if (syntax.error) throw syntaxError(text, syntax.error_message ?? "syntax error", Number(syntax.position));
   if (syntax.statements?.length !== 1)
     throw new DatasetError("invalid-argument", "the SQL text must be a single query");
   return nodesBelow(syntax.statements);
+}
+
+/** Shows an error in the text as the program wrote it. `position` counts the characters of the parsed text; NaN: unknown. */
+function syntaxError(text: Text, reason: string, position: number): DatasetError {
+  const labels = text.holes.map(({ label = "${…}" }) => label);
+  const problem = reason.includes("serialized to json")
+    ? "it must be a query, such as SELECT; to change data, use frame.write"
+    : reason.replace(/tutti_hole_(\d+)/, (_, index: string) => labels[Number(index)] ?? "");
+  const message = `the SQL text is not a valid query: ${problem}`;
+  if (Number.isNaN(position)) return new DatasetError("invalid-argument", message);
+  const placeholders = placeholdersOf(text.holes);
+  let rest = Array.from(withPlaceholders(text)).slice(0, position).join("").length;
+  let at = 0;
+  for (const [index, part] of text.parts.entries()) {
+    const length = part.length + (placeholders[index]?.length ?? Infinity);
+    at += rest < length ? Math.min(rest, part.length) : part.length + (labels[index]?.length ?? 0);
+    rest -= length;
+    if (rest < 0) break;
+  }
+  return errorAt("invalid-argument", message, { sql: joined(text.parts, labels), at });
+}
+
+/** Returns the text that the parser gets. */
+export function withPlaceholders({ parts, holes }: Text): string {
+  return joined(parts, placeholdersOf(holes));
+}
+
+function joined(parts: readonly string[], between: readonly string[]): string {
+  return parts.map((part, index) => `${part}${between[index] ?? ""}`).join("");
 }
 
 /** Returns the roots, followed by all nodes below them. */

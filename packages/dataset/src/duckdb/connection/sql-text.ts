@@ -28,7 +28,7 @@ export async function checkSqlText(
   { connection, readsFiles }: CheckOptions,
 ): Promise<void> {
   const placeholders = placeholdersOf(holes);
-  const nodes = await parseSql(parts.map((part, index) => `${part}${placeholders[index] ?? ""}`).join(""), connection);
+  const nodes = await parseSql({ parts, holes }, connection);
   const ofType = (pattern: RegExp): SyntaxNode[] =>
     nodes.filter(({ type }) => typeof type === "string" && pattern.test(type));
   if (ofType(/^(INSERT|UPDATE|DELETE|MERGE|COPY)\w*_NODE$/).length > 0)

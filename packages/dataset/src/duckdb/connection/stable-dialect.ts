@@ -2,7 +2,7 @@
 // DuckDB deprecates some of the settings, so check each upgrade with `test/engine/stable-dialect.test.ts`.
 import type { TextPlan } from "../../plan/resolved-plan.ts";
 import type { EngineConnection } from "./engine-connection.ts";
-import { parseSql, placeholdersOf, tableFunctionName, type SyntaxNode } from "./sql-syntax.ts";
+import { parseSql, placeholdersOf, tableFunctionName, withPlaceholders, type SyntaxNode } from "./sql-syntax.ts";
 
 /** Settings of each instance of the engine. */
 export const dialectSettings: Readonly<Record<string, string>> = {
@@ -35,9 +35,8 @@ export async function stableParts(
 ): Promise<readonly string[]> {
   if (!parts.some((part) => affectedWords.test(part))) return parts;
   const placeholders = placeholdersOf(holes);
-  const whole = parts.map((part, index) => `${part}${placeholders[index] ?? ""}`).join("");
-  const bytes = Buffer.from(whole);
-  const nodes = await parseSql(whole, connection);
+  const bytes = Buffer.from(withPlaceholders({ parts, holes }));
+  const nodes = await parseSql({ parts, holes }, connection);
   const found = nodes.flatMap((node) => [...columnAliasOf(node, bytes), ...sortCastsOf(node), ...integerCastOf(node)]);
   // The parser copies some nodes, for example a named window.
   const insertions = [...new Map(found.map(({ offset, text }) => [offset, text]))].toSorted(([a], [b]) => a - b);

@@ -25,8 +25,7 @@ export async function flowOfText(
   connection: EngineConnection,
 ): Promise<TextFlow> {
   const placeholders = placeholdersOf(text.holes);
-  const sql = text.parts.map((part, index) => `${part}${placeholders[index] ?? ""}`).join("");
-  const [statement] = await parseSql(sql, connection);
+  const [statement] = await parseSql(text, connection);
   const names = [
     ...placeholders.filter((_, index) => text.holes[index]?.kind === "frame"),
     ...text.views.map(({ name }) => name),

@@ -14,7 +14,7 @@ import {
   type DuckDBVector,
 } from "@duckdb/node-api";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Decimal, Interval, Timestamp } from "../../frame/rows/values.ts";
+import { epochMicrosOf, type Decimal, type Interval, type Timestamp } from "../../frame/rows/values.ts";
 import type { DataType, Field, Schema } from "../../plan/data-type.ts";
 import { toEngineType } from "./to-engine-type.ts";
 
@@ -94,9 +94,9 @@ function engineValue(type: DataType): (value: unknown) => DuckDBValue {
       return (value) =>
         new DuckDBDateValue(typeof value === "string" ? daysOf(Date.parse(value)) : daysOf((value as Date).getTime()));
     case "timestamp":
-      return (value) => new DuckDBTimestampTZValue(microsOf(value));
+      return (value) => new DuckDBTimestampTZValue(epochMicrosOf(value as Timestamp));
     case "timestampNtz":
-      return (value) => new DuckDBTimestampValue(microsOf(value));
+      return (value) => new DuckDBTimestampValue(epochMicrosOf(value as Timestamp));
     case "decimal":
       return (value) => decimalOf(value as Decimal, type);
     case "binary":
@@ -138,10 +138,6 @@ function orNull(convert: (value: unknown) => DuckDBValue): (value: unknown) => D
 
 function daysOf(milliseconds: number): number {
   return Math.floor(milliseconds / 86_400_000);
-}
-
-function microsOf(value: unknown): bigint {
-  return value instanceof Date ? BigInt(value.getTime()) * 1000n : (value as Timestamp).epochMicros;
 }
 
 function decimalOf(

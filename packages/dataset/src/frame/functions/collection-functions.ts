@@ -1,11 +1,13 @@
 import type { Column } from "../column.ts";
-import type { NullIn, Valued } from "../column-types.ts";
+import type { NullIn } from "../column-types.ts";
 import type { Int } from "../schema.ts";
 import type { Interval } from "../rows/values.ts";
 import {
   define,
   type Arg,
   type Binary,
+  type ColumnOrName,
+  type ValueArg,
   type BinaryOr,
   type Moment,
   type Nullable,
@@ -27,91 +29,96 @@ export const size: Unary<readonly unknown[] | ReadonlyMap<unknown, unknown>, Int
  * error.
  * @example elementAt(array("a", "b", "c"), -1) // => "c"
  */
-export const elementAt: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null>(
-  holder: Valued<H>,
+export const elementAt: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
+  holder: ColumnOrName<H>,
   key: Arg<string | Whole>,
 ) => Column<ElementOf<H> | null> = define("element_at");
 /**
  * Like `elementAt`, with NULL instead of an error.
  * @example tryElementAt(array("a", "b"), 3) // => null
  */
-export const tryElementAt: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null>(
-  holder: Valued<H>,
+export const tryElementAt: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
+  holder: ColumnOrName<H>,
   key: Arg<string | Whole>,
 ) => Column<ElementOf<H> | null> = define("try_element_at");
 /**
  * An element of an array, from 0; NULL outside.
  * @example get(array("a", "b"), 0) // => "a"
  */
-export const get: <E>(array: Valued<readonly E[] | null>, index: Arg<Whole>) => Column<E | null> = define("get");
+export const get: <E = never>(array: ColumnOrName<readonly E[] | null>, index: Arg<Whole>) => Column<E | null> =
+  define("get");
 /**
  * True if the array has the element. NULL if it does not, but contains a NULL.
  * @example arrayContains(array(1, 2), 2) // => true
  */
-export const arrayContains: <E>(
-  array: Valued<readonly E[] | null>,
-  element: Arg<Like<NoInfer<E>>>,
+export const arrayContains: <E = never>(
+  array: ColumnOrName<readonly E[] | null>,
+  element: ValueArg<Like<NoInfer<E>>>,
 ) => Column<boolean | null> = define("array_contains");
 /**
  * The first position of an element, from 1; 0 if it does not occur.
  * @example arrayPosition(array("a", "b"), "b") // => 2n
  */
-export const arrayPosition: <E>(
-  array: Valued<readonly E[] | null>,
-  element: Arg<Like<NoInfer<E>>>,
+export const arrayPosition: <E = never>(
+  array: ColumnOrName<readonly E[] | null>,
+  element: ValueArg<Like<NoInfer<E>>>,
 ) => Column<bigint | null> = define("array_position");
 /**
  * The array without duplicates.
  * @example arrayDistinct(array(1, 2, 1)) // => [1, 2]
  */
-export const arrayDistinct: <V extends readonly unknown[] | null>(array: Valued<V>) => Column<V> =
+export const arrayDistinct: <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>) => Column<V> =
   define("array_distinct");
 /**
  * The array without NULLs.
  * @example arrayCompact(array(lit(1), nullIf(lit(2), 2))) // => [1]
  */
-export const arrayCompact: <V extends readonly unknown[] | null>(array: Valued<V>) => Column<V> =
+export const arrayCompact: <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>) => Column<V> =
   define("array_compact");
 /**
  * The sorted array, NULLs last.
  * @example arraySort(array(3, 1, 2)) // => [1, 2, 3]
  */
-export const arraySort: <V extends readonly unknown[] | null>(array: Valued<V>) => Column<V> = define("array_sort");
+export const arraySort: <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>) => Column<V> =
+  define("array_sort");
 /**
  * The array or the text in reverse order.
  * @example reverse(array(1, 2, 3)) // => [3, 2, 1]
  */
-export const reverse: <V extends readonly unknown[] | string | null>(value: Valued<V>) => Column<V> = define("reverse");
+export const reverse: <V extends readonly unknown[] | string | null = never>(value: ColumnOrName<V>) => Column<V> =
+  define("reverse");
 /**
  * The distinct elements of both arrays.
  * @example arraySort(arrayUnion(array(1, 2), array(2, 3))) // => [1, 2, 3]
  */
-export const arrayUnion: <V extends readonly unknown[] | null>(
-  a: Valued<V>,
-  b: Valued<NoInfer<V> | null>,
+export const arrayUnion: <V extends readonly unknown[] | null = never>(
+  a: ColumnOrName<V>,
+  b: ColumnOrName<NoInfer<V> | null>,
 ) => Column<V> = define("array_union");
 /**
  * The distinct elements that are in both arrays.
  * @example arrayIntersect(array(1, 2), array(2, 3)) // => [2]
  */
-export const arrayIntersect: <V extends readonly unknown[] | null>(
-  a: Valued<V>,
-  b: Valued<NoInfer<V> | null>,
+export const arrayIntersect: <V extends readonly unknown[] | null = never>(
+  a: ColumnOrName<V>,
+  b: ColumnOrName<NoInfer<V> | null>,
 ) => Column<V> = define("array_intersect");
 /**
  * The distinct elements of the first array that are not in the second one.
  * @example arrayExcept(array(1, 2), array(2, 3)) // => [1]
  */
-export const arrayExcept: <V extends readonly unknown[] | null>(
-  a: Valued<V>,
-  b: Valued<NoInfer<V> | null>,
+export const arrayExcept: <V extends readonly unknown[] | null = never>(
+  a: ColumnOrName<V>,
+  b: ColumnOrName<NoInfer<V> | null>,
 ) => Column<V> = define("array_except");
 /**
  * The sorted array, NULLs first; or in descending order, NULLs last.
  * @example sortArray(array(3, 1, 2), false) // => [3, 2, 1]
  */
-export const sortArray: <V extends readonly unknown[] | null>(array: Valued<V>, isAscending?: boolean) => Column<V> =
-  define("sort_array");
+export const sortArray: <V extends readonly unknown[] | null = never>(
+  array: ColumnOrName<V>,
+  isAscending?: boolean,
+) => Column<V> = define("sort_array");
 /**
  * Joins the elements with a separator. NULLs are omitted, or replaced by the third argument.
  * @example arrayJoin(array("a", "b"), "-") // => "a-b"
@@ -121,50 +128,51 @@ export const arrayJoin: BinaryOr<readonly string[], string, string, string> = de
  * The largest element.
  * @example arrayMax(array(3, 1, 2)) // => 3
  */
-export const arrayMax: <E>(array: Valued<readonly E[] | null>) => Column<E | null> = define("array_max");
+export const arrayMax: <E = never>(array: ColumnOrName<readonly E[] | null>) => Column<E | null> = define("array_max");
 /**
  * The smallest element.
  * @example arrayMin(array(3, 1, 2)) // => 1
  */
-export const arrayMin: <E>(array: Valued<readonly E[] | null>) => Column<E | null> = define("array_min");
+export const arrayMin: <E = never>(array: ColumnOrName<readonly E[] | null>) => Column<E | null> = define("array_min");
 /**
  * The array without an element.
  * @example arrayRemove(array(1, 2, 1), 1) // => [2]
  */
-export const arrayRemove: <E>(
-  array: Valued<readonly E[] | null>,
-  element: Arg<Like<NoInfer<E>>>,
+export const arrayRemove: <E = never>(
+  array: ColumnOrName<readonly E[] | null>,
+  element: ValueArg<Like<NoInfer<E>>>,
 ) => Column<readonly E[] | null> = define("array_remove");
 /**
  * Adds an element at the end.
  * @example arrayAppend(array(1, 2), 3) // => [1, 2, 3]
  */
-export const arrayAppend: <E>(
-  array: Valued<readonly E[] | null>,
-  element: Arg<Like<NoInfer<E>>>,
+export const arrayAppend: <E = never>(
+  array: ColumnOrName<readonly E[] | null>,
+  element: ValueArg<Like<NoInfer<E>>>,
 ) => Column<readonly E[] | null> = define("array_append");
 /**
  * Adds an element at the beginning.
  * @example arrayPrepend(array(1, 2), 0) // => [0, 1, 2]
  */
-export const arrayPrepend: <E>(
-  array: Valued<readonly E[] | null>,
-  element: Arg<Like<NoInfer<E>>>,
+export const arrayPrepend: <E = never>(
+  array: ColumnOrName<readonly E[] | null>,
+  element: ValueArg<Like<NoInfer<E>>>,
 ) => Column<readonly E[] | null> = define("array_prepend");
 /**
  * Adds an element at a position, from 1, or from -1 backwards.
  * @example arrayInsert(array("a", "c"), 2, "b") // => ["a", "b", "c"]
  */
-export const arrayInsert: <E>(
-  array: Valued<readonly E[] | null>,
+export const arrayInsert: <E = never>(
+  array: ColumnOrName<readonly E[] | null>,
   place: Arg<Whole>,
-  element: Arg<Like<NoInfer<E>>>,
+  element: ValueArg<Like<NoInfer<E>>>,
 ) => Column<readonly E[] | null> = define("array_insert");
 /**
  * An array that repeats a value.
  * @example arrayRepeat(lit("x"), 3) // => ["x", "x", "x"]
  */
-export const arrayRepeat: <V>(value: Valued<V>, count: Arg<Whole>) => Column<readonly V[]> = define("array_repeat");
+export const arrayRepeat: <V = never>(value: ColumnOrName<V>, count: Arg<Whole>) => Column<readonly V[]> =
+  define("array_repeat");
 /**
  * True if the arrays have a common element.
  * @example arraysOverlap(array(1, 2), array(2, 3)) // => true
@@ -176,14 +184,15 @@ export const arraysOverlap: Binary<readonly unknown[], readonly unknown[], Nulla
  * Joins arrays of an array.
  * @example flatten(array(array(1, 2), array(3))) // => [1, 2, 3]
  */
-export const flatten: <E>(array: Valued<readonly (readonly E[] | null)[] | null>) => Column<readonly E[] | null> =
-  define("flatten");
+export const flatten: <E = never>(
+  array: ColumnOrName<readonly (readonly E[] | null)[] | null>,
+) => Column<readonly E[] | null> = define("flatten");
 /**
  * A part of an array from a position, which counts from 1, or from -1 backwards.
  * @example slice(array(1, 2, 3, 4), 2, 2) // => [2, 3]
  */
-export const slice: <V extends readonly unknown[] | null>(
-  array: Valued<V>,
+export const slice: <V extends readonly unknown[] | null = never>(
+  array: ColumnOrName<V>,
   start: Arg<Whole>,
   length: Arg<Whole>,
 ) => Column<V> = define("slice");
@@ -191,57 +200,59 @@ export const slice: <V extends readonly unknown[] | null>(
  * The values from the first to the last one, with an optional step.
  * @example sequence(lit(1), lit(7), 2) // => [1, 3, 5, 7]
  */
-export const sequence: <V extends Whole | Moment | null>(
-  start: Valued<V>,
-  end: Valued<V>,
+export const sequence: <V extends Whole | Moment | null = never>(
+  start: ColumnOrName<V>,
+  end: ColumnOrName<V>,
   step?: Arg<Whole | Interval>,
 ) => Column<readonly NonNullable<V>[] | NullIn<V>> = define("sequence");
 /**
  * The keys of a map.
  * @example mapKeys(strToMap("a:1,b:2")) // => ["a", "b"]
  */
-export const mapKeys: <K, V>(map: Valued<ReadonlyMap<K, V> | null>) => Column<readonly K[]> = define("map_keys");
+export const mapKeys: <K = never, V = never>(map: ColumnOrName<ReadonlyMap<K, V> | null>) => Column<readonly K[]> =
+  define("map_keys");
 /**
  * The values of a map.
  * @example mapValues(strToMap("a:1,b:2")) // => ["1", "2"]
  */
-export const mapValues: <K, V>(map: Valued<ReadonlyMap<K, V> | null>) => Column<readonly V[]> = define("map_values");
+export const mapValues: <K = never, V = never>(map: ColumnOrName<ReadonlyMap<K, V> | null>) => Column<readonly V[]> =
+  define("map_values");
 /**
  * The entries of a map as structs.
  * @example mapEntries(strToMap("a:1")) // => [{ key: "a", value: "1" }]
  */
-export const mapEntries: <K, V>(
-  map: Valued<ReadonlyMap<K, V> | null>,
+export const mapEntries: <K = never, V = never>(
+  map: ColumnOrName<ReadonlyMap<K, V> | null>,
 ) => Column<readonly { readonly key: K; readonly value: V }[]> = define("map_entries");
 /**
  * True if a map has a key.
  * @example mapContainsKey(strToMap("a:1,b:2"), "b") // => true
  */
-export const mapContainsKey: <K, V>(
-  map: Valued<ReadonlyMap<K, V> | null>,
-  key: Arg<Like<NoInfer<K>>>,
+export const mapContainsKey: <K = never, V = never>(
+  map: ColumnOrName<ReadonlyMap<K, V> | null>,
+  key: ValueArg<Like<NoInfer<K>>>,
 ) => Column<boolean | null> = define("map_contains_key");
 /**
  * Merges maps. A duplicate key is an error.
  * @example mapConcat(strToMap("a:1"), strToMap("b:2")) // => { "a" => "1", "b" => "2" }
  */
-export const mapConcat: <K, V>(
-  ...maps: readonly Valued<ReadonlyMap<K, V> | null>[]
+export const mapConcat: <K = never, V = never>(
+  ...maps: readonly ColumnOrName<ReadonlyMap<K, V> | null>[]
 ) => Column<ReadonlyMap<K, V> | null> = define("map_concat");
 /**
  * Creates a map from an array of keys and one of values.
  * @example mapFromArrays(array("a", "b"), array(1, 2)) // => { "a" => 1, "b" => 2 }
  */
-export const mapFromArrays: <K, V>(
-  keys: Valued<readonly K[]>,
-  values: Valued<readonly V[]>,
+export const mapFromArrays: <K = never, V = never>(
+  keys: ColumnOrName<readonly K[]>,
+  values: ColumnOrName<readonly V[]>,
 ) => Column<ReadonlyMap<K, V>> = define("map_from_arrays");
 /**
  * Creates a map from structs of a key and a value.
  * @example mapFromEntries(array(namedStruct({ key: lit("a"), value: lit(1) }))) // => { "a" => 1 }
  */
-export const mapFromEntries: <K, V>(
-  entries: Valued<readonly { readonly key: K; readonly value: V }[]>,
+export const mapFromEntries: <K = never, V = never>(
+  entries: ColumnOrName<readonly { readonly key: K; readonly value: V }[]>,
 ) => Column<ReadonlyMap<K, V>> = define("map_from_entries");
 /**
  * Reads a map from a text such as `a:1,b:2`.
@@ -256,37 +267,37 @@ export const strToMap: (
  * In a select: creates a row for each element, as `col`, or for each entry of a map, as `key` and `value`.
  * @example explode(array(1, 2, 3)) // => 1, 2, 3
  */
-export const explode: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null>(
-  holder: Valued<H>,
+export const explode: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
+  holder: ColumnOrName<H>,
 ) => Column<ElementOf<H>, "col"> = define("explode");
 /**
  * Like `explode`, with a row of NULL for an empty array.
  * @example explodeOuter(filterArray(array(1), (one) => one.gt(1))) // => null
  */
-export const explodeOuter: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null>(
-  holder: Valued<H>,
+export const explodeOuter: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
+  holder: ColumnOrName<H>,
 ) => Column<ElementOf<H> | null, "col"> = define("explode_outer");
 /**
  * Like `explode`, with the position from 0 as `pos`.
  * @example posExplode(array("a", "b")) // => { pos: 0, col: "a" }, { pos: 1, col: "b" }
  */
-export const posExplode: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null>(
-  holder: Valued<H>,
+export const posExplode: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
+  holder: ColumnOrName<H>,
 ) => Column<ElementOf<H>, "col"> = define("posexplode");
 /**
  * Like `posExplode`, with a row of NULLs for an empty array.
  * @example posExplodeOuter(array("a", "b")) // => { pos: 0, col: "a" }, { pos: 1, col: "b" }
  */
-export const posExplodeOuter: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null>(
-  holder: Valued<H>,
+export const posExplodeOuter: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
+  holder: ColumnOrName<H>,
 ) => Column<ElementOf<H> | null, "col"> = define("posexplode_outer");
 /**
  * In a select: creates a row for each struct of an array, with its fields as columns.
  * @example inline(array(namedStruct({ a: lit(1), b: lit("x") }))) // => { a: 1, b: "x" }
  */
-export const inline: (array: Valued<readonly object[] | null>) => Column<never> = define("inline");
+export const inline: (array: ColumnOrName<readonly object[] | null>) => Column<never> = define("inline");
 /**
  * Like `inline`, with a row of NULLs for an empty array.
  * @example inlineOuter(array(namedStruct({ a: lit(1), b: lit("x") }))) // => { a: 1, b: "x" }
  */
-export const inlineOuter: (array: Valued<readonly object[] | null>) => Column<never> = define("inline_outer");
+export const inlineOuter: (array: ColumnOrName<readonly object[] | null>) => Column<never> = define("inline_outer");

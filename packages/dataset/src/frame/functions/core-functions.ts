@@ -6,6 +6,7 @@ import { createColumn, toExpression } from "../column-handle.ts";
 import type { Column } from "../column.ts";
 import type { AnyFrame, Literal, LiteralValue, NullIn, OperandValue, Valued } from "../column-types.ts";
 import { planOf } from "../frame-plan.ts";
+import { callWithNames } from "./string-arguments.ts";
 
 /**
  * A column by its name, for frames without declared columns. The analyzer checks that the frame has it.
@@ -61,8 +62,8 @@ export function exists(frame: AnyFrame): Column<boolean> {
  * Negates a condition.
  * @example not(c.x.gt(1)) // x = 1, 2 => true, false
  */
-export function not<V extends boolean | null>(condition: Valued<V>): Column<boolean | NullIn<V>> {
-  return call("not", condition);
+export function not<V extends boolean | null = never>(condition: Valued<V> | string): Column<boolean | NullIn<V>> {
+  return callWithNames("not", condition);
 }
 
 /**

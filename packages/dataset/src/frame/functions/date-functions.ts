@@ -5,7 +5,6 @@ import { optionChecker, type OptionChecker } from "../../base/option-checker.ts"
 import type { Column } from "../column.ts";
 import type { Int } from "../schema.ts";
 import type { Interval, Timestamp } from "../rows/values.ts";
-import { call } from "./core-functions.ts";
 import {
   define,
   type Arg,
@@ -19,6 +18,7 @@ import {
   type UnaryOr,
   type Whole,
 } from "./signature.ts";
+import { callWithNames } from "./string-arguments.ts";
 
 /**
  * The year.
@@ -294,7 +294,7 @@ export function timeWindow<const X extends Arg<Moment>>(
   const size = microsOf(width);
   if (size <= 0n)
     throw new DatasetError("invalid-argument", `timeWindow: width must be positive, got ${shorten(width)}`);
-  return call<TimeWindow | NullOf<X>>("time_window", time, size, microsOf(offset)).as("window");
+  return callWithNames<TimeWindow | NullOf<X>>("time_window", time, size, microsOf(offset)).as("window");
 }
 
 /** A window of time, including `start` and excluding `end`. */

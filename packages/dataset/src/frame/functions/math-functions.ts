@@ -1,11 +1,11 @@
 import type { Column } from "../column.ts";
-import type { Valued } from "../column-types.ts";
 import type { Int } from "../schema.ts";
 import type { Decimal, Interval } from "../rows/values.ts";
 import {
   define,
   type Arg,
   type Binary,
+  type ColumnOrName,
   type Keeping,
   type Nullable,
   type Numeric,
@@ -187,22 +187,24 @@ export const log: UnaryOr<Numeric, Numeric, Nullable<number>> = define("log");
  * Rounds to a number of decimal places, which can be negative. Halves are rounded away from 0.
  * @example round(lit(2.345), 2) // => 2.35
  */
-export const round: <V extends Numeric | null>(value: Valued<V>, digits?: number) => Column<V> = define("round");
+export const round: <V extends Numeric | null = never>(value: ColumnOrName<V>, digits?: number) => Column<V> =
+  define("round");
 /**
  * Rounds to a number of decimal places, which can be negative. Halves are rounded to the even digit.
  * @example bround(lit(2.5)) // => 2
  */
-export const bround: <V extends Numeric | null>(value: Valued<V>, digits?: number) => Column<V> = define("bround");
+export const bround: <V extends Numeric | null = never>(value: ColumnOrName<V>, digits?: number) => Column<V> =
+  define("bround");
 /**
  * Rounds up to an integer.
  * @example ceil(lit(2.1)) // => 3n
  */
-export const ceil: <V extends Numeric | null>(value: Valued<V>) => Column<WholeOf<V>> = define("ceil");
+export const ceil: <V extends Numeric | null = never>(value: ColumnOrName<V>) => Column<WholeOf<V>> = define("ceil");
 /**
  * Rounds down to an integer.
  * @example floor(lit(-2.1)) // => -3n
  */
-export const floor: <V extends Numeric | null>(value: Valued<V>) => Column<WholeOf<V>> = define("floor");
+export const floor: <V extends Numeric | null = never>(value: ColumnOrName<V>) => Column<WholeOf<V>> = define("floor");
 /**
  * The factorial of a number from 0 to 20; NULL for others.
  * @example factorial(5) // => 120n
@@ -232,23 +234,25 @@ export const conv: Ternary<string, Whole, Whole, Nullable<string>> = define("con
  * The remainder of a division as a non-negative number.
  * @example pmod(lit(-7), 3) // => 2
  */
-export const pmod: <V extends Numeric | null>(value: Valued<V>, divisor: Arg<Numeric>) => Column<V> = define("pmod");
+export const pmod: <V extends Numeric | null = never>(value: ColumnOrName<V>, divisor: Arg<Numeric>) => Column<V> =
+  define("pmod");
 /**
  * Adds, with NULL instead of an overflow error.
  * @example tryAdd(lit(2147483647), 1) // => null
  */
-export const tryAdd: <V extends Numeric | null>(a: Valued<V>, b: Arg<Numeric>) => Column<V | null> = define("try_add");
+export const tryAdd: <V extends Numeric | null = never>(a: ColumnOrName<V>, b: Arg<Numeric>) => Column<V | null> =
+  define("try_add");
 /**
  * Subtracts, with NULL instead of an overflow error.
  * @example trySubtract(lit(7), 2) // => 5
  */
-export const trySubtract: <V extends Numeric | null>(a: Valued<V>, b: Arg<Numeric>) => Column<V | null> =
+export const trySubtract: <V extends Numeric | null = never>(a: ColumnOrName<V>, b: Arg<Numeric>) => Column<V | null> =
   define("try_subtract");
 /**
  * Multiplies, with NULL instead of an overflow error.
  * @example tryMultiply(lit(2147483647), 2) // => null
  */
-export const tryMultiply: <V extends Numeric | null>(a: Valued<V>, b: Arg<Numeric>) => Column<V | null> =
+export const tryMultiply: <V extends Numeric | null = never>(a: ColumnOrName<V>, b: Arg<Numeric>) => Column<V | null> =
   define("try_multiply");
 /**
  * Divides, with NULL for a divisor of 0.
@@ -259,7 +263,8 @@ export const tryDivide: Binary<Numeric, Numeric, Nullable<number>> = define("try
  * The remainder of a division, with NULL for a divisor of 0.
  * @example tryMod(lit(7), 0) // => null
  */
-export const tryMod: <V extends Numeric | null>(a: Valued<V>, b: Arg<Numeric>) => Column<V | null> = define("try_mod");
+export const tryMod: <V extends Numeric | null = never>(a: ColumnOrName<V>, b: Arg<Numeric>) => Column<V | null> =
+  define("try_mod");
 /**
  * The integral part of a quotient.
  * @example div(7, 2) // => 3n
@@ -269,19 +274,22 @@ export const div: Binary<Whole, Whole, bigint> = define("div");
  * Shifts bits to the left.
  * @example shiftleft(lit(1), 4) // => 16
  */
-export const shiftleft: <V extends Whole | null>(value: Valued<V>, bits: Arg<Whole>) => Column<V> = define("shiftleft");
+export const shiftleft: <V extends Whole | null = never>(value: ColumnOrName<V>, bits: Arg<Whole>) => Column<V> =
+  define("shiftleft");
 /**
  * Shifts bits to the right and keeps the sign.
  * @example shiftright(lit(-16), 2) // => -4
  */
-export const shiftright: <V extends Whole | null>(value: Valued<V>, bits: Arg<Whole>) => Column<V> =
+export const shiftright: <V extends Whole | null = never>(value: ColumnOrName<V>, bits: Arg<Whole>) => Column<V> =
   define("shiftright");
 /**
  * Shifts bits to the right and fills with zeros.
  * @example shiftrightUnsigned(lit(16), 2) // => 4
  */
-export const shiftrightUnsigned: <V extends Whole | null>(value: Valued<V>, bits: Arg<Whole>) => Column<V> =
-  define("shiftrightunsigned");
+export const shiftrightUnsigned: <V extends Whole | null = never>(
+  value: ColumnOrName<V>,
+  bits: Arg<Whole>,
+) => Column<V> = define("shiftrightunsigned");
 /**
  * The number of bits that are set.
  * @example bitCount(7) // => 3
@@ -346,12 +354,14 @@ export const nanvl: Binary<Numeric, Numeric, number> = define("nanvl");
  * Replaces 0 by NULL.
  * @example nullifzero(lit(0)) // => null
  */
-export const nullifzero: <V extends Numeric | null>(value: Valued<V>) => Column<V | null> = define("nullifzero");
+export const nullifzero: <V extends Numeric | null = never>(value: ColumnOrName<V>) => Column<V | null> =
+  define("nullifzero");
 /**
  * Replaces NULL by 0.
  * @example zeroifnull(nullIf(lit(1), 1)) // => 0
  */
-export const zeroifnull: <V extends Numeric | null>(value: Valued<V>) => Column<NonNullable<V>> = define("zeroifnull");
+export const zeroifnull: <V extends Numeric | null = never>(value: ColumnOrName<V>) => Column<NonNullable<V>> =
+  define("zeroifnull");
 /**
  * A hash with 32 bits. It differs from Spark's, and may differ between versions of the engine.
  * @example hash("a").eq(hash("a")) // => true

@@ -3,22 +3,35 @@ import type { Moment, NullIn, Numeric, Valued } from "../column-types.ts";
 import type { Int } from "../schema.ts";
 import { createColumn, toColumnExpression } from "../column-handle.ts";
 import { call } from "./core-functions.ts";
+import { callWithNames } from "./string-arguments.ts";
 
-/** An argument: a column or a value. A text is a value, never the name of a column. */
-export type Arg<V> = V | Valued<V | null>;
+/** An argument: a column or a value. A string is a value if `V` includes strings, and otherwise the name of a column. */
+export type Arg<V> = V | Valued<V | null> | string;
 
-/** An argument of an aggregate or a window function: a column, or its name. */
+/** An argument that is a column or a value, and never a name. */
+export type ValueArg<V> = V | Valued<V | null>;
+
+/** An argument that is a column, or its name. */
 export type ColumnOrName<V> = Valued<V> | string;
 
-/** NULL if the argument can be NULL. */
-export type NullOf<A> = A extends Valued<infer V> ? NullIn<V> : A extends null ? null : never;
+/** NULL if the argument `X` for values `V` can be NULL. */
+export type NullOf<X, V = never> =
+  X extends Valued<infer W>
+    ? NullIn<W>
+    : X extends null
+      ? null
+      : X extends string
+        ? string extends V
+          ? never
+          : null
+        : never;
 
 export interface Unary<A, R> {
-  <const X extends Arg<A>>(value: X): Column<R | NullOf<X>>;
+  <const X extends Arg<A>>(value: X): Column<R | NullOf<X, A>>;
 }
 
 export interface Binary<A, B, R> {
-  <const X extends Arg<A>, const Y extends Arg<B>>(first: X, second: Y): Column<R | NullOf<X> | NullOf<Y>>;
+  <const X extends Arg<A>, const Y extends Arg<B>>(first: X, second: Y): Column<R | NullOf<X, A> | NullOf<Y, B>>;
 }
 
 export interface Ternary<A, B, C, R> {
@@ -26,12 +39,15 @@ export interface Ternary<A, B, C, R> {
     first: X,
     second: Y,
     third: Z,
-  ): Column<R | NullOf<X> | NullOf<Y> | NullOf<Z>>;
+  ): Column<R | NullOf<X, A> | NullOf<Y, B> | NullOf<Z, C>>;
 }
 
 /** A function whose last argument is optional. */
 export interface UnaryOr<A, B, R> {
-  <const X extends Arg<A>, const Y extends Arg<B> = never>(first: X, second?: Y): Column<R | NullOf<X> | NullOf<Y>>;
+  <const X extends Arg<A>, const Y extends Arg<B> = never>(
+    first: X,
+    second?: Y,
+  ): Column<R | NullOf<X, A> | NullOf<Y, B>>;
 }
 
 export interface BinaryOr<A, B, C, R> {
@@ -39,7 +55,7 @@ export interface BinaryOr<A, B, C, R> {
     first: X,
     second: Y,
     third?: Z,
-  ): Column<R | NullOf<X> | NullOf<Y> | NullOf<Z>>;
+  ): Column<R | NullOf<X, A> | NullOf<Y, B> | NullOf<Z, C>>;
 }
 
 /** A literal for a value of this type: whole numbers are numbers, and the analyzer says whether one fits. */
@@ -50,7 +66,7 @@ export type Nullable<R> = R | null;
 
 /** A function whose result has the type of its argument. */
 export interface Keeping<A> {
-  <V extends A | null>(value: Valued<V>): Column<V>;
+  <V extends A | null = never>(value: ColumnOrName<V>): Column<V>;
 }
 
 export type Whole = number | bigint;
@@ -58,7 +74,8 @@ export type { Moment, Numeric };
 
 /** Creates the function of a name. Its signature is at its export, and its meaning in the catalogue. */
 export function define<F>(name: string): F {
-  const build = (...args: readonly unknown[]): Column<never> => call(name, ...args.filter((arg) => arg !== undefined));
+  const build = (...args: readonly unknown[]): Column<never> =>
+    callWithNames(name, ...args.filter((arg) => arg !== undefined));
   return build as unknown as F;
 }
 

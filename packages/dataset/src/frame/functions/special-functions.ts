@@ -5,7 +5,8 @@ import type { Column } from "../column.ts";
 import type { Literal, NullIn, OperandValue, Valued } from "../column-types.ts";
 import { dataTypeOf, type Struct, type Type } from "../schema.ts";
 import { call } from "./core-functions.ts";
-import type { Like } from "./signature.ts";
+import type { ColumnOrName, Like } from "./signature.ts";
+import { callWithNames, columnWithName } from "./string-arguments.ts";
 
 type Operands = readonly [Valued<unknown> | Literal, ...(Valued<unknown> | Literal)[]];
 type ValueOf<A extends Operands> = OperandValue<A[number]>;
@@ -15,7 +16,7 @@ type ValueOf<A extends Operands> = OperandValue<A[number]>;
  * @example coalesce(c.x, 0) // x = 1, null => 1, 0
  */
 export function coalesce<const A extends Operands>(...values: A): Column<NonNullable<ValueOf<A>> | AllNull<A>> {
-  return call("coalesce", ...values);
+  return callWithNames("coalesce", ...values);
 }
 
 type AllNull<A extends Operands> = A extends readonly [...Operands, infer L]
@@ -28,35 +29,41 @@ type AllNull<A extends Operands> = A extends readonly [...Operands, infer L]
  * Replaces NULL by another value.
  * @example ifNull(c.x, 0) // x = 1, null => 1, 0
  */
-export function ifNull<V, const B extends Literal | Valued<unknown>>(
-  value: Valued<V>,
+export function ifNull<V = never, const B extends Literal | Valued<unknown> = never>(
+  value: ColumnOrName<V>,
   other: B,
 ): Column<NonNullable<V> | OperandValue<B>> {
-  return call("coalesce", value, other);
+  return call("coalesce", columnWithName(value), other);
 }
 
 /**
  * NULL if both values are equal, otherwise the first one.
  * @example nullIf(c.x, 0) // x = 0, 1 => null, 1
  */
-export function nullIf<V>(value: Valued<V>, other: Valued<unknown> | Literal): Column<V | null> {
-  return call("nullif", value, other);
+export function nullIf<V = never>(value: ColumnOrName<V>, other: Valued<unknown> | Literal): Column<V | null> {
+  return callWithNames("nullif", value, other);
 }
 
 /**
  * The largest of some values, without NULLs. NaN is larger than any number.
  * @example greatest(lit(1), 3, 2) // => 3
  */
-export function greatest<V>(first: Valued<V>, ...others: readonly (Valued<V> | Like<V>)[]): Column<V> {
-  return call("greatest", first, ...others);
+export function greatest<V = never>(
+  first: ColumnOrName<V>,
+  ...others: readonly (ColumnOrName<V> | Like<V> | ([V] extends [never] ? Literal : never))[]
+): Column<V> {
+  return callWithNames("greatest", first, ...others);
 }
 
 /**
  * The smallest of some values, without NULLs.
  * @example least(lit(1), 3, 2) // => 1
  */
-export function least<V>(first: Valued<V>, ...others: readonly (Valued<V> | Like<V>)[]): Column<V> {
-  return call("least", first, ...others);
+export function least<V = never>(
+  first: ColumnOrName<V>,
+  ...others: readonly (ColumnOrName<V> | Like<V> | ([V] extends [never] ? Literal : never))[]
+): Column<V> {
+  return callWithNames("least", first, ...others);
 }
 
 /**
@@ -66,7 +73,7 @@ export function least<V>(first: Valued<V>, ...others: readonly (Valued<V> | Like
 export function concat<V extends string | Uint8Array | readonly unknown[] | null>(
   ...values: readonly (Valued<V> | string)[]
 ): Column<V> {
-  return call("concat", ...values);
+  return callWithNames("concat", ...values);
 }
 
 /**
@@ -76,7 +83,7 @@ export function concat<V extends string | Uint8Array | readonly unknown[] | null
 export function array<const A extends readonly (Valued<unknown> | Literal)[]>(
   ...values: A
 ): Column<readonly OperandValue<A[number]>[]> {
-  return call("array", ...values);
+  return callWithNames("array", ...values);
 }
 
 /**
@@ -134,7 +141,7 @@ export function fromJson<S>(json: string | Valued<string | null>, struct: Struct
 export function fromJson(json: unknown, type: unknown): Column<unknown> {
   const { schema } = (type ?? {}) as { readonly schema?: Schema };
   const dataType: DataType = Array.isArray(schema) ? { kind: "struct", fields: schema } : dataTypeOf(type, "fromJson");
-  return call("from_json", json, JSON.stringify(dataType));
+  return callWithNames("from_json", json, JSON.stringify(dataType));
 }
 
 /**
@@ -173,106 +180,106 @@ function replaceObjects(value: unknown, others: ReadonlyMap<unknown, unknown>): 
   return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, replaceObjects(one, others)]));
 }
 
-type ArrayColumn<E> = Valued<readonly E[] | null>;
-type MapColumn<K, V> = Valued<ReadonlyMap<K, V> | null>;
+type ArrayColumn<E> = ColumnOrName<readonly E[] | null>;
+type MapColumn<K, V> = ColumnOrName<ReadonlyMap<K, V> | null>;
 
 /**
  * Converts each element with a function of the element and its index from 0.
  * @example transform(array(1, 2, 3), (one) => one.plus(10)) // => [11, 12, 13]
  */
-export function transform<E, R>(
+export function transform<E = never, R = never>(
   elements: ArrayColumn<E>,
   fn: (element: Column<E>, index: Column<number>) => Valued<R>,
 ): Column<readonly R[] | null> {
-  return call("transform", elements, lambda(fn, 2));
+  return callWithNames("transform", elements, lambda(fn, 2));
 }
 
 /**
  * The elements that satisfy a condition.
  * @example filterArray(array(1, 2, 3), (one) => one.gt(1)) // => [2, 3]
  */
-export function filterArray<E>(
+export function filterArray<E = never>(
   elements: ArrayColumn<E>,
-  fn: (element: Column<E>) => Valued<boolean | null>,
+  fn: (element: Column<E>, index: Column<number>) => Valued<boolean | null>,
 ): Column<readonly E[] | null> {
-  return call("filter", elements, lambda(fn, 1));
+  return callWithNames("filter", elements, lambda(fn, 2));
 }
 
 /**
  * True if at least one element satisfies a condition.
  * @example existsIn(array(1, 2, 3), (one) => one.gt(2)) // => true
  */
-export function existsIn<E>(
+export function existsIn<E = never>(
   elements: ArrayColumn<E>,
   fn: (element: Column<E>) => Valued<boolean | null>,
 ): Column<boolean | null> {
-  return call("exists", elements, lambda(fn, 1));
+  return callWithNames("exists", elements, lambda(fn, 1));
 }
 
 /**
  * True if all elements satisfy a condition.
  * @example forAll(array(1, 2, 3), (one) => one.gt(2)) // => false
  */
-export function forAll<E>(
+export function forAll<E = never>(
   elements: ArrayColumn<E>,
   fn: (element: Column<E>) => Valued<boolean | null>,
 ): Column<boolean | null> {
-  return call("forall", elements, lambda(fn, 1));
+  return callWithNames("forall", elements, lambda(fn, 1));
 }
 
 /**
  * Combines the elements into one value, starting with an initial one. Spark: `aggregate`.
  * @example reduce(array(1, 2, 3), lit(0), (sum, one) => sum.plus(one)) // => 6
  */
-export function reduce<E, A>(
+export function reduce<E = never, A = never>(
   elements: ArrayColumn<E>,
   start: Valued<A>,
   fn: (accumulator: Column<Like<A>>, element: Column<E>) => Valued<Like<A> | null>,
 ): Column<Like<A> | null> {
-  return call("aggregate", elements, start, lambda(fn, 2));
+  return callWithNames("aggregate", elements, start, lambda(fn, 2));
 }
 
 /**
  * Combines the elements of two arrays at the same positions. The shorter array is extended with NULLs.
  * @example zipWith(array(1, 2), array(10, 20), (a, b) => a.plus(b)) // => [11, 22]
  */
-export function zipWith<A, B, R>(
+export function zipWith<A = never, B = never, R = never>(
   left: ArrayColumn<A>,
   right: ArrayColumn<B>,
   fn: (left: Column<A | null>, right: Column<B | null>) => Valued<R>,
 ): Column<readonly R[] | null> {
-  return call("zip_with", left, right, lambda(fn, 2));
+  return callWithNames("zip_with", left, right, lambda(fn, 2));
 }
 
 /**
  * The entries of a map that satisfy a condition.
  * @example mapFilter(strToMap("a:1,b:2"), (key) => key.gt("a")) // => { "b" => "2" }
  */
-export function mapFilter<K, V>(
+export function mapFilter<K = never, V = never>(
   map: MapColumn<K, V>,
   fn: (key: Column<K>, value: Column<V>) => Valued<boolean | null>,
 ): Column<ReadonlyMap<K, V> | null> {
-  return call("map_filter", map, lambda(fn, 2));
+  return callWithNames("map_filter", map, lambda(fn, 2));
 }
 
 /**
  * Converts the keys of a map with a function.
  * @example transformKeys(strToMap("a:1"), (key) => upper(key)) // => { "A" => "1" }
  */
-export function transformKeys<K, V, R>(
+export function transformKeys<K = never, V = never, R = never>(
   map: MapColumn<K, V>,
   fn: (key: Column<K>, value: Column<V>) => Valued<R>,
 ): Column<ReadonlyMap<R, V> | null> {
-  return call("transform_keys", map, lambda(fn, 2));
+  return callWithNames("transform_keys", map, lambda(fn, 2));
 }
 
 /**
  * Converts the values of a map with a function.
  * @example transformValues(strToMap("a:1"), (key, value) => concat(key, value)) // => { "a" => "a1" }
  */
-export function transformValues<K, V, R>(
+export function transformValues<K = never, V = never, R = never>(
   map: MapColumn<K, V>,
   fn: (key: Column<K>, value: Column<V>) => Valued<R>,
 ): Column<ReadonlyMap<K, R> | null> {
-  return call("transform_values", map, lambda(fn, 2));
+  return callWithNames("transform_values", map, lambda(fn, 2));
 }

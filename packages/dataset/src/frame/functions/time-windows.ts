@@ -1,12 +1,11 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { Valued } from "../column-types.ts";
 import type { Column } from "../column.ts";
 import { createInterval, type Interval, type Timestamp } from "../rows/values.ts";
-import { call } from "./core-functions.ts";
+import { callWithNames, columnWithName } from "./string-arguments.ts";
 import { microsOf, type TimeWindow } from "./date-functions.ts";
-import type { Arg, Moment, NullOf } from "./signature.ts";
+import type { Arg, ColumnOrName, Moment, NullOf } from "./signature.ts";
 import { array, filterArray, namedStruct } from "./special-functions.ts";
 
 /**
@@ -26,7 +25,11 @@ import { array, filterArray, namedStruct } from "./special-functions.ts";
  * await tutti.close();
  * ```
  */
-export function timeWindows(time: Valued<Moment | null>, width: string, slide: string): Column<readonly TimeWindow[]> {
+export function timeWindows(
+  time: ColumnOrName<Moment | null>,
+  width: string,
+  slide: string,
+): Column<readonly TimeWindow[]> {
   if (arguments.length > 3)
     warnOnce("timeWindows takes three arguments, and ignores a start time; its windows start at multiples of slide");
   const [size, step] = [microsOf(width), microsOf(slide)];
@@ -37,13 +40,15 @@ export function timeWindows(time: Valued<Moment | null>, width: string, slide: s
       `timeWindows: width and slide must be positive, and at most ${windowsMax} windows may overlap, got width ${shorten(width)} and slide ${shorten(slide)}`,
     );
   }
-  const latest = call<TimeWindow>("time_window", time, step, 0n).field("start") as Column<Timestamp>;
+  const latest = callWithNames<TimeWindow>("time_window", time, step, 0n).field("start") as Column<Timestamp>;
   const windows = Array.from({ length: count }, (_, index) => {
     const start = latest.minus(createInterval({ months: 0, days: 0, micros: BigInt(index) * step }));
     return namedStruct({ start, end: start.plus(createInterval({ months: 0, days: 0, micros: size })) });
   });
   const all = array(...(windows as [(typeof windows)[0]]));
-  return filterArray(all, (one) => one.field("end").gt(time as never)) as unknown as Column<readonly TimeWindow[]>;
+  return filterArray(all, (one) => one.field("end").gt(columnWithName(time) as never)) as unknown as Column<
+    readonly TimeWindow[]
+  >;
 }
 
 /** Maximum number of windows that contain a moment. */
@@ -72,5 +77,5 @@ export function sessionWindow<const X extends Arg<Moment>>(
   const micros = microsOf(gap);
   if (micros <= 0n)
     throw new DatasetError("invalid-argument", `sessionWindow: gap must be positive, got ${shorten(gap)}`);
-  return call<TimeWindow | NullOf<X>>("session_window", time, micros).as("window");
+  return callWithNames<TimeWindow | NullOf<X>>("session_window", time, micros).as("window");
 }

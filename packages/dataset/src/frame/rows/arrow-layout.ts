@@ -1,6 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { typeText, type DataType } from "../../plan/data-type.ts";
-import type { Decimal, Interval, Timestamp } from "./values.ts";
+import { epochMicrosOf, type Decimal, type Interval } from "./values.ts";
 
 type Values = ArrayLike<unknown>;
 
@@ -55,7 +55,7 @@ export function arrowLayout(type: DataType, values: Values, length: number): Arr
       return flat(Int32Array.from(each((value: Date | string) => daysOf(value))));
     case "timestamp":
     case "timestampNtz":
-      return flat(each64((value: Timestamp) => value.epochMicros));
+      return flat(each64(epochMicrosOf));
     case "decimal":
       return flat(wordsOf(length, (row) => (isNull(row) ? 0n : digitsOf(values[row] as Decimal, type.scale))));
     case "interval":

@@ -27,3 +27,16 @@ function objectText(value: object): string {
   const fields = Object.entries(value).map(([name, one]) => `${JSON.stringify(name)}:${jsonText(one)}`);
   return `{${fields.join(",")}}`;
 }
+
+/** Converts a value to one that `JSON.stringify` keeps. It is what {@link jsonText} writes, but a bigint beyond 2^53 is a string. */
+export function jsonValue(value: unknown): unknown {
+  if (value === null || value === undefined) return null;
+  if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  if (typeof value === "number") return Number.isFinite(value) ? value : null;
+  if (typeof value !== "object") return value;
+  if (Array.isArray(value)) return value.map(jsonValue);
+  if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
+  if ("toJSON" in value && typeof value.toJSON === "function") return (value as { toJSON(): unknown }).toJSON();
+  const entries: Iterable<readonly [unknown, unknown]> = value instanceof Map ? value : Object.entries(value);
+  return Object.fromEntries(Array.from(entries, ([key, one]) => [String(key), jsonValue(one)]));
+}

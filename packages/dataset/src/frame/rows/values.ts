@@ -141,6 +141,11 @@ export function isTimestamp(value: unknown): value is Timestamp {
   return value instanceof TimestampValue;
 }
 
+/** Returns the microseconds since 1970 of a value that fits a timestamp column. */
+export function epochMicrosOf(value: Date | Timestamp): bigint {
+  return value instanceof Date ? BigInt(value.getTime()) * 1000n : value.epochMicros;
+}
+
 export function isInterval(value: unknown): value is Interval {
   return value instanceof IntervalValue;
 }

@@ -1,4 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { originOf, shortestNames, type Selection } from "./aliases.ts";
 import { analyzeExpression } from "./analyze-expression.ts";
 import { analyzeGenerator, singleColumnOf } from "./analyze-generator.ts";
 import type { PlanAnalysis } from "./analyze-plan.ts";
@@ -19,13 +20,13 @@ export function analyzeAggregate(plan: AggregateNode, analysis: PlanAnalysis): R
   const context = analysis.contextOf(rows.schema);
   const generated = analyzeGenerator(rows, { method: "groupBy", expressions: plan.keys }, analysis);
   const input = generated?.plan ?? rows;
-  const namedKeys = plan.keys.map((one) => {
-    if (one === generated?.expression) return singleColumnOf(generated, "groupBy");
+  const namedKeys = plan.keys.map((one): Selection => {
+    if (one === generated?.expression) return [undefined, ...singleColumnOf(generated, "groupBy")];
     const key = analyzeExpression(one, context);
-    return [key, nameOf(one, key)] as const;
+    return [one, key, nameOf(one, key)];
   });
-  const keys = namedKeys.map(([key]) => key);
-  const keyNames = namedKeys.map(([, name]) => name);
+  const keys = namedKeys.map(([, key]) => key);
+  const keyNames = shortestNames(input.schema, namedKeys);
   const aggregates = plan.aggregates.map((one) => analyzeExpression(one, context));
   const aggregateNames = plan.aggregates.map((one, index) => nameOf(one, aggregates[index] as Resolved));
   const session = keys.findIndex(isSession);
@@ -34,7 +35,11 @@ export function analyzeAggregate(plan: AggregateNode, analysis: PlanAnalysis): R
     const names = [...keyNames, ...aggregateNames];
     const ofRows = keys.map((key) => (isSession(key) ? { ...key, name: sessionOfRow.name } : key));
     const grouped = aggregateOf(input, { keys: ofRows, aggregates, names, groupingSets: plan.groupingSets });
-    return session === -1 || grouped.kind !== "aggregate" ? grouped : { ...grouped, session };
+    const schema = grouped.schema.map((field, index) => {
+      const origin = keys[index] && originOf(input.schema, keys[index], field.name);
+      return origin === undefined ? field : { ...field, origin };
+    });
+    return session === -1 || grouped.kind !== "aggregate" ? { ...grouped, schema } : { ...grouped, schema, session };
   }
   const by = analyzeExpression(plan.pivot.column, context);
   const columns = analysis

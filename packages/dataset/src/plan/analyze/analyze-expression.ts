@@ -2,6 +2,8 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { implicitCast, commonTypeOf } from "../coercion.ts";
 import { booleanType, intType, longType, nullType, typeText, type DataType } from "../data-type.ts";
 import type { Expression, LiteralValue, SortKeyExpression, WindowSpec } from "../expression.ts";
+import { qualifiedNameIn } from "./aliases.ts";
+import { nameOrValue } from "./name-or-value.ts";
 import { resolveCall } from "./resolve-call.ts";
 import type { PlanNode } from "../plan-node.ts";
 import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../resolved-plan.ts";
@@ -23,6 +25,8 @@ export interface ExpressionContext {
 /** Resolves the names, types and nullability of an expression. Drops aliases: see `nameOf`. */
 export function analyzeExpression(expression: Expression, context: ExpressionContext): Resolved {
   if (expression.written === undefined) return analyzeTyped(expression, context);
+  const qualified = context.statement === undefined ? qualifiedNameIn(expression, context.scope.columns) : undefined;
+  if (qualified !== undefined) return resolveColumn(context.scope, qualified, undefined);
   return analyzeSqlExpression(expression, context, { analyze: analyzeExpression, analyzeTyped, windowOver });
 }
 
@@ -30,8 +34,10 @@ function analyzeTyped(expression: Expression, context: ExpressionContext): Resol
   const analyze = (one: Expression): Resolved => analyzeExpression(one, context);
   switch (expression.kind) {
     case "column":
+      if (expression.role !== undefined) return nameOrValue(context.scope, expression.path.join("."), expression.role);
       return resolveColumn(context.scope, expression.path.join("."), expression.side);
     case "literal":
+      if (expression.role !== undefined) return nameOrValue(context.scope, expression.value as string, expression.role);
       return literal(expression.value, expression.type);
     case "alias":
       return analyze(expression.input);

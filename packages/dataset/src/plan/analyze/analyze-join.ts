@@ -1,44 +1,77 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { qualifiedName } from "./aliases.ts";
 import { analyzePredicate } from "./analyze-expression.ts";
 import type { PlanAnalysis } from "./analyze-plan.ts";
 import { projection } from "./analyze-project.ts";
-import { checkDistinct } from "../column-names.ts";
-import type { Schema } from "../data-type.ts";
-import type { JoinKind, JoinNode } from "../plan-node.ts";
+import type { Field, Schema } from "../data-type.ts";
+import type { JoinKind, JoinNode, PlanNode } from "../plan-node.ts";
 import { callWith } from "./resolve-call.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { columnAt, indexOfName } from "./scope.ts";
 
 export function analyzeJoin(plan: JoinNode, analysis: PlanAnalysis): ResolvedPlan {
-  const left = analysis.analyze(plan.left);
-  const right = analysis.analyze(plan.right);
-  if (plan.on.kind === "names") return joinByNames({ left, right, how: plan.how }, plan.on.names);
-  const both = [...left.schema, ...right.schema];
-  const schema = outputOf({ left, right, how: plan.how });
-  if (!isHalf(plan.how)) checkSides(left.schema, right.schema);
-  if (plan.on.kind === "none") return { kind: "join", left, right, how: plan.how, schema };
-  const context = analysis.contextOf(both, left.schema.length);
-  const condition = analyzePredicate(plan.on.condition, context);
-  return { kind: "join", left, right, how: plan.how, condition, schema };
+  const { on, how, suffixes } = plan;
+  const [left, right] = [analysis.analyze(plan.left), analysis.analyze(plan.right)];
+  const sides: Sides = { left, right, how, ...broadcastOf(plan) };
+  if (on.kind === "names") return joinByNames(sides, { names: on.names, suffixes });
+  const context = analysis.contextOf([...left.schema, ...right.schema], left.schema.length);
+  const schema = outputOf(sides);
+  const names = isHalf(how) ? undefined : distinctNames([left.schema, right.schema], suffixes);
+  const condition = on.kind === "none" ? undefined : analyzePredicate(on.condition, context);
+  const join: ResolvedPlan = { kind: "join", ...sides, ...(condition && { condition }), schema };
+  if (names === undefined || names.every((name, index) => name === schema[index]?.name)) return join;
+  return projection(
+    join,
+    schema.map((_, index) => columnAt(schema, index)),
+    names,
+  );
 }
 
 interface Sides {
   readonly left: ResolvedPlan;
   readonly right: ResolvedPlan;
   readonly how: JoinKind;
+  readonly broadcast?: "left" | "right";
 }
 
 function isHalf(how: JoinKind): boolean {
   return how === "semi" || how === "anti";
 }
 
-function checkSides(left: Schema, right: Schema): void {
-  const names = new Set(left.map(({ name }) => name.toLowerCase()));
-  const twice = right.find(({ name }) => names.has(name.toLowerCase()));
-  if (twice === undefined) return;
-  throw new DatasetError(
-    "duplicate-column",
-    `both sides of the join have a column ${JSON.stringify(twice.name)}; join on it by name, or rename one of them`,
+/** Each task can get a whole side only if the join never keeps that side's rows without a match. */
+function broadcastOf({ left, right, how }: JoinNode): Pick<Sides, "broadcast"> {
+  if (hasHint(right) && how !== "right" && how !== "full") return { broadcast: "right" };
+  if (hasHint(left) && (how === "inner" || how === "cross" || how === "right")) return { broadcast: "left" };
+  if (hasHint(left) || hasHint(right))
+    warnOnce(
+      `the ${how} join cannot broadcast its ${hasHint(left) ? "left" : "right"} side, so the hint has no effect`,
+    );
+  return {};
+}
+
+function hasHint(plan: PlanNode): boolean {
+  let node = plan;
+  while (node.kind !== "broadcast" && "input" in node) node = node.input;
+  return node.kind === "broadcast";
+}
+
+/** Returns the names of both sides' columns. A name that both have gets a suffix, or the alias of its frame. */
+function distinctNames(sides: readonly [Schema, Schema], suffixes: JoinNode["suffixes"]): readonly string[] {
+  const plain = (field: Field): string => (field.origin?.name ?? field.name).toLowerCase();
+  const byName = sides.map((schema) => new Map(schema.map((field) => [plain(field), field])));
+  return sides.flatMap((schema, side) =>
+    schema.map((field) => {
+      const twin = byName[1 - side]?.get(plain(field));
+      if (twin === undefined) return field.name;
+      if (suffixes !== undefined) return `${field.name}${suffixes[side]}`;
+      const [own, other] = [qualifiedName(field), qualifiedName(twin)];
+      if (own !== undefined && other !== undefined && own.toLowerCase() !== other.toLowerCase()) return own;
+      throw new DatasetError(
+        "duplicate-column",
+        `both sides of the join have a column ${JSON.stringify(twin.name)}; join on it by name, give each frame an alias of its own, or pass { suffixes: ["", "_right"] }`,
+      );
+    }),
   );
 }
 
@@ -53,7 +86,10 @@ function outputOf({ left, right, how }: Sides): Schema {
 }
 
 /** Puts each key once in front. Its value is the left side's, or the right side's if the left side has no match. */
-function joinByNames(sides: Sides, names: readonly string[]): ResolvedPlan {
+function joinByNames(
+  sides: Sides,
+  { names, suffixes }: { readonly names: readonly string[]; readonly suffixes: JoinNode["suffixes"] },
+): ResolvedPlan {
   const { left, right, how } = sides;
   if (names.length === 0)
     throw new DatasetError("invalid-argument", "a join on column names requires at least one name");
@@ -65,7 +101,7 @@ function joinByNames(sides: Sides, names: readonly string[]): ResolvedPlan {
   );
   const condition = equal.reduce((a, b) => callWith("and", [a, b]));
   const schema = outputOf(sides);
-  const join: ResolvedPlan = { kind: "join", left, right, how, condition, schema };
+  const join: ResolvedPlan = { kind: "join", ...sides, condition, schema };
   if (isHalf(how)) return join;
   const keys = leftKeys.map((leftKey, index): Resolved => {
     const ofLeft = columnAt(schema, leftKey);
@@ -77,8 +113,13 @@ function joinByNames(sides: Sides, names: readonly string[]): ResolvedPlan {
     const isKey = leftKeys.includes(index) || rightKeys.includes(index - left.schema.length);
     return isKey ? [] : [index];
   });
-  const restNames = rest.map((index) => schema[index]?.name ?? "");
+  const restNames = distinctNames(
+    [
+      left.schema.filter((_, index) => !leftKeys.includes(index)),
+      right.schema.filter((_, index) => !rightKeys.includes(index)),
+    ],
+    suffixes,
+  );
   const keyNames = leftKeys.map((index) => left.schema[index]?.name ?? "");
-  checkDistinct([...keyNames, ...restNames]);
   return projection(join, [...keys, ...rest.map((index) => columnAt(schema, index))], [...keyNames, ...restNames]);
 }

@@ -1,4 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { withAlias } from "./aliases.ts";
 import { analyzeAggregate } from "./analyze-aggregate.ts";
 import { analyzeExpression, analyzePredicate, analyzeSortKey, type ExpressionContext } from "./analyze-expression.ts";
 import { analyzeJoin } from "./analyze-join.ts";
@@ -160,10 +161,8 @@ function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: Analyz
       return limitOf(plan, analyze(plan.input));
     case "distinct":
       return distinctOf(plan, analyze(plan.input));
-    case "sample": {
-      const input = analyze(plan.input);
-      return { kind: "sample", input, from: plan.from, to: plan.to, seed: plan.seed, schema: input.schema };
-    }
+    case "sample":
+      return sampleOf(plan, analyze(plan.input));
     case "join":
       return analyzeJoin(plan, analysis);
     case "setOperation":
@@ -172,6 +171,10 @@ function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: Analyz
       return lowerUnpivot(plan, analyze(plan.input));
     case "analyzed":
       return plan.plan;
+    case "alias":
+      return withAlias(analyze(plan.input), plan.name);
+    case "broadcast":
+      return analyze(plan.input);
     case "repartition":
       return withNames(analyze(plan.input), plan.layout.keys);
     case "watermark":
@@ -199,6 +202,10 @@ function distinctOf(
     ...(on === undefined ? {} : { on }),
     ...(isWithinWatermark === undefined ? {} : { isWithinWatermark }),
   };
+}
+
+function sampleOf({ from, to, seed }: Extract<PlanNode, { kind: "sample" }>, input: ResolvedPlan): ResolvedPlan {
+  return { kind: "sample", input, from, to, seed, schema: input.schema };
 }
 
 function localOf({ attachment, schema }: Extract<PlanNode, { kind: "local" }>): ResolvedPlan {
@@ -266,8 +273,8 @@ function sqlOf(
   if (schema === undefined) throw new SchemaUnknown();
   const holes = plan.holes.map((hole) =>
     hole.kind === "frame"
-      ? ({ kind: "frame", plan: analyze(hole.plan) } as const)
-      : ({ kind: "value", value: analyzeExpression(hole.value, contextOf([])) } as const),
+      ? ({ ...hole, plan: analyze(hole.plan) } as const)
+      : ({ ...hole, value: analyzeExpression(hole.value, contextOf([])) } as const),
   );
   const views = plan.views.map((view) => ({ name: view.name, plan: analyze(view.plan) }));
   const [first] = holes;

@@ -1,5 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { PlanAnalysis } from "./analyze-plan.ts";
+import { originOf, shortestNames, type Selection } from "./aliases.ts";
 import { aggregateOf } from "./analyze-aggregate.ts";
 import { analyzeExpression } from "./analyze-expression.ts";
 import { analyzeGenerator, singleColumnOf } from "./analyze-generator.ts";
@@ -71,32 +72,42 @@ function withColumns(input: ResolvedPlan, added: readonly NamedExpression[], ana
 }
 
 function select(input: ResolvedPlan, expressions: readonly Expression[], analysis: PlanAnalysis): ResolvedPlan {
-  const all = expressions.flatMap((one): Expression[] =>
-    one.kind === "star" ? input.schema.map(({ name }) => ({ kind: "column", path: [name] })) : [one],
+  const all = expressions.flatMap(
+    (one): Expression[] =>
+      starColumns(input.schema, one)?.map(({ name }) => ({ kind: "column", path: [name] })) ?? [one],
   );
   const generated = analyzeGenerator(input, { method: "select", expressions: all }, analysis);
   const context = analysis.contextOf(input.schema);
-  const named = all.flatMap((one) => {
-    if (one === generated?.expression) return generated.columns;
+  const named = all.flatMap((one): Selection[] => {
+    if (one === generated?.expression) return generated.columns.map((column) => [undefined, ...column]);
     const column = analyzeExpression(one, context);
-    return [[column, nameOf(one, column)] as const];
+    return [[one, column, nameOf(one, column)]];
   });
-  const columns = named.map(([column]) => column);
-  const names = named.map(([, name]) => name);
+  const columns = named.map(([, column]) => column);
+  const names = shortestNames(input.schema, named);
   if (generated === undefined && columns.some(holdsAggregate))
     return aggregateOf(input, { keys: [], aggregates: columns, names, groupingSets: [[]] });
   return projection(generated?.plan ?? input, columns, names);
+}
+
+/** Returns the columns that `*` or `alias.*` stands for. undefined: it is another expression. */
+function starColumns(schema: Schema, expression: Expression): Schema | undefined {
+  if (expression.kind === "star") return schema;
+  const name = expression.kind === "column" ? expression.path.join(".").toLowerCase() : "";
+  if (!name.endsWith(".*")) return undefined;
+  const columns = schema.filter(({ origin }) => origin?.alias.toLowerCase() === name.slice(0, -2));
+  return columns.length === 0 ? undefined : columns;
 }
 
 /** Makes a projection. Refuses duplicate names. */
 export function projection(input: ResolvedPlan, columns: readonly Resolved[], names: readonly string[]): ResolvedPlan {
   if (columns.length === 0) throw new DatasetError("invalid-plan", "a frame must have at least one column");
   checkDistinct(names);
-  const schema: Schema = columns.map(({ type, nullable }, index): Field => ({
-    name: names[index] ?? "",
-    type,
-    nullable,
-  }));
+  const schema: Schema = columns.map((column, index): Field => {
+    const name = names[index] ?? "";
+    const origin = originOf(input.schema, column, name);
+    return { name, type: column.type, nullable: column.nullable, ...(origin && { origin }) };
+  });
   return { kind: "project", input, columns, schema };
 }
 

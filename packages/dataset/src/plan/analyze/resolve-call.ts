@@ -3,12 +3,13 @@ import { adaptLiteral, castTo, commonType, implicitCast } from "../coercion.ts";
 import { isIntegral, isNumeric, typeText, unitsOf, type DataType } from "../data-type.ts";
 import type { Expression } from "../expression.ts";
 import { functionNames, functionOf } from "../functions/catalogue.ts";
-import type { Accepts, FunctionRow, Parameter } from "../functions/function-row.ts";
+import { parameterAt, type Accepts, type FunctionRow, type Parameter } from "../functions/function-row.ts";
 import { resolveLambdas, lambdaFunctions, type AnalyzeBody } from "../functions/lambdas.ts";
 import { foldInterval, intervalOf } from "../parse/interval-literal.ts";
 import { microsPerDay } from "../parse/parse-interval.ts";
 import { suggest } from "../nearest-names.ts";
 import type { Resolved } from "../resolved-plan.ts";
+import { changeFields } from "./change-fields.ts";
 import { fieldOf } from "./scope.ts";
 
 export interface CallAnalysis {
@@ -20,7 +21,7 @@ export interface CallAnalysis {
 export function resolveCall(name: string, expressions: readonly Expression[], analysis: CallAnalysis): Resolved {
   if (lambdaFunctions.has(name)) return resolveLambdas(name, expressions, analysis);
   const args = expressions.filter(({ kind }) => kind !== "star").map(analysis.analyze);
-  return callWith(name, args);
+  return changeFields(name, args) ?? callWith(name, args);
 }
 
 /** Like {@link resolveCall}, with analysed arguments. */
@@ -89,11 +90,6 @@ function meetArguments(row: FunctionRow, given: readonly Resolved[]): readonly R
     const parameter = parameters[index];
     return parameter === undefined ? arg : accept(row, { arg, parameter, same, position: index + 1 });
   });
-}
-
-function parameterAt(params: readonly Parameter[], index: number): Parameter | undefined {
-  const last = params.at(-1);
-  return params[index] ?? (last?.count === "rest" ? last : undefined);
 }
 
 function countText(params: readonly Parameter[]): string {

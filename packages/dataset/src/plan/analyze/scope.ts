@@ -1,4 +1,5 @@
-import type { DataType, Schema } from "../data-type.ts";
+import type { DataType, Field, Schema } from "../data-type.ts";
+import { qualifiedName } from "./aliases.ts";
 import { suggest } from "../nearest-names.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -44,10 +45,22 @@ function findName(
   for (let index = from; index < to; index += 1) {
     if (columns[index]?.name.toLowerCase() === wanted) matches.push(index);
   }
+  if (matches.length === 0) {
+    for (let index = from; index < to; index += 1) {
+      const field = columns[index];
+      if (field?.origin === undefined) continue;
+      if ([field.origin.name, qualifiedName(field)].some((one) => one?.toLowerCase() === wanted)) matches.push(index);
+    }
+  }
   if (matches.length > 1) {
+    const qualified = new Set(matches.flatMap((index) => qualifiedName(columns[index] as Field) ?? []));
+    const remedy =
+      qualified.size === matches.length
+        ? `write ${[...qualified].join(" or ")}`
+        : "rename one, or specify the side of the join";
     throw new DatasetError(
       "ambiguous-column",
-      `column ${JSON.stringify(name)} is ambiguous: it matches ${matches.length} columns; rename one, or specify the side of the join`,
+      `column ${JSON.stringify(name)} is ambiguous: it matches ${matches.length} columns; ${remedy}`,
     );
   }
   return matches[0];
@@ -66,6 +79,11 @@ export function resolveColumn(scope: Scope, name: string, side: Side): Resolved 
   const names = scope.columns.slice(...rangeOf(scope, side)).map((column) => column.name);
   const where = side === undefined ? "" : ` on the ${side} side`;
   throw new DatasetError("unknown-column", `column ${JSON.stringify(name)} not found${where}; ${suggest(name, names)}`);
+}
+
+/** Like {@link resolveColumn} in this query alone. undefined: there is no such column. */
+export function findColumn(scope: Scope, name: string): Resolved | undefined {
+  return findIn(scope, name, undefined);
 }
 
 function outward(scope: Scope, name: string, level: number): Resolved {

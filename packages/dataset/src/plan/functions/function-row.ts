@@ -82,6 +82,12 @@ function parseParameter(text: string): Parameter {
   return { accepts, count };
 }
 
+/** undefined: the function takes fewer arguments. */
+export function parameterAt(params: readonly Parameter[], index: number): Parameter | undefined {
+  const last = params.at(-1);
+  return params[index] ?? (last?.count === "rest" ? last : undefined);
+}
+
 function resultOf(rule: ResultRule, args: readonly Resolved[]): DataType {
   if (typeof rule === "function") return rule(args);
   return rule === "first" ? (args[0]?.type ?? { kind: "null" }) : rule;
