@@ -1,15 +1,13 @@
 import { DatasetError } from "../base/dataset-error.ts";
-import type { PlanNode, SqlHole } from "../plan/plan-node.ts";
+import type { PlanNode } from "../plan/plan-node.ts";
 import { suggest } from "../plan/nearest-names.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import { shorten } from "../base/shorten.ts";
-import { literalOf } from "./column-handle.ts";
 import type { AnyFrame, Literal, Row, Shape, ShapeOfRows } from "./column-types.ts";
 import type { DataFrame } from "./data-frame.ts";
 import type { FrameEngine } from "./frame-engine.ts";
 import { createFrame, frameOfRdd } from "./data-frame-handle.ts";
 import { createFrameSession, type FrameHost, type FrameSession, type SqlDialect } from "./frame-host.ts";
-import { findPlan } from "./frame-plan.ts";
 import { createFrameReader, type FrameReader } from "./frame-reader.ts";
 import { rowsInMemory } from "./rows/rows-in-memory.ts";
 import { withHoles, type SqlText } from "./sql-holes.ts";
