@@ -196,6 +196,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "stress",
+    name: "functions",
+    about: "compares every function with Spark's recorded results for NULL, empty, negative and boundary arguments",
+    program: "packages/dataset/test/conformance/boundaries/main.ts",
+    nightly: "",
+    short: "--only substring,round,filter,from_json",
+  },
+  {
+    kind: "stress",
     name: "plans",
     about: "random plans in process, on threads and on workers",
     program: "packages/dataset/test/physical/plans-main.ts",

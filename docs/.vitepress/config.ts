@@ -65,6 +65,7 @@ const guides = [
           { text: "Dates and times", link: "/guide/dates" },
           { text: "NULL", link: "/guide/nulls" },
           { text: "Functions", link: "/guide/functions" },
+          { text: "Differences from Spark", link: "/guide/function-differences" },
         ],
       },
       { text: "Files", link: "/guide/files" },

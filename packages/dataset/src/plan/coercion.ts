@@ -137,8 +137,10 @@ export function adaptLiteral(literal: Resolved, type: DataType): Resolved | unde
   ];
   if (isText && takesText.includes(type.kind)) return castTo(literal, type);
   if (typeof value === "object" && value?.tag === "timestamp" && type.kind === "date") return dateOf(literal, type);
-  if (typeof value === "object" && value?.tag === "bigint" && isWide(type)) return castTo(literal, type);
-  return undefined;
+  if (typeof value !== "object" || value?.tag !== "bigint" || !isWide(type)) return undefined;
+  const precision = value.text.replace("-", "").length;
+  const isTooLong = type.kind === "decimal" && precision > type.precision - type.scale;
+  return castTo(literal, isTooLong ? { kind: "decimal", precision, scale: 0 } : type);
 }
 
 /** True for types that can hold a 64-bit integer, if only approximately. */

@@ -1,6 +1,6 @@
 import { call, col, lit, when, type Column, type DataFrame, type FrameSource } from "../../src/index.ts";
 import { createColumn, toExpression } from "../../src/frame/column-handle.ts";
-import { createDecimal, createTimestamp, isDecimal, isTimestamp } from "../../src/frame/rows/values.ts";
+import { createDecimal, createTimestamp, isDecimal, isInterval, isTimestamp } from "../../src/frame/rows/values.ts";
 import type { FrameSession } from "../../src/frame/frame-host.ts";
 import type { DataType } from "../../src/plan/data-type.ts";
 import { parseType, sparkTypeText } from "../../src/plan/parse/parse-type.ts";
@@ -92,14 +92,15 @@ function doubleLiteral(text: string): number | { readonly tag: "double"; readonl
 }
 
 /** Converts a value to the form of `expected.jsonl`. */
-function plain(value: unknown, type: DataType): unknown {
+export function plain(value: unknown, type: DataType): unknown {
   if (value === null || value === undefined) return null;
   if (typeof value === "number" && (type.kind === "double" || type.kind === "float"))
     return Number.isFinite(value) ? value : String(value);
   if (typeof value === "number" || typeof value === "bigint") return String(value);
   if (isDecimal(value)) return String(value);
   if (isTimestamp(value)) return momentText(value.epochMicros);
-  if (value instanceof Date) return value.toISOString().slice(0, 10);
+  if (value instanceof Date) return value.toISOString().split("T")[0];
+  if (isInterval(value)) return `${value.months} months ${BigInt(value.days) * 86_400_000_000n + value.micros}`;
   if (value instanceof Uint8Array) return Buffer.from(value).toString("hex");
   if (Array.isArray(value) && type.kind === "array") return value.map((one) => plain(one, type.element));
   if (value instanceof Map && type.kind === "map") {
@@ -117,7 +118,7 @@ function plain(value: unknown, type: DataType): unknown {
 function momentText(at: bigint): string {
   const seconds = at >= 0n ? at / 1_000_000n : -((-at + 999_999n) / 1_000_000n);
   const rest = at - seconds * 1_000_000n;
-  return `${new Date(Number(seconds) * 1000).toISOString().slice(0, 19).replace("T", " ")}.${String(rest).padStart(6, "0")}`;
+  return `${new Date(Number(seconds) * 1000).toISOString().slice(0, -5).replace("T", " ")}.${String(rest).padStart(6, "0")}`;
 }
 
 /** Returns our engine's answer to a case. */

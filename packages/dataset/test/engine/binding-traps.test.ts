@@ -75,8 +75,8 @@ test("functions that the engine gives 64 bits are 32 where Spark's are, and numb
   expect(row).toEqual({ length: 3, year: 1970, rank: 1, sum: 1n, avg: 1, size: 3 });
 });
 
-test("mode picks the first of equally frequent values, also in a pivot and a window", async () => {
-  const frame = tutti.createDataFrame([3, 3, 9, 9, 4, 4, 7, 7].map((a) => ({ a, k: "x" })));
+test("mode picks the most frequent value, also in a pivot and a window", async () => {
+  const frame = tutti.createDataFrame([9, 9, 3, 3, 3, 4, 4, 7].map((a) => ({ a, k: "x" })));
   expect(await frame.select((c) => mode(c.a).over(window()).as("x")).first()).toEqual({ x: 3 });
   expect(
     await frame

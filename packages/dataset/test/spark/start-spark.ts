@@ -34,18 +34,23 @@ export const openedForSpark: readonly string[] = [
   ...["nio.ch", "nio.cs", "security.action", "util.calendar"].map((name) => `java.base/sun.${name}`),
 ].map((name) => `--add-opens=${name}=ALL-UNNAMED`);
 
-/** Starts Spark with more settings. Throws with the end of its output if it does not start. */
-export async function startSpark(
-  settings: Readonly<Record<string, string>> = {},
-  javaOptions: readonly string[] = quickJavaOptions,
-): Promise<SparkServer> {
-  const fetched = fetchFromMaven(`spark-connect-${version}`, [
+/** Returns the class path of Spark, which comes from Maven. */
+export function sparkClassPath(): string {
+  return fetchFromMaven(`spark-connect-${version}`, [
     { group: "org.apache.spark", name: "spark-connect_2.13", version },
     // RocksDB has 72 MB, and only streams with state use it.
     { group: "org.apache.spark", name: "spark-sql_2.13", version, without: ["org.rocksdb:rocksdbjni"] },
     // The end of a session needs one of its classes, but none of its dependencies.
     { group: "org.apache.spark", name: "spark-mllib_2.13", version, without: ["*:*"] },
-  ]);
+  ]).classPath;
+}
+
+/** Starts Spark with more settings. Throws with the end of its output if it does not start. */
+export async function startSpark(
+  settings: Readonly<Record<string, string>> = {},
+  javaOptions: readonly string[] = quickJavaOptions,
+): Promise<SparkServer> {
+  const classPath = sparkClassPath();
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-spark-"));
   const all = {
     "spark.master": "local[2]",
@@ -60,7 +65,7 @@ export async function startSpark(
     ...settings,
   };
   const options = Object.entries(all).map(([name, value]) => `-D${name}=${value}`);
-  const main = ["-cp", fetched.classPath, ...options, "org.apache.spark.sql.connect.service.SparkConnectServer"];
+  const main = ["-cp", classPath, ...options, "org.apache.spark.sql.connect.service.SparkConnectServer"];
   const reflection = "-Djdk.reflect.useDirectMethodHandle=false";
   const child = spawn("java", ["-Xmx1500m", ...javaOptions, reflection, ...openedForSpark, ...main], {
     cwd: directory,

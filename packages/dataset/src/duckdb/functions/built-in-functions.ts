@@ -11,9 +11,12 @@ import {
   stringType,
   type DataType,
 } from "../../plan/data-type.ts";
+import { enginePath } from "../../plan/functions/json-path.ts";
 import * as decimals from "./long-decimals.ts";
+import * as format from "./java-format.ts";
 import * as regex from "./java-regex-functions.ts";
 import * as text from "./java-text.ts";
+import { strictJson } from "./lenient-json.ts";
 import { mergeSketches, quantilesOf, sketchOf } from "./quantile-sketch.ts";
 import { scalarFunction } from "./js-scalar.ts";
 
@@ -61,6 +64,10 @@ const builtIns: Readonly<Record<string, BuiltIn>> = {
   },
   tutti_js_crc: { params: [binaryType], result: longType, fn: (bytes: Uint8Array) => BigInt(crc32(bytes)) },
   tutti_js_mask: onText(stringType, text.mask, stringType, stringType, stringType, stringType),
+  tutti_js_format_number: onText(stringType, format.formatNumber, intType),
+  tutti_js_format: onText(stringType, format.formatString, arrayOf(stringType, true), arrayOf(stringType, false)),
+  tutti_js_json: onText(stringType, strictJson),
+  tutti_js_json_path: onText(stringType, (path: string) => enginePath(path)?.text),
   tutti_js_is_zone: onText(booleanType, text.isTimeZone),
   tutti_js_encode: onText(binaryType, text.encode, stringType),
   tutti_js_decode: { params: [binaryType, stringType], result: stringType, fn: text.decode },

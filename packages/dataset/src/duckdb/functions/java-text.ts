@@ -17,7 +17,8 @@ export function initcap(text: string): string {
 
 /** Replaces each character by the mark of its kind. An empty mark keeps the character. */
 export function mask(text: string, ...[upper, lower, digit, other]: readonly string[]): string {
-  return Array.from(text, (character) => {
+  // Java counts a character beyond 16 bits twice.
+  return Array.from(text.split(""), (character) => {
     const mark = /\p{Lu}/u.test(character)
       ? upper
       : /\p{Ll}/u.test(character)

@@ -42,3 +42,13 @@ export function add(a: string, b: string, scale: number): string {
 export function subtract(a: string, b: string, scale: number): string {
   return add(a, b.startsWith("-") ? b.slice(1) : `-${b}`, scale);
 }
+
+/** Returns a non-negative decimal with exactly `scale` digits after the point. */
+export function rounded(text: string, scale: number, ties: "up" | "even"): string {
+  const [unscaled, own] = digitsOf(text);
+  const power = 10n ** BigInt(Math.abs(scale - own));
+  if (scale >= own) return textOf(unscaled * power, scale);
+  const up = quotientOf(unscaled, power);
+  const isTie = (unscaled % power) * 2n === power;
+  return textOf(ties === "even" && isTie ? up - (up % 2n) : up, scale);
+}

@@ -63,20 +63,31 @@ export const macros: readonly string[] = [
      when 'year' then 'year' when 'quarter' then 'quarter' when 'month' then 'month' when 'week' then 'week' when 'day' then 'day'
      when 'hour' then 'hour' when 'minute' then 'minute' when 'second' then 'second'
      when 'millisecond' then 'millisecond' when 'microsecond' then 'microsecond' end`,
+  `create macro tutti_floor_div(a, b) as a // b - (a % b < 0)::INTEGER`,
+  // Scales the sides if their squares could overflow or vanish.
+  `create macro tutti_hypot(a, b) as case
+     when a is null or b is null then null
+     when isinf(a) or isinf(b) then 'inf'::DOUBLE
+     when abs(a) + abs(b) > 1e150 then 1e160 * system.main.sqrt((a / 1e160) ** 2 + (b / 1e160) ** 2)
+     when abs(a) + abs(b) < 1e-150 then system.main.sqrt((a * 1e200) ** 2 + (b * 1e200) ** 2) / 1e200
+     else system.main.sqrt(a * a + b * b) end`,
+  // Each string gets the mark in front, and the first mark is cut off.
+  `create macro tutti_join(l, mark) as
+     substr(coalesce(array_to_string(list_transform(l, lambda j: mark || j), ''), ''), length(mark) + 1)`,
   `create macro tutti_substring_index(value, mark, n) as case
-     when mark = '' or n = 0 then case when value is null or mark is null or n is null then null else '' end
-     when n > 0 then array_to_string(list_slice(string_split(value, mark), 1, n), mark)
-     else array_to_string(list_slice(string_split(value, mark), greatest(1, len(string_split(value, mark)) + n + 1), len(string_split(value, mark))), mark) end`,
+     when mark = '' or n = 0 then ''
+     when n > 0 then tutti_join(list_slice(string_split(value, mark), 1, n), mark)
+     else tutti_join(list_slice(string_split(value, mark), greatest(1, len(string_split(value, mark)) + n + 1), len(string_split(value, mark))), mark) end`,
   `create macro tutti_soundex_code(c) as case
      when c in ('B', 'F', 'P', 'V') then '1' when c in ('C', 'G', 'J', 'K', 'Q', 'S', 'X', 'Z') then '2'
      when c in ('D', 'T') then '3' when c = 'L' then '4' when c in ('M', 'N') then '5' when c = 'R' then '6'
      when c in ('H', 'W') then '-' else '0' end`,
-  // Letters of one code in a row count once, also across H and W; vowels part them.
+  // Letters of one code in a row count once, also across H and W; vowels and other characters part them.
   `create macro tutti_soundex(value) as case
      when not regexp_matches(upper(left(value, 1)), '[A-Z]') then value
      else left(upper(left(value, 1))
        || replace(substr(regexp_replace(regexp_replace(regexp_replace(regexp_replace(regexp_replace(regexp_replace(
-            array_to_string(list_transform(string_split(regexp_replace(upper(value), '[^A-Z]', '', 'g'), ''), lambda c: case when c in ('H', 'W') then '' else tutti_soundex_code(c) end), ''),
+            array_to_string(list_transform(string_split(regexp_replace(upper(value), '[^A-Z]', 'A', 'g'), ''), lambda c: case when c in ('H', 'W') then '' else tutti_soundex_code(c) end), ''),
             '1+', '1', 'g'), '2+', '2', 'g'), '3+', '3', 'g'), '4+', '4', 'g'), '5+', '5', 'g'), '6+', '6', 'g'),
             case when upper(left(value, 1)) in ('H', 'W') then 1 else 2 end), '0', '')
        || '000', 4) end`,
@@ -102,14 +113,15 @@ export const macros: readonly string[] = [
      when place > 0 then list_concat(list_concat(list_resize(l, least(len(l), place - 1)), list_resize([], greatest(0, place - 1 - len(l)))), list_concat([value], list_slice(l, place, len(l))))
      when -place <= len(l) + 1 then list_concat(list_concat(list_slice(l, 1, len(l) + place + 1), [value]), list_slice(l, len(l) + place + 2, len(l)))
      else list_concat(list_concat([value], list_resize([], (-place - len(l) - 1)::INTEGER)), l) end`,
-  `create macro tutti_text_map(value, pairs, mark) as map(
+  `create macro tutti_text_map(value, pairs, mark) as case
+     when pairs = '' or mark = '' then error('tutti:invalid-value:strToMap: the delimiters must not be empty') else map(
      list_transform(regexp_split_to_array(value, pairs), lambda p: regexp_split_to_array(p, mark)[1]),
-     list_transform(regexp_split_to_array(value, pairs), lambda p: case when regexp_matches(p, mark) then substr(p, length(regexp_split_to_array(p, mark)[1]) + length(regexp_extract(p, mark, 0)) + 1) end))`,
+     list_transform(regexp_split_to_array(value, pairs), lambda p: case when regexp_matches(p, mark) then substr(p, length(regexp_split_to_array(p, mark)[1]) + length(regexp_extract(p, mark, 0)) + 1) end)) end`,
   // Whole months if both are the same day or the last day of their month. Otherwise a day is 1/31 of a month.
   `create macro tutti_months_between(a, b) as (
      (year(a) - year(b)) * 12 + month(a) - month(b)
      + case when day(a) = day(b) or (a::DATE = last_day(a) and b::DATE = last_day(b)) then 0
-         else (day(a) - day(b) + (epoch(a) - epoch(date_trunc('day', a)) - epoch(b) + epoch(date_trunc('day', b))) / 86400.0) / 31.0 end)`,
+         else (day(a) - day(b) + ((hour(a) - hour(b)) * 3600 + (minute(a) - minute(b)) * 60 + second(a) - second(b)) / 86400.0) / 31.0 end)`,
   `create macro tutti_weekday(name) as case lower(name)
      when 'su' then 0 when 'sun' then 0 when 'sunday' then 0 when 'mo' then 1 when 'mon' then 1 when 'monday' then 1
      when 'tu' then 2 when 'tue' then 2 when 'tuesday' then 2 when 'we' then 3 when 'wed' then 3 when 'wednesday' then 3

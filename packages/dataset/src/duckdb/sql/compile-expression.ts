@@ -3,7 +3,7 @@ import { spanOf } from "../../plan/parse/interval-literal.ts";
 import { longArithmetic } from "../../plan/functions/decimal-sql.ts";
 import { functionOf } from "../../plan/functions/catalogue.ts";
 import type { SqlArgument } from "../../plan/functions/function-row.ts";
-import { sqlLambda } from "./sql-lambda.ts";
+import { orderKey } from "../../plan/functions/nested-order.ts";
 import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import { asDecimal } from "../../plan/coercion.ts";
 import { decimalPrecisionMax, type DataType } from "../../plan/data-type.ts";
@@ -17,8 +17,10 @@ export interface ExpressionScope {
   readonly outer: ExpressionScope | undefined;
   /** True if decimals are computed with 128 bits, which is slower and does not overflow. */
   readonly isWide: boolean;
-  /** SQL of the lambda variables that do not have their own name. */
+  /** SQL of the lambda variables. The names of users could hide a variable in the SQL of a function. */
   readonly variables?: ReadonlyMap<string, string>;
+  /** Number of enclosing lambdas. */
+  readonly lambdaDepth?: number;
   readonly compileSubquery: (plan: ResolvedPlan, outer: ExpressionScope) => string;
 }
 
@@ -59,7 +61,7 @@ export function compileExpression(expression: Resolved, scope: ExpressionScope):
     case "lambdaVariable":
       return scope.variables?.get(expression.name) ?? sqlName(expression.name);
     case "lambda":
-      return sqlLambda(expression.parameters, compile(expression.body));
+      return lambdaSql(expression, scope);
   }
 }
 
@@ -94,7 +96,7 @@ function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: Expressio
     type: arg.type,
     nullable: arg.nullable,
     ...(arg.kind === "literal" ? { literal: arg.value } : {}),
-    ...(arg.kind === "lambda" ? { body: bodyOf(arg, scope) } : {}),
+    ...(arg.kind === "lambda" ? { body: bodyOf(arg, scope), variable: variableIn(scope) } : {}),
   }));
   if (row === undefined)
     throw new DatasetError("unknown-function", `the embedded engine does not support the function ${call.name}`);
@@ -158,6 +160,15 @@ function longDecimals(
     : undefined;
 }
 
+function variableIn({ lambdaDepth = 0 }: ExpressionScope): string {
+  return `tutti_v${lambdaDepth}`;
+}
+
+function lambdaSql(lambda: Extract<Resolved, { kind: "lambda" }>, scope: ExpressionScope): string {
+  const names = lambda.parameters.map((_, index) => `${variableIn(scope)}_${index}`);
+  return `lambda ${names.join(", ")}: ${bodyOf(lambda, scope)(names)}`;
+}
+
 function bodyOf(
   { parameters, body }: Extract<Resolved, { kind: "lambda" }>,
   scope: ExpressionScope,
@@ -165,7 +176,7 @@ function bodyOf(
   return (names) => {
     const renamed = parameters.map((parameter, index) => [parameter, names[index] ?? sqlName(parameter)] as const);
     const variables = new Map([...(scope.variables ?? []), ...renamed]);
-    return compileExpression(body, { ...scope, variables });
+    return compileExpression(body, { ...scope, variables, lambdaDepth: (scope.lambdaDepth ?? 0) + 1 });
   };
 }
 
@@ -197,7 +208,7 @@ function bound(offset: WindowBound): string {
 
 /** Always states the position of NULLs, because the engine's default differs from Spark's. */
 export function compileSortKey({ input, direction, nulls }: ResolvedSortKey, scope: ExpressionScope): string {
-  const sql = compileExpression(input, scope);
+  const sql = orderKey(compileExpression(input, scope), input.type);
   // The engine reads a literal integer as the position of a column.
   const key = input.kind === "literal" ? `(${sql} IS NULL)` : sql;
   return `${key} ${direction.toUpperCase()} NULLS ${nulls.toUpperCase()}`;
@@ -207,7 +218,7 @@ export function compileSortKey({ input, direction, nulls }: ResolvedSortKey, sco
 export function compileSortKeys(keys: readonly ResolvedSortKey[], scope: ExpressionScope): string {
   const parts = keys.map(
     ({ input, direction, nulls }) =>
-      `${compileExpression(input, scope)}, '${direction.toUpperCase()} NULLS ${nulls.toUpperCase()}'`,
+      `${orderKey(compileExpression(input, scope), input.type)}, '${direction.toUpperCase()} NULLS ${nulls.toUpperCase()}'`,
   );
   return `create_sort_key(${parts.join(", ")})`;
 }

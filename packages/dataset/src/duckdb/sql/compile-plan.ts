@@ -231,7 +231,7 @@ function listsOf(plan: Extract<ResolvedPlan, { kind: "generate" }>, collection: 
     plan.isOuter ? `CASE WHEN len(${list}) > 0 THEN ${list} ELSE [NULL] END` : list;
   const isMap = plan.generator.type.kind === "map";
   const lists = isMap ? [`map_keys(${collection})`, `map_values(${collection})`] : [collection];
-  const length = isMap ? `cardinality(${collection})` : `len(${collection})`;
+  const length = isMap ? `cardinality(${collection})::BIGINT` : `len(${collection})`;
   const positions = plan.withPosition ? [`range(${length})::INTEGER[]`] : [];
   return [...positions, ...lists].map((list) => `unnest(${outer(list)})`);
 }

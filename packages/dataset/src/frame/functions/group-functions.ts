@@ -101,7 +101,7 @@ export const minBy: <V>(column: ColumnOrName<V>, by: ColumnOrName<unknown>) => C
   2,
 );
 /**
- * The most frequent value.
+ * The most frequent value; any of them if several are equally frequent.
  * @example mode(c.x) // x = 1, 2, 2 => 2
  */
 export const mode: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("mode");

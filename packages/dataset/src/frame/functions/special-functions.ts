@@ -195,7 +195,7 @@ export function transform<E = never, R = never>(
 }
 
 /**
- * The elements that satisfy a condition.
+ * The elements that satisfy a condition. The function also gets the index, from 0.
  * @example filterArray(array(1, 2, 3), (one) => one.gt(1)) // => [2, 3]
  */
 export function filterArray<E = never>(

@@ -216,7 +216,7 @@ export const crc32: Unary<string | Uint8Array, bigint> = define("crc32");
  */
 export const sha2: Binary<string | Uint8Array, Whole, Nullable<string>> = define("sha2");
 /**
- * Encodes bytes in base 64.
+ * Encodes bytes in base 64, with a line break after every 76 characters, as Spark does.
  * @example base64("Spark") // => "U3Bhcms="
  */
 export const base64: Unary<string | Uint8Array, string> = define("base64");

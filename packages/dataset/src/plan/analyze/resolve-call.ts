@@ -37,8 +37,17 @@ export function callWith(name: string, given: readonly Resolved[]): Resolved {
       `unknown function ${JSON.stringify(name)}; ${suggest(name, functionNames)}`,
     );
   }
-  const args = meetArguments(row, given);
+  const args = meetArguments(row, name.endsWith("divide") ? withOwnDigits(given) : given);
   return { kind: "call", name, args, isDistinct: false, type: row.result(args), nullable: row.nullable(args) };
+}
+
+/** Beside a decimal, a 64-bit literal counts with the digits that it has, because they set the scale of a quotient. */
+function withOwnDigits(args: readonly Resolved[]): readonly Resolved[] {
+  if (!args.some(({ type }) => type.kind === "decimal")) return args;
+  return args.map((arg) => {
+    if (arg.kind !== "literal" || typeof arg.value !== "object" || arg.value?.tag !== "bigint") return arg;
+    return castTo(arg, { kind: "decimal", precision: arg.value.text.replace("-", "").length, scale: 0 });
+  });
 }
 
 function getField([holder, field]: readonly Resolved[]): Resolved {

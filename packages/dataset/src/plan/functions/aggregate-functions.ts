@@ -13,6 +13,7 @@ import {
 import type { Resolved } from "../resolved-plan.ts";
 import { averageOfDecimals } from "./decimal-sql.ts";
 import { defineFunction, fill, type FunctionRow, type RowOptions, type SqlArgument } from "./function-row.ts";
+import { hasInnerNulls, orderKey } from "./nested-order.ts";
 import { sqlType } from "./sql-type.ts";
 
 /** A decimal with more digits, at most 38. It keeps its scale, unlike the result of an operator: Spark's `DecimalType.bounded`. */
@@ -60,8 +61,8 @@ const cast =
     `${fill(template, args, over)}::${sqlType(type)}`;
 
 /**
- * The first of equally frequent values wins. The engine would rewrite `mode` as a grouping, which picks any of them, but
- * it leaves a call with a volatile filter alone.
+ * The engine runs `mode` as a grouping, and picks any of equally frequent values. With a volatile filter the groups are in a hash table,
+ * which mostly keeps their order, so that ties in small inputs usually give the first value, as in DuckDB 1.5.
  */
 const firstMode: FunctionRow["sql"] = ([value], _, over) => {
   const filter = " FILTER (WHERE ";
@@ -95,14 +96,14 @@ export const aggregates: readonly FunctionRow[] = [
     ([arg], type, over) => `try_cast(sum(${arg?.sql})${over} AS ${sqlType(type)})`,
   ]),
   aggregate("avg", ["numeric", averageType, average]),
-  aggregate("min", ["any", "first", "min($1)$over"]),
-  aggregate("max", ["any", "first", "max($1)$over"]),
-  aggregate("min_by", ["any any", "first", "arg_min_null($1, $2)$over"]),
-  aggregate("max_by", ["any any", "first", "arg_max_null($1, $2)$over"]),
+  aggregate("min", ["any", "first", extreme("min")]),
+  aggregate("max", ["any", "first", extreme("max")]),
+  aggregate("min_by", ["any any", "first", extreme("min")]),
+  aggregate("max_by", ["any any", "first", extreme("max")]),
   aggregate("first", ["any", "first", "first($1)$over"]),
   aggregate("last", ["any", "first", "last($1)$over"]),
   aggregate("any_value", ["any", "first", "first($1)$over"]),
-  aggregate("count_if", ["boolean", longType, cast("count_if($1)$over")], "never"),
+  aggregate("count_if", ["boolean", longType, cast("coalesce(count_if($1)$over, 0)")], "never"),
   aggregate("bool_and", ["boolean", booleanType, "bool_and($1)$over"]),
   aggregate("bool_or", ["boolean", booleanType, "bool_or($1)$over"]),
   aggregate("every", ["boolean", booleanType, "bool_and($1)$over"]),
@@ -140,7 +141,7 @@ export const aggregates: readonly FunctionRow[] = [
   aggregate("listagg", [
     "string string?",
     stringType,
-    ([arg, separator], _, over) => `string_agg(${arg?.sql}, ${separator?.sql ?? "''"})${over}`,
+    ([arg, separator], _, over) => `string_agg(${arg?.sql}, coalesce(${separator?.sql ?? "''"}, ''))${over}`,
   ]),
   aggregate("regr_count", ["numeric numeric", longType, cast("regr_count($1, $2)$over")], "never"),
   aggregate("grouping", ["any", { kind: "byte" }, cast("grouping($1)$over")], "never"),
@@ -154,6 +155,16 @@ export const aggregates: readonly FunctionRow[] = [
   ...pairNames.map((name) => aggregate(name, ["double double", doubleType, finite(name)])),
 ];
 
+/** Returns the least or greatest value, or the value in the row where a second argument is. */
+function extreme(which: "min" | "max"): FunctionRow["sql"] {
+  return ([value, by], _, over) => {
+    if (value === undefined || (by === undefined && !hasInnerNulls(value.type)))
+      return `${which}(${value?.sql})${over}`;
+    const key = by ?? { ...value, sql: value.sql.replace(/^DISTINCT /, "") };
+    return `arg_${which}_null(${value.sql}, ${orderKey(key.sql, key.type)})${over}`;
+  };
+}
+
 function engineName(name: string): string {
   return name === "kurtosis" ? "kurtosis_pop" : name;
 }
@@ -166,7 +177,9 @@ function finite(name: string): FunctionRow["sql"] {
     const isFinite = values.map((sql) => `isfinite(${sql})`).join(" AND ");
     const others = values.slice(1);
     const first = `CASE WHEN ${isFinite} THEN ${values[0]} END`;
-    const result = `${name}(${distinct}${[first, ...others].join(", ")})${over}`;
+    const call = `${name}(${distinct}${[first, ...others].join(", ")})${over}`;
+    // A vertical line has no slope.
+    const result = name === "regr_slope" ? `nullif(${call}, 'NaN'::DOUBLE)` : call;
     const count = `count(${distinct}${values.join(" + ")})${over}`;
     // A single row has no correlation.
     const single = name === "corr" ? `WHEN ${count} = 1 THEN NULL ` : "";

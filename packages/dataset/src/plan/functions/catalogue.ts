@@ -5,6 +5,7 @@ import { dateFunctions, sessionOfRow } from "./date-functions.ts";
 import type { FunctionRow } from "./function-row.ts";
 import { engineCall, jsCall } from "./js-call.ts";
 import { jsonFunctions } from "./json-functions.ts";
+import { higherOrderFunctions } from "./lambda-functions.ts";
 import { mathFunctions } from "./math-functions.ts";
 import { operators } from "./operators.ts";
 import { averageOfParts } from "./partial-aggregates.ts";
@@ -22,6 +23,7 @@ const groups: readonly (readonly FunctionRow[])[] = [
   regexFunctions,
   dateFunctions,
   collectionFunctions,
+  higherOrderFunctions,
   jsonFunctions,
   aggregates,
   windowFunctions,

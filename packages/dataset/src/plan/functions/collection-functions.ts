@@ -1,7 +1,9 @@
 import { commonType } from "../coercion.ts";
 import { arrayOf, booleanType, intType, longType, mapOf, nullType, stringType, type DataType } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
-import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { defineFunction, fill, unlessNull, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { extremeOfList, sortedList } from "./nested-order.ts";
+import { joinedList } from "./string-functions.ts";
 import { sparkTypeText } from "../parse/parse-type.ts";
 import { sqlError, sqlText, sqlType } from "./sql-type.ts";
 
@@ -49,7 +51,8 @@ const held = ([holder]: readonly Resolved[]): DataType =>
 const sameArrays = (args: readonly Resolved[]): DataType =>
   args.reduce<DataType>((type, arg) => commonType(type, arg.type) ?? type, nullType);
 
-const whole = (name: string, sql: string): FunctionRow => defineFunction(name, ["array", "first", sql]);
+const whole = (name: string, sql: string | FunctionRow["sql"]): FunctionRow =>
+  defineFunction(name, ["array", "first", sql]);
 
 export const collectionFunctions: readonly FunctionRow[] = [
   defineFunction("size", [
@@ -66,7 +69,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
   defineFunction("get_item", ["array|map any", held, getItem], { nulls: "always" }),
   defineFunction("element_at", ["array|map any", held, elementAt(false)], { nulls: "always" }),
   defineFunction("try_element_at", ["array|map any", held, elementAt(true)], { nulls: "always" }),
-  defineFunction("get", ["array int", elementType, "CASE WHEN $2 >= 0 THEN list_extract($1, $2 + 1) END"], {
+  defineFunction("get", ["array int", elementType, "CASE WHEN $2 >= 0 THEN list_extract($1, $2::BIGINT + 1) END"], {
     nulls: "always",
   }),
   defineFunction(
@@ -74,7 +77,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
     [
       "array any",
       booleanType,
-      "CASE WHEN $2 IS NULL THEN NULL WHEN list_contains($1, $2) THEN true WHEN len(list_filter($1, lambda e: e IS NULL)) > 0 THEN NULL ELSE false END",
+      "CASE WHEN $1 IS NULL OR $2 IS NULL THEN NULL WHEN list_contains($1, $2) THEN true WHEN len(list_filter($1, lambda e: e IS NULL)) > 0 THEN NULL ELSE false END",
     ],
     { nulls: "always" },
   ),
@@ -87,40 +90,34 @@ export const collectionFunctions: readonly FunctionRow[] = [
     ],
     { nulls: "any" },
   ),
-  // Spark's array functions tell -0.0 from 0.0, which are equal elsewhere.
-  defineFunction("array_distinct", [
-    "array",
-    "first",
-    ([list]) =>
-      list?.type.kind === "array" && list.type.element.kind === "double"
-        ? `CASE WHEN list_contains(${list.sql}, 0) THEN tutti_distinct(list_transform(${list.sql}, lambda e: e::VARCHAR))::DOUBLE[] ELSE tutti_distinct(${list.sql}) END`
-        : `tutti_distinct(${list?.sql})`,
-  ]),
-  defineFunction("array_union", [
-    "array array",
-    sameArrays,
-    "tutti_distinct(list_concat($1, $2)) || CASE WHEN $1 IS NULL OR $2 IS NULL THEN NULL ELSE [] END",
-  ]),
+  defineFunction("array_distinct", ["array", "first", asSets("tutti_distinct($1)")]),
+  defineFunction("array_union", ["array array", sameArrays, unlessNull(asSets("tutti_distinct(list_concat($1, $2))"))]),
   defineFunction("array_intersect", [
     "array array",
     "first",
-    "list_filter(tutti_distinct($1), lambda e: tutti_holds($2, e))",
+    unlessNull(asSets("list_filter(tutti_distinct($1), lambda e: tutti_holds($2, e))")),
   ]),
   defineFunction("array_except", [
     "array array",
     "first",
-    "list_filter(tutti_distinct($1), lambda e: NOT tutti_holds($2, e))",
+    unlessNull(asSets("list_filter(tutti_distinct($1), lambda e: NOT tutti_holds($2, e))")),
   ]),
   defineFunction("array_join", [
     "array string string?",
     stringType,
-    ([list, separator, missing]) =>
-      missing === undefined
-        ? `coalesce(array_to_string(${list?.sql}, ${separator?.sql}), CASE WHEN ${list?.sql} IS NULL THEN NULL ELSE '' END)`
-        : `array_to_string(list_transform(${list?.sql}, lambda e: coalesce(e, ${missing.sql})), ${separator?.sql})`,
+    unlessNull(([list, separator, missing]) =>
+      joinedList(
+        missing === undefined ? `${list?.sql}` : `list_transform(${list?.sql}, lambda e: coalesce(e, ${missing.sql}))`,
+        separator,
+      ),
+    ),
   ]),
-  defineFunction("array_max", ["array", elementType, "list_max($1)"], { nulls: "always" }),
-  defineFunction("array_min", ["array", elementType, "list_min($1)"], { nulls: "always" }),
+  defineFunction("array_max", ["array", elementType, ([list], type) => extremeOfList("max", `${list?.sql}`, type)], {
+    nulls: "always",
+  }),
+  defineFunction("array_min", ["array", elementType, ([list], type) => extremeOfList("min", `${list?.sql}`, type)], {
+    nulls: "always",
+  }),
   defineFunction("array_remove", [
     "array any",
     "first",
@@ -153,7 +150,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
     [
       "any int",
       ([arg]) => arrayOf(arg?.type ?? nullType, arg?.nullable === true),
-      "list_transform(range(greatest(0, $2)), lambda i: $1)",
+      unlessNull("list_transform(range(greatest(0, $2)), lambda i: $1)", 1),
     ],
     { nulls: (args) => args[1]?.nullable === true },
   ),
@@ -166,31 +163,31 @@ export const collectionFunctions: readonly FunctionRow[] = [
   defineFunction("reverse", [
     "array|string",
     "first",
-    ([arg]) => (arg?.type.kind === "array" ? `list_reverse(${arg.sql})` : `reverse(${arg?.sql})`),
+    ([arg]) => (arg?.type.kind === "array" ? `list_reverse(${arg.sql})` : reversed(`${arg?.sql}`)),
   ]),
   defineFunction("slice", ["array int int", "first", "tutti_slice($1, $2, $3)"]),
   defineFunction("sort_array", [
     "array boolean?",
     "first",
-    ([list, upwards]) =>
-      upwards?.literal === false
-        ? `list_sort(${list?.sql}, 'DESC', 'NULLS LAST')`
-        : `list_sort(${list?.sql}, 'ASC', 'NULLS FIRST')`,
+    ([list, upwards]) => {
+      const [up, down] = [sorted(list, "'ASC', 'NULLS FIRST'"), sorted(list, "'DESC', 'NULLS LAST'")];
+      if (upwards === undefined || upwards.literal === true) return up;
+      return upwards.literal === false ? down : `CASE ${upwards.sql} WHEN true THEN ${up} WHEN false THEN ${down} END`;
+    },
   ]),
-  whole("array_sort", "list_sort($1, 'ASC', 'NULLS LAST')"),
-  whole("shuffle", "list_sort($1)"),
-  defineFunction("sequence", ["same same any?", ([arg]) => arrayOf(arg?.type ?? longType, false), sequence]),
-  defineFunction("arrays_zip", ["array array*", zipType, zip]),
+  whole("array_sort", ([list]) => sorted(list, "'ASC', 'NULLS LAST'")),
+  whole("shuffle", "list_select($1, list_grade_up(list_transform($1, lambda e: random())))"),
+  defineFunction("sequence", [
+    "same same any?",
+    ([arg]) => arrayOf(arg?.type ?? longType, false),
+    unlessNull(sequence, 2),
+  ]),
+  defineFunction("arrays_zip", ["array array*", zipType, unlessNull(zip)]),
   defineFunction("map_keys", ["map", ([arg]) => arrayOf(keyType(arg), false), "map_keys($1)"]),
   defineFunction("map_values", ["map", ([arg]) => arrayOf(valueType(arg), true), "map_values($1)"]),
   defineFunction("map_entries", ["map", entries, "map_entries($1)"]),
   defineFunction("map_contains_key", ["map any", booleanType, "map_contains($1, $2)"]),
-  defineFunction("map_concat", [
-    "map map*",
-    "first",
-    (args) =>
-      `CASE WHEN len(list_distinct(${joinKeys(args)})) < len(${joinKeys(args)}) THEN ${sqlError("invalid-value", "mapConcat: duplicate map key")} ELSE map_concat(${args.map((arg) => arg.sql).join(", ")}) END`,
-  ]),
+  defineFunction("map_concat", ["map map*", "first", unlessNull(concatMaps)]),
   defineFunction("map_from_arrays", [
     "array array",
     ([keys, values]) =>
@@ -201,40 +198,40 @@ export const collectionFunctions: readonly FunctionRow[] = [
   defineFunction("str_to_map", [
     "string string? string?",
     mapOf(stringType, stringType),
-    ([value, pairs, between]) => `tutti_text_map(${value?.sql}, ${pairs?.sql ?? "','"}, ${between?.sql ?? "':'"})`,
+    unlessNull(
+      ([value, pairs, between]) => `tutti_text_map(${value?.sql}, ${pairs?.sql ?? "','"}, ${between?.sql ?? "':'"})`,
+    ),
   ]),
   defineFunction("typeof", ["any", stringType, ([arg]) => sqlText(arg === undefined ? "" : sparkTypeText(arg.type))], {
     nulls: "never",
   }),
-  // Functions of lambdas. Their types are in lambdas.ts.
-  defineFunction("transform", ["array lambda", nullType, transform]),
-  defineFunction("filter", ["array lambda", nullType, "list_filter($1, $2)"]),
-  defineFunction("exists", ["array lambda", booleanType, "tutti_any(list_transform($1, $2))"]),
-  defineFunction("forall", ["array lambda", booleanType, "tutti_all(list_transform($1, $2))"]),
-  defineFunction("aggregate", ["array any lambda", nullType, "list_reduce($1, $3, $2)"]),
-  defineFunction("zip_with", ["array array lambda", nullType, zipWith]),
-  defineFunction("map_filter", [
-    "map lambda",
-    nullType,
-    ([map, lambda]) =>
-      `map_from_entries(list_filter(map_entries(${map?.sql}), lambda kv: ${lambda?.body?.(["kv.key", "kv.value"])}))`,
-  ]),
-  defineFunction("transform_keys", [
-    "map lambda",
-    nullType,
-    ([map, lambda]) =>
-      `map(list_transform(map_entries(${map?.sql}), lambda kv: ${lambda?.body?.(["kv.key", "kv.value"])}), map_values(${map?.sql}))`,
-  ]),
-  defineFunction("transform_values", [
-    "map lambda",
-    nullType,
-    ([map, lambda]) =>
-      `map(map_keys(${map?.sql}), list_transform(map_entries(${map?.sql}), lambda kv: ${lambda?.body?.(["kv.key", "kv.value"])}))`,
-  ]),
 ];
 
-function joinKeys(maps: readonly SqlArgument[]): string {
-  return `(${maps.map((map) => `map_keys(${map.sql})`).join(" || ")})`;
+function concatMaps(maps: readonly SqlArgument[]): string {
+  if (maps.length === 1) return `${maps[0]?.sql}`;
+  const keys = `(${maps.map((map) => `map_keys(${map.sql})`).join(" || ")})`;
+  const duplicate = sqlError("invalid-value", "mapConcat: duplicate map key");
+  return `CASE WHEN len(list_distinct(${keys})) < len(${keys}) THEN ${duplicate} ELSE map_concat(${maps.map((map) => map.sql).join(", ")}) END`;
+}
+
+/** Spark's set functions tell -0.0 from 0.0, which are equal elsewhere. So lists with a zero are compared as strings. */
+function asSets(template: string): FunctionRow["sql"] {
+  return (lists) => {
+    const plain = fill(template, lists);
+    if (!lists.every(({ type }) => type.kind === "array" && type.element.kind === "double")) return plain;
+    const hasZero = lists.map(({ sql }) => `list_contains(${sql}, 0)`).join(" OR ");
+    const strings = lists.map((list) => ({ ...list, sql: `(${list.sql})::VARCHAR[]` }));
+    return `CASE WHEN ${hasZero} THEN ${fill(template, strings)}::DOUBLE[] ELSE ${plain} END`;
+  };
+}
+
+function sorted(list: SqlArgument | undefined, order: string): string {
+  return sortedList(`${list?.sql}`, list?.type.kind === "array" ? list.type.element : nullType, order);
+}
+
+/** Reverses code points. The engine would keep a letter and its accent together. */
+function reversed(text: string): string {
+  return `CASE WHEN strlen(${text}) = length(${text}) THEN reverse(${text}) ELSE array_to_string(list_reverse(string_split(${text}, '')), '') END`;
 }
 
 function mapFromEntries([arg]: readonly Resolved[]): DataType {
@@ -266,16 +263,6 @@ function zipType(args: readonly Resolved[]): DataType {
 
 function zip(args: readonly SqlArgument[], type: DataType): string {
   return `list_zip(${args.map((arg) => arg.sql).join(", ")})::${sqlType(type)}`;
-}
-
-/** Zips both lists, the shorter one with NULLs, and passes the two elements of each pair to the lambda. */
-function zipWith([left, right, lambda]: readonly SqlArgument[]): string {
-  return `list_transform(list_zip(${left?.sql}, ${right?.sql}), lambda tutti_pair: ${lambda?.body?.(["tutti_pair[1]", "tutti_pair[2]"])})`;
-}
-
-/** Passes the index from 0. The engine counts from 1. */
-function transform([list, lambda]: readonly SqlArgument[]): string {
-  return `list_transform(${list?.sql}, lambda tutti_e, tutti_i: ${lambda?.body?.(["tutti_e", "(tutti_i - 1)::INTEGER"])})`;
 }
 
 /** True if both arrays share an element. NULL if only a NULL could be shared. */

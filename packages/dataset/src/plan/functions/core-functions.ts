@@ -28,7 +28,7 @@ export const basicFunctions: readonly FunctionRow[] = [
   defineFunction("assert_not_null", ["any string", "first", assertNotNull], { nulls: "never" }),
   defineFunction(
     "raise_error",
-    ["string", nullType, ([message]) => `error('tutti:invalid-value:' || ${message?.sql})`],
+    ["string", nullType, ([message]) => `error('tutti:invalid-value:' || coalesce(${message?.sql}, 'null'))`],
     {
       nulls: "always",
     },

@@ -73,7 +73,7 @@ const strict =
 
 /** Truncates towards zero, unlike `unix_seconds`. */
 const seconds: FunctionRow["sql"] = (args, type, over) =>
-  `CAST(trunc(epoch(${strict("TIMESTAMPTZ")(args, type, over)})) AS BIGINT)`;
+  `(epoch_us(${strict("TIMESTAMPTZ")(args, type, over)}) // 1000000)`;
 
 /** The engine takes hour 24 for the next day. */
 const clockOfParts = `CASE WHEN $4 > 23 THEN ${sqlError("invalid-value", "the hour must be from 0 to 23")} ELSE make_timestamp($1::BIGINT, $2::BIGINT, $3::BIGINT, $4::BIGINT, $5::BIGINT, $6::DOUBLE) END`;
@@ -109,7 +109,10 @@ export const dateFunctions: readonly FunctionRow[] = [
     doubleType,
     ([a, b, isRounded]) => {
       const months = `tutti_months_between((${a?.sql})::TIMESTAMP, (${b?.sql})::TIMESTAMP)`;
-      return isRounded?.literal === false ? months : `round(${months}, 8)`;
+      const rounded = `round(${months}, 8)`;
+      return isRounded === undefined
+        ? rounded
+        : `CASE ${isRounded.sql} WHEN true THEN ${rounded} WHEN false THEN ${months} END`;
     },
   ]),
   day("last_day", "date", "last_day($1)::DATE"),
@@ -153,15 +156,18 @@ export const dateFunctions: readonly FunctionRow[] = [
     ([value, format]) =>
       formatDate({ sql: `make_timestamptz(${value?.sql} * 1000000)`, type: timestampType }, patternOf(format)),
   ]),
-  defineFunction("unix_seconds", ["timestamp", longType, "CAST(floor(epoch($1)) AS BIGINT)"]),
-  defineFunction("unix_millis", ["timestamp", longType, "CAST(floor(epoch_us($1) / 1000.0) AS BIGINT)"]),
+  defineFunction("unix_seconds", ["timestamp", longType, "tutti_floor_div(epoch_us($1), 1000000)"]),
+  defineFunction("unix_millis", ["timestamp", longType, "tutti_floor_div(epoch_us($1), 1000)"]),
   defineFunction("unix_micros", ["timestamp", longType, "epoch_us($1)"]),
   defineFunction("unix_date", ["date", intType, "($1 - DATE '1970-01-01')::INTEGER"]),
   day("date_from_unix_date", "integral", "(DATE '1970-01-01' + $1::INTEGER)::DATE"),
   defineFunction("timestamp_seconds", [
     "numeric",
     timestampType,
-    "make_timestamptz(CAST($1 * 1000000::BIGINT AS BIGINT))",
+    ([value]) =>
+      value?.type.kind === "double" || value?.type.kind === "float"
+        ? `CASE WHEN isfinite(${value.sql}) THEN make_timestamptz(trunc((${value.sql})::DOUBLE * 1000000)::BIGINT) END`
+        : `make_timestamptz(CAST(${value?.sql} * 1000000::BIGINT AS BIGINT))`,
   ]),
   defineFunction("timestamp_millis", ["integral", timestampType, "make_timestamptz($1::BIGINT * 1000)"]),
   defineFunction("timestamp_micros", ["integral", timestampType, "make_timestamptz($1::BIGINT)"]),
@@ -265,5 +271,5 @@ function makeInterval(args: readonly SqlArgument[]): string {
     { length: 7 },
     (_, index) => args[index]?.sql ?? "0",
   );
-  return `(to_months((${years} * 12 + ${months})::INTEGER) + to_days((${weeks} * 7 + ${days})::INTEGER) + to_microseconds(((${hours} * 3600 + ${minutes} * 60)::BIGINT * 1000000 + (${seconds} * 1000000)::BIGINT)))`;
+  return `(to_months((${years} * 12 + ${months})::INTEGER) + to_days((${weeks} * 7 + ${days})::INTEGER) + to_microseconds(((${hours}::BIGINT * 3600 + ${minutes}::BIGINT * 60) * 1000000 + (${seconds} * 1000000)::BIGINT)))`;
 }

@@ -21,6 +21,10 @@ export function formatDate(value: { readonly sql: string; readonly type: DataTyp
     format = "";
   };
   for (const part of patternParts(java)) {
+    if (part.kind === "field" && "yu".includes(part.letter) && part.count === 4) {
+      flush();
+      pieces.push(`CASE WHEN ${value.sql} > DATE '9999-12-30' AND year(${clock}) > 9999 THEN '+' ELSE '' END`);
+    }
     const engine = engineFormat(part);
     if (engine !== undefined) {
       format += engine;

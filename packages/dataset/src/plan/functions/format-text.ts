@@ -9,10 +9,13 @@ import { sqlText } from "./sql-type.ts";
 export function formatNumber([value, digits]: readonly SqlArgument[]): string {
   if (value === undefined || digits === undefined) return "NULL";
   const isExact = isIntegral(value.type) || value.type.kind === "decimal";
-  const text =
-    isExact && typeof digits.literal === "number" && digits.literal >= 0
-      ? exactText(value, Math.min(digits.literal, 37))
-      : `CASE WHEN isnan((${value.sql})::DOUBLE) THEN 'NaN' WHEN isinf((${value.sql})::DOUBLE) THEN CASE WHEN ${value.sql} > 0 THEN '∞' ELSE '-∞' END ELSE format('{:,.' || ${digits.sql} || 'f}', (${value.sql})::DOUBLE) END`;
+  const inJs = `tutti_js_format_number((${value.sql})::VARCHAR, ${digits.sql})`;
+  const double = `(${value.sql})::DOUBLE`;
+  // The engine would write the digits of a double's binary value beyond those of its shortest text.
+  const ofDouble = `CASE WHEN isnan(${double}) THEN 'NaN' WHEN isinf(${double}) THEN CASE WHEN ${double} > 0 THEN '∞' ELSE '-∞' END WHEN ${digits.sql} > 15 OR abs(${double}) * pow(10, ${digits.sql}) >= 1e16 THEN tutti_js_format_number(${double}::VARCHAR, ${digits.sql}) ELSE format('{:,.' || ${digits.sql} || 'f}', ${double}) END`;
+  const places =
+    typeof digits.literal === "number" && digits.literal >= 0 && digits.literal <= 8 ? digits.literal : undefined;
+  const text = isExact ? (places === undefined ? inJs : exactText(value, places)) : ofDouble;
   return `CASE WHEN ${digits.sql} >= 0 AND ${value.sql} IS NOT NULL THEN ${text} END`;
 }
 
@@ -27,19 +30,21 @@ function exactText(value: SqlArgument, digits: number): string {
 }
 
 /** `%[argument$][flags][width][.precision]conversion` of Java's `Formatter`. */
-const conversion = /%(?:(\d+)\$)?([-#+ 0,(]*)(\d+)?(?:\.(\d+))?([a-zA-Z%])/g;
+export const conversionPattern: RegExp = /%(?:(\d+)\$)?([-#+ 0,(]*)(\d+)?(?:\.(\d+))?([a-zA-Z%])/g;
 
 /** Formats values as Java's `Formatter` does. */
 export function formatString([format, ...values]: readonly SqlArgument[]): string {
   if (format === undefined) return "NULL";
-  // A format that differs from row to row is the engine's, which knows the common letters.
-  if (typeof format.literal !== "string")
-    return format.literal === null ? "NULL" : `printf(${[format, ...values].map((arg) => arg.sql).join(", ")})`;
+  if (typeof format.literal !== "string") {
+    const texts = values.map(({ sql, type }) => compileCast(sql, { from: type, to: stringType, isTry: false }));
+    const kinds = values.map(({ type }) => sqlText(type.kind));
+    return `tutti_js_format(${format.sql}, [${texts.join(", ")}]::VARCHAR[], [${kinds.join(", ")}]::VARCHAR[])`;
+  }
   const text = format.literal;
   const pieces: string[] = [];
   let end = 0;
   let next = 0;
-  for (const match of text.matchAll(conversion)) {
+  for (const match of text.matchAll(conversionPattern)) {
     const [whole, argument, flags = "", width = "", precision, letter = ""] = match;
     pieces.push(sqlText(text.slice(end, match.index)));
     end = match.index + whole.length;
@@ -58,7 +63,7 @@ export function formatString([format, ...values]: readonly SqlArgument[]): strin
     pieces.push(padded(converted(value, { whole, flags, width, precision, letter }), { flags, width }));
   }
   const rest = text.slice(end);
-  if (text.slice(0, end).replaceAll(conversion, "").includes("%") || rest.includes("%"))
+  if (text.slice(0, end).replaceAll(conversionPattern, "").includes("%") || rest.includes("%"))
     throw new DatasetError("invalid-argument", `formatString: incomplete format specifier in ${JSON.stringify(text)}`);
   return `(${[...pieces, sqlText(rest)].join(" || ")})`;
 }
@@ -75,7 +80,8 @@ interface Conversion {
 function converted(value: SqlArgument, { whole, flags, width, precision, letter }: Conversion): string {
   const isUpper = letter !== letter.toLowerCase();
   const inCase = (sql: string): string => (isUpper ? `upper(${sql})` : sql);
-  const orNull = (sql: string): string => inCase(`CASE WHEN ${value.sql} IS NULL THEN 'null' ELSE ${sql} END`);
+  const missing = sqlText("null".slice(0, precision === undefined ? undefined : Number(precision)));
+  const orNull = (sql: string): string => inCase(`CASE WHEN ${value.sql} IS NULL THEN ${missing} ELSE ${sql} END`);
   const refuse = (): DatasetError =>
     new DatasetError("type-mismatch", `formatString: ${whole} cannot format a value of type ${typeText(value.type)}`);
   const cut = (sql: string): string => (precision === undefined ? sql : `left(${sql}, ${precision})`);

@@ -23,6 +23,8 @@ export interface SqlArgument {
   readonly literal?: unknown;
   /** Returns the body of a lambda with other SQL for its parameters. undefined: not a lambda. */
   readonly body?: (parameters: readonly string[]) => string;
+  /** A prefix for the variables of a lambda's SQL that no enclosing lambda uses. */
+  readonly variable?: string;
 }
 
 /**
@@ -98,6 +100,16 @@ function isNullable(rule: NullRule, args: readonly Resolved[]): boolean {
   if (rule === "any") return args.some((arg) => arg.nullable);
   if (rule === "all") return args.every((arg) => arg.nullable);
   return rule === "always";
+}
+
+/** Makes the result NULL if an argument is, for SQL that would hide this. `from`: the index of the first one to check. */
+export function unlessNull(sql: SqlRule, from: number = 0): FunctionRow["sql"] {
+  return (args, type, over) => {
+    const result = typeof sql === "string" ? fill(sql, args, over) : sql(args, type, over);
+    const checked = args.slice(from).filter(({ nullable, body }) => nullable && body === undefined);
+    if (checked.length === 0) return result;
+    return `CASE WHEN ${checked.map((arg) => `${arg.sql} IS NOT NULL`).join(" AND ")} THEN ${result} END`;
+  };
 }
 
 /** Fills arguments into a template with `$1`, `$*` and `$over`. */

@@ -4,23 +4,19 @@ import { parseType } from "../parse/parse-type.ts";
 import { compileCast } from "./compile-cast.ts";
 import { formatDate } from "./format-date.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
-import { jsonAtPath } from "./json-path.ts";
+import { jsonAtPath, validJson } from "./json-path.ts";
 import { sqlName, sqlText } from "./sql-type.ts";
 
 export const jsonFunctions: readonly FunctionRow[] = [
   defineFunction("get_json_object", ["string string", stringType, jsonAtPath], { nulls: "always" }),
   defineFunction(
     "json_array_length",
-    ["string", intType, "CASE WHEN json_valid($1) AND json_type($1) = 'ARRAY' THEN json_array_length($1)::INTEGER END"],
+    ["string", intType, ifJson("ARRAY", (json) => `json_array_length(${json})::INTEGER`)],
     { nulls: "always" },
   ),
   defineFunction(
     "json_object_keys",
-    [
-      "string",
-      arrayOf(stringType, false),
-      "CASE WHEN json_valid($1) AND json_type($1) = 'OBJECT' THEN json_keys($1) END",
-    ],
+    ["string", arrayOf(stringType, false), ifJson("OBJECT", (json) => `json_keys(${json})`)],
     { nulls: "always" },
   ),
   defineFunction("to_json", [
@@ -34,6 +30,13 @@ export const jsonFunctions: readonly FunctionRow[] = [
     { nulls: "always" },
   ),
 ];
+
+function ifJson(kind: "ARRAY" | "OBJECT", read: (json: string) => string): FunctionRow["sql"] {
+  return ([text]) => {
+    const json = validJson(`${text?.sql}`);
+    return `CASE WHEN json_type(${json}) = '${kind}' THEN ${read(json)} END`;
+  };
+}
 
 /** Reads the type as plain data, or as Spark writes it: `a int, b string`. */
 function typeOf(literal: unknown): DataType {
@@ -92,9 +95,16 @@ const offset = "X".repeat(3);
  * Takes all values as JSON out of the text and casts them by our own rules. A value of another type is NULL. So is a text that is no
  * JSON, or the fields of its struct, as in Spark's mode PERMISSIVE.
  */
-function fromJson([json]: readonly SqlArgument[], type: DataType): string {
-  const parsed = `json_transform(CASE WHEN json_valid(${json?.sql}) THEN ${json?.sql} WHEN trim(${json?.sql}) <> '' THEN ${type.kind === "struct" ? "'{}'" : "'null'"} END, ${sqlText(JSON.stringify(jsonType(type)))})`;
-  return `list_extract(list_transform([${parsed}], lambda j0: ${converted("j0", type, 1)}), 1)`;
+function fromJson([text]: readonly SqlArgument[], type: DataType): string {
+  let json = validJson(`${text?.sql}`);
+  // A single object counts as an array of one struct.
+  if (type.kind === "array" && type.element.kind === "struct")
+    json = `list_transform([${json}], lambda j: CASE json_type(j) WHEN 'OBJECT' THEN '[' || j || ']' WHEN 'ARRAY' THEN CASE WHEN list_has_all(['OBJECT', 'NULL'], json_type(j, '$[*]')) THEN j END END)[1]`;
+  const structure = sqlText(JSON.stringify(jsonType(type)));
+  const empty = `CASE WHEN trim(${text?.sql}) <> '' THEN json_transform('{}', ${structure}) END`;
+  const parsed = `json_transform(${json}, ${structure})`;
+  const value = type.kind === "struct" ? `coalesce(${parsed}, ${empty})` : parsed;
+  return `list_extract(list_transform([${value}], lambda j0: ${converted("j0", type, 1)}), 1)`;
 }
 
 /** The engine's name of a type whose values are JSON. */

@@ -2,13 +2,13 @@ import type { SqlArgument } from "./function-row.ts";
 import { sqlText } from "./sql-type.ts";
 
 /** Steps of Spark's JSONPath: `.name`, `['name']`, `[0]`, `[*]`, `.*`. */
-const step = /\.([^.[\]*]+)|\['([^']*)'\]|\[(\d+)\]|(\[\*\]|\.\*)/y;
+const step = /\.\s*([^.[\]*]+)|\['([^']*)'\]|\[(\d+)\]|(\[\*\]|\.\*)/y;
 
 /**
  * Returns a path in the engine's words. undefined: it is not a path of Spark's, which finds nothing. The engine would search for
  * `**` at all depths.
  */
-function enginePath(path: string): { readonly text: string; readonly hasWildcard: boolean } | undefined {
+export function enginePath(path: string): { readonly text: string; readonly hasWildcard: boolean } | undefined {
   if (!path.startsWith("$")) return undefined;
   let text = "$";
   let hasWildcard = false;
@@ -26,16 +26,23 @@ function enginePath(path: string): { readonly text: string; readonly hasWildcard
   return { text, hasWildcard };
 }
 
+/** Returns a text as strict JSON. NULL: it is no JSON for Spark either. */
+export function validJson(text: string): string {
+  return `CASE WHEN json_valid(${text}) THEN ${text} WHEN contains(${text}, '''') THEN tutti_js_json(${text}) END`;
+}
+
 /** Returns what a path finds, as text. A wildcard finds an array of all, or a single value as it stands in the JSON. */
-export function jsonAtPath([json, path]: readonly SqlArgument[]): string {
-  const inValid = (sql: string): string => `CASE WHEN json_valid(${json?.sql}) THEN ${sql} END`;
-  if (typeof path?.literal !== "string") return inValid(`json_extract_string(${json?.sql}, ${path?.sql})`);
+export function jsonAtPath([text, path]: readonly SqlArgument[]): string {
+  const json = validJson(`${text?.sql}`);
+  // A null in an array is the string `null`, and one in an object is NULL.
+  const withNull = (at: string): string =>
+    `coalesce(json_extract_string(${json}, ${at}), CASE WHEN ends_with(${at}, ']') AND json_type(${json}, ${at}) = 'NULL' THEN 'null' END)`;
+  if (typeof path?.literal !== "string") return withNull(`tutti_js_json_path(${path?.sql})`);
   const found = enginePath(path.literal);
   if (found === undefined) return "NULL::VARCHAR";
   const literal = sqlText(found.text);
-  if (!found.hasWildcard) return inValid(`json_extract_string(${json?.sql}, ${literal})`);
-  const all = `json_extract(${json?.sql}, ${literal})`;
-  return inValid(
-    `CASE len(${all}) WHEN 0 THEN NULL WHEN 1 THEN ${all}[1]::VARCHAR ELSE '[' || array_to_string(${all}, ',') || ']' END`,
-  );
+  if (!found.hasWildcard)
+    return found.text.endsWith("]") ? withNull(literal) : `json_extract_string(${json}, ${literal})`;
+  const all = `json_extract(${json}, ${literal})`;
+  return `CASE len(${all}) WHEN 0 THEN NULL WHEN 1 THEN ${all}[1]::VARCHAR ELSE '[' || array_to_string(${all}, ',') || ']' END`;
 }

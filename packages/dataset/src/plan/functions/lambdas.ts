@@ -31,17 +31,20 @@ export const lambdaFunctions: ReadonlySet<string> = new Set([
 type Lambda = Extract<Expression, { kind: "lambda" }>;
 
 export function resolveLambdas(name: string, args: readonly Expression[], analysis: LambdaAnalysis): Resolved {
-  const lambda = args.find((arg): arg is Lambda => arg.kind === "lambda");
+  const [lambda, ...others] = args.filter((arg): arg is Lambda => arg.kind === "lambda");
   const values = args.filter((arg) => arg.kind !== "lambda").map(analysis.analyze);
   const [first] = values;
   if (lambda === undefined || first === undefined) {
     throw new DatasetError("invalid-argument", `${name} requires a collection and a lambda function`);
   }
+  const valuesMax = name === "aggregate" || name === "zip_with" ? 2 : 1;
+  if (values.length > valuesMax || others.length > (name === "aggregate" ? 1 : 0))
+    throw new DatasetError("invalid-argument", `too many arguments for ${name}: got ${args.length}`);
   if (first.type.kind === "map") return overMap(name, lambda, { map: first, type: first.type, analysis });
   if (first.type.kind !== "array") {
     throw new DatasetError("type-mismatch", `${name} requires an array or a map, got ${typeText(first.type)}`);
   }
-  if (name === "aggregate") return aggregate(lambda, values, analysis);
+  if (name === "aggregate") return finished(aggregate(lambda, values, analysis), others[0], analysis);
   if (name === "zip_with") return zipWith(lambda, values, analysis);
   const { element, containsNull } = first.type;
   const variables = [[lambda.parameters[0] ?? "x", element, containsNull] as const, ...indexVariable(lambda)];
@@ -123,6 +126,15 @@ function aggregate(lambda: Lambda, [array, start]: readonly Resolved[], analysis
     nullable: true,
   };
   return call("aggregate", [array, start, made], { type: start.type, nullable: true });
+}
+
+/** Adds the lambda that converts the result of `aggregate`. */
+function finished(reduced: Resolved, finish: Lambda | undefined, analysis: LambdaAnalysis): Resolved {
+  if (finish === undefined || reduced.kind !== "call") return reduced;
+  const [result = "acc"] = finish.parameters;
+  const body = analysis.analyzeBody(finish.body, [[result, reduced.type, true]]);
+  const made: Resolved = { kind: "lambda", parameters: [result], body, type: body.type, nullable: true };
+  return call("aggregate", [...reduced.args, made], made);
 }
 
 function zipWith(lambda: Lambda, [left, right]: readonly Resolved[], analysis: LambdaAnalysis): Resolved {

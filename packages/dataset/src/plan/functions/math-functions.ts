@@ -13,9 +13,10 @@ import {
 } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { rescaled, unscaled } from "./decimal-sql.ts";
-import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { defineFunction, unlessNull, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { extremeOfList, hasInnerNulls } from "./nested-order.ts";
 import { roundHalfEven } from "./round-sql.ts";
-import { sqlType } from "./sql-type.ts";
+import { sqlError, sqlType } from "./sql-type.ts";
 
 /** Functions of one double that Spark and the engine compute in the same way, by the same name. */
 const plain = ["asinh", "atan", "cosh", "degrees", "radians", "sinh", "tanh"];
@@ -67,8 +68,9 @@ function widest(args: readonly Resolved[]): DataType {
   return args[0]?.type ?? doubleType;
 }
 
-/** Spark's decimals for integers and doubles. */
+/** Spark's decimals for integers, floats and doubles. */
 function decimalToCut(type: DataType): DecimalType {
+  if (type.kind === "float") return { kind: "decimal", precision: 14, scale: 7 };
   return isIntegral(type) || type.kind === "decimal" ? asDecimal(type) : { kind: "decimal", precision: 30, scale: 15 };
 }
 
@@ -99,6 +101,7 @@ const toWhole =
   (name: "ceil" | "floor"): FunctionRow["sql"] =>
   ([value, digits], type) => {
     if (value !== undefined && digits !== undefined) return cutDigits(name, { value, digits, type });
+    if (value !== undefined && isIntegral(value.type)) return `(${value.sql})::BIGINT`;
     const whole = `${name}(${value?.sql})`;
     if (value?.type.kind !== "double" && value?.type.kind !== "float") return `${whole}::${sqlType(type)}`;
     return `CASE WHEN isnan(${value.sql}) THEN 0 WHEN ${whole} >= 9223372036854775807 THEN 9223372036854775807 WHEN ${whole} <= -9223372036854775808 THEN CAST('-9223372036854775808' AS BIGINT) ELSE CAST(${whole} AS BIGINT) END`;
@@ -126,8 +129,8 @@ export const mathFunctions: readonly FunctionRow[] = [
     "cbrt",
     "CASE WHEN $1 = 0 OR NOT isfinite($1) THEN cbrt($1) ELSE cbrt($1) - (cbrt($1) ** 3 - $1) / (3 * cbrt($1) ** 2) END",
   ),
-  double("cot", "CASE WHEN $1 = 0 THEN 'inf'::DOUBLE ELSE 1 / system.main.tan($1) END"),
-  double("csc", "CASE WHEN $1 = 0 THEN 'inf'::DOUBLE ELSE 1 / system.main.sin($1) END"),
+  double("cot", "CASE WHEN $1 = 0 THEN pow($1, -1) ELSE 1 / system.main.tan($1) END"),
+  double("csc", "CASE WHEN $1 = 0 THEN pow($1, -1) ELSE 1 / system.main.sin($1) END"),
   double("sec", "(1 / system.main.cos($1))"),
   double("exp", "exp($1)"),
   double("expm1", "CASE WHEN abs($1) < 1e-5 THEN $1 + $1 * $1 / 2 ELSE exp($1) - 1 END"),
@@ -159,10 +162,11 @@ export const mathFunctions: readonly FunctionRow[] = [
     ],
     { nulls: "always" },
   ),
-  defineFunction("pow", ["double double", doubleType, "pow($1, $2)"]),
-  defineFunction("power", ["double double", doubleType, "pow($1, $2)"]),
-  defineFunction("atan2", ["double double", doubleType, "atan2($1, $2)"]),
-  defineFunction("hypot", ["double double", doubleType, "system.main.sqrt($1 * $1 + $2 * $2)"]),
+  defineFunction("pow", ["double double", doubleType, power]),
+  defineFunction("power", ["double double", doubleType, power]),
+  // The sum turns -0.0 into 0.0.
+  defineFunction("atan2", ["double double", doubleType, "atan2($1 + 0.0::DOUBLE, $2 + 0.0::DOUBLE)"]),
+  defineFunction("hypot", ["double double", doubleType, "tutti_hypot($1, $2)"]),
   double("rint", "system.main.round_even($1, 0)"),
   defineFunction("round", ["numeric int?", roundType, round(false)]),
   defineFunction("bround", ["numeric int?", roundType, round(true)]),
@@ -192,8 +196,8 @@ export const mathFunctions: readonly FunctionRow[] = [
     { nulls: "always" },
   ),
   defineFunction("conv", ["string int int", stringType, "tutti_js_conv($1, $2, $3)"], { nulls: "always" }),
-  defineFunction("greatest", ["same same same*", widest, "greatest($*)"], { nulls: "all" }),
-  defineFunction("least", ["same same same*", widest, "least($*)"], { nulls: "all" }),
+  defineFunction("greatest", ["same same same*", widest, extreme("max")], { nulls: "all" }),
+  defineFunction("least", ["same same same*", widest, extreme("min")], { nulls: "all" }),
   defineFunction("shiftleft", ["int|long int", "first", ([a, b], type) => shift("left", { a, b, type })]),
   defineFunction("shiftright", ["int|long int", "first", ([a, b], type) => shift("right", { a, b, type })]),
   defineFunction("shiftrightunsigned", ["int|long int", "first", ([a, b], type) => shift("unsigned", { a, b, type })]),
@@ -202,8 +206,8 @@ export const mathFunctions: readonly FunctionRow[] = [
     intType,
     ([a]) => `bit_count(${a?.type.kind === "boolean" ? `${a.sql}::INTEGER` : `${a?.sql}::BIGINT`})::INTEGER`,
   ]),
-  defineFunction("getbit", ["integral int", { kind: "byte" }, "((($1)::BIGINT >> $2) & 1)::TINYINT"]),
-  defineFunction("width_bucket", ["double double double long", longType, widthBucket], { nulls: "always" }),
+  defineFunction("getbit", ["integral int", { kind: "byte" }, getBit]),
+  defineFunction("width_bucket", ["double double double long", longType, unlessNull(widthBucket)], { nulls: "always" }),
   defineFunction(
     "rand",
     [
@@ -227,6 +231,28 @@ export const mathFunctions: readonly FunctionRow[] = [
     nulls: "never",
   }),
 ];
+
+/** In Java, 1 to the power of NaN or infinity is NaN. */
+function power([base, exponent]: readonly SqlArgument[]): string {
+  const plainPower = `pow(${base?.sql}, ${exponent?.sql})`;
+  if (typeof exponent?.literal === "number") return plainPower;
+  return `CASE WHEN NOT isfinite(${exponent?.sql}) AND abs(${base?.sql}) = 1 THEN 'NaN'::DOUBLE ELSE ${plainPower} END`;
+}
+
+function extreme(which: "min" | "max"): FunctionRow["sql"] {
+  return (args, type) => {
+    const all = args.map(({ sql }) => sql).join(", ");
+    return hasInnerNulls(type)
+      ? extremeOfList(which, `[${all}]`, type)
+      : `${which === "min" ? "least" : "greatest"}(${all})`;
+  };
+}
+
+function getBit([value, position]: readonly SqlArgument[]): string {
+  const last = { byte: 7, short: 15, int: 31 }[value?.type.kind as string] ?? 63;
+  const outside = sqlError("invalid-value", `getBit: the position must be from 0 to ${last}`);
+  return `CASE WHEN ${value?.sql} IS NOT NULL AND ${position?.sql} NOT BETWEEN 0 AND ${last} THEN ${outside} ELSE (((${value?.sql})::BIGINT >> ${position?.sql}) & 1)::TINYINT END`;
+}
 
 function hexOf([value]: readonly SqlArgument[]): string {
   if (value !== undefined && isIntegral(value.type))
@@ -258,5 +284,5 @@ function shift(direction: "left" | "right" | "unsigned", { a, b, type }: ShiftPa
 function widthBucket([value, low, high, count]: readonly SqlArgument[]): string {
   const [v, a, b, n] = [value, low, high, count].map((arg) => arg?.sql);
   const place = `floor((${v} - ${a}) / (${b} - ${a}) * ${n})::BIGINT + 1`;
-  return `CASE WHEN ${n} <= 0 OR ${a} = ${b} OR isnan(${v}) THEN NULL WHEN ${a} < ${b} THEN CASE WHEN ${v} < ${a} THEN 0 WHEN ${v} >= ${b} THEN ${n} + 1 ELSE ${place} END ELSE CASE WHEN ${v} > ${a} THEN 0 WHEN ${v} <= ${b} THEN ${n} + 1 ELSE ${place} END END`;
+  return `CASE WHEN ${n} <= 0 OR ${a} = ${b} OR ${n} = 9223372036854775807 OR isnan(${v}) OR NOT isfinite(${a}) OR NOT isfinite(${b}) THEN NULL WHEN ${a} < ${b} THEN CASE WHEN ${v} < ${a} THEN 0 WHEN ${v} >= ${b} THEN ${n} + 1 ELSE ${place} END ELSE CASE WHEN ${v} > ${a} THEN 0 WHEN ${v} <= ${b} THEN ${n} + 1 ELSE ${place} END END`;
 }

@@ -15,6 +15,7 @@ import { intervalOf } from "../parse/interval-literal.ts";
 import { compileCast } from "./compile-cast.ts";
 import { divideDecimals } from "./decimal-sql.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { orderKey } from "./nested-order.ts";
 import { sqlError, sqlType } from "./sql-type.ts";
 
 const divideByZero = sqlError(
@@ -73,11 +74,16 @@ const remainderType = (args: readonly Resolved[]): DataType => {
   return boundedDecimal(Math.min(a.precision - a.scale, b.precision - b.scale) + scale, scale);
 };
 
+/** The engine would divide floats with their own precision. */
+function asDouble(arg: SqlArgument | undefined): string {
+  return arg?.type.kind === "float" ? `(${arg.sql})::DOUBLE` : `${arg?.sql}`;
+}
+
 function quotient(args: readonly SqlArgument[], type: DataType): string {
   const [a, b] = args;
   if (a === undefined || b === undefined) return "NULL";
   if (type.kind === "decimal") return guarded(b, divideDecimals(a, b, type));
-  return guarded(b, `${a.sql} / ${b.sql}`);
+  return guarded(b, `${asDouble(a)} / ${b.sql}`);
 }
 
 /** A type of at most 38 digits may have fewer digits after the point than the exact result, which the engine gives. */
@@ -102,6 +108,13 @@ const tried =
 
 const compare = (name: string, operator: string): FunctionRow =>
   defineFunction(name, ["same same", booleanType, `($1 ${operator} $2)`]);
+
+const order = (name: string, operator: string): FunctionRow =>
+  defineFunction(name, [
+    "same same",
+    booleanType,
+    (args) => `(${args.map(({ sql, type }) => orderKey(sql, type)).join(` ${operator} `)})`,
+  ]);
 
 export const operators: readonly FunctionRow[] = [
   defineFunction("add", ["sameNumeric sameNumeric", sumType, arithmetic("+")]),
@@ -143,7 +156,7 @@ export const operators: readonly FunctionRow[] = [
       ([a, b], type) =>
         type.kind === "decimal" && a !== undefined && b !== undefined
           ? divideDecimals(a, { ...b, sql: orNull(b) }, type)
-          : `${a?.sql} / ${orNull(b)}`,
+          : `${asDouble(a)} / ${orNull(b)}`,
     ],
     { nulls: "always" },
   ),
@@ -155,10 +168,10 @@ export const operators: readonly FunctionRow[] = [
   defineFunction("positive", ["numeric|interval", "first", "$1"]),
   compare("eq", "="),
   compare("ne", "<>"),
-  compare("lt", "<"),
-  compare("le", "<="),
-  compare("gt", ">"),
-  compare("ge", ">="),
+  order("lt", "<"),
+  order("le", "<="),
+  order("gt", ">"),
+  order("ge", ">="),
   defineFunction("equal_null", ["same same", booleanType, "($1 IS NOT DISTINCT FROM $2)"], { nulls: "never" }),
   defineFunction("and", ["boolean boolean", booleanType, "($1 AND $2)"]),
   defineFunction("or", ["boolean boolean", booleanType, "($1 OR $2)"]),

@@ -3,7 +3,7 @@ import { arrayOf, booleanType, intType, stringType } from "../data-type.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
 import { javaRegex, type JavaRegex } from "./java/java-regex.ts";
 import { parseReplacement } from "./java/java-replacement.ts";
-import { sqlText } from "./sql-type.ts";
+import { sqlError, sqlText } from "./sql-type.ts";
 
 interface RegexCall {
   readonly args: readonly SqlArgument[];
@@ -80,7 +80,11 @@ function extractAll(given: readonly SqlArgument[], isFirst: boolean): string {
   return regex({
     args,
     js: "tutti_js_extract_all",
-    engine: (pattern) => group && `regexp_extract_all(${args[0]?.sql}, ${pattern}, ${group})`,
+    engine: (pattern) => {
+      const all = `regexp_extract_all(${args[0]?.sql}, ${pattern}, ${group})`;
+      // A group that takes no part in a match is empty.
+      return group && (group === "0" ? all : `list_transform(${all}, lambda m: coalesce(m, ''))`);
+    },
     countsEmpty: true,
   });
 }
@@ -90,7 +94,8 @@ function replaceFrom([value, pattern, by, start]: readonly SqlArgument[]): strin
   if (value === undefined || pattern === undefined || by === undefined) return "NULL";
   if (start === undefined) return replace([value, pattern, by]);
   const rest = replace([{ ...value, sql: `substr(${value.sql}, ${start.sql})` }, pattern, by]);
-  return `(left(${value.sql}, ${start.sql} - 1) || ${rest})`;
+  const before = sqlError("invalid-value", "regexpReplace: the position must be at least 1");
+  return `CASE WHEN ${start.sql} < 1 THEN ${before} ELSE left(${value.sql}, ${start.sql} - 1) || ${rest} END`;
 }
 
 function replace(args: readonly SqlArgument[]): string {
@@ -136,7 +141,7 @@ function position(value: SqlArgument | undefined, pattern: SqlArgument | undefin
     args: [value, pattern],
     js: "tutti_js_position",
     engine: (text) =>
-      `CASE WHEN regexp_matches(${value.sql}, ${text}) THEN instr(${value.sql}, regexp_extract(${value.sql}, ${text}, 0))::INTEGER ELSE 0 END`,
+      `CASE regexp_matches(${value.sql}, ${text}) WHEN true THEN length(regexp_extract(${value.sql}, '\\A((?s:.*?))(?:' || ${text} || ')', 1))::INTEGER + 1 WHEN false THEN 0 END`,
     countsEmpty: true,
     isForAscii: true,
   });
@@ -151,7 +156,7 @@ export const regexFunctions: readonly FunctionRow[] = [
   defineFunction("regexp_count", ["string string", intType, (args) => `len(${extractAll(args, false)})::INTEGER`]),
   defineFunction(
     "regexp_substr",
-    ["string string", stringType, (args) => `list_extract(${extractAll(args, false)}, 1)`],
+    ["string string", stringType, (args) => `nullif(list_extract(${extractAll(args, false)}, 1), '')`],
     {
       nulls: "always",
     },

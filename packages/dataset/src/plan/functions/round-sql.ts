@@ -11,10 +11,9 @@ export function roundHalfEven(value: SqlArgument, digits: string): string {
   return `CASE WHEN isfinite(${value.sql}) AND abs(${value.sql}) < 1e15 AND ${digits} BETWEEN 0 AND 15 THEN ${exact}::DOUBLE ELSE system.main.round_even((${value.sql})::DOUBLE, ${digits}) END`;
 }
 
-/** Doubles of up to 15 digits are exact enough to see that a digit is odd. */
 function evenDecimal(value: string, digits: string): string {
   const up = `round(${value}, ${digits})`;
   const down = `trunc(${value}, ${digits})`;
   const isTie = `abs(${value} - ${down}) = abs(${up} - ${value}) AND ${up} <> ${down}`;
-  return `CASE WHEN ${isTie} AND round(abs(${down})::DOUBLE * pow(10, ${digits}))::HUGEINT % 2 = 0 THEN ${down} ELSE ${up} END`;
+  return `CASE WHEN ${isTie} AND right(${down}::VARCHAR, 1)::INTEGER % 2 = 0 THEN ${down} ELSE ${up} END`;
 }

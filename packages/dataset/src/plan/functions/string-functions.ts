@@ -1,7 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { binaryType, booleanType, doubleType, intType, longType, stringType, type DataType } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
-import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { defineFunction, unlessNull, type FunctionRow, type SqlArgument } from "./function-row.ts";
 import { formatNumber, formatString } from "./format-text.ts";
 import { sqlError, sqlErrorAbout } from "./sql-type.ts";
 
@@ -80,8 +80,13 @@ function joinTexts([separator, ...parts]: readonly SqlArgument[]): string {
   if (parts.every(({ type }) => type.kind !== "array"))
     return `concat_ws(${[separator, ...parts].map((arg) => arg?.sql).join(", ")})`;
   const lists = parts.map(({ sql, type }) => (type.kind === "array" ? `coalesce(${sql}, [])` : `[${sql}]`));
-  // Joining no texts gives NULL in the engine.
-  return `coalesce(array_to_string(flatten([${lists.join(", ")}]), ${separator?.sql}), left(${separator?.sql}, 0))`;
+  return joinedList(`flatten([${lists.join(", ")}])`, separator);
+}
+
+/** Joins the strings of a list, without NULLs. The engine's own function needs a constant separator, and gives NULL for no strings. */
+export function joinedList(list: string, separator: SqlArgument | undefined): string {
+  if (typeof separator?.literal !== "string") return `tutti_join(${list}, ${separator?.sql})`;
+  return `coalesce(array_to_string(${list}, ${separator.sql}), '')`;
 }
 
 /** Replaces letters in upper case, letters in lower case, digits, and other characters if the last argument is given. */
@@ -124,13 +129,13 @@ export const stringFunctions: readonly FunctionRow[] = [
     sameText,
     (args) => `(${args.map((arg) => arg.sql).join(" || ")})`,
   ]),
-  text("substring", "string int int?", substring),
-  text("substr", "string int int?", substring),
-  text("left", "string int", "left($1, greatest(0, $2))"),
-  text("right", "string int", "right($1, greatest(0, $2))"),
-  text("lpad", "string int string?", pad("lpad")),
-  text("rpad", "string int string?", pad("rpad")),
-  text("repeat", "string int", "repeat($1, greatest(0, $2))"),
+  text("substring", "string int int?", unlessNull(substring, 1)),
+  text("substr", "string int int?", unlessNull(substring, 1)),
+  text("left", "string int", unlessNull("left($1, greatest(0, $2))", 1)),
+  text("right", "string int", unlessNull("right($1, greatest(0, $2))", 1)),
+  text("lpad", "string int string?", unlessNull(pad("lpad"))),
+  text("rpad", "string int string?", unlessNull(pad("rpad"))),
+  text("repeat", "string int", unlessNull("repeat($1, greatest(0, $2))", 1)),
   text(
     "replace",
     "string string string?",
@@ -144,7 +149,7 @@ export const stringFunctions: readonly FunctionRow[] = [
     ([value, by, start, length]) =>
       `(substr(${value?.sql}, 1, ${start?.sql} - 1) || ${by?.sql} || substr(${value?.sql}, ${start?.sql} + ${length === undefined ? `length(${by?.sql})` : `CASE WHEN ${length.sql} < 0 THEN length(${by?.sql}) ELSE ${length.sql} END`}))`,
   ),
-  text("substring_index", "string string int", "tutti_substring_index($1, $2, $3)"),
+  text("substring_index", "string string int", unlessNull("tutti_substring_index($1, $2, $3)")),
   text(
     "split_part",
     "string string int",
@@ -160,7 +165,9 @@ export const stringFunctions: readonly FunctionRow[] = [
   text(
     "base64",
     "binary|string",
-    ([value]) => `to_base64(${value?.type.kind === "string" ? `encode(${value.sql})` : value?.sql})`,
+    // Lines have 76 characters, as in MIME.
+    ([value]) =>
+      `rtrim(regexp_replace(to_base64(${bytesOf(value)}), '(.{76})', '\\1' || chr(13) || chr(10), 'g'), chr(13) || chr(10))`,
   ),
   // Other characters are skipped, and the marks at the end may be missing.
   defineFunction("unbase64", [
@@ -183,7 +190,7 @@ export const stringFunctions: readonly FunctionRow[] = [
   defineFunction("format_number", ["numeric int", stringType, formatNumber], { nulls: "always" }),
   text("format_string", "string any*", formatString),
   text("printf", "string any*", formatString),
-  text("space", "int", "repeat(' ', greatest(0, $1))"),
+  text("space", "int", unlessNull("repeat(' ', greatest(0, $1))")),
   text("mask", "string string? string? string? string?", mask),
   text("url_encode", "string", "replace(replace(replace(url_encode($1), '%20', '+'), '%2A', '*'), '~', '%7E')"),
   text(
@@ -235,7 +242,9 @@ export const stringFunctions: readonly FunctionRow[] = [
   number(
     "find_in_set",
     "string string",
-    "CASE WHEN contains($1, ',') THEN 0 ELSE coalesce(list_position(string_split($2, ','), $1), 0)::INTEGER END",
+    unlessNull(
+      "CASE WHEN contains($1, ',') THEN 0 ELSE coalesce(list_position(string_split($2, ','), $1), 0)::INTEGER END",
+    ),
   ),
   defineFunction("jaro_winkler_similarity", ["string string", doubleType, "jaro_winkler_similarity($1, $2)"]),
   defineFunction("hash", ["any any*", intType, "((hash($*) % 4294967296)::BIGINT - 2147483648)::INTEGER"], {
@@ -251,9 +260,9 @@ export const stringFunctions: readonly FunctionRow[] = [
   test("endswith", "string string", "ends_with($1, $2)"),
 ];
 
-/** Returns the position of a part from 1, or 0 if there is none. An empty part is found at the start of the search. */
+/** Returns the position of a part from 1, or 0 if there is none. An empty part is at 1, and a start of NULL finds nothing. */
 function locate([part, value, start]: readonly SqlArgument[]): string {
   if (start === undefined) return `instr(${value?.sql}, ${part?.sql})::INTEGER`;
   const found = `instr(substr(${value?.sql}, ${start.sql}), ${part?.sql})`;
-  return `CASE WHEN ${start.sql} < 1 OR ${found} = 0 THEN 0 ELSE (${found} + ${start.sql} - 1)::INTEGER END`;
+  return `CASE WHEN ${start.sql} IS NULL THEN 0 WHEN ${part?.sql} IS NULL OR ${value?.sql} IS NULL THEN NULL WHEN ${start.sql} < 1 THEN 0 WHEN ${part?.sql} = '' THEN 1 WHEN ${found} = 0 THEN 0 ELSE (${found} + ${start.sql} - 1)::INTEGER END`;
 }

@@ -1,3 +1,4 @@
+import { DatasetError } from "../../base/dataset-error.ts";
 import { doubleType, intType, type DataType } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
@@ -12,6 +13,12 @@ const neighbour =
   (args: readonly SqlArgument[], _, over) =>
     `${name}(${args.map((arg) => arg.sql).join(", ")})${over}`;
 
+const nthValue: FunctionRow["sql"] = (args, type, over) => {
+  const position = args[1]?.literal;
+  if (typeof position !== "number" || position >= 1) return neighbour("nth_value")(args, type, over);
+  throw new DatasetError("invalid-argument", `nthValue: the position must be at least 1, got ${position}`);
+};
+
 export const windowFunctions: readonly FunctionRow[] = [
   rank("row_number", ["", intType, "(row_number()$over)::INTEGER"]),
   rank("rank", ["", intType, "(rank()$over)::INTEGER"]),
@@ -21,7 +28,7 @@ export const windowFunctions: readonly FunctionRow[] = [
   rank("cume_dist", ["", doubleType, "cume_dist()$over"]),
   defineFunction("lag", ["same int? same?", first, neighbour("lag")], { kind: "window", nulls: "always" }),
   defineFunction("lead", ["same int? same?", first, neighbour("lead")], { kind: "window", nulls: "always" }),
-  defineFunction("nth_value", ["any int", first, "nth_value($1, $2)$over"], { kind: "window", nulls: "always" }),
+  defineFunction("nth_value", ["any int", first, nthValue], { kind: "window", nulls: "always" }),
   defineFunction("first_value", ["any", first, "first_value($1)$over"], { kind: "window", nulls: "always" }),
   defineFunction("last_value", ["any", first, "last_value($1)$over"], { kind: "window", nulls: "always" }),
 ];
