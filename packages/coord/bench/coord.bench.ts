@@ -1,6 +1,8 @@
-// Compares Tutti's server with Apache ZooKeeper from Maven, standalone and as an ensemble of three. All
-// servers are processes that sync every write. The load comes from this process.
+// Compares Tutti's server with Apache ZooKeeper from Maven and etcd from conda-forge, standalone and as an ensemble of three.
+// All servers are processes that sync every write. The load comes from this process.
 import { type Benchmark, type BenchmarkCase, memoryOfProcess } from "@tutti/testkit";
+import { casesBesideEtcd } from "./beside-etcd.ts";
+import { startEtcd } from "./etcd.ts";
 import { Load } from "./load.ts";
 import { startApache, startOurs, type ServersUnderLoad } from "./server-under-load.ts";
 import { compareDigests } from "./tree-digest.ts";
@@ -128,6 +130,7 @@ export const benchmark: Benchmark = {
     try {
       const cases: BenchmarkCase[] = [];
       const started: (readonly [number, Both])[] = [];
+      const processIds: number[] = [];
       for (const servers of [1, 3]) {
         const both = { ours: await startOurs(servers), apache: await startApache(servers) };
         closers.push(
@@ -136,13 +139,18 @@ export const benchmark: Benchmark = {
         );
         started.push([servers, both]);
         cases.push(...(await casesFor(servers, both, closers)));
+        const etcd = await startEtcd(servers);
+        closers.push(() => etcd.close());
+        cases.push(
+          ...(await casesBesideEtcd({ connectString: both.ours.connectString, etcdUrls: etcd.urls }, closers)),
+        );
+        processIds.push(...[both.ours, both.apache, etcd].flatMap((one) => one.processIds));
       }
       const notes = async (): Promise<string[]> => {
         const all: string[] = [];
         for (const [servers, both] of started) all.push(...(await notesOf(servers, both)));
         return all;
       };
-      const processIds = started.flatMap(([, { ours, apache }]) => [...ours.processIds, ...apache.processIds]);
       return { cases, close, notes, processIds };
     } catch (thrown) {
       await close();
