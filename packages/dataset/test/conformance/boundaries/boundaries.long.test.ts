@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from "vitest";
 import { createContext } from "../../../src/index.ts";
-import { differencesOf } from "./compare-case.ts";
+import { differencesOf, type Difference } from "./compare-case.ts";
 import { generateCases, recordedFunctions } from "./generate-cases.ts";
 import { isListed } from "./listed-differences.ts";
 import { queryOf, readResults } from "./recorded-results.ts";
@@ -17,7 +17,7 @@ test("every function has cases, and Spark's result of each is recorded", () => {
 
 // `npm run test:stress -- functions` runs all of them.
 test("one case in fifty differs from Spark only as the guide lists", async () => {
-  const unlisted = [];
+  const unlisted: Difference[] = [];
   for (const one of cases.filter((_, index) => index % 50 === 0))
     unlisted.push(...(await differencesOf(tutti, one, results)).filter((difference) => !isListed(difference)));
   expect(unlisted.map(({ text }) => text)).toEqual([]);

@@ -7,7 +7,7 @@
 import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
 import { createContext } from "../../../src/index.ts";
-import { differencesOf } from "./compare-case.ts";
+import { differencesOf, type Difference } from "./compare-case.ts";
 import { generateCases, recordedFunctions } from "./generate-cases.ts";
 import { isListed, listedKinds } from "./listed-differences.ts";
 import { readResults, recordResults } from "./recorded-results.ts";
@@ -21,7 +21,7 @@ const results = readResults();
 const tutti = createContext();
 const tally = createTally();
 for (const name of chooseNames(recordedFunctions, values.only)) {
-  const differences = [];
+  const differences: Difference[] = [];
   for (const one of cases.filter((each) => each.name === name))
     differences.push(...(await differencesOf(tutti, one, results)));
   if (values.verbose === true) for (const { text } of differences.filter(isListed)) console.log(text);
