@@ -7,7 +7,7 @@ import { OuterUnknown } from "../../plan/analyze/scope.ts";
 import { stringType, type Schema } from "../../plan/data-type.ts";
 import type { Expression } from "../../plan/expression.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
-import type { ScanNode } from "../../plan/plan-node.ts";
+import type { PlanNode, ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn, type Resolved, type ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isSteady } from "../../plan/rules/merge-projects.ts";
 import { mapExpression, someExpression } from "../../plan/walk-expression.ts";
@@ -40,7 +40,7 @@ export function filterOfPartitions(
   const environment = {
     schemaOf: (node: object) => (node === scan ? schema : undefined),
     pivotValuesOf: () => undefined,
-    known: new WeakMap(),
+    known: new WeakMap<PlanNode, ResolvedPlan>(),
   };
   const filters = conditions.flatMap((predicate) => {
     try {
