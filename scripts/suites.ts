@@ -65,6 +65,15 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "spark-sql",
+    about: "Spark SQL against Spark's golden files, and TPC-DS here and on Apache Spark",
+    program: "packages/dataset/test/spark-sql/main.ts",
+    tools: java,
+    nightly: "",
+    short: "--golden",
+  },
+  {
+    kind: "interop",
     name: "s3",
     about: "files on an S3 server that verifies signatures, and the bytes that queries transfer",
     program: "packages/dataset/test/remote/main-s3.ts",

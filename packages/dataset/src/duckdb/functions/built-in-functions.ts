@@ -19,6 +19,9 @@ import * as text from "./java-text.ts";
 import { strictJson } from "./lenient-json.ts";
 import { mergeSketches, quantilesOf, sketchOf } from "./quantile-sketch.ts";
 import { scalarFunction } from "./js-scalar.ts";
+import { murmur3, xxhash64 } from "./spark-hashes.ts";
+import { urlPart } from "./url-parts.ts";
+import { formatNumber, parseNumber } from "../../plan/functions/number-format.ts";
 
 interface BuiltIn {
   readonly params: readonly DataType[];
@@ -71,6 +74,11 @@ const builtIns: Readonly<Record<string, BuiltIn>> = {
   tutti_js_is_zone: onText(booleanType, text.isTimeZone),
   tutti_js_encode: onText(binaryType, text.encode, stringType),
   tutti_js_decode: { params: [binaryType, stringType], result: stringType, fn: text.decode },
+  tutti_js_murmur: { params: [arrayOf(stringType)], result: intType, fn: murmur3 },
+  tutti_js_xxhash: { params: [arrayOf(stringType)], result: longType, fn: xxhash64 },
+  tutti_js_url_part: onText(stringType, urlPart, stringType, booleanType),
+  tutti_js_to_char: onText(stringType, formatNumber, stringType),
+  tutti_js_to_number: onText(stringType, parseNumber, stringType, booleanType),
   tutti_js_sketch_of: { params: [doubles], result: binaryType, fn: sketchOf },
   tutti_js_merge_sketches: { params: [arrayOf(binaryType, false)], result: binaryType, fn: mergeSketches },
   tutti_js_quantiles: { params: [binaryType, doubles], result: doubles, fn: quantilesOf },

@@ -1,6 +1,6 @@
 import type { AggregateParts, Expression, Label } from "../expression.ts";
 import { parseDataType } from "./parse-literal.ts";
-import { sparkTypeText } from "./parse-type.ts";
+import { castNames, sparkTypeText } from "./parse-type.ts";
 import { parseSortKey, parseWindow } from "./parse-window.ts";
 import { label, labelOfList, literal, type Parser } from "./parser.ts";
 import type { Star } from "./syntax-tree.ts";
@@ -34,7 +34,10 @@ export function parseCall(parser: Parser): Expression {
       parser.need("order", "by");
       return parser.list(() => parseSortKey(parser));
     });
-    const keys = parts.orderBy.flatMap(({ input, direction }) => label`${input}${direction === "desc" ? " DESC" : ""}`);
+    const keys = parts.orderBy.flatMap(({ input, direction, nulls }, index) => {
+      const order = given.startsWith("percentile") ? (direction === "desc" ? " DESC" : "") : ` ${direction} nulls ${nulls}`.toUpperCase();
+      return label`${index === 0 ? "" : ", "}${input}${order}`;
+    });
     shown = label`${shown} WITHIN GROUP (ORDER BY ${keys})`;
   }
   if (parser.take("filter", "(")) {
@@ -78,6 +81,13 @@ const shownDefaults: ReadonlyMap<string, string> = new Map(
     ...{ "lag/1": "1, NULL", "lag/2": "NULL", "lead/1": "1, NULL", "lead/2": "NULL", "percentile/2": "1" },
     ...{ "percentile_approx/2": "10000", "approx_percentile/2": "10000", "months_between/2": "true" },
     ...{ "listagg/1": "NULL", "string_agg/1": "NULL", "overlay/3": "-1", "str_to_map/1": ",, :", "str_to_map/2": ":" },
+    ...{ "mask/1": "X, x, n, NULL", "mask/2": "x, n, NULL", "mask/3": "n, NULL", "mask/4": "NULL" },
+    ...Object.fromEntries(
+      ["make_interval/7", "make_dt_interval/4"].flatMap((form) => {
+        const [name, count] = form.split("/");
+        return Array.from({ length: Number(count) }, (_, given) => [`${name}/${given}`, `${"0, ".repeat(Number(count) - given - 1)}0.000000`]);
+      }),
+    ),
     ...Object.fromEntries(
       ["from_unixtime", "unix_timestamp", "to_unix_timestamp"].map((name) => [`${name}/1`, "yyyy-MM-dd HH:mm:ss"]),
     ),
@@ -85,7 +95,7 @@ const shownDefaults: ReadonlyMap<string, string> = new Map(
 );
 
 const upperCaseNames: ReadonlySet<string> = new Set(
-  "acos acosh asin asinh atan atan2 atanh cbrt ceil cos cosh cot csc degrees e exp expm1 floor hypot log10 log1p log2 pi power radians sec signum sin sinh sqrt tan tanh".split(
+  "acos acosh asin asinh atan atan2 atanh cbrt ceil cos cosh cot csc degrees e exp expm1 floor hypot log10 log1p log2 pi power radians regexp rlike sec signum sin sinh sqrt tan tanh".split(
     " ",
   ),
 );
@@ -93,6 +103,12 @@ const upperCaseNames: ReadonlySet<string> = new Set(
 /** Returns Spark's name for a call. */
 function callLabel(name: string, { args, isDistinct }: { args: readonly Expression[]; isDistinct: boolean }): Label {
   if (name === "if") return label`(IF(${labelOfList(args)}))`;
+  const [first = "", second = ""] = args;
+  if (name === "extract" || name === "datepart") return label`${name}(${first} FROM ${second})`;
+  if (name === "div") return label`(${first} div ${second})`;
+  if (name === "positive") return label`(+ ${first})`;
+  // A cast by the name of its type keeps the name of its operand.
+  if (args.length === 1 && castNames.includes(name)) return [first];
   const shown = name === "from_json" || name === "from_csv" ? args.slice(0, 1) : args;
   const defaults = shownDefaults.get(`${name}/${args.length}`);
   const list = labelOfList(defaults === undefined ? shown : [...shown, defaults]);

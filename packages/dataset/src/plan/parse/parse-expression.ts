@@ -251,7 +251,10 @@ function parsePrimary(parser: Parser): Expression {
     parser.advance();
     return parser.written({ kind: "lambdaVariable", name: `e${variable}` }, at, ["namedlambdavariable()"]);
   }
-  if (kind === "word" && constants.has(text)) return parser.call(parser.advance().text, [], at, [`${text}()`]);
+  if (kind === "word" && constants.has(text)) {
+    parser.advance();
+    return parser.isStatement ? parser.written({ kind: "column", path: [text] }, at, [`${text}()`]) : parser.call(text, [], at);
+  }
   return parser.written({ kind: "column", path: parser.isStatement ? parsePath(parser) : [parser.name()] }, at);
 }
 

@@ -24,6 +24,9 @@ const simple: Readonly<Record<string, DataType>> = {
   interval: { kind: "interval" },
 };
 
+/** Types whose names are also functions that cast: `int(x)`. */
+export const castNames: readonly string[] = "boolean tinyint smallint int bigint float double decimal date timestamp binary string".split(" ");
+
 /** Reads a type such as `int`, `decimal(10,2)`, `array<string>` or `struct<a:int>`. undefined: it is none. */
 export function parseType(text: string): DataType | undefined {
   const name = text.trim().toLowerCase();

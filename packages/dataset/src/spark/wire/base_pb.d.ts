@@ -21,7 +21,7 @@
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import type { Message } from "@bufbuild/protobuf";
 import type { CachedRemoteRelation, Relation } from "./relations_pb.js";
-import type { Command } from "./commands_pb.js";
+import type { Command, StreamingQueryCommandResult, WriteStreamOperationStartResult } from "./commands_pb.js";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { StorageLevel } from "./common_pb.js";
 import type { DataType } from "./types_pb.js";
@@ -1093,6 +1093,22 @@ export declare type ExecutePlanResponse = Message<"spark.connect.ExecutePlanResp
      */
     value: ExecutePlanResponse_SqlCommandResult;
     case: "sqlCommandResult";
+  } | {
+    /**
+     * Response for a streaming query.
+     *
+     * @generated from field: spark.connect.WriteStreamOperationStartResult write_stream_operation_start_result = 8;
+     */
+    value: WriteStreamOperationStartResult;
+    case: "writeStreamOperationStartResult";
+  } | {
+    /**
+     * Response for commands on a streaming query.
+     *
+     * @generated from field: spark.connect.StreamingQueryCommandResult streaming_query_command_result = 9;
+     */
+    value: StreamingQueryCommandResult;
+    case: "streamingQueryCommandResult";
   } | {
     /**
      * Response type informing if the stream is complete in reattachable execution.

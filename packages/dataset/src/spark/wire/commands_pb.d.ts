@@ -66,6 +66,18 @@ export declare type Command = Message<"spark.connect.Command"> & {
     case: "sqlCommand";
   } | {
     /**
+     * @generated from field: spark.connect.WriteStreamOperationStart write_stream_operation_start = 6;
+     */
+    value: WriteStreamOperationStart;
+    case: "writeStreamOperationStart";
+  } | {
+    /**
+     * @generated from field: spark.connect.StreamingQueryCommand streaming_query_command = 7;
+     */
+    value: StreamingQueryCommand;
+    case: "streamingQueryCommand";
+  } | {
+    /**
      * @generated from field: spark.connect.CheckpointCommand checkpoint_command = 14;
      */
     value: CheckpointCommand;
@@ -526,6 +538,471 @@ export enum WriteOperationV2_Mode {
  * Describes the enum spark.connect.WriteOperationV2.Mode.
  */
 export declare const WriteOperationV2_ModeSchema: GenEnum<WriteOperationV2_Mode>;
+
+/**
+ * Starts write stream operation as streaming query. Query ID and Run ID of the streaming
+ * query are returned.
+ *
+ * @generated from message spark.connect.WriteStreamOperationStart
+ */
+export declare type WriteStreamOperationStart = Message<"spark.connect.WriteStreamOperationStart"> & {
+  /**
+   * (Required) The output of the `input` streaming relation will be written.
+   *
+   * @generated from field: spark.connect.Relation input = 1;
+   */
+  input?: Relation | undefined;
+
+  /**
+   * @generated from field: string format = 2;
+   */
+  format: string;
+
+  /**
+   * @generated from field: map<string, string> options = 3;
+   */
+  options: { [key: string]: string };
+
+  /**
+   * @generated from field: repeated string partitioning_column_names = 4;
+   */
+  partitioningColumnNames: string[];
+
+  /**
+   * @generated from oneof spark.connect.WriteStreamOperationStart.trigger
+   */
+  trigger: {
+    /**
+     * @generated from field: string processing_time_interval = 5;
+     */
+    value: string;
+    case: "processingTimeInterval";
+  } | {
+    /**
+     * @generated from field: bool available_now = 6;
+     */
+    value: boolean;
+    case: "availableNow";
+  } | {
+    /**
+     * @generated from field: bool once = 7;
+     */
+    value: boolean;
+    case: "once";
+  } | {
+    /**
+     * @generated from field: string continuous_checkpoint_interval = 8;
+     */
+    value: string;
+    case: "continuousCheckpointInterval";
+  } | { case: undefined; value?: undefined };
+
+  /**
+   * @generated from field: string output_mode = 9;
+   */
+  outputMode: string;
+
+  /**
+   * @generated from field: string query_name = 10;
+   */
+  queryName: string;
+
+  /**
+   * The destination is optional. When set, it can be a path or a table name.
+   *
+   * @generated from oneof spark.connect.WriteStreamOperationStart.sink_destination
+   */
+  sinkDestination: {
+    /**
+     * @generated from field: string path = 11;
+     */
+    value: string;
+    case: "path";
+  } | {
+    /**
+     * @generated from field: string table_name = 12;
+     */
+    value: string;
+    case: "tableName";
+  } | { case: undefined; value?: undefined };
+
+  /**
+   * (Optional) Columns used for clustering the table.
+   *
+   * @generated from field: repeated string clustering_column_names = 15;
+   */
+  clusteringColumnNames: string[];
+};
+
+/**
+ * Describes the message spark.connect.WriteStreamOperationStart.
+ * Use `create(WriteStreamOperationStartSchema)` to create a new message.
+ */
+export declare const WriteStreamOperationStartSchema: GenMessage<WriteStreamOperationStart>;
+
+/**
+ * @generated from message spark.connect.WriteStreamOperationStartResult
+ */
+export declare type WriteStreamOperationStartResult = Message<"spark.connect.WriteStreamOperationStartResult"> & {
+  /**
+   * (Required) Query instance. See `StreamingQueryInstanceId`.
+   *
+   * @generated from field: spark.connect.StreamingQueryInstanceId query_id = 1;
+   */
+  queryId?: StreamingQueryInstanceId | undefined;
+
+  /**
+   * An optional query name.
+   *
+   * @generated from field: string name = 2;
+   */
+  name: string;
+
+  /**
+   * Optional query started event if there is any listener registered on the client side.
+   *
+   * @generated from field: optional string query_started_event_json = 3;
+   */
+  queryStartedEventJson?: string | undefined;
+};
+
+/**
+ * Describes the message spark.connect.WriteStreamOperationStartResult.
+ * Use `create(WriteStreamOperationStartResultSchema)` to create a new message.
+ */
+export declare const WriteStreamOperationStartResultSchema: GenMessage<WriteStreamOperationStartResult>;
+
+/**
+ * A tuple that uniquely identifies an instance of streaming query run. It consists of `id` that
+ * persists across the streaming runs and `run_id` that changes between each run of the
+ * streaming query that resumes from the checkpoint.
+ *
+ * @generated from message spark.connect.StreamingQueryInstanceId
+ */
+export declare type StreamingQueryInstanceId = Message<"spark.connect.StreamingQueryInstanceId"> & {
+  /**
+   * (Required) The unique id of this query that persists across restarts from checkpoint data.
+   * That is, this id is generated when a query is started for the first time, and
+   * will be the same every time it is restarted from checkpoint data.
+   *
+   * @generated from field: string id = 1;
+   */
+  id: string;
+
+  /**
+   * (Required) The unique id of this run of the query. That is, every start/restart of a query
+   * will generate a unique run_id. Therefore, every time a query is restarted from
+   * checkpoint, it will have the same `id` but different `run_id`s.
+   *
+   * @generated from field: string run_id = 2;
+   */
+  runId: string;
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryInstanceId.
+ * Use `create(StreamingQueryInstanceIdSchema)` to create a new message.
+ */
+export declare const StreamingQueryInstanceIdSchema: GenMessage<StreamingQueryInstanceId>;
+
+/**
+ * Commands for a streaming query.
+ *
+ * @generated from message spark.connect.StreamingQueryCommand
+ */
+export declare type StreamingQueryCommand = Message<"spark.connect.StreamingQueryCommand"> & {
+  /**
+   * (Required) Query instance. See `StreamingQueryInstanceId`.
+   *
+   * @generated from field: spark.connect.StreamingQueryInstanceId query_id = 1;
+   */
+  queryId?: StreamingQueryInstanceId | undefined;
+
+  /**
+   * See documentation for the corresponding API method in StreamingQuery.
+   *
+   * @generated from oneof spark.connect.StreamingQueryCommand.command
+   */
+  command: {
+    /**
+     * status() API.
+     *
+     * @generated from field: bool status = 2;
+     */
+    value: boolean;
+    case: "status";
+  } | {
+    /**
+     * lastProgress() API.
+     *
+     * @generated from field: bool last_progress = 3;
+     */
+    value: boolean;
+    case: "lastProgress";
+  } | {
+    /**
+     * recentProgress() API.
+     *
+     * @generated from field: bool recent_progress = 4;
+     */
+    value: boolean;
+    case: "recentProgress";
+  } | {
+    /**
+     * stop() API. Stops the query.
+     *
+     * @generated from field: bool stop = 5;
+     */
+    value: boolean;
+    case: "stop";
+  } | {
+    /**
+     * processAllAvailable() API. Waits till all the available data is processed
+     *
+     * @generated from field: bool process_all_available = 6;
+     */
+    value: boolean;
+    case: "processAllAvailable";
+  } | {
+    /**
+     * explain() API. Returns logical and physical plans.
+     *
+     * @generated from field: spark.connect.StreamingQueryCommand.ExplainCommand explain = 7;
+     */
+    value: StreamingQueryCommand_ExplainCommand;
+    case: "explain";
+  } | {
+    /**
+     * exception() API. Returns the exception in the query if any.
+     *
+     * @generated from field: bool exception = 8;
+     */
+    value: boolean;
+    case: "exception";
+  } | {
+    /**
+     * awaitTermination() API. Waits for the termination of the query.
+     *
+     * @generated from field: spark.connect.StreamingQueryCommand.AwaitTerminationCommand await_termination = 9;
+     */
+    value: StreamingQueryCommand_AwaitTerminationCommand;
+    case: "awaitTermination";
+  } | { case: undefined; value?: undefined };
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryCommand.
+ * Use `create(StreamingQueryCommandSchema)` to create a new message.
+ */
+export declare const StreamingQueryCommandSchema: GenMessage<StreamingQueryCommand>;
+
+/**
+ * @generated from message spark.connect.StreamingQueryCommand.ExplainCommand
+ */
+export declare type StreamingQueryCommand_ExplainCommand = Message<"spark.connect.StreamingQueryCommand.ExplainCommand"> & {
+  /**
+   * TODO: Consider reusing Explain from AnalyzePlanRequest message.
+   *       We can not do this right now since it base.proto imports this file.
+   *
+   * @generated from field: bool extended = 1;
+   */
+  extended: boolean;
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryCommand.ExplainCommand.
+ * Use `create(StreamingQueryCommand_ExplainCommandSchema)` to create a new message.
+ */
+export declare const StreamingQueryCommand_ExplainCommandSchema: GenMessage<StreamingQueryCommand_ExplainCommand>;
+
+/**
+ * @generated from message spark.connect.StreamingQueryCommand.AwaitTerminationCommand
+ */
+export declare type StreamingQueryCommand_AwaitTerminationCommand = Message<"spark.connect.StreamingQueryCommand.AwaitTerminationCommand"> & {
+  /**
+   * @generated from field: optional int64 timeout_ms = 2;
+   */
+  timeoutMs?: bigint | undefined;
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryCommand.AwaitTerminationCommand.
+ * Use `create(StreamingQueryCommand_AwaitTerminationCommandSchema)` to create a new message.
+ */
+export declare const StreamingQueryCommand_AwaitTerminationCommandSchema: GenMessage<StreamingQueryCommand_AwaitTerminationCommand>;
+
+/**
+ * Response for commands on a streaming query.
+ *
+ * @generated from message spark.connect.StreamingQueryCommandResult
+ */
+export declare type StreamingQueryCommandResult = Message<"spark.connect.StreamingQueryCommandResult"> & {
+  /**
+   * (Required) Query instance id. See `StreamingQueryInstanceId`.
+   *
+   * @generated from field: spark.connect.StreamingQueryInstanceId query_id = 1;
+   */
+  queryId?: StreamingQueryInstanceId | undefined;
+
+  /**
+   * @generated from oneof spark.connect.StreamingQueryCommandResult.result_type
+   */
+  resultType: {
+    /**
+     * @generated from field: spark.connect.StreamingQueryCommandResult.StatusResult status = 2;
+     */
+    value: StreamingQueryCommandResult_StatusResult;
+    case: "status";
+  } | {
+    /**
+     * @generated from field: spark.connect.StreamingQueryCommandResult.RecentProgressResult recent_progress = 3;
+     */
+    value: StreamingQueryCommandResult_RecentProgressResult;
+    case: "recentProgress";
+  } | {
+    /**
+     * @generated from field: spark.connect.StreamingQueryCommandResult.ExplainResult explain = 4;
+     */
+    value: StreamingQueryCommandResult_ExplainResult;
+    case: "explain";
+  } | {
+    /**
+     * @generated from field: spark.connect.StreamingQueryCommandResult.ExceptionResult exception = 5;
+     */
+    value: StreamingQueryCommandResult_ExceptionResult;
+    case: "exception";
+  } | {
+    /**
+     * @generated from field: spark.connect.StreamingQueryCommandResult.AwaitTerminationResult await_termination = 6;
+     */
+    value: StreamingQueryCommandResult_AwaitTerminationResult;
+    case: "awaitTermination";
+  } | { case: undefined; value?: undefined };
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryCommandResult.
+ * Use `create(StreamingQueryCommandResultSchema)` to create a new message.
+ */
+export declare const StreamingQueryCommandResultSchema: GenMessage<StreamingQueryCommandResult>;
+
+/**
+ * @generated from message spark.connect.StreamingQueryCommandResult.StatusResult
+ */
+export declare type StreamingQueryCommandResult_StatusResult = Message<"spark.connect.StreamingQueryCommandResult.StatusResult"> & {
+  /**
+   * See documentation for these Scala 'StreamingQueryStatus' struct
+   *
+   * @generated from field: string status_message = 1;
+   */
+  statusMessage: string;
+
+  /**
+   * @generated from field: bool is_data_available = 2;
+   */
+  isDataAvailable: boolean;
+
+  /**
+   * @generated from field: bool is_trigger_active = 3;
+   */
+  isTriggerActive: boolean;
+
+  /**
+   * @generated from field: bool is_active = 4;
+   */
+  isActive: boolean;
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryCommandResult.StatusResult.
+ * Use `create(StreamingQueryCommandResult_StatusResultSchema)` to create a new message.
+ */
+export declare const StreamingQueryCommandResult_StatusResultSchema: GenMessage<StreamingQueryCommandResult_StatusResult>;
+
+/**
+ * @generated from message spark.connect.StreamingQueryCommandResult.RecentProgressResult
+ */
+export declare type StreamingQueryCommandResult_RecentProgressResult = Message<"spark.connect.StreamingQueryCommandResult.RecentProgressResult"> & {
+  /**
+   * Progress reports as an array of json strings.
+   *
+   * @generated from field: repeated string recent_progress_json = 5;
+   */
+  recentProgressJson: string[];
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryCommandResult.RecentProgressResult.
+ * Use `create(StreamingQueryCommandResult_RecentProgressResultSchema)` to create a new message.
+ */
+export declare const StreamingQueryCommandResult_RecentProgressResultSchema: GenMessage<StreamingQueryCommandResult_RecentProgressResult>;
+
+/**
+ * @generated from message spark.connect.StreamingQueryCommandResult.ExplainResult
+ */
+export declare type StreamingQueryCommandResult_ExplainResult = Message<"spark.connect.StreamingQueryCommandResult.ExplainResult"> & {
+  /**
+   * Logical and physical plans as string
+   *
+   * @generated from field: string result = 1;
+   */
+  result: string;
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryCommandResult.ExplainResult.
+ * Use `create(StreamingQueryCommandResult_ExplainResultSchema)` to create a new message.
+ */
+export declare const StreamingQueryCommandResult_ExplainResultSchema: GenMessage<StreamingQueryCommandResult_ExplainResult>;
+
+/**
+ * @generated from message spark.connect.StreamingQueryCommandResult.ExceptionResult
+ */
+export declare type StreamingQueryCommandResult_ExceptionResult = Message<"spark.connect.StreamingQueryCommandResult.ExceptionResult"> & {
+  /**
+   * (Optional) Exception message as string, maps to the return value of original
+   * StreamingQueryException's toString method
+   *
+   * @generated from field: optional string exception_message = 1;
+   */
+  exceptionMessage?: string | undefined;
+
+  /**
+   * (Optional) Exception error class as string
+   *
+   * @generated from field: optional string error_class = 2;
+   */
+  errorClass?: string | undefined;
+
+  /**
+   * (Optional) Exception stack trace as string
+   *
+   * @generated from field: optional string stack_trace = 3;
+   */
+  stackTrace?: string | undefined;
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryCommandResult.ExceptionResult.
+ * Use `create(StreamingQueryCommandResult_ExceptionResultSchema)` to create a new message.
+ */
+export declare const StreamingQueryCommandResult_ExceptionResultSchema: GenMessage<StreamingQueryCommandResult_ExceptionResult>;
+
+/**
+ * @generated from message spark.connect.StreamingQueryCommandResult.AwaitTerminationResult
+ */
+export declare type StreamingQueryCommandResult_AwaitTerminationResult = Message<"spark.connect.StreamingQueryCommandResult.AwaitTerminationResult"> & {
+  /**
+   * @generated from field: bool terminated = 1;
+   */
+  terminated: boolean;
+};
+
+/**
+ * Describes the message spark.connect.StreamingQueryCommandResult.AwaitTerminationResult.
+ * Use `create(StreamingQueryCommandResult_AwaitTerminationResultSchema)` to create a new message.
+ */
+export declare const StreamingQueryCommandResult_AwaitTerminationResultSchema: GenMessage<StreamingQueryCommandResult_AwaitTerminationResult>;
 
 /**
  * Command to remove `CashedRemoteRelation`

@@ -9,7 +9,7 @@ import type { Call, Star } from "../../parse/syntax-tree.ts";
 import type { Resolved } from "../../resolved-plan.ts";
 import { childrenOf, mapChildren } from "../../walk-expression.ts";
 import { ignoringNulls, withinGroup } from "./aggregate-rewrites.ts";
-import { checkArity, structOf } from "./build.ts";
+import { checkArity, isRandom, mapElements, operand, structOf } from "./build.ts";
 import { exprCall, sqlCall } from "./sql-call.ts";
 import { sqlCast, widen } from "./sql-cast.ts";
 
@@ -78,7 +78,7 @@ function sizeOf(expression: Resolved): number {
 function analyzeNode(expression: Expression, context: ExpressionContext, analyzer: TypedAnalyzer): Resolved {
   const { statement } = context;
   const analyze = (one: Expression): Resolved => analyzer.analyze(one, context);
-  if (expression.kind === "call") return analyzeCall(expression, context, analyzer);
+  if (expression.kind === "call") return randomBetween(expression, analyze) ?? analyzeCall(expression, context, analyzer);
   if (expression.kind === "window") {
     const { input, spec } = expression;
     const outside =
@@ -118,6 +118,18 @@ function analyzeNode(expression: Expression, context: ExpressionContext, analyze
     type: values[0]?.type ?? booleanType,
     nullable: otherwise === undefined || values.some(({ nullable }) => nullable),
   };
+}
+
+/** Resolves `BETWEEN` so that a random operand is drawn once for both bounds. undefined: another expression. */
+function randomBetween({ name, args }: Call, analyze: (one: Expression) => Resolved): Resolved | undefined {
+  const [low, high] = args;
+  if (name !== "and" || low?.kind !== "call" || high?.kind !== "call" || low.name !== "ge" || low.args[0] !== high.args[0]) return undefined;
+  const [value, least, most] = [...low.args, ...high.args.slice(1)].map(analyze) as [Resolved, Resolved, Resolved];
+  if (!isRandom(value)) return undefined;
+  const tests = mapElements(sqlCall("array", [value]), "between", (one) =>
+    sqlCall("and", [sqlCall("ge", [one, least]), sqlCall("le", [one, most])]),
+  );
+  return sqlCall("get_item", [tests, operand(0)]);
 }
 
 /** Returns a value as a condition. Throws `type-mismatch` unless it is boolean or NULL. */

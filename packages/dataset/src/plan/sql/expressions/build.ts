@@ -11,6 +11,7 @@ import {
   type Schema,
 } from "../../data-type.ts";
 import type { Resolved } from "../../resolved-plan.ts";
+import { someExpression } from "../../walk-expression.ts";
 
 /** Replaces a call in Spark SQL by other functions. undefined: the call needs no replacement for these arguments. */
 export type Rewrite = (args: readonly Resolved[], name: string) => Resolved | undefined;
@@ -76,6 +77,10 @@ export function mapElements(array: Resolved, variable: string, map: (element: Re
   const lambda: Resolved = { kind: "lambda", parameters: [variable], body, type: body.type, nullable: body.nullable };
   const type = arrayOf(body.type, body.nullable);
   return { kind: "call", name: "transform", args: [array, lambda], isDistinct: false, type, nullable: array.nullable };
+}
+
+export function isRandom(expression: Resolved): boolean {
+  return someExpression(expression, (one) => one.kind === "call" && ["rand", "randn", "shuffle"].includes(one.name));
 }
 
 /** Returns the value of a string literal. Throws `invalid-argument` for other expressions. */

@@ -102,8 +102,7 @@ export function castInterval(input: Resolved, to: DataType): Resolved | undefine
     return intervalOfAmount(call("multiply", castTo(input, longType), unitSizes[units[1]]), units);
   if (units !== undefined && input.type.kind === "decimal") {
     const size = castTo(operand(unitSizes[units[1]]), { kind: "decimal", precision: 11, scale: 0 });
-    const count = units[1] === "second" ? input : call("round", input);
-    return intervalOfAmount(call("round", call("multiply", count, size)), units);
+    return intervalOfAmount(call("round", call("multiply", input, size)), units);
   }
   if (input.type.kind === "string" && to.kind === "interval") return intervalOfString(input, units);
   if (units === undefined || input.type.kind === "null") return undefined;

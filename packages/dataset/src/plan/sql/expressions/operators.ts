@@ -15,7 +15,7 @@ import {
 } from "../../data-type.ts";
 import { sparkTypeText } from "../../parse/parse-type.ts";
 import type { Resolved } from "../../resolved-plan.ts";
-import { call, checkArity, nullOf, withArity, type Rewrite, type Rewrites } from "./build.ts";
+import { call, checkArity, isRandom, nullOf, operand, when, withArity, type Rewrite, type Rewrites } from "./build.ts";
 import { amountOf, intervalOfAmount, scaleInterval, widerUnits } from "./intervals.ts";
 import { sqlCast, widen, widerType } from "./sql-cast.ts";
 
@@ -80,12 +80,14 @@ function ofTimes(given: string, a: Resolved, b: Resolved): Resolved | undefined 
     if (units === undefined) return undefined;
     return intervalOfAmount(call(given, amountOf(a, units), amountOf(b, units)), units);
   }
+  if (name === "add" && a.type.kind === "interval" && b.type.kind === "string") return ofTimes(given, b, a);
+  if (a.type.kind === "string" && b.type.kind === "interval") return sqlCast(call(name, sqlCast(a, timestampType), b), a.type);
   if (name === "add" && !isMoment(a.type) && isMoment(b.type)) return ofTimes(given, b, a);
   if (b.type.kind === "interval") {
     if (a.type.kind === "null") return nullOf(b.type);
     return isMoment(a.type) || a.type.kind === "interval" ? call(name, a, b) : undefined;
   }
-  if (a.type.kind === "date" && isIntegral(b.type)) return call(name, a, sqlCast(b, intType));
+  if (a.type.kind === "date" && (isIntegral(b.type) || b.type.kind === "null")) return call(name, a, sqlCast(b, intType));
   if (name === "add") return b.type.kind === "null" ? nullOf(a.type) : undefined;
   return differenceOf(a, b);
 }
@@ -114,6 +116,12 @@ const compare: Rewrite = (args, name) => {
   return callWith(name, units === undefined ? values : values.map((value) => amountOf(value, units)));
 };
 
+function nullIf(a: Resolved, b: Resolved): Resolved {
+  // CASE would draw a random value twice.
+  if (isRandom(a)) return callWith("nullif", widen("the arguments of nullif", [a, b]));
+  return when(compare([a, b], "eq") ?? a, nullOf(a.type), a);
+}
+
 const signed: Rewrite = (args, name) => {
   const [value] = args;
   const units = value && unitsOf(value.type);
@@ -135,14 +143,7 @@ export const operatorRewrites: Rewrites = {
   ...each("bitwise_and bitwise_or bitwise_xor", (args, name) =>
     callWith(name, widen("the operands of a bitwise operator", args)),
   ),
-  nullif: withArity(2, (a, b) => {
-    const isEqual = compare([a, b], "eq") ?? a;
-    return {
-      kind: "case",
-      branches: [{ when: isEqual, value: nullOf(a.type) }],
-      otherwise: a,
-      type: a.type,
-      nullable: true,
-    };
-  }),
+  nullif: withArity(2, nullIf),
+  nullifzero: withArity(1, (value) => nullIf(value, operand(0))),
+  zeroifnull: withArity(1, (value) => callWith("coalesce", widen("the argument of zeroifnull and 0", [value, operand(0)]))),
 };

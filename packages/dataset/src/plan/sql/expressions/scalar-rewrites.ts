@@ -11,7 +11,7 @@ import {
   timestampType,
 } from "../../data-type.ts";
 import { unitSizes } from "../../parse/parse-interval.ts";
-import { parseType } from "../../parse/parse-type.ts";
+import { castNames, parseType } from "../../parse/parse-type.ts";
 import type { Resolved } from "../../resolved-plan.ts";
 import {
   call,
@@ -154,7 +154,19 @@ function uuid(): Resolved {
   );
 }
 
-const castNames = "boolean tinyint smallint int bigint float double decimal date timestamp binary string".split(" ");
+/** `make_timestamp` with a time zone as its seventh argument. */
+const makeTimestamp: Rewrite = (args) => {
+  const zone = args.length === 7 ? args[6] : undefined;
+  if (zone === undefined) return callWithCasts("make_timestamp", args);
+  return instantIn(callWithCasts("make_timestamp_ntz", args.slice(0, 6)), zone);
+};
+
+/** Returns the instant at which the clocks of a zone show a time. */
+function instantIn(clock: Resolved, zone: Resolved): Resolved {
+  const epoch = sqlCast(operand("1970-01-01"), timestampNtzType);
+  const inUtc = call("timestamp_micros", call("interval_micros", call("subtract_moments", clock, epoch)));
+  return callWithCasts("to_utc_timestamp", [inUtc, zone]);
+}
 
 /** Functions of single values that SQL has in another form than the plan. */
 export const scalarRewrites: Rewrites = {
@@ -174,6 +186,8 @@ export const scalarRewrites: Rewrites = {
   to_timestamp: toTimestamp,
   try_to_timestamp: toTimestamp,
   to_timestamp_ltz: (args) => callWithCasts("to_timestamp", args),
+  make_timestamp: makeTimestamp,
+  make_timestamp_ltz: makeTimestamp,
   unix_timestamp: (args, name) => (args.length === 0 ? call(name, call("current_timestamp")) : undefined),
   make_ym_interval: (args, name) => {
     checkArity(name, args, [0, 2]);

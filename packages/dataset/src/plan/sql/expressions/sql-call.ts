@@ -6,12 +6,13 @@ import type { Resolved } from "../../resolved-plan.ts";
 import { aggregateRewrites } from "./aggregate-rewrites.ts";
 import type { Rewrite } from "./build.ts";
 import { collectionRewrites } from "./collection-rewrites.ts";
+import { formatRewrites } from "./format-rewrites.ts";
 import { callWithCasts } from "./implicit-casts.ts";
 import { operatorRewrites } from "./operators.ts";
 import { scalarRewrites } from "./scalar-rewrites.ts";
 
 const rewrites: ReadonlyMap<string, Rewrite> = new Map(
-  Object.entries({ ...operatorRewrites, ...collectionRewrites, ...aggregateRewrites, ...scalarRewrites }),
+  Object.entries({ ...operatorRewrites, ...collectionRewrites, ...aggregateRewrites, ...scalarRewrites, ...formatRewrites }),
 );
 
 /** Functions of the plan that a text must not name: their first argument is trusted. */

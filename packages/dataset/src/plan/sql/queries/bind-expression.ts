@@ -4,6 +4,7 @@ import { booleanType } from "../../data-type.ts";
 import type { Expression } from "../../expression.ts";
 import { functionOf } from "../../functions/catalogue.ts";
 import { withPosition } from "../../parse/sql-error.ts";
+import { isEscaping } from "../../physical/correlation.ts";
 import type { Resolved, ResolvedPlan } from "../../resolved-plan.ts";
 import { childrenOf } from "../../walk-expression.ts";
 import { asCondition, type NamedValue, type StatementContext } from "../expressions/analyze-sql-expression.ts";
@@ -40,6 +41,12 @@ export interface Aliases {
   readonly check?: (alias: NamedValue) => void;
 }
 
+/** Functions that need no parentheses. A column of the same name hides them. */
+const functionsAsColumns: ReadonlyMap<string, string> = new Map([
+  ...["current_date", "current_timestamp", "localtimestamp"].map((name) => [name, name] as const),
+  ["grouping__id", "grouping_id"],
+]);
+
 /** Runs a step of the binding, and gives its errors a position. */
 export function located<T>({ sql }: Pick<Binder, "sql">, at: number | undefined, step: () => T): T {
   try {
@@ -58,6 +65,8 @@ export function bindExpression(expression: Expression, scope: QueryScope, aliase
       const first = !isInAggregate && aliases.hides?.(column) === true ? findAlias(aliases, path) : undefined;
       const found = first ?? column() ?? findAlias(aliases, path) ?? findOuterColumn(scope.binder, path);
       if (found !== undefined) return found;
+      const name = functionsAsColumns.get(path.join(".").toLowerCase());
+      if (name !== undefined) return call(name);
       throw unknownColumn(
         scope,
         path,
@@ -147,7 +156,9 @@ function isIn(values: readonly Resolved[], plan: ResolvedPlan): Resolved {
       `the subquery of IN must return ${values.length} columns, got ${columns.length}`,
     );
   const [value, column] = [values[0], columns[0]];
-  if (values.length === 1 && value !== undefined && column !== undefined) {
+  // For a NULL on the left, the engine does not notice that a correlated limit has left no rows.
+  const isLimited = plan.kind === "limit" && isEscaping(plan, 0);
+  if (values.length === 1 && value !== undefined && column !== undefined && !isLimited) {
     const type = widerTypeOf("the value and the subquery of IN", [value, column.value]);
     const cast = sqlCast(column.value, type);
     const rows = cast === column.value ? plan : project(plan, [{ ...column, value: cast }]);

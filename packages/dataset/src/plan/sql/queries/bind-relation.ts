@@ -4,7 +4,7 @@ import type { Expression } from "../../expression.ts";
 import type { Call, LateralView, Relation, TableAlias } from "../../parse/syntax-tree.ts";
 import type { ResolvedPlan } from "../../resolved-plan.ts";
 import { expressionsOf, walkPlan } from "../../walk-plan.ts";
-import { call, checkArity, constantInteger } from "../expressions/build.ts";
+import { call, checkArity, constantInteger, isRandom } from "../expressions/build.ts";
 import { arrayOfRows } from "../expressions/collection-rewrites.ts";
 import { bindRowExpression, located } from "./bind-expression.ts";
 import { bindJoin } from "./bind-join.ts";
@@ -20,7 +20,7 @@ import {
   type BoundRelation,
   type QueryScope,
 } from "./query-scope.ts";
-import { columnsOf, isRandom, mapCorrelated, project, shiftLevels, singleRow } from "./resolved-expressions.ts";
+import { columnsOf, mapCorrelated, project, shiftLevels, singleRow } from "./resolved-expressions.ts";
 
 export function bindRelation(relation: Relation, binder: Binder): BoundRelation {
   return located(binder, relation.at, () => {

@@ -5,6 +5,7 @@ import type { GroupBy, Select } from "../../parse/syntax-tree.ts";
 import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../../resolved-plan.ts";
 import { mapChildren, mapExpression } from "../../walk-expression.ts";
 import { asCondition, type NamedValue } from "../expressions/analyze-sql-expression.ts";
+import { isRandom } from "../expressions/build.ts";
 import { bindCondition, bindExpression, located } from "./bind-expression.ts";
 import { bindRelation } from "./bind-relation.ts";
 import { columnNameOf } from "./column-name.ts";
@@ -26,7 +27,6 @@ import {
   filter,
   holdsAggregate,
   holdsWindow,
-  isRandom,
   isSameExpression,
   project,
   singleRow,

@@ -1,7 +1,7 @@
 import { literalText } from "../../expression-text.ts";
 import type { Expression, SortKeyExpression, WindowBound } from "../../expression.ts";
 import { fieldNameOf } from "../expressions/analyze-sql-expression.ts";
-import { isSameName, type QueryScope } from "./query-scope.ts";
+import { isSameName, matchColumn, type QueryScope } from "./query-scope.ts";
 
 /** Longer names are cut. */
 const nameLengthMax = 10_000;
@@ -10,7 +10,9 @@ const nameLengthMax = 10_000;
 export function columnNameOf(expression: Expression, scope: QueryScope): string {
   let inner = expression;
   while (inner.kind === "cast") inner = inner.input;
-  return (inner.kind === "column" ? fieldNameOf(inner) : fieldNameOf(expression)) ?? textOf(expression, scope);
+  // A column has a label if it can also be a function without parentheses.
+  const isColumn = inner.kind === "column" && (inner.written?.label === undefined || matchColumn(scope.columns, inner.path) !== undefined);
+  return (isColumn ? fieldNameOf(inner) : undefined) ?? textOf(expression, scope);
 }
 
 /** Formats an expression as Spark does in the name of a column. */

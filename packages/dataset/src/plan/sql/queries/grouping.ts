@@ -4,7 +4,7 @@ import { resolvedText } from "../../explain-plan.ts";
 import { sessionOfRow } from "../../functions/date-functions.ts";
 import type { Resolved, ResolvedPlan } from "../../resolved-plan.ts";
 import { mapChildren } from "../../walk-expression.ts";
-import { call } from "../expressions/build.ts";
+import { call, joinConditions } from "../expressions/build.ts";
 import {
   aggregateLevelOf,
   columnsOf,
@@ -90,7 +90,14 @@ export function createGrouping(input: ResolvedPlan, { keys, sets }: GroupKeys): 
     const hasTotal = keys.length > 0 && sets?.some((set) => set.length === 0) === true;
     const count = hasTotal || fields.length === 0 ? liftAggregate(call("count")) : undefined;
     const session = keys.findIndex(isSession);
-    const groupingSets = sets ?? [keys.map((_, index) => index)];
+    // The engine requires each key in some set. Keys without one get a set whose rows are dropped.
+    const unused = keys.flatMap((_, index) => (sets?.some((set) => set.includes(index)) === false ? [index] : []));
+    const marker = keys[unused[0] ?? -1];
+    const conditions = [
+      ...(hasTotal && count !== undefined ? [call("gt", count, 0n)] : []),
+      ...(marker === undefined ? [] : [call("eq", liftAggregate(call("grouping", marker)), 1)]),
+    ];
+    const groupingSets = marker === undefined ? (sets ?? [keys.map((_, index) => index)]) : [...(sets ?? []), unused];
     const node = {
       input: rows,
       keys: keyColumns,
@@ -100,7 +107,7 @@ export function createGrouping(input: ResolvedPlan, { keys, sets }: GroupKeys): 
       ...(session !== -1 && { session }),
     };
     const grouped: ResolvedPlan = { kind: "aggregate", ...node };
-    return hasTotal && count !== undefined ? filter(grouped, call("gt", count, 0n)) : grouped;
+    return conditions.length === 0 ? grouped : filter(grouped, joinConditions("and", conditions));
   };
   return { lift, plan };
 }

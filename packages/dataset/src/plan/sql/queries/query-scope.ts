@@ -147,8 +147,8 @@ export function expandStar(scope: QueryScope, star: Star, level: number = 0): re
   }
   const holder = path.length === 0 ? undefined : findColumn(scope, path, level);
   if (holder?.type.kind === "struct") return fieldsWithout(holder, except);
-  if (holder === undefined && scope.binder.outer !== undefined) return expandStar(scope.binder.outer, star, level + 1);
   if (path.length === 0) throw new DatasetError("invalid-plan", "* requires a FROM clause");
+  if (holder === undefined && scope.binder.outer !== undefined) return expandStar(scope.binder.outer, star, level + 1);
   const tables = [...new Set(scope.columns.flatMap(({ table }) => table ?? []))];
   const name = path.join(".");
   throw new DatasetError(

@@ -13,9 +13,9 @@ export function isSameExpression(a: Resolved, b: Resolved): boolean {
   if (a.kind !== b.kind || !isSameType(a.type, b.type) || headOf(a) !== headOf(b)) return false;
   if ("plan" in a && "plan" in b && a.plan !== b.plan) return false;
   const [left, right] = [childrenOf(a), childrenOf(b)];
-  return (
-    left.length === right.length && left.every((child, index) => isSameExpression(child, right[index] as Resolved))
-  );
+  const areSame = (others: readonly Resolved[]): boolean =>
+    left.length === others.length && left.every((child, index) => isSameExpression(child, others[index] as Resolved));
+  return areSame(right) || (a.kind === "call" && (a.name === "add" || a.name === "multiply") && areSame(right.toReversed()));
 }
 
 /** Describes the top node of an expression without its operands. */
@@ -58,10 +58,6 @@ export function holdsAggregate(expression: Resolved): boolean {
 
 export function holdsWindow(expression: Resolved): boolean {
   return someExpression(expression, ({ kind }) => kind === "window");
-}
-
-export function isRandom(expression: Resolved): boolean {
-  return someExpression(expression, (one) => one.kind === "call" && ["rand", "randn", "shuffle"].includes(one.name));
 }
 
 /** Returns the replacement of a node that is `depth` subqueries deep. undefined: its operands are visited. */

@@ -1,0 +1,1 @@
+export const explained: ReadonlySet<string> = new Set([]);
