@@ -1,6 +1,7 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
+import { kafkaSinkDescriptions } from "../streaming/descriptions.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import { lastMarked, markOf } from "./batch-marks.ts";
 import { writerOptionsIn } from "./compression.ts";
@@ -42,7 +43,9 @@ const batchRetries: RetryPolicy = { attemptsMax: 5, firstDelayMs: 250, delayMsMa
 export function kafkaSink(options: KafkaSinkOptions): KafkaSink {
   checkSinkOptions("kafkaSink", options);
   const log = openLog(options);
-  return perQuery(() => topicSink(log, options));
+  const sink = perQuery(() => topicSink(log, options));
+  kafkaSinkDescriptions.set(sink, { ...options });
+  return sink;
 }
 
 /** Returns a sink for any log of topics. */

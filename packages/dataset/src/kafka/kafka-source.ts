@@ -4,6 +4,7 @@ import type { Struct } from "../frame/schema.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { StreamSource } from "../streaming/stream-source.ts";
+import { described } from "../streaming/descriptions.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";
@@ -60,16 +61,8 @@ const checkNames: OptionChecker<Partial<KafkaSourceOptions>> = optionChecker<Par
 );
 
 /** Reads the records of topics. The checkpoint of the query has the offsets, so no group of consumers is needed. */
-export function kafkaSource<K = "text", V = "text">({
-  topic,
-  start = "latest",
-  recordsPerBatch = 200_000,
-  bytesPerBatch = 64 * 1024 * 1024,
-  deletedRecords = "fail",
-  key,
-  value,
-  ...options
-}: KafkaSourceOptions<K, V>): KafkaSource<K, V> {
+export function kafkaSource<K = "text", V = "text">(given: KafkaSourceOptions<K, V>): KafkaSource<K, V> {
+  const { topic, start = "latest", recordsPerBatch = 200_000, bytesPerBatch = 64 * 1024 * 1024, deletedRecords = "fail", key, value, ...options } = given;
   const log = openLog(checkNames("kafkaSource", options));
   checkDeletedRecords("kafkaSource", deletedRecords);
   const topics = topicsIn(topic);
@@ -90,7 +83,7 @@ export function kafkaSource<K = "text", V = "text">({
     skipsDeleted: deletedRecords === "skip",
     limits: { records: recordsPerBatch, bytes: bytesPerBatch },
   };
-  return perQuery(() => ({ ...sourceOfQuery(parts), columns }));
+  return described(perQuery(() => ({ ...sourceOfQuery(parts), columns })), { kind: "kafka", options: { ...given } });
 }
 
 interface SourceParts extends Pick<ReturnType<typeof recordRows>, "rowsOf"> {

@@ -25,19 +25,21 @@ export function targetIn({ topic, key }: RecordTarget): RecordTarget {
 /** Columns that records are read with. */
 const recordColumns = new Set(["key", "value", "topic", "partition", "offset", "timestamp", "headers"]);
 
-/**
- * Converts a row. A row with the columns of a record, at least `value`, is that record. Any other row is a JSON object with all its
- * columns.
- */
-export function recordOfRow(row: AnyRow, { topic, key }: RecordTarget): NewRecord {
-  const names = Object.keys(row);
+/** True if rows with these columns are records: they have `value`, and only columns of a record. Throws if the key column is missing. */
+export function isRecordRow(names: readonly string[], { key }: RecordTarget): boolean {
   if (key !== undefined && !names.includes(key)) {
     throw new DatasetError(
       "unknown-column",
       `key column ${JSON.stringify(key)} not found; available: ${names.join(", ")}`,
     );
   }
-  const isRecord = key === undefined && names.includes("value") && names.every((name) => recordColumns.has(name));
+  return key === undefined && names.includes("value") && names.every((name) => recordColumns.has(name));
+}
+
+/** Converts a row. A row that is no record becomes a JSON object with all its columns. */
+export function recordOfRow(row: AnyRow, options: RecordTarget): NewRecord {
+  const { topic, key } = options;
+  const isRecord = isRecordRow(Object.keys(row), options);
   const target = topic ?? (isRecord ? row["topic"] : undefined);
   if (typeof target !== "string" || target === "") {
     throw new DatasetError(

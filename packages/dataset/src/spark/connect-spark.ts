@@ -143,8 +143,9 @@ function createSpark(session: SparkSession, version: string, { sqlDialect }: Spa
   const refuse = (what: string) => (): never => {
     throw new DatasetError("cannot-travel", what);
   };
+  const engine = createSparkEngine(session);
   const frames = createFrameSource({
-    openEngine: async () => createSparkEngine(session),
+    openEngine: async () => engine,
     checkOpen: session.checkOpen,
     newKey: () => `tutti_${randomUUID().replaceAll("-", "")}`,
     toRdd: refuse(noRdds),
@@ -153,9 +154,8 @@ function createSpark(session: SparkSession, version: string, { sqlDialect }: Spa
     lacksJsFunctions: true,
     sqlDialect,
     sqlAccess: { readsFiles: true, hasCatalog: true },
-    startStream: refuse(
-      "writeTo is not supported on Spark; run the stream with createContext(), or use Spark's Structured Streaming",
-    ),
+    startStream: async (own, ...call) =>
+      (await import("./streams/start-stream.ts")).startStream({ spark: session, engine, frames: own }, ...call),
   });
   const { source, session: host } = frames;
   const external = <F>(node: object, schema: Struct<unknown> | undefined): F => {

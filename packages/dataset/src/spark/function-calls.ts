@@ -32,6 +32,12 @@ export function when(...parts: readonly ExpressionInit[]): ExpressionInit {
   return call("when", ...parts);
 }
 
+/** Returns the value of a column, and fails the query if it is NULL. */
+export function notNull(value: ExpressionInit, name: unknown): ExpressionInit {
+  const message = `column ${JSON.stringify(name)} is not nullable, but contains NULL`;
+  return call("coalesce", value, call("raise_error", text(`tutti:schema-mismatch:${message}`)));
+}
+
 const swapped =
   (name: string): Form =>
   ({ args: [value = none, characters] }) =>
@@ -76,11 +82,7 @@ const forms: Readonly<Record<string, Form>> = {
   get_field: ({ args: [holder = none, name = none] }) => extract(holder, name),
   in: ({ args }) => (args.length === 1 ? nullOf({ kind: "boolean" }) : call("in", ...args)),
   nan_to_null: ({ args: [value = none] }) => when(call("not", call("isnan", value)), value),
-  assert_not_null: ({ args: [value = none], given }) => {
-    const name = given[1]?.kind === "literal" ? JSON.stringify(given[1].value) : "";
-    const message = `column ${name} is not nullable, but contains NULL`;
-    return call("coalesce", value, call("raise_error", text(`tutti:schema-mismatch:${message}`)));
-  },
+  assert_not_null: ({ args: [value = none], given: [, name] }) => notNull(value, name?.kind === "literal" ? name.value : ""),
   first_ignore_nulls: ({ args: [value = none] }) => call("first", value, literal(true, { kind: "boolean" })),
   last_ignore_nulls: ({ args: [value = none] }) => call("last", value, literal(true, { kind: "boolean" })),
   lag_ignore_nulls: skippingNulls("lag"),
@@ -92,6 +94,7 @@ const forms: Readonly<Record<string, Form>> = {
   interval_of_months: ({ args: [months = none] }) => call("make_interval", integer(0), cast(months, { kind: "int" })),
   interval_of_micros: intervalOfMicros,
   time_window: timeWindow,
+  session_of_row: sessionOfRow,
   engine_call: ({ args, given }) => ({
     exprType: {
       case: "unresolvedFunction",
@@ -161,6 +164,11 @@ function timeWindow({ args: [time = none, width = none, offset = none] }: SparkC
   const moment = (value: ExpressionInit): ExpressionInit => call("timestamp_micros", value);
   const window = call("named_struct", text("start"), moment(start), text("end"), moment(call("+", start, width)));
   return when(call("isnotnull", time), window);
+}
+
+function sessionOfRow({ args: [time = none, gap = none] }: SparkCall): ExpressionInit {
+  const end = call("timestamp_micros", call("+", call("unix_micros", time), gap));
+  return when(call("isnotnull", time), call("named_struct", text("start"), time, text("end"), end));
 }
 
 /** Aggregates that see NULL: a filter cannot turn the other rows into NULL for them. */

@@ -1,8 +1,8 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { ResolvedHole, ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
+import type { Resolved, ResolvedHole, ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
 import { compileExpression, compilePredicate, compileSortKey, type NameScope } from "./expression.ts";
-import { alias, attribute, call, literal, type ExpressionInit } from "./expression-message.ts";
+import { alias, attribute, call, literal, text, type ExpressionInit } from "./expression-message.ts";
 import {
   Aggregate_GroupType as GroupType,
   Join_JoinType as JoinType,
@@ -28,6 +28,15 @@ export interface PlanLeaves {
   readonly leaf: (leaf: Plan<"scan" | "local" | "kept">, columns: readonly string[]) => RelationInit;
   /** Returns the answer of a statement that ran already. undefined: the text is a query. */
   readonly answerOf: (text: TextPlan) => RelationInit | undefined;
+  /** undefined: the plan is no stream, and its watermarks have no effect. */
+  readonly stream?: StreamHooks;
+}
+
+/** The steps that a stream needs in addition. */
+export interface StreamHooks {
+  readonly withWatermark: (plan: ResolvedPlan, made: NamedRelation) => NamedRelation;
+  /** Prepares the input of an aggregation. The column of a session then has the time of each row. */
+  readonly groupedInput: (plan: Plan<"aggregate">, input: NamedRelation) => NamedRelation;
 }
 
 /** Compiles a plan. The relation has the columns of the plan under the names of the compiler. */
@@ -51,7 +60,7 @@ type Compiler = (plan: ResolvedPlan, outer: NameScope | undefined) => NamedRelat
  * Each node that makes columns gives them new names, such as `t7_0`. Spark then resolves no name of a user, so that self joins and
  * columns of any name work.
  */
-function createCompiler({ leaf, answerOf }: PlanLeaves): Compiler {
+function createCompiler({ leaf, answerOf, stream }: PlanLeaves): Compiler {
   let nodeCount = 0;
   let planCount = 0n;
 
@@ -88,6 +97,11 @@ function createCompiler({ leaf, answerOf }: PlanLeaves): Compiler {
   };
 
   const compile: Compiler = (plan, outer) => {
+    const made = compileNode(plan, outer);
+    return stream?.withWatermark(plan, made) ?? made;
+  };
+
+  const compileNode: Compiler = (plan, outer) => {
     switch (plan.kind) {
       case "scan":
       case "local":
@@ -126,7 +140,8 @@ function createCompiler({ leaf, answerOf }: PlanLeaves): Compiler {
       case "distinct": {
         const input = compile(plan.input, outer);
         const columnNames = plan.on?.map((index) => input.columns[index] ?? "") ?? [];
-        const value = { input: input.relation, columnNames, allColumnsAsKeys: plan.on === undefined };
+        const withinWatermark = stream !== undefined && plan.isWithinWatermark === true;
+        const value = { input: input.relation, columnNames, allColumnsAsKeys: plan.on === undefined, ...(withinWatermark && { withinWatermark }) };
         return { ...input, relation: { relType: { case: "deduplicate", value } } };
       }
       case "join":
@@ -169,15 +184,18 @@ function createCompiler({ leaf, answerOf }: PlanLeaves): Compiler {
               ...input.columns.map((column, index) => alias(attribute(column), names[index] ?? "")),
               alias(generatorOf(plan, scope), ...names.slice(input.columns.length)),
             ];
-      return { relType: { case: "project", value: { input: input.relation, expressions } } };
+      return projected(input.relation, expressions);
     });
     return { relation, columns: names };
   };
 
   const aggregate = (plan: Plan<"aggregate">, outer: NameScope | undefined): NamedRelation => {
-    const input = compile(plan.input, outer);
+    const rows = compile(plan.input, outer);
+    const input = stream?.groupedInput(plan, rows) ?? rows;
     const relation = withSubqueries(input.columns, outer, (scope) => {
-      const keys = plan.keys.map((key) => compileExpression(key, scope));
+      const keys = plan.keys.map((key, index) =>
+        index === plan.session ? call("session_window", compileExpression(key, scope), gapOf(plan, key)) : compileExpression(key, scope),
+      );
       const isPlain = plan.groupingSets.length === 1 && plan.groupingSets[0]?.length === keys.length;
       const groupingSets = plan.groupingSets.map((set) => ({
         groupingSet: set.flatMap((index) => keys[index] ?? []),
@@ -251,7 +269,19 @@ function limited({ count, offset }: Plan<"limit">, { relation, columns }: NamedR
   return { relation: { relType: { case: "limit", value: { input: skipped, limit: count } } }, columns };
 }
 
-function filtered(input: RelationInit, condition: ExpressionInit): RelationInit {
+/** Returns the gap of the sessions of a stream. The optimizer lowers the sessions of other plans. */
+function gapOf({ input }: Plan<"aggregate">, key: Resolved): ExpressionInit {
+  const session = input.kind === "project" && key.kind === "column" ? input.columns[key.index] : undefined;
+  const gap = session?.kind === "call" ? session.args[1] : undefined;
+  if (gap?.kind === "literal" && typeof gap.value === "object" && gap.value?.tag === "bigint") return text(`${gap.value.text} microseconds`);
+  throw new DatasetError("invalid-plan", "the gap of sessionWindow must be a constant on Spark");
+}
+
+export function projected(input: RelationInit, expressions: readonly ExpressionInit[]): RelationInit {
+  return { relType: { case: "project", value: { input, expressions: [...expressions] } } };
+}
+
+export function filtered(input: RelationInit, condition: ExpressionInit): RelationInit {
   return { relType: { case: "filter", value: { input, condition } } };
 }
 

@@ -68,7 +68,7 @@ const sparkNames: Readonly<Record<string, string>> = {
   header: "header",
 };
 
-function readerOptions({ format, options }: ScanNode, schema: Schema | undefined): Record<string, string> {
+export function readerOptions({ format, options }: ScanNode, schema: Schema | undefined): Record<string, string> {
   const given = Object.entries(options).filter(([name]) => name !== "mode");
   for (const [name, value] of given) checkOption(format, name, value);
   const named = given.flatMap(([name, value]) => {

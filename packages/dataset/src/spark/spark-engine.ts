@@ -26,8 +26,13 @@ interface LocalRows {
   readonly columnCount: number;
 }
 
+export interface SparkEngine extends FrameEngine {
+  /** Uploads the rows in memory of a query, and returns the compiler of its leaves. */
+  readonly leavesOf: (run: QueryRun) => Promise<PlanLeaves>;
+}
+
 /** Runs analysed plans on a Spark cluster. */
-export function createSparkEngine(session: SparkSession): FrameEngine {
+export function createSparkEngine(session: SparkSession): SparkEngine {
   const locals = createLocalRelations(session);
   /** Columns that Spark found in files, so that it does not look for them again in each query. */
   const found = new WeakMap<ScanNode, Schema>();
@@ -123,6 +128,7 @@ export function createSparkEngine(session: SparkSession): FrameEngine {
       return schema;
     },
     run,
+    leavesOf,
     async keep(plan, id, options) {
       checkDepth(plan);
       const { relation } = compileRelation(plan, await leavesOf(options));

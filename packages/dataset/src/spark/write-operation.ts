@@ -26,6 +26,18 @@ export function fileWrite(
   input: RelationInit,
   { directory, mode, format, options, partitionBy, layout }: SaveTarget,
 ): WriteInit {
+  return {
+    input: withLayout(input, layout),
+    source: format,
+    saveType: { case: "path", value: directory },
+    mode: modes[mode],
+    partitioningColumns: [...partitionBy],
+    options: fileWriterOptions(format, options),
+  };
+}
+
+/** Returns Spark's names of write options. Rejects those that Spark does not have. */
+export function fileWriterOptions(format: SaveTarget["format"], options: SaveTarget["options"]): Record<string, string> {
   const { compression, header = true, separator = ",", escape = '"', formulas, singleFile } = options;
   const spelling = [...spellingOptions, "fileBytesMax" as const].find((one) => options[one] !== undefined);
   const name = singleFile === true ? "singleFile" : formulas === "text" ? "formulas" : spelling;
@@ -36,14 +48,7 @@ export function fileWrite(
     );
   }
   const ofText = format === "csv" ? { header: String(header), sep: separator, escape } : {};
-  return {
-    input: withLayout(input, layout),
-    source: format,
-    saveType: { case: "path", value: directory },
-    mode: modes[mode],
-    partitioningColumns: [...partitionBy],
-    options: { ...ofText, ...(compression === undefined ? {} : { compression }) },
-  };
+  return { ...ofText, ...(compression === undefined ? {} : { compression }) };
 }
 
 /** Writes a table of the cluster's catalog. */

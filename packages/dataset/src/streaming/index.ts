@@ -12,7 +12,7 @@ export type { SourceProgress, StreamPhases, StreamProgress } from "./stream-prog
 export type { CloseWindows, StreamOptions, StreamQuery, StreamTrigger, TriggerFunction } from "./stream-query.ts";
 export type { OutputMode, SinkQuery, StreamBatch, StreamSink } from "./stream-sink.ts";
 export type { BadRecord, SourceBacklog, SourceBatch, StreamSource } from "./stream-source.ts";
-export type { BatchWriter, RowWriter, StreamTarget } from "./sinks/sink-of.ts";
+export type { BatchWriter, RowWriter, StreamTarget, TableStreamTarget } from "./sinks/sink-of.ts";
 export type { DirectoryTarget } from "./sinks/directory-sink.ts";
 export { memorySink, type MemorySink } from "./sinks/memory-sink.ts";
 export type { SocketAddress } from "./sources/socket-lines.ts";

@@ -3,7 +3,7 @@ import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { StreamOptions } from "./stream-query.ts";
 
-const defaultTimeoutsMs = { stop: 30_000, abort: 5_000 } as const;
+export const defaultTimeoutsMs: Readonly<Record<"stop" | "abort", number>> = { stop: 30_000, abort: 5_000 };
 
 /** A sink that calls `stop()` and does not return within this time is taken to await that call. */
 const ownStopMs = 500;

@@ -1,4 +1,3 @@
-import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame, Row, RowOf, Shape } from "../frame/column-types.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
@@ -12,6 +11,8 @@ import {
   type ParquetReadOptions,
 } from "../frame/frame-reader.ts";
 import type { FrameSession } from "../frame/frame-host.ts";
+import { planOf } from "../frame/frame-plan.ts";
+import type { FrameSource } from "../frame/frame-source.ts";
 import { t, struct, type Struct } from "../frame/schema.ts";
 import type { Timestamp } from "../frame/rows/values.ts";
 import type { Schema } from "../plan/data-type.ts";
@@ -19,6 +20,7 @@ import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { isRemote, plainName } from "../files/location.ts";
 import { deepCopy } from "../base/deep-copy.ts";
+import { described } from "./descriptions.ts";
 import { isRow } from "./read-source.ts";
 import { perQuery } from "./per-query.ts";
 import { fileSource } from "./sources/file-source.ts";
@@ -124,7 +126,7 @@ const checkRateOptions: OptionChecker<RateOptions> = optionChecker<RateOptions>(
 );
 
 /**
- * Creates streams for a context.
+ * Creates streams for a context, or for a Spark cluster of `connectSpark`.
  *
  * ```ts
  * import { count, createContext, struct, t } from "@tutti/dataset";
@@ -148,7 +150,7 @@ const checkRateOptions: OptionChecker<RateOptions> = optionChecker<RateOptions>(
  * await tutti.close();
  * ```
  */
-export function stream(tutti: Context): StreamReader {
+export function stream(tutti: FrameSource): StreamReader {
   return readerFor(sessionOf(tutti.rangeFrame(0, 0)), undefined);
 }
 
@@ -183,22 +185,11 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       const salvage: FileReading["salvage"] =
         format === "parquet" ? undefined : (file) => salvageFile(file, { session, format, schema: columns, options });
       // An invalid path fails here, not in the first batch.
-      read([directory]);
-      return frameOf(
-        perQuery(() =>
-          fileSource({
-            path: directory,
-            filesPerBatch,
-            bytesPerBatch,
-            missingFiles,
-            isRaw: options["rawFiles"] === true,
-            read,
-            salvage,
-          }),
-        ),
-        `${format} files of ${directory}`,
-        columns,
-      );
+      const scan = planOf("stream", read([directory]));
+      const limits = { filesPerBatch, bytesPerBatch, missingFiles };
+      const source = perQuery(() => fileSource({ ...limits, path: directory, isRaw: options["rawFiles"] === true, read, salvage }));
+      if (scan.kind === "scan") described(source, { kind: "files", scan, options: given ?? {} });
+      return frameOf(source, `${format} files of ${directory}`, columns);
     };
   const reader = {
     schema: ({ schema: columns }: Struct<unknown>) => readerFor(session, columns),
@@ -229,7 +220,7 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
     rate(options: RateOptions) {
       const { rowsPerSecond } = checkRateOptions("rate", options);
       return frameOf(
-        perQuery(() => rateSource(rowsPerSecond)),
+        described(perQuery(() => rateSource(rowsPerSecond)), { kind: "rate", rowsPerSecond }),
         "rate",
         ticks.schema,
       );

@@ -79,7 +79,7 @@ function recordOf(directory: string, name: string): string {
 async function recordSpark(directory: string, queries: ReadonlyMap<string, string>): Promise<void> {
   const missing = [...queries].filter(([name]) => !existsSync(recordOf(directory, name)));
   if (missing.length === 0) return;
-  const server = await startSpark();
+  const server = await startSpark({}, []);
   try {
     await using spark = await connectSpark(server.address);
     for (const table of tablesIn(directory))

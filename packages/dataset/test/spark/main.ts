@@ -7,6 +7,7 @@ import { connectSpark, type SparkOptions } from "../../src/spark/index.ts";
 import { casesOf, runCases } from "./conformance-checks.ts";
 import { clusterChecks } from "./cluster-checks.ts";
 import { answerChecks } from "./answer-checks.ts";
+import { streamChecks } from "./stream-checks.ts";
 import { startSpark } from "./start-spark.ts";
 
 const { values } = parseArgs({ options: { sample: { type: "boolean", default: false }, only: { type: "string" } } });
@@ -41,6 +42,7 @@ if (values.only === undefined) {
   await berlin.close();
   await runCases(spark, casesOf(".", values.sample ? 24 : 1), tally.record);
 }
+if (target.directory !== undefined && !values.sample) await run(streamChecks(spark, target.directory));
 await run(clusterChecks(spark, { ...target, options, stop: server?.stop }));
 await spark.close().catch(() => undefined);
 await server?.stop();

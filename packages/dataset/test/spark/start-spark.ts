@@ -40,6 +40,7 @@ export function sparkClassPath(): string {
     { group: "org.apache.spark", name: "spark-connect_2.13", version },
     // RocksDB has 72 MB, and only streams with state use it.
     { group: "org.apache.spark", name: "spark-sql_2.13", version, without: ["org.rocksdb:rocksdbjni"] },
+    { group: "org.apache.spark", name: "spark-sql-kafka-0-10_2.13", version },
     // The end of a session needs one of its classes, but none of its dependencies.
     { group: "org.apache.spark", name: "spark-mllib_2.13", version, without: ["*:*"] },
   ]).classPath;

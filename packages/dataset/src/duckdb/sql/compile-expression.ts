@@ -1,3 +1,4 @@
+import { isEscaping } from "../../plan/physical/correlation.ts";
 import type { LiteralValue, WindowBound } from "../../plan/expression.ts";
 import { spanOf } from "../../plan/parse/interval-literal.ts";
 import { longArithmetic } from "../../plan/functions/decimal-sql.ts";
@@ -57,12 +58,20 @@ export function compileExpression(expression: Resolved, scope: ExpressionScope):
       return expression.mode === "exists" ? `EXISTS (${sql})` : `(${sql})`;
     }
     case "inSubquery":
-      return `(${compile(expression.input)} IN (${scope.compileSubquery(expression.plan, scope)}))`;
+      return compileIn(expression, scope);
     case "lambdaVariable":
       return scope.variables?.get(expression.name) ?? sqlName(expression.name);
     case "lambda":
       return lambdaSql(expression, scope);
   }
+}
+
+/** In a correlated IN, the engine can take the NULLs of other outer rows for its own. So only its TRUE counts. */
+function compileIn({ input, plan, nullable }: Extract<Resolved, { kind: "inSubquery" }>, scope: ExpressionScope): string {
+  const [value, rows] = [compileExpression(input, scope), scope.compileSubquery(plan, scope)];
+  if (!nullable || !isEscaping(plan)) return `(${value} IN (${rows}))`;
+  const isOpen = `(${value} IS NULL AND EXISTS (${rows})) OR EXISTS (FROM (${rows}) tutti_in(item) WHERE item IS NULL)`;
+  return `CASE WHEN ${value} IN (${rows}) THEN true WHEN ${isOpen} THEN NULL ELSE false END`;
 }
 
 /** Words that a literal may have in the place of a date or timestamp, as in Spark. */

@@ -44,8 +44,10 @@ function misplaced(name: string): { readonly remedy: string } {
   return { remedy: `pass ${name} in the second argument` };
 }
 
-/** Writes each batch exactly once: its directory appears when it is complete, and is never replaced. */
-export function directorySink(target: DirectoryTarget): StreamSink {
+/** Checks a target, and separates the options of the writer from it. */
+export function checkDirectoryTarget(
+  target: DirectoryTarget,
+): Required<Pick<DirectoryTarget, "directory" | "format">> & { readonly options: WriteOptions } {
   const { directory, format = "parquet", ...options } = checkTarget("the target of writeTo", target);
   if (!formats.includes(format))
     throw new DatasetError(
@@ -53,6 +55,12 @@ export function directorySink(target: DirectoryTarget): StreamSink {
       `writeTo: format must be one of ${formats.join(", ")}, got ${shorten(format)}`,
     );
   checkWriteValues("writeTo", format, options);
+  return { directory, format, options };
+}
+
+/** Writes each batch exactly once: its directory appears when it is complete, and is never replaced. */
+export function directorySink(target: DirectoryTarget): StreamSink {
+  const { directory, format, options } = checkDirectoryTarget(target);
   const { files, path: root } = locate(directory);
   const location = fileLocation(directory);
   let owner: OutputOwner | undefined;

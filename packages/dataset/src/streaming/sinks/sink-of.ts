@@ -20,12 +20,21 @@ export interface RowWriter<S extends Shape> {
 /** Processes each batch as a frame. After a failure, a batch may be repeated with the same number and rows. */
 export type BatchWriter<S extends Shape> = (rows: DataFrame<S>, batch: number) => void | Promise<void>;
 
+/** A table of the catalog of a Spark cluster. It is created if it does not exist. Spark: `toTable`. */
+export interface TableStreamTarget {
+  /** The name with its catalog and schema, such as `prod.sales.daily`. */
+  readonly table: string;
+  /** The format of a new table, such as `parquet` or `delta`. Default: the cluster's. */
+  readonly format?: string;
+}
+
 /**
  * Destinations of `writeTo`. `console` prints each batch as a table. A `Writable` gets rows in object mode, and JSON lines otherwise; the
  * query does not end it.
  */
 export type StreamTarget<S extends Shape> =
   | DirectoryTarget
+  | TableStreamTarget
   | BatchWriter<S>
   | RowWriter<S>
   | StreamSink<S>
@@ -47,6 +56,8 @@ export function sinkOf(target: unknown): StreamSink {
     if ("directory" in target) return directorySink(target as DirectoryTarget);
     if ("write" in target) return instanceOf(target as StreamSink);
     if ("process" in target) return rowSink(target as RowWriter<Shape>);
+    if ("table" in target)
+      throw new DatasetError("invalid-argument", "writeTo: only a Spark cluster has tables; use stream(spark), or write to { directory }");
   }
   throw new DatasetError(
     "invalid-argument",

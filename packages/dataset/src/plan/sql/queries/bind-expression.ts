@@ -4,7 +4,6 @@ import { booleanType } from "../../data-type.ts";
 import type { Expression } from "../../expression.ts";
 import { functionOf } from "../../functions/catalogue.ts";
 import { withPosition } from "../../parse/sql-error.ts";
-import { isEscaping } from "../../physical/correlation.ts";
 import type { Resolved, ResolvedPlan } from "../../resolved-plan.ts";
 import { childrenOf } from "../../walk-expression.ts";
 import { asCondition, type NamedValue, type StatementContext } from "../expressions/analyze-sql-expression.ts";
@@ -156,9 +155,7 @@ function isIn(values: readonly Resolved[], plan: ResolvedPlan): Resolved {
       `the subquery of IN must return ${values.length} columns, got ${columns.length}`,
     );
   const [value, column] = [values[0], columns[0]];
-  // For a NULL on the left, the engine does not notice that a correlated limit has left no rows.
-  const isLimited = plan.kind === "limit" && isEscaping(plan, 0);
-  if (values.length === 1 && value !== undefined && column !== undefined && !isLimited) {
+  if (values.length === 1 && value !== undefined && column !== undefined) {
     const type = widerTypeOf("the value and the subquery of IN", [value, column.value]);
     const cast = sqlCast(column.value, type);
     const rows = cast === column.value ? plan : project(plan, [{ ...column, value: cast }]);

@@ -1,0 +1,53 @@
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
+import { shorten } from "../../base/shorten.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import { kafkaSinkDescriptions } from "../../streaming/descriptions.ts";
+import { checkDirectoryTarget, type DirectoryTarget } from "../../streaming/sinks/directory-sink.ts";
+import type { TableStreamTarget } from "../../streaming/sinks/sink-of.ts";
+import type { OutputMode } from "../../streaming/stream-sink.ts";
+import { tableIdentifier } from "../expression-message.ts";
+import { renamed, type NamedRelation } from "../relation.ts";
+import type { WriteStreamOperationStartSchema } from "../wire/commands_pb.js";
+import { fileWriterOptions } from "../write-operation.ts";
+import { cannotMove } from "./cannot-move.ts";
+import { connectionOptions, encodeRecords } from "./kafka-relations.ts";
+
+export type StartInit = Exclude<MessageInitShape<typeof WriteStreamOperationStartSchema>, { $typeName: string }>;
+
+const checkTableTarget: OptionChecker<TableStreamTarget> = optionChecker<TableStreamTarget>(
+  { table: true, format: true },
+  { isStrict: true },
+);
+
+/** Returns the part of the start command that says which rows go where. */
+export function sinkOperation(
+  target: unknown,
+  { rows, schema, mode }: { readonly rows: NamedRelation; readonly schema: Schema; readonly mode: OutputMode },
+): StartInit {
+  const given = Object(target) as object;
+  const kafka = kafkaSinkDescriptions.get(given);
+  if (kafka !== undefined) {
+    const { topic, compression, batchTopic } = kafka;
+    if (batchTopic !== undefined) throw cannotMove("kafkaSink with batchTopic", "remove it, because Spark writes without transactions");
+    const options = {
+      ...connectionOptions(kafka),
+      ...(topic !== undefined && { topic }),
+      ...(compression !== undefined && { "kafka.compression.type": compression }),
+    };
+    return { input: encodeRecords(rows, schema, kafka), format: "kafka", options };
+  }
+  const input = renamed(rows.relation, schema.map(({ name }) => name)).relation;
+  if ("directory" in given) {
+    const { directory, format, options } = checkDirectoryTarget(given as DirectoryTarget);
+    if (mode !== "append") throw new DatasetError("invalid-plan", `this sink supports only append mode, got ${mode}`);
+    return { input, format, options: fileWriterOptions(format, options), sinkDestination: { case: "path", value: directory } };
+  }
+  if (!("table" in given))
+    throw cannotMove("a stream whose output goes to this process", "write to { directory }, { table } or kafkaSink");
+  const { table, format = "" } = checkTableTarget("the target of writeTo", given as TableStreamTarget);
+  if (typeof table !== "string" || table === "")
+    throw new DatasetError("invalid-argument", `writeTo: table must be a non-empty string, got ${shorten(table)}`);
+  return { input, format, sinkDestination: { case: "tableName", value: tableIdentifier(table) } };
+}

@@ -1,0 +1,153 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { warnOnce } from "@tutti/stdx";
+import { defaultTimeoutsMs } from "../../streaming/query-stop.ts";
+import { ProgressFeed } from "../../streaming/stream-progress.ts";
+import type { StreamOptions, StreamQuery } from "../../streaming/stream-query.ts";
+import { reportUnreceived } from "../../streaming/unreceived-error.ts";
+import { runOperation } from "../run-operation.ts";
+import type { SparkSession } from "../session.ts";
+import { fromStreamFailure } from "../spark-error.ts";
+import type { StreamingQueryCommandResult, StreamingQueryCommandSchema } from "../wire/commands_pb.js";
+import { progressOf } from "./spark-progress.ts";
+
+type CommandInit = NonNullable<MessageInitShape<typeof StreamingQueryCommandSchema>["command"]>;
+type Result = StreamingQueryCommandResult["resultType"];
+type Status = Extract<Result, { case: "status" }>["value"];
+type QueryIds = { readonly id: string; readonly runId: string };
+
+/** Time between two requests for the status. Spark keeps the last 100 reports, so none is lost below 400 batches a second. */
+const pollMs = 250;
+
+/** Returns the handle of a query that Spark has started. Resolves when the sources have fixed where they start. */
+export async function watchQuery(session: SparkSession, ids: QueryIds, options: StreamOptions): Promise<StreamQuery> {
+  const query = new WatchedQuery(session, ids, options);
+  await query.ready;
+  return query;
+}
+
+class WatchedQuery implements StreamQuery {
+  readonly id: string;
+  readonly ready: Promise<unknown>;
+  readonly #session: SparkSession;
+  readonly #ids: QueryIds;
+  readonly #options: StreamOptions;
+  readonly #finished: Promise<void>;
+  readonly #feed: ProgressFeed;
+  readonly #receive: () => void;
+  /** The time at which a requested stop no longer waits for the batch. undefined: no stop is requested. */
+  #stopAtMs: number | undefined;
+  /** The last report that had no batch. */
+  #idleReport: string | undefined;
+
+  constructor(session: SparkSession, ids: QueryIds, options: StreamOptions) {
+    this.id = ids.id;
+    this.#session = session;
+    this.#ids = ids;
+    this.#options = options;
+    const started = Promise.withResolvers<void>();
+    this.#finished = this.#watch(started.resolve);
+    this.#receive = reportUnreceived(this.#finished, `the stream query ${ids.id}`);
+    this.#feed = new ProgressFeed(this.#finished).onError(this.#receive);
+    this.ready = Promise.race([started.promise, this.#finished.catch(() => undefined)]);
+  }
+
+  get lastProgress(): StreamQuery["lastProgress"] {
+    return this.#feed.last;
+  }
+
+  get progress(): StreamQuery["progress"] {
+    return this.#feed;
+  }
+
+  get finished(): Promise<void> {
+    this.#receive();
+    return this.#finished;
+  }
+
+  async processAllAvailable(): Promise<void> {
+    try {
+      await this.#send({ case: "processAllAvailable", value: true });
+    } catch (thrown) {
+      // If the query has failed, `finished` has the same error with its own code.
+      if (!(await this.#status()).isActive) await this.finished;
+      throw thrown;
+    }
+    await this.#report();
+  }
+
+  async stop(): Promise<void> {
+    this.#requestStop(defaultTimeoutsMs.stop);
+    await this.finished;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  #requestStop(defaultMs: number): void {
+    this.#stopAtMs ??= performance.now() + (this.#options.stopTimeoutMs ?? defaultMs);
+  }
+
+  async #watch(onStarted: () => void): Promise<void> {
+    /** The last finished batch when the stop was first noticed. */
+    let stopBatch: number | undefined;
+    try {
+      for (let status = await this.#status(); status.isActive; status = await this.#status()) {
+        await this.#report();
+        const batch = this.#feed.last?.batch ?? -1;
+        if (batch >= 0 || !/^(?:Initializing|Getting offsets)/.test(status.statusMessage)) onStarted();
+        if (this.#options.signal?.aborted === true) this.#requestStop(defaultTimeoutsMs.abort);
+        if (this.#stopAtMs !== undefined) {
+          // Spark's own stop interrupts the batch.
+          const isBusy = status.isTriggerActive && status.isDataAvailable && batch === (stopBatch ??= batch);
+          if (!isBusy || performance.now() >= this.#stopAtMs) {
+            if (isBusy) warnOnce("a stream query stopped without finishing its batch (stopTimeoutMs); it repeats the batch when it starts again");
+            await this.#send({ case: "stop", value: true });
+            break;
+          }
+        }
+        await delay(pollMs);
+      }
+      await this.#report();
+    } catch (thrown) {
+      // Nobody could stop the query afterwards, for example if `onProgress` has thrown.
+      await this.#send({ case: "stop", value: true }).catch(() => undefined);
+      throw thrown;
+    }
+    const result = await this.#send({ case: "exception", value: true });
+    if (result.case === "exception" && result.value.exceptionMessage !== undefined) throw fromStreamFailure(result.value.exceptionMessage, result.value.stackTrace ?? "");
+  }
+
+  async #status(): Promise<Pick<Status, "isActive" | "isTriggerActive" | "isDataAvailable" | "statusMessage">> {
+    const result = await this.#send({ case: "status", value: true });
+    return result.case === "status" ? result.value : { isActive: false, isTriggerActive: false, isDataAvailable: false, statusMessage: "" };
+  }
+
+  /** Passes the new reports on. It fetches the whole list only if the last report is new. */
+  async #report(): Promise<void> {
+    const fetch = async (which: "lastProgress" | "recentProgress"): Promise<readonly string[]> => {
+      const result = await this.#send({ case: which, value: true });
+      return result.case === "recentProgress" ? result.value.recentProgressJson : [];
+    };
+    const last = await fetch("lastProgress");
+    const { batchId = -1 } = JSON.parse(last[0] ?? "{}") as { readonly batchId?: number };
+    if (batchId === this.#feed.last?.batch || last[0] === this.#idleReport) return;
+    for (const json of await fetch("recentProgress")) {
+      const report = progressOf(json, this.#feed.last === undefined);
+      if (report === undefined) this.#idleReport = json;
+      if (report === undefined || report.batch <= (this.#feed.last?.batch ?? -1)) continue;
+      this.#feed.add(report);
+      this.#options.onProgress?.(report);
+    }
+  }
+
+  async #send(command: CommandInit): Promise<Result> {
+    this.#session.checkOpen();
+    const value = { commandType: { case: "streamingQueryCommand", value: { queryId: this.#ids, command } } } as const;
+    let result: Result = { case: undefined };
+    for await (const { responseType } of runOperation(this.#session, { opType: { case: "command", value } }, {}))
+      if (responseType.case === "streamingQueryCommandResult") result = responseType.value.resultType;
+    return result;
+  }
+}
