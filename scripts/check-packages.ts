@@ -93,7 +93,7 @@ function installTogether(project: string, packages: readonly PackedPackage[]): v
 function installFromGit(project: string): void {
   run("npm", [...install, `git+file://${root}`], project);
   runFirstProgram("README.md", "@tutti/dataset", project);
-  for (const command of ["tutti", "tutti-coord", "tutti-topics"])
+  for (const command of ["tutti", "tutti-coord", "tutti-sql", "tutti-topics"])
     run("npx", ["--no-install", command, "help"], project);
   console.log("the repository installs from its git URL");
 }

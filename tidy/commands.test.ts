@@ -7,6 +7,7 @@ import { expect, test } from "vitest";
 test.each([
   ["tutti", "runtime", "src/cluster/cli/main.ts"],
   ["tutti-coord", "coord", "src/cli/main.ts"],
+  ["tutti-sql", "dataset", "src/shell/main.ts"],
   ["tutti-topics", "topics", "src/cli/main.ts"],
 ])("%s --version prints the version of its package, and its help names the flag", async (_, name, main) => {
   const folder = new URL(`../packages/${name}/`, import.meta.url);

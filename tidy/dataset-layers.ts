@@ -10,16 +10,18 @@ const datasetLayers: readonly (readonly string[])[] = [
   ["frame/"],
   ["duckdb/"],
   ["embedded-engine.ts", "engine-settings.ts"],
-  ["spark/", "streaming/", "graph/", "ml/"],
+  ["streaming/", "graph/", "ml/"],
   ["context.ts"],
   ["kafka/", "znodes/", "dstream/", "mapreduce/"],
+  ["spark/"],
+  ["shell/"],
   ["index.ts", "worker.ts"],
 ];
 
 type Exceptions = Readonly<Record<string, readonly string[]>>;
 
-/** Upward imports of types that the public API needs: `toDF`, `writeTo` and `stream(context)`. */
-const upwardTypes: Exceptions = { "rdd/": ["frame/"], "frame/": ["streaming/"], "streaming/": ["context.ts"] };
+/** Upward imports of types that the public API needs: `toDF` and `writeTo`. */
+const upwardTypes: Exceptions = { "rdd/": ["frame/"], "frame/": ["streaming/"] };
 /** Upward imports of values: RDDs read Parquet through DuckDB. */
 const upwardValues: Exceptions = { "rdd/": ["embedded-engine.ts"] };
 

@@ -8,6 +8,7 @@ export default packageConfig({
     "src/kafka/index.ts",
     "src/mapreduce/index.ts",
     "src/ml/index.ts",
+    "src/shell/main.ts",
     "src/spark/index.ts",
     "src/streaming/index.ts",
     "src/worker.ts",

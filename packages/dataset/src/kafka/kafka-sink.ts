@@ -1,7 +1,6 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
-import { kafkaSinkDescriptions } from "../streaming/descriptions.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import { lastMarked, markOf } from "./batch-marks.ts";
 import { writerOptionsIn } from "./compression.ts";
@@ -33,6 +32,9 @@ export interface KafkaSink {
   close(): Promise<void>;
 }
 
+/** The options of each sink, from which another engine builds its own. */
+export const kafkaSinkOptions: WeakMap<object, KafkaSinkOptions> = new WeakMap();
+
 /** Retries of a batch after transient errors. */
 const batchRetries: RetryPolicy = { attemptsMax: 5, firstDelayMs: 250, delayMsMax: 2000 };
 
@@ -44,7 +46,7 @@ export function kafkaSink(options: KafkaSinkOptions): KafkaSink {
   checkSinkOptions("kafkaSink", options);
   const log = openLog(options);
   const sink = perQuery(() => topicSink(log, options));
-  kafkaSinkDescriptions.set(sink, { ...options });
+  kafkaSinkOptions.set(sink, { ...options });
   return sink;
 }
 

@@ -4,7 +4,6 @@ import type { Struct } from "../frame/schema.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { StreamSource } from "../streaming/stream-source.ts";
-import { described } from "../streaming/descriptions.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";
@@ -42,6 +41,9 @@ export interface KafkaSourceOptions<K = "text", V = "text"> extends KafkaOptions
 export interface KafkaSource<K, V> extends StreamSource {
   readonly columns: Struct<RecordShape<K, V>>;
 }
+
+/** The options of each source, from which another engine builds its own. */
+export const kafkaSourceOptions: WeakMap<object, KafkaSourceOptions<unknown, unknown>> = new WeakMap();
 
 /** How often the source asks for new records. */
 const lookMs = 100;
@@ -83,7 +85,9 @@ export function kafkaSource<K = "text", V = "text">(given: KafkaSourceOptions<K,
     skipsDeleted: deletedRecords === "skip",
     limits: { records: recordsPerBatch, bytes: bytesPerBatch },
   };
-  return described(perQuery(() => ({ ...sourceOfQuery(parts), columns })), { kind: "kafka", options: { ...given } });
+  const source = perQuery(() => ({ ...sourceOfQuery(parts), columns }));
+  kafkaSourceOptions.set(source, { ...given });
+  return source;
 }
 
 interface SourceParts extends Pick<ReturnType<typeof recordRows>, "rowsOf"> {

@@ -20,7 +20,7 @@ import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { isRemote, plainName } from "../files/location.ts";
 import { deepCopy } from "../base/deep-copy.ts";
-import { described } from "./descriptions.ts";
+import { sourceDescriptions } from "./descriptions.ts";
 import { isRow } from "./read-source.ts";
 import { perQuery } from "./per-query.ts";
 import { fileSource } from "./sources/file-source.ts";
@@ -188,7 +188,7 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       const scan = planOf("stream", read([directory]));
       const limits = { filesPerBatch, bytesPerBatch, missingFiles };
       const source = perQuery(() => fileSource({ ...limits, path: directory, isRaw: options["rawFiles"] === true, read, salvage }));
-      if (scan.kind === "scan") described(source, { kind: "files", scan, options: given ?? {} });
+      if (scan.kind === "scan") sourceDescriptions.set(source, { kind: "files", scan, ...limits });
       return frameOf(source, `${format} files of ${directory}`, columns);
     };
   const reader = {
@@ -219,11 +219,9 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
     },
     rate(options: RateOptions) {
       const { rowsPerSecond } = checkRateOptions("rate", options);
-      return frameOf(
-        described(perQuery(() => rateSource(rowsPerSecond)), { kind: "rate", rowsPerSecond }),
-        "rate",
-        ticks.schema,
-      );
+      const source = perQuery(() => rateSource(rowsPerSecond));
+      sourceDescriptions.set(source, { kind: "rate", rowsPerSecond });
+      return frameOf(source, "rate", ticks.schema);
     },
     from(rows: AsyncIterable<object> | StreamSource) {
       const own = "columns" in rows ? (rows.columns as Struct<unknown> | undefined) : undefined;

@@ -29,10 +29,11 @@ export async function makeTpcdsTables(scale: number): Promise<string> {
       .split("\n")
       .map((line, index) => {
         const [column = "", type] = line.split(" ");
-        return `cast(nullif(f[${index}], '') as ${type}) as ${sparkNames[column] ?? column}`;
+        return `cast(nullif(_c${index}, '') as ${type}) as ${sparkNames[column] ?? column}`;
       });
-    const query = `select ${columns.join(", ")} from (select split(value, '[|]') as f from :lines)`;
-    await tutti.sparkSql(query, { lines: tutti.read.text(text) }).write.mode("overwrite").parquet(path.join(directory, name));
+    const query = `select ${columns.join(", ")} from :fields`;
+    const fields = tutti.read.csv(text, { separator: "|", header: false, inferSchema: false });
+    await tutti.sparkSql(query, { fields }).write.mode("overwrite").parquet(path.join(directory, name));
     rmSync(text);
   }
   return directory;

@@ -41,6 +41,8 @@ export function sparkClassPath(): string {
     // RocksDB has 72 MB, and only streams with state use it.
     { group: "org.apache.spark", name: "spark-sql_2.13", version, without: ["org.rocksdb:rocksdbjni"] },
     { group: "org.apache.spark", name: "spark-sql-kafka-0-10_2.13", version },
+    // Not every mirror of Maven has this dependency of the connector in 4.0.1.
+    { group: "org.apache.spark", name: "spark-token-provider-kafka-0-10_2.13", version: "4.0.0" },
     // The end of a session needs one of its classes, but none of its dependencies.
     { group: "org.apache.spark", name: "spark-mllib_2.13", version, without: ["*:*"] },
   ]).classPath;

@@ -29,6 +29,12 @@ export function drawTable({ schema, rows, truncate }: TableParts): string {
 function cellText(value: unknown): string {
   if (value === null || value === undefined) return "NULL";
   if (typeof value === "string") return value.replaceAll("\n", "\\n").replaceAll("\r", "\\r").replaceAll("\t", "\\t");
+  return valueText(value);
+}
+
+/** Formats a value that is not NULL. Nested values are JSON. */
+export function valueText(value: unknown): string {
+  if (typeof value === "string") return value;
   if (value instanceof Date) return value.toISOString().replace("T00:00:00.000Z", "");
   if (typeof value === "number") return String(value);
   const text = jsonText(value);

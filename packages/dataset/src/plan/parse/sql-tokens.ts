@@ -81,6 +81,20 @@ function quotedEnd(sql: string, start: number, doublesQuotes: boolean = false): 
   return undefined;
 }
 
+/** Returns the offset of the first semicolon outside of quotes and comments. undefined: the statement is not complete. */
+export function statementEnd(sql: string, start: number): number | undefined {
+  const marks = /[;'"`]|\/\*|--.*/g;
+  marks.lastIndex = start;
+  for (let found = marks.exec(sql); found !== null; found = marks.exec(sql)) {
+    const { 0: mark, index } = found;
+    if (mark === ";") return index;
+    const end = mark.startsWith("--") ? marks.lastIndex : mark === "/*" ? commentEnd(sql, index) : quotedEnd(sql, index);
+    if (end === undefined) return undefined;
+    marks.lastIndex = end;
+  }
+  return undefined;
+}
+
 function tokenAt(sql: string, at: number, doublesQuotes: boolean): SqlToken {
   const isRaw = /^r['"]/i.test(sql.slice(at, at + 2));
   const start = isRaw ? at + 1 : at;

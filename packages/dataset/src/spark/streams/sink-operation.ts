@@ -3,7 +3,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Schema } from "../../plan/data-type.ts";
-import { kafkaSinkDescriptions } from "../../streaming/descriptions.ts";
+import { kafkaSinkOptions } from "../../kafka/kafka-sink.ts";
 import { checkDirectoryTarget, type DirectoryTarget } from "../../streaming/sinks/directory-sink.ts";
 import type { TableStreamTarget } from "../../streaming/sinks/sink-of.ts";
 import type { OutputMode } from "../../streaming/stream-sink.ts";
@@ -27,7 +27,7 @@ export function sinkOperation(
   { rows, schema, mode }: { readonly rows: NamedRelation; readonly schema: Schema; readonly mode: OutputMode },
 ): StartInit {
   const given = Object(target) as object;
-  const kafka = kafkaSinkDescriptions.get(given);
+  const kafka = kafkaSinkOptions.get(given);
   if (kafka !== undefined) {
     const { topic, compression, batchTopic } = kafka;
     if (batchTopic !== undefined) throw cannotMove("kafkaSink with batchTopic", "remove it, because Spark writes without transactions");

@@ -1,3 +1,4 @@
+import { kafkaSourceOptions } from "../../kafka/kafka-source.ts";
 import { sourceDescriptions, type SourceDescription } from "../../streaming/descriptions.ts";
 import type { StreamLeaf } from "../../streaming/stream-leaves.ts";
 import { alias, sourceColumn } from "../expression-message.ts";
@@ -10,10 +11,10 @@ import { decodeRecords, kafkaReadOptions } from "./kafka-relations.ts";
 
 /** Returns Spark's own source for a stream, with these names for its columns. */
 export function streamRelation({ source, name, schema }: StreamLeaf, names: readonly string[]): RelationInit {
+  const kafka = kafkaSourceOptions.get(source);
+  if (kafka !== undefined) return decodeRecords(read({ format: "kafka", options: kafkaReadOptions(kafka) }), schema, names);
   const description = sourceDescriptions.get(source);
   if (description === undefined) throw cannotMove(`a stream from ${name}`, "read files, a rate or kafkaSource");
-  if (description.kind === "kafka")
-    return decodeRecords(read({ format: "kafka", options: kafkaReadOptions(description.options) }), schema, names);
   const input =
     description.kind === "rate"
       ? read({ format: "rate", options: { rowsPerSecond: rateOf(description.rowsPerSecond) } })
@@ -46,7 +47,7 @@ function rateOf(rowsPerSecond: number): string {
   throw cannotMove(`a rate of ${rowsPerSecond} rows a second`, "use an integer");
 }
 
-function fileOptions({ options }: Extract<SourceDescription, { kind: "files" }>): Record<string, string> {
+function fileOptions(options: Extract<SourceDescription, { kind: "files" }>): Record<string, string> {
   const { filesPerBatch = Infinity, bytesPerBatch = Infinity, missingFiles } = options;
   if (filesPerBatch !== Infinity && bytesPerBatch !== Infinity)
     throw cannotMove("a stream with both filesPerBatch and bytesPerBatch", "set only one of them");

@@ -39,7 +39,8 @@ const toBinary: Rewrite = (args, name) => {
   if (format === "utf-8" || format === "utf8") return call("encode", text, "UTF-8");
   if (format !== "hex" && format !== "base64")
     throw new DatasetError("invalid-argument", `the format of ${name} must be hex, base64 or utf-8, got ${shorten(format)}`);
-  const compact = call("regexp_replace", text, "\\s", "");
+  // Spark allows white space anywhere, except within the padding.
+  const compact = call("regexp_replace", call("regexp_replace", text, "=\\s+=", "!"), "\\s", "");
   const isValid = call("rlike", compact, "^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$");
   const bytes = format === "hex" ? call("unhex", text) : call("unbase64", when(isValid, compact));
   if (name === "try_to_binary") return bytes;

@@ -1,0 +1,63 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { createInterface } from "node:readline";
+import { warnOnce } from "@tutti/stdx";
+import { runStatement, type Shell } from "./run-statement.ts";
+import { StatementBuffer } from "./statement-buffer.ts";
+
+const historySize = 1000;
+const prompts = { first: "sql> ", more: "  -> " };
+
+/** Reads statements from a terminal until Ctrl-D or `exit`. A statement that fails does not end the prompt. */
+export async function runPrompt(shell: Shell): Promise<void> {
+  const { input, errors, historyFile } = shell.terminal;
+  const lines = createInterface({ input, output: errors, terminal: true, history: readHistory(historyFile), historySize });
+  const buffer = new StatementBuffer();
+  let running: AbortController | undefined;
+  let isClosed = false;
+  const prompt = (): void => {
+    lines.setPrompt(buffer.isEmpty ? prompts.first : prompts.more);
+    if (!isClosed) lines.prompt();
+  };
+  lines.on("close", () => (isClosed = true));
+  lines.on("history", (history) => writeHistory(historyFile, history));
+  lines.on("SIGINT", () => {
+    if (running !== undefined) return running.abort();
+    buffer.end();
+    for (const name of ["e", "u"]) lines.write(null, { ctrl: true, name });
+    errors.write("\n");
+    prompt();
+  });
+  errors.write("Spark SQL. End a statement with a semicolon. Ctrl-C cancels, Ctrl-D ends.\n");
+  prompt();
+  for await (const line of lines) {
+    if (buffer.isEmpty && /^\s*(?:exit|quit|\\q)\s*;?\s*$/i.test(line)) break;
+    running = new AbortController();
+    try {
+      for (const { sql } of buffer.add(`${line}\n`)) await runStatement(shell, sql.trimStart(), running.signal);
+    } catch (thrown) {
+      errors.write(`${running.signal.aborted ? "canceled" : (thrown as Error).message}\n`);
+    }
+    running = undefined;
+    prompt();
+  }
+  lines.close();
+  errors.write(buffer.isEmpty ? "\n" : "\nthe last statement has no semicolon, and did not run\n");
+}
+
+/** Returns the lines from the newest to the oldest. */
+function readHistory(file: string): string[] {
+  try {
+    return readFileSync(file, "utf8").split("\n").filter(Boolean).reverse();
+  } catch {
+    return [];
+  }
+}
+
+function writeHistory(file: string, history: readonly string[]): void {
+  try {
+    // Statements can contain private values.
+    if (file !== "") writeFileSync(file, `${history.toReversed().join("\n")}\n`, { mode: 0o600 });
+  } catch (thrown) {
+    warnOnce(`cannot write the history: ${(thrown as Error).message}; set TUTTI_SQL_HISTORY to another file`);
+  }
+}

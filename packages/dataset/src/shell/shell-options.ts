@@ -1,0 +1,67 @@
+import { parseArgs } from "node:util";
+import { shorten } from "../base/shorten.ts";
+
+export const help: string = `usage: tutti-sql [options] "select … from 'sales.csv'"
+       tutti-sql [options] -f script.sql
+       tutti-sql [options]
+       tutti-sql --version
+
+Runs statements in Spark SQL, with semicolons between them. Without a text or a file, it reads standard input, or opens a
+prompt on a terminal. At the prompt, Ctrl-C cancels the statement, and Ctrl-D or exit ends the shell.
+
+  -f, --file FILE      runs a script; - is standard input
+  --format FORMAT      table, csv or jsonl. Default: table
+  --rows N             maximum number of rows of a result. Default: 1000 for table, all for csv and jsonl
+  --remote ADDRESS     runs on a Spark cluster, such as sc://host:15002. Paths then refer to its storage
+  --time-zone ZONE     time zone of timestamps, such as Europe/Berlin. Default: UTC
+
+The prompt keeps its history in the file that TUTTI_SQL_HISTORY names. Default: ~/.tutti_sql_history; empty: no file.
+
+Exit status: 0 success, 1 a statement failed, 2 wrong command line, 130 canceled.
+`;
+
+export class UsageError extends Error {
+  override readonly name: string = "UsageError";
+}
+
+const formats = ["table", "csv", "jsonl"] as const;
+
+export interface ShellOptions {
+  readonly text: string | undefined;
+  readonly file: string | undefined;
+  readonly format: "table" | "csv" | "jsonl";
+  readonly rowsMax: number;
+  readonly remote: string | undefined;
+  readonly timeZone: string;
+  readonly wantsHelp: boolean;
+}
+
+/** Throws {@link UsageError} if the command line is wrong. */
+export function parseShellOptions(args: readonly string[]): ShellOptions {
+  const { values, positionals } = readArguments(args);
+  const { file, remote, rows, "time-zone": timeZone = "UTC" } = values;
+  const format = formats.find((one) => one === (values.format ?? "table"));
+  if (format === undefined) throw new UsageError(`--format must be table, csv or jsonl, got ${shorten(values.format)}`);
+  if (rows !== undefined && !/^[1-9]\d{0,8}$/.test(rows)) throw new UsageError(`--rows must be from 1 to 999999999, got ${shorten(rows)}`);
+  const [text] = positionals;
+  if (positionals.length > 1) throw new UsageError(`the SQL must be one argument, got ${positionals.length}; put it in quotes`);
+  if (text !== undefined && file !== undefined) throw new UsageError("pass either an SQL text or --file, not both");
+  if (text !== undefined && /^\S+\.sql$/i.test(text)) throw new UsageError(`to run a script, pass it with -f: tutti-sql -f ${text}`);
+  const rowsMax = Number(rows ?? (format === "table" ? 1000 : Infinity));
+  return { text, file, format, rowsMax, remote, timeZone, wantsHelp: values.help === true };
+}
+
+function readArguments(args: readonly string[]): {
+  readonly values: Partial<Record<"file" | "format" | "rows" | "remote" | "time-zone", string> & { help: boolean }>;
+  readonly positionals: readonly string[];
+} {
+  const text = { type: "string" } as const;
+  const options = { file: { ...text, short: "f" }, format: text, rows: text, remote: text, "time-zone": text, help: { type: "boolean", short: "h" } } as const;
+  // A text that starts with a comment is no option.
+  const given = args.map((arg) => (/^--(?:\s|[^=]*\n)/.test(arg) ? ` ${arg}` : arg));
+  try {
+    return parseArgs({ args: given, options, allowPositionals: true });
+  } catch (thrown) {
+    throw new UsageError(`${(thrown as Error).message.split(". ")[0]}; see tutti-sql --help`, { cause: thrown });
+  }
+}

@@ -1,0 +1,93 @@
+import { EventEmitter } from "node:events";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { PassThrough } from "node:stream";
+import { afterAll, expect, test } from "vitest";
+import { runShell } from "../../src/shell/run-shell.ts";
+
+const directory = await mkdtemp(path.join(tmpdir(), "tutti-shell-"));
+afterAll(() => rm(directory, { recursive: true }));
+
+function start(args: readonly string[], { isTTY = false, historyFile = "" } = {}) {
+  const open = (): PassThrough => Object.assign(new PassThrough(), { isTTY });
+  const [input, output, errors] = [open(), open(), open()];
+  const seen = { output: "", errors: "" };
+  const signals = new EventEmitter();
+  for (const [name, stream] of [["output", output], ["errors", errors]] as const)
+    stream.on("data", (chunk: Buffer) => {
+      seen[name] += chunk.toString();
+      signals.emit("seen");
+    });
+  const ended = runShell(args, { input, output, errors, signals, historyFile }).then((status) => ({ status, ...seen }));
+  const until = async (name: keyof typeof seen, text: string): Promise<void> => {
+    while (!seen[name].includes(text)) await EventEmitter.once(signals, "seen");
+  };
+  return { input, signals, ended, until };
+}
+
+const endless = "select sum(id % 7) from range(1000000000000000);";
+
+test("a query on a file prints a table, and says if it leaves rows out", async () => {
+  const file = path.join(directory, "sales.csv");
+  await writeFile(file, "shop,units\nnorth,2\nsouth,1\nnorth,3\n");
+  const query = `select shop, sum(units) as units from '${file}' group by all order by 1`;
+  expect(await start([query, "--rows", "1"]).ended).toEqual({
+    status: 0,
+    output: "+-------+-------+\n| shop  | units |\n+-------+-------+\n| north |     5 |\n+-------+-------+\n",
+    errors: expect.stringContaining("only the first 1 rows"),
+  });
+});
+
+test.each([
+  ["csv", 'a,b,c,2024,d\n"x;""y""\n","",,9007199254740993,2024-05-17\n'],
+  ["jsonl", '{"a":"x;\\"y\\"\\n","b":"","c":null,"2024":9007199254740993,"d":"2024-05-17"}\n'],
+])("%s keeps the values and the order of the columns", async (format, output) => {
+  const query = `-- a note; with a semicolon\nselect 'x;"y"\\n' a, '' b, null c, 9007199254740993 \`2024\`, date'2024-05-17' d; /* ; */`;
+  expect(await start(["--format", format, query]).ended).toEqual({ status: 0, output, errors: "" });
+});
+
+test("a script stops at its first error, and names the line in the file", async () => {
+  const file = path.join(directory, "script.sql");
+  await writeFile(file, "\uFEFFcreate temp view v as\r\n  select 1 as one;\r\nselect * from v;\r\nselect ohne from v;\r\nselect 2");
+  expect(await start(["-f", file, "--format=csv"]).ended).toEqual({
+    status: 1,
+    output: "one\n1\n",
+    errors: expect.stringMatching(/script\.sql: .*"one".*\(line 4, column 8\)/),
+  });
+});
+
+test("statements of standard input run as they arrive, and SIGINT cancels them", async () => {
+  const shell = start(["--format=jsonl"]);
+  shell.input.write("select 1 as one;");
+  await shell.until("output", '{"one":1}');
+  shell.input.write(endless);
+  shell.signals.emit("SIGINT");
+  expect(await shell.ended).toMatchObject({ status: 130, errors: "canceled\n" });
+});
+
+test("the prompt takes several lines, shows progress, survives Ctrl-C and errors, and keeps its history", async () => {
+  const how = { isTTY: true, historyFile: path.join(directory, "history") };
+  const first = start(["--format=csv"], how);
+  await first.until("errors", "sql> ");
+  first.input.write(`${endless}\r`);
+  await first.until("errors", ", Ctrl-C cancels");
+  first.input.write("\u0003");
+  await first.until("errors", "canceled");
+  first.input.write("selct;\rselect\r  1 as one;\rselect 2 as two;\r\u0004");
+  expect(await first.ended).toMatchObject({ status: 0, output: "one\n1\ntwo\n2\n", errors: expect.stringContaining('"select"') });
+  expect(await readFile(how.historyFile, "utf8")).toContain("select\n  1 as one;\n");
+  const second = start(["--format=csv"], how);
+  await second.until("errors", "sql> ");
+  second.input.write("dropped\u0003\u001b[A\rexit\r");
+  expect((await second.ended).output).toBe("two\n2\n");
+});
+
+test.each([
+  [["--format", "xml"], "--format must be"],
+  [["select", "1"], "put it in quotes"],
+  [["report.sql"], "-f report.sql"],
+  [["--remot", "x"], "--remot"],
+])("the command line %j is rejected", async (args, message) => {
+  await expect(start(args).ended).rejects.toThrow(message);
+});
