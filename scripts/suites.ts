@@ -48,7 +48,7 @@ export const suites: readonly Suite[] = [
   {
     kind: "interop",
     name: "spark",
-    about: "frames on an Apache Spark server",
+    about: "frames, Spark SQL and streams on an Apache Spark server",
     program: "packages/dataset/test/spark/main.ts",
     tools: [...java, "openssl"],
     sample: "--sample",

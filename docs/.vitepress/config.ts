@@ -60,6 +60,7 @@ const guides = [
         link: "/guide/dataframe",
         collapsed: false,
         items: [
+          { text: "Spark SQL", link: "/guide/sql" },
           { text: "Joins", link: "/guide/joins" },
           { text: "Windows", link: "/guide/windows" },
           { text: "Dates and times", link: "/guide/dates" },

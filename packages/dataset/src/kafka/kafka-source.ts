@@ -64,7 +64,16 @@ const checkNames: OptionChecker<Partial<KafkaSourceOptions>> = optionChecker<Par
 
 /** Reads the records of topics. The checkpoint of the query has the offsets, so no group of consumers is needed. */
 export function kafkaSource<K = "text", V = "text">(given: KafkaSourceOptions<K, V>): KafkaSource<K, V> {
-  const { topic, start = "latest", recordsPerBatch = 200_000, bytesPerBatch = 64 * 1024 * 1024, deletedRecords = "fail", key, value, ...options } = given;
+  const {
+    topic,
+    start = "latest",
+    recordsPerBatch = 200_000,
+    bytesPerBatch = 64 * 1024 * 1024,
+    deletedRecords = "fail",
+    key,
+    value,
+    ...options
+  } = given;
   const log = openLog(checkNames("kafkaSource", options));
   checkDeletedRecords("kafkaSource", deletedRecords);
   const topics = topicsIn(topic);

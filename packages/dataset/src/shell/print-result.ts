@@ -13,7 +13,10 @@ export interface ResultPrinting extends Pick<ShellOptions, "format" | "rowsMax">
 }
 
 /** Runs a query and prints its rows. CSV and JSON Lines are written as the rows arrive, and wait for a slow reader. */
-export async function printResult(frame: DataFrame, { format, rowsMax, query, output, errors, onOutput }: ResultPrinting): Promise<void> {
+export async function printResult(
+  frame: DataFrame,
+  { format, rowsMax, query, output, errors, onOutput }: ResultPrinting,
+): Promise<void> {
   const write = async (text: string): Promise<void> => {
     onOutput();
     if (!output.write(text)) await once(output, "drain", { signal: query.signal });

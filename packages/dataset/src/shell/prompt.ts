@@ -10,7 +10,13 @@ const prompts = { first: "sql> ", more: "  -> " };
 /** Reads statements from a terminal until Ctrl-D or `exit`. A statement that fails does not end the prompt. */
 export async function runPrompt(shell: Shell): Promise<void> {
   const { input, errors, historyFile } = shell.terminal;
-  const lines = createInterface({ input, output: errors, terminal: true, history: readHistory(historyFile), historySize });
+  const lines = createInterface({
+    input,
+    output: errors,
+    terminal: true,
+    history: readHistory(historyFile),
+    historySize,
+  });
   const buffer = new StatementBuffer();
   let running: AbortController | undefined;
   let isClosed = false;

@@ -22,7 +22,8 @@ export async function runShell(args: readonly string[], terminal: Terminal): Pro
   const source = await openSource(options);
   try {
     const shell = { source, options, terminal };
-    if (options.text !== undefined || options.file !== undefined || terminal.input.isTTY !== true) return await runScript(shell);
+    if (options.text !== undefined || options.file !== undefined || terminal.input.isTTY !== true)
+      return await runScript(shell);
     await runPrompt(shell);
     return exitCodes.ok;
   } finally {
@@ -47,7 +48,9 @@ async function runScript(shell: Shell): Promise<number> {
     return exitCodes.ok;
   } catch (thrown) {
     const file = options.file === undefined || options.file === "-" ? "" : `${options.file}: `;
-    terminal.errors.write(stopping.signal.aborted ? "canceled\n" : `${file}${withScriptLine((thrown as Error).message, current)}\n`);
+    terminal.errors.write(
+      stopping.signal.aborted ? "canceled\n" : `${file}${withScriptLine((thrown as Error).message, current)}\n`,
+    );
     return stopping.signal.aborted ? canceled : exitCodes.failed;
   } finally {
     terminal.signals.off("SIGINT", cancel);
@@ -64,7 +67,10 @@ function withScriptLine(message: string, statement: ScriptStatement | undefined)
   return line === 1 ? message : `${message} (in the statement at line ${line})`;
 }
 
-async function* statementsOf({ options: { text, file = "-" }, terminal }: Shell, signal: AbortSignal): AsyncGenerator<ScriptStatement> {
+async function* statementsOf(
+  { options: { text, file = "-" }, terminal }: Shell,
+  signal: AbortSignal,
+): AsyncGenerator<ScriptStatement> {
   const buffer = new StatementBuffer();
   const open = (): Readable => addAbortSignal(signal, file === "-" ? terminal.input : createReadStream(file));
   for await (const part of text === undefined ? decoded(open()) : [text]) yield* buffer.add(part);

@@ -14,7 +14,11 @@ export interface Shell {
 const progressMs = 500;
 
 /** Runs one statement and prints its result. A text of only comments does nothing. */
-export async function runStatement({ source, options, terminal }: Shell, sql: string, signal: AbortSignal): Promise<void> {
+export async function runStatement(
+  { source, options, terminal }: Shell,
+  sql: string,
+  signal: AbortSignal,
+): Promise<void> {
   const [first] = sqlTokens(sql);
   if (first?.kind === "end") return;
   const progress = showProgress(terminal.errors);
@@ -27,7 +31,13 @@ export async function runStatement({ source, options, terminal }: Shell, sql: st
       const [row] = await frame.collect({ signal });
       progress.hide();
       terminal.output.write(`${row?.["plan"] as string}\n`);
-    } else await printResult(frame, { ...options, ...terminal, query: { signal, onProgress: progress.set }, onOutput: progress.hide });
+    } else
+      await printResult(frame, {
+        ...options,
+        ...terminal,
+        query: { signal, onProgress: progress.set },
+        onOutput: progress.hide,
+      });
   } finally {
     progress.hide();
   }

@@ -42,11 +42,14 @@ export function parseShellOptions(args: readonly string[]): ShellOptions {
   const { file, remote, rows, "time-zone": timeZone = "UTC" } = values;
   const format = formats.find((one) => one === (values.format ?? "table"));
   if (format === undefined) throw new UsageError(`--format must be table, csv or jsonl, got ${shorten(values.format)}`);
-  if (rows !== undefined && !/^[1-9]\d{0,8}$/.test(rows)) throw new UsageError(`--rows must be from 1 to 999999999, got ${shorten(rows)}`);
+  if (rows !== undefined && !/^[1-9]\d{0,8}$/.test(rows))
+    throw new UsageError(`--rows must be from 1 to 999999999, got ${shorten(rows)}`);
   const [text] = positionals;
-  if (positionals.length > 1) throw new UsageError(`the SQL must be one argument, got ${positionals.length}; put it in quotes`);
+  if (positionals.length > 1)
+    throw new UsageError(`the SQL must be one argument, got ${positionals.length}; put it in quotes`);
   if (text !== undefined && file !== undefined) throw new UsageError("pass either an SQL text or --file, not both");
-  if (text !== undefined && /^\S+\.sql$/i.test(text)) throw new UsageError(`to run a script, pass it with -f: tutti-sql -f ${text}`);
+  if (text !== undefined && /^\S+\.sql$/i.test(text))
+    throw new UsageError(`to run a script, pass it with -f: tutti-sql -f ${text}`);
   const rowsMax = Number(rows ?? (format === "table" ? 1000 : Infinity));
   return { text, file, format, rowsMax, remote, timeZone, wantsHelp: values.help === true };
 }
@@ -56,7 +59,14 @@ function readArguments(args: readonly string[]): {
   readonly positionals: readonly string[];
 } {
   const text = { type: "string" } as const;
-  const options = { file: { ...text, short: "f" }, format: text, rows: text, remote: text, "time-zone": text, help: { type: "boolean", short: "h" } } as const;
+  const options = {
+    file: { ...text, short: "f" },
+    format: text,
+    rows: text,
+    remote: text,
+    "time-zone": text,
+    help: { type: "boolean", short: "h" },
+  } as const;
   // A text that starts with a comment is no option.
   const given = args.map((arg) => (/^--(?:\s|[^=]*\n)/.test(arg) ? ` ${arg}` : arg));
   try {

@@ -82,7 +82,8 @@ const forms: Readonly<Record<string, Form>> = {
   get_field: ({ args: [holder = none, name = none] }) => extract(holder, name),
   in: ({ args }) => (args.length === 1 ? nullOf({ kind: "boolean" }) : call("in", ...args)),
   nan_to_null: ({ args: [value = none] }) => when(call("not", call("isnan", value)), value),
-  assert_not_null: ({ args: [value = none], given: [, name] }) => notNull(value, name?.kind === "literal" ? name.value : ""),
+  assert_not_null: ({ args: [value = none], given: [, name] }) =>
+    notNull(value, name?.kind === "literal" ? name.value : ""),
   first_ignore_nulls: ({ args: [value = none] }) => call("first", value, literal(true, { kind: "boolean" })),
   last_ignore_nulls: ({ args: [value = none] }) => call("last", value, literal(true, { kind: "boolean" })),
   lag_ignore_nulls: skippingNulls("lag"),

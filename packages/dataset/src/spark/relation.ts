@@ -141,7 +141,12 @@ function createCompiler({ leaf, answerOf, stream }: PlanLeaves): Compiler {
         const input = compile(plan.input, outer);
         const columnNames = plan.on?.map((index) => input.columns[index] ?? "") ?? [];
         const withinWatermark = stream !== undefined && plan.isWithinWatermark === true;
-        const value = { input: input.relation, columnNames, allColumnsAsKeys: plan.on === undefined, ...(withinWatermark && { withinWatermark }) };
+        const value = {
+          input: input.relation,
+          columnNames,
+          allColumnsAsKeys: plan.on === undefined,
+          ...(withinWatermark && { withinWatermark }),
+        };
         return { ...input, relation: { relType: { case: "deduplicate", value } } };
       }
       case "join":
@@ -194,7 +199,9 @@ function createCompiler({ leaf, answerOf, stream }: PlanLeaves): Compiler {
     const input = stream?.groupedInput(plan, rows) ?? rows;
     const relation = withSubqueries(input.columns, outer, (scope) => {
       const keys = plan.keys.map((key, index) =>
-        index === plan.session ? call("session_window", compileExpression(key, scope), gapOf(plan, key)) : compileExpression(key, scope),
+        index === plan.session
+          ? call("session_window", compileExpression(key, scope), gapOf(plan, key))
+          : compileExpression(key, scope),
       );
       const isPlain = plan.groupingSets.length === 1 && plan.groupingSets[0]?.length === keys.length;
       const groupingSets = plan.groupingSets.map((set) => ({
@@ -273,7 +280,8 @@ function limited({ count, offset }: Plan<"limit">, { relation, columns }: NamedR
 function gapOf({ input }: Plan<"aggregate">, key: Resolved): ExpressionInit {
   const session = input.kind === "project" && key.kind === "column" ? input.columns[key.index] : undefined;
   const gap = session?.kind === "call" ? session.args[1] : undefined;
-  if (gap?.kind === "literal" && typeof gap.value === "object" && gap.value?.tag === "bigint") return text(`${gap.value.text} microseconds`);
+  if (gap?.kind === "literal" && typeof gap.value === "object" && gap.value?.tag === "bigint")
+    return text(`${gap.value.text} microseconds`);
   throw new DatasetError("invalid-plan", "the gap of sessionWindow must be a constant on Spark");
 }
 

@@ -91,14 +91,12 @@ export function fromSpark(thrown: unknown): DatasetError {
   return make(code, `Spark: ${firstLines(message)}${code === "not-found" ? localFiles : ""}`);
 }
 
-/** Converts the failure of a stream query. Spark wraps the cause in `STREAM_FAILED`, and names it in the stack trace. */
-export function fromStreamFailure(message: string, stackTrace: string): DatasetError {
-  const all = `${message}\n${stackTrace}`;
-  const own = /tutti:([a-z-]+):(.*?)(?: SQLSTATE.*)?$/m.exec(message);
-  if (own !== null) return new DatasetError(own[1] as DatasetErrorCode, own[2] ?? "");
-  const found = Array.from(all.matchAll(/\[([A-Z][A-Z0-9_.]+)\]/g), ([, condition]) => codeOf(condition));
+/** Converts the failure of a stream query. Spark wraps the cause in `STREAM_FAILED`, and appends the plan. */
+export function fromStreamFailure(message: string): DatasetError {
   const cause = firstLines(message.replace(/^[^]*? terminated with exception: /, "").split("\n===")[0] ?? "");
-  return new DatasetError(found.find((code) => code !== "query-failed") ?? "query-failed", `Spark: ${cause}`);
+  const own = /tutti:([a-z-]+):(.*?)(?: SQLSTATE.*)?$/m.exec(cause);
+  if (own !== null) return new DatasetError(own[1] as DatasetErrorCode, own[2] ?? "");
+  return new DatasetError(codeOf(/\[([A-Z][A-Z0-9_.]+)\]/.exec(cause)?.[1]), `Spark: ${cause}`);
 }
 
 const localFiles =

@@ -37,7 +37,10 @@ export function fileWrite(
 }
 
 /** Returns Spark's names of write options. Rejects those that Spark does not have. */
-export function fileWriterOptions(format: SaveTarget["format"], options: SaveTarget["options"]): Record<string, string> {
+export function fileWriterOptions(
+  format: SaveTarget["format"],
+  options: SaveTarget["options"],
+): Record<string, string> {
   const { compression, header = true, separator = ",", escape = '"', formulas, singleFile } = options;
   const spelling = [...spellingOptions, "fileBytesMax" as const].find((one) => options[one] !== undefined);
   const name = singleFile === true ? "singleFile" : formulas === "text" ? "formulas" : spelling;

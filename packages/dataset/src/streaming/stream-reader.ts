@@ -187,7 +187,9 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       // An invalid path fails here, not in the first batch.
       const scan = planOf("stream", read([directory]));
       const limits = { filesPerBatch, bytesPerBatch, missingFiles };
-      const source = perQuery(() => fileSource({ ...limits, path: directory, isRaw: options["rawFiles"] === true, read, salvage }));
+      const source = perQuery(() =>
+        fileSource({ ...limits, path: directory, isRaw: options["rawFiles"] === true, read, salvage }),
+      );
       if (scan.kind === "scan") sourceDescriptions.set(source, { kind: "files", scan, ...limits });
       return frameOf(source, `${format} files of ${directory}`, columns);
     };

@@ -11,11 +11,8 @@ const reasons: Readonly<Record<string, readonly string[]>> = {
     ...["listagg 10560e", "listagg a4547d", "listagg 4b2660"],
     ...["subquery-offset 5b3d75", "subquery-offset ad489e"],
   ],
-  "Spark departs from the SQL standard: it ignores NULLS FIRST in a correlated subquery, and makes an unknown IN false.": [
-    "scalar-subquery-predicate 594c88",
-    "scalar-subquery-predicate 7cec89",
-    "in-group-by a4567c",
-  ],
+  "Spark departs from the SQL standard: it ignores NULLS FIRST in a correlated subquery, and makes an unknown IN false.":
+    ["scalar-subquery-predicate 594c88", "scalar-subquery-predicate 7cec89", "in-group-by a4567c"],
   "Spark's sum overflows, so that try_avg is NULL. The result here is the average.": [
     "try_aggregates 7d0bbe",
     "try_aggregates 3b4297",

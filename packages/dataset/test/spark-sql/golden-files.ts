@@ -16,7 +16,8 @@ export interface GoldenStatement extends TextResult {
  * The files on ordinary queries, in addition to all files on subqueries. The others test catalogs, commands, plans, other settings, other
  * systems' suites, Spark's random numbers, and features that are rejected by name: variant, collations, XML, pipes and scripts.
  */
-const ordinary = `array bitwise cast ceil-floor-with-scale-param column-resolution-aggregate column-resolution-sort comments comparator
+const ordinary =
+  `array bitwise cast ceil-floor-with-scale-param column-resolution-aggregate column-resolution-sort comments comparator
   conditional-functions count cross-join csv-functions cte cte-nested date datetime-formatting datetime-parsing datetime-special
   decimalArithmeticOperations except except-all extract group-analytics group-by group-by-alias group-by-all group-by-all-duckdb
   group-by-all-mosha group-by-filter group-by-ordinal grouping_set having higher-order-functions ilike ilike-all ilike-any inline-table

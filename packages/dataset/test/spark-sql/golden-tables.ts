@@ -2,7 +2,8 @@ import type { FrameSource } from "../../src/index.ts";
 import { sparkTypeText } from "../../src/plan/parse/parse-type.ts";
 
 /** The view that Spark's test runner creates for all files. */
-export const sharedView = "create temporary view testdata as select int(id) as key, string(id) as value from range(1, 101)";
+export const sharedView =
+  "create temporary view testdata as select int(id) as key, string(id) as value from range(1, 101)";
 
 /**
  * Runs a statement that prepares a golden file. Tables become temporary views, because only a Spark cluster has a catalog. If the
@@ -10,7 +11,9 @@ export const sharedView = "create temporary view testdata as select int(id) as k
  */
 export async function prepare(source: FrameSource, sql: string): Promise<void> {
   const [, verb = "", name = "", rest = ""] =
-    /^\s*(create|insert|drop)\s+(?:or replace\s+)?(?:temp(?:orary)?\s+)?(?:table|view|into(?:\s+table)?)\s+(?:if (?:not )?exists\s+)?(\w+)([^]*)$/i.exec(sql) ?? [];
+    /^\s*(create|insert|drop)\s+(?:or replace\s+)?(?:temp(?:orary)?\s+)?(?:table|view|into(?:\s+table)?)\s+(?:if (?:not )?exists\s+)?(\w+)([^]*)$/i.exec(
+      sql,
+    ) ?? [];
   if (name === "") return;
   try {
     if (verb.toLowerCase() === "drop") source.catalog.dropTempView(name);
@@ -34,6 +37,9 @@ async function insert(source: FrameSource, name: string, query: string): Promise
   const casts = columns.map(({ type }, index) => `cast(c${index} as ${sparkTypeText(type)})`);
   const names = given.map((_, index) => `c${index}`);
   source
-    .sparkSql(`select * from :table union all select ${casts.join(", ")} from :rows as t(${names.join(", ")})`, { table, rows })
+    .sparkSql(`select * from :table union all select ${casts.join(", ")} from :rows as t(${names.join(", ")})`, {
+      table,
+      rows,
+    })
     .createOrReplaceTempView(name);
 }

@@ -30,9 +30,11 @@ export async function checkGoldenFiles(tally: Tally, { directory, only, isVerbos
       const finding = await findingOf(tutti, statement);
       if (finding !== undefined || !statement.isError) counts[finding?.kind ?? "same"] += 1;
       const text = `${statement.sql.replaceAll(/\s+/g, " ")}\n${finding?.message}`;
-      if (isVerbose && finding !== undefined) console.log(`${finding.kind} ${statement.id}: ${text.replace("\n", " => ")}`);
+      if (isVerbose && finding !== undefined)
+        console.log(`${finding.kind} ${statement.id}: ${text.replace("\n", " => ")}`);
       const isDifferent = finding?.kind === "values" || finding?.kind === "types";
-      if (isDifferent || finding === undefined) tally.record(statement.id, isDifferent && !explained.has(statement.id) ? text : undefined);
+      if (isDifferent || finding === undefined)
+        tally.record(statement.id, isDifferent && !explained.has(statement.id) ? text : undefined);
     }
   }
   const { accepted, ...ofResults } = counts;
@@ -43,11 +45,15 @@ export async function checkGoldenFiles(tally: Tally, { directory, only, isVerbos
       `${counts.names} of them with another column name and ${counts.order} in another order; ${counts.error} are rejected; ` +
       `${counts.values} have other values and ${counts.types} other types. ${accepted} queries that Spark rejects have a result.`,
   );
-  if (only === undefined) await tally.check("at least 85 % match", () => assert.ok(matching >= total * matchingShareMin));
+  if (only === undefined)
+    await tally.check("at least 85 % match", () => assert.ok(matching >= total * matchingShareMin));
 }
 
 /** Runs the statements that prepare a file, and yields its queries, except those under changed settings. */
-async function* queriesOf(source: FrameSource, statements: readonly GoldenStatement[]): AsyncGenerator<GoldenStatement> {
+async function* queriesOf(
+  source: FrameSource,
+  statements: readonly GoldenStatement[],
+): AsyncGenerator<GoldenStatement> {
   const changed = new Map<string, string>();
   for (const statement of statements) {
     const { sql, schema, isError } = statement;

@@ -13,7 +13,13 @@ import { checkTpcds } from "./tpcds.ts";
 
 const flag = { type: "boolean", default: false } as const;
 const { values } = parseArgs({
-  options: { golden: flag, tpcds: flag, verbose: flag, only: { type: "string" }, scale: { type: "string", default: "1" } },
+  options: {
+    golden: flag,
+    tpcds: flag,
+    verbose: flag,
+    only: { type: "string" },
+    scale: { type: "string", default: "1" },
+  },
 });
 
 const { only } = values;
@@ -21,5 +27,6 @@ const tests = fetchSparkTests();
 const tally = createTally();
 if (values.golden || !values.tpcds)
   await checkGoldenFiles(tally, { directory: path.join(tests, "sql-tests/results"), only, isVerbose: values.verbose });
-if (values.tpcds || !values.golden) await checkTpcds(tally, { texts: path.join(tests, "tpcds"), scale: Number(values.scale), only });
+if (values.tpcds || !values.golden)
+  await checkTpcds(tally, { texts: path.join(tests, "tpcds"), scale: Number(values.scale), only });
 process.exit(tally.finish());

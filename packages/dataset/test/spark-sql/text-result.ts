@@ -33,19 +33,30 @@ export interface Difference {
 }
 
 /** Returns the most serious difference. Floating-point numbers count with 11 digits, because the order of a sum is open. */
-export function differenceOf(expected: TextResult, found: TextResult, isOrdered: boolean = true): Difference | undefined {
+export function differenceOf(
+  expected: TextResult,
+  found: TextResult,
+  isOrdered: boolean = true,
+): Difference | undefined {
   const hasFloats = /[:<,](?:double|float)\b/.test(expected.schema);
   const digits = /[:<,]float\b/.test(expected.schema) ? 6 : 11;
   const linesOf = ({ rows }: TextResult): string[] =>
     rows
       .flatMap((row) => row.split("\n"))
-      .map((line) => (hasFloats ? line.replaceAll(numbers, (text) => String(Number(Number(text).toPrecision(digits)))) : line).trimEnd())
+      .map((line) =>
+        (hasFloats
+          ? line.replaceAll(numbers, (text) => String(Number(Number(text).toPrecision(digits))))
+          : line
+        ).trimEnd(),
+      )
       // Golden files do not keep empty lines at the ends of a result.
       .filter((line) => line !== "");
   const [wanted, got] = [linesOf(expected), linesOf(found)];
   const firstOf = (a: readonly string[], b: readonly string[]): string | undefined => {
     const index = (a.length > b.length ? a : b).findIndex((_, at) => a[at] !== b[at]);
-    return index === -1 ? undefined : `row ${index + 1} of ${a.length} and ${b.length}: expected ${a[index]}, got ${b[index]}`;
+    return index === -1
+      ? undefined
+      : `row ${index + 1} of ${a.length} and ${b.length}: expected ${a[index]}, got ${b[index]}`;
   };
   const values = firstOf(wanted.toSorted(), got.toSorted());
   if (values !== undefined) return { kind: "values", message: values };
@@ -55,7 +66,10 @@ export function differenceOf(expected: TextResult, found: TextResult, isOrdered:
   const [a, b] = [expected.schema, found.schema].map((schema) => schema.replaceAll(/_\d+:/g, ":")) as [string, string];
   if (a === b) return undefined;
   const typesOf = (schema: string): string => String(schema.match(types));
-  return { kind: typesOf(a) === typesOf(b) ? "names" : "types", message: `expected ${expected.schema}, got ${found.schema}` };
+  return {
+    kind: typesOf(a) === typesOf(b) ? "names" : "types",
+    message: `expected ${expected.schema}, got ${found.schema}`,
+  };
 }
 
 const numbers = /-?\d+(?:\.\d+)?(?:e[+-]?\d+)?/gi;
@@ -80,11 +94,16 @@ function textOf(value: unknown, type: DataType, how: { readonly timeZone: string
     case "array":
       return `[${(value as unknown[]).map((one) => inner(one, type.element)).join(",")}]`;
     case "map": {
-      const entries = Array.from(value as Map<unknown, unknown>, ([key, one]) => `${inner(key, type.key)}:${inner(one, type.value)}`);
+      const entries = Array.from(
+        value as Map<unknown, unknown>,
+        ([key, one]) => `${inner(key, type.key)}:${inner(one, type.value)}`,
+      );
       return `{${entries.sort().join(",")}}`;
     }
     case "struct": {
-      const fields = type.fields.map((field) => `"${field.name}":${inner((value as Record<string, unknown>)[field.name], field.type)}`);
+      const fields = type.fields.map(
+        (field) => `"${field.name}":${inner((value as Record<string, unknown>)[field.name], field.type)}`,
+      );
       return `{${fields.join(",")}}`;
     }
     default:

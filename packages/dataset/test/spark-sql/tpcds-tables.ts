@@ -29,7 +29,7 @@ export async function makeTpcdsTables(scale: number): Promise<string> {
       .split("\n")
       .map((line, index) => {
         const [column = "", type] = line.split(" ");
-        return `cast(nullif(_c${index}, '') as ${type}) as ${sparkNames[column] ?? column}`;
+        return `cast(nullif(column${index}, '') as ${type}) as ${sparkNames[column] ?? column}`;
       });
     const query = `select ${columns.join(", ")} from :fields`;
     const fields = tutti.read.csv(text, { separator: "|", header: false, inferSchema: false });

@@ -20,7 +20,9 @@ export async function checkTpcds(
   { texts, scale, only }: { readonly texts: string; readonly scale: number; readonly only: string | undefined },
 ): Promise<void> {
   const directory = await makeTpcdsTables(scale);
-  const names = readdirSync(texts).filter((file) => only === undefined || only.split(",").includes(path.parse(file).name));
+  const names = readdirSync(texts).filter(
+    (file) => only === undefined || only.split(",").includes(path.parse(file).name),
+  );
   const queries = new Map(names.map((file) => [path.parse(file).name, readFileSync(path.join(texts, file), "utf8")]));
   await recordSpark(directory, queries);
   await using tutti = createContext();
@@ -36,7 +38,9 @@ export async function checkTpcds(
   const [slowest, median] = [times[0], times[times.length >> 1]];
   console.log(`TPC-DS at scale ${scale}: ${withRowsCount} of ${queries.size} results have rows`);
   console.log(`parsing and binding: median ${median?.ms.toFixed(1)} ms, ${slowest?.name} ${slowest?.ms.toFixed(1)} ms`);
-  await tally.check(`each query is parsed and bound in ${bindMsMax} ms`, () => assert.ok(slowest && slowest.ms <= bindMsMax));
+  await tally.check(`each query is parsed and bound in ${bindMsMax} ms`, () =>
+    assert.ok(slowest && slowest.ms <= bindMsMax),
+  );
   if (only === undefined)
     await tally.check(`at least ${withRowsMin} results have rows`, () => assert.ok(withRowsCount >= withRowsMin));
 }
@@ -44,13 +48,17 @@ export async function checkTpcds(
 function problemOf(expected: Outcome, found: Outcome): string | undefined {
   if (typeof expected !== "string" && typeof found !== "string") return differenceOf(expected, found)?.message;
   const text = (one: Outcome): string => (typeof one === "string" ? `the error ${one}` : `${one.rows.length} rows`);
-  return expected === found && found === "division-by-zero" ? undefined : `expected ${text(expected)}, got ${text(found)}`;
+  return expected === found && found === "division-by-zero"
+    ? undefined
+    : `expected ${text(expected)}, got ${text(found)}`;
 }
 
 function outcomeOf(run: () => Promise<TextResult>): Promise<Outcome> {
   return Promise.resolve()
     .then(run)
-    .catch((thrown: Error & { readonly code?: string }) => (thrown.code === "division-by-zero" ? thrown.code : thrown.message));
+    .catch((thrown: Error & { readonly code?: string }) =>
+      thrown.code === "division-by-zero" ? thrown.code : thrown.message,
+    );
 }
 
 /** The columns of the views are known, so that `sparkSql` binds the query before it returns. */
@@ -83,10 +91,13 @@ async function recordSpark(directory: string, queries: ReadonlyMap<string, strin
   try {
     await using spark = await connectSpark(server.address);
     for (const table of tablesIn(directory))
-      await spark.sql(`create temporary view ${table} using parquet options (path '${path.join(directory, table)}')`, {}).collect();
+      await spark
+        .sql(`create temporary view ${table} using parquet options (path '${path.join(directory, table)}')`, {})
+        .collect();
     for (const [index, [name, sql]] of missing.entries()) {
       const outcome = await outcomeOf(() => resultOf(spark.sql(sql, {}), "UTC"));
-      if (typeof outcome === "string" && outcome !== "division-by-zero") throw new Error(`${name} failed on Spark: ${outcome}`);
+      if (typeof outcome === "string" && outcome !== "division-by-zero")
+        throw new Error(`${name} failed on Spark: ${outcome}`);
       writeFileSync(recordOf(directory, name), JSON.stringify(outcome));
       if (index % 10 === 9) console.log(`Spark has run ${index + 1} of ${missing.length} queries`);
     }

@@ -1,5 +1,6 @@
 // Runs frames on a real Spark server: `npm run test:interop -- spark`. It starts one unless SPARK_REMOTE names one; TPC-H and files then need an
-// empty SPARK_DIRECTORY that the server sees, too. `--sample` asks for a part of the conformance cases.
+// empty SPARK_DIRECTORY that the server sees, too. `--sample` asks for a part of the conformance cases, without Spark SQL and streams.
+// `--only TEXT` runs the checks whose names contain the text. `--record` renews `test/sql/expected.json`.
 import { parseArgs } from "node:util";
 import { env } from "node:process";
 import { createTally } from "@tutti/testkit";
@@ -7,10 +8,17 @@ import { connectSpark, type SparkOptions } from "../../src/spark/index.ts";
 import { casesOf, runCases } from "./conformance-checks.ts";
 import { clusterChecks } from "./cluster-checks.ts";
 import { answerChecks } from "./answer-checks.ts";
+import { sqlChecks } from "./sql-checks.ts";
 import { streamChecks } from "./stream-checks.ts";
 import { startSpark } from "./start-spark.ts";
 
-const { values } = parseArgs({ options: { sample: { type: "boolean", default: false }, only: { type: "string" } } });
+const { values } = parseArgs({
+  options: {
+    sample: { type: "boolean", default: false },
+    only: { type: "string" },
+    record: { type: "boolean", default: false },
+  },
+});
 
 const token = "a-token";
 const given = env["SPARK_REMOTE"];
@@ -42,6 +50,8 @@ if (values.only === undefined) {
   await berlin.close();
   await runCases(spark, casesOf(".", values.sample ? 24 : 1), tally.record);
 }
+const withToken = given ?? `${target.address}/;token=${token}`;
+if (!values.sample) await run(sqlChecks(spark, { address: withToken, records: values.record }));
 if (target.directory !== undefined && !values.sample) await run(streamChecks(spark, target.directory));
 await run(clusterChecks(spark, { ...target, options, stop: server?.stop }));
 await spark.close().catch(() => undefined);

@@ -13,7 +13,8 @@ import { batches, Order, streamPrograms, type StreamProgram } from "./stream-pro
 
 type Checks = Record<string, () => Promise<void>>;
 
-const sorted = (rows: readonly unknown[]): string[] => rows.map((row) => inspect(row, { depth: 9, breakLength: Infinity })).sort();
+const sorted = (rows: readonly unknown[]): string[] =>
+  rows.map((row) => inspect(row, { depth: 9, breakLength: Infinity })).sort();
 
 /** Streams whose output on Spark must be that of this process. `root` is a directory that both can use. */
 export function streamChecks(spark: Spark, root: string): Checks {
@@ -35,7 +36,8 @@ export function streamChecks(spark: Spark, root: string): Checks {
     ...checks,
     "streams: from Kafka to Kafka": async () => checkKafka(spark, await newDirectory()),
     "streams: a rate into a table, until the signal": async () => checkRate(spark, await newDirectory()),
-    "streams: a failed query rejects with its cause": async () => checkFailure(spark, await newDirectory()),
+    "streams: a failed query of Spark SQL rejects with its cause": async () =>
+      checkFailure(spark, await newDirectory()),
     "streams: checkpoints do not move between the engines": async () => checkCheckpoints(spark, await newDirectory()),
   };
 }
@@ -46,7 +48,8 @@ async function addFile(directory: string, rows: readonly object[]): Promise<void
   await rename(path.join(directory, name), path.join(directory, "in", name));
 }
 
-const ordersOf = (source: FrameSource, directory: string) => stream(source).schema(Order).json(path.join(directory, "in"));
+const ordersOf = (source: FrameSource, directory: string) =>
+  stream(source).schema(Order).json(path.join(directory, "in"));
 
 /** Feeds the batches to a program, which restarts from its checkpoint after the second one. */
 async function outputOf(program: StreamProgram, source: FrameSource, directory: string) {
@@ -54,7 +57,10 @@ async function outputOf(program: StreamProgram, source: FrameSource, directory: 
   const reports: StreamProgress[] = [];
   const ids = new Set<string>();
   for (const part of [batches.slice(0, 2), batches.slice(2)]) {
-    const options = { checkpoint: path.join(directory, "checkpoint"), onProgress: (one: StreamProgress) => void reports.push(one) };
+    const options = {
+      checkpoint: path.join(directory, "checkpoint"),
+      onProgress: (one: StreamProgress) => void reports.push(one),
+    };
     await using query = await frame.writeTo({ directory: path.join(directory, "out") }, options);
     ids.add(query.id);
     for (const rows of part) {
@@ -65,7 +71,10 @@ async function outputOf(program: StreamProgram, source: FrameSource, directory: 
   assert.equal(ids.size, 1);
   assert.ok(reports.reduce((sum, one) => sum + one.inputRows, 0) >= batches.flat().length);
   const names = (await frame.schema()).map(({ name }) => name);
-  const rows = await source.read.parquet(path.join(directory, "out")).select(...names).collect();
+  const rows = await source.read
+    .parquet(path.join(directory, "out"))
+    .select(...names)
+    .collect();
   return { rows: sorted(rows), watermark: reports.at(-1)?.watermark };
 }
 
@@ -77,8 +86,14 @@ async function checkKafka(spark: Spark, directory: string): Promise<void> {
     const admin = new Admin({ clientId: "test", bootstrapBrokers: [servers] });
     await admin.createTopics({ topics: ["orders", "here", "spark"], partitions: 2, replicas: 1 });
     await admin.close();
-    await writeKafka(here.createDataFrame(batches.flat().map((row) => ({ value: JSON.stringify(row) }))), { servers, topic: "orders" });
-    const signed = { servers: kafka.signedServers, sasl: { mechanism: "PLAIN", username: "ada", password: adaPassword } } as const;
+    await writeKafka(here.createDataFrame(batches.flat().map((row) => ({ value: JSON.stringify(row) }))), {
+      servers,
+      topic: "orders",
+    });
+    const signed = {
+      servers: kafka.signedServers,
+      sasl: { mechanism: "PLAIN", username: "ada", password: adaPassword },
+    } as const;
     const outputs = [];
     for (const [topic, source] of Object.entries({ here, spark })) {
       const orders = stream(source).from(kafkaSource({ ...signed, topic: "orders", start: "earliest", value: Order }));
@@ -114,14 +129,20 @@ async function checkRate(spark: Spark, directory: string): Promise<void> {
 
 async function checkFailure(spark: Spark, directory: string): Promise<void> {
   const start = async (frame: ReturnType<StreamProgram>) =>
-    await frame.writeTo({ directory: path.join(directory, randomUUID()) }, { checkpoint: path.join(directory, randomUUID()) });
+    await frame.writeTo(
+      { directory: path.join(directory, randomUUID()) },
+      { checkpoint: path.join(directory, randomUUID()) },
+    );
   const orders = ordersOf(spark, directory);
   await addFile(directory, batches[0] ?? []);
   const dividing = await start(spark.sparkSql`select 1 / (id - 1) as x from ${orders}`);
   await assert.rejects(dividing.processAllAvailable(), { code: "division-by-zero" });
   await assert.rejects(dividing.stop(), { code: "division-by-zero" });
   await addFile(directory, [{ shop: "no id" }]);
-  await assert.rejects((await start(orders as never)).finished, { code: "schema-mismatch", message: /"id" is not nullable/ });
+  await assert.rejects((await start(orders as never)).finished, {
+    code: "schema-mismatch",
+    message: /"id" is not nullable/,
+  });
 }
 
 async function checkCheckpoints(spark: Spark, directory: string): Promise<void> {
@@ -129,7 +150,9 @@ async function checkCheckpoints(spark: Spark, directory: string): Promise<void> 
   await addFile(directory, batches[0] ?? []);
   const run = async (source: FrameSource, name: string): Promise<void> => {
     const options = { checkpoint: path.join(directory, name), trigger: "available-now" } as const;
-    await (await ordersOf(source, directory).writeTo({ directory: path.join(directory, randomUUID()) }, options)).finished;
+    await (
+      await ordersOf(source, directory).writeTo({ directory: path.join(directory, randomUUID()) }, options)
+    ).finished;
   };
   await run(here, "ours");
   await run(spark, "theirs");

@@ -12,7 +12,12 @@ import {
   type Struct,
 } from "../../src/index.ts";
 
-export const Order = struct({ id: t.int, shop: t.string.nullable(), at: t.timestamp, amount: t.decimal(10, 2).nullable() });
+export const Order = struct({
+  id: t.int,
+  shop: t.string.nullable(),
+  at: t.timestamp,
+  amount: t.decimal(10, 2).nullable(),
+});
 
 type Orders = DataFrame<typeof Order extends Struct<infer S> ? S : never>;
 
@@ -27,7 +32,12 @@ const order = (id: number, shop: string | null, clock: string): object => ({
 
 /** The files of the input. They have a repeated order, one that is delayed, and one that is too late. */
 export const batches: readonly (readonly object[])[] = [
-  [order(1, "north", "08:01:00"), order(2, "süd", "08:02:30.25"), order(3, "north", "08:04:00"), order(4, null, "08:12:00")],
+  [
+    order(1, "north", "08:01:00"),
+    order(2, "süd", "08:02:30.25"),
+    order(3, "north", "08:04:00"),
+    order(4, null, "08:12:00"),
+  ],
   [order(5, "north", "08:09:00"), order(4, null, "08:12:00"), order(6, "süd", "08:31:00")],
   [order(7, "süd", "08:33:00"), order(6, "süd", "08:31:00"), order(8, "north", "08:50:00")],
   [order(9, "north", "07:00:00"), order(10, "süd", "11:00:00")],
@@ -59,10 +69,18 @@ export const streamPrograms: Readonly<Record<string, StreamProgram>> = {
       .agg(() => ({ n: count() })) as never,
   "deduplication within the watermark": (orders) => timed(orders).dropDuplicatesWithinWatermark("id") as never,
   "an outer join of two streams": (orders) => {
-    const later = timed(orders).select((c) => c.id.as("next"), (c) => c.shop.as("nextShop"), (c) => c.at.as("nextAt"));
+    const later = timed(orders).select(
+      (c) => c.id.as("next"),
+      (c) => c.shop.as("nextShop"),
+      (c) => c.at.as("nextAt"),
+    );
     return timed(orders).join(
       later,
-      (a, b) => a.shop.eq(b.nextShop).and(b.nextAt.gt(a.at)).and(b.nextAt.le(a.at.plus(interval({ minutes: 6 })))),
+      (a, b) =>
+        a.shop
+          .eq(b.nextShop)
+          .and(b.nextAt.gt(a.at))
+          .and(b.nextAt.le(a.at.plus(interval({ minutes: 6 })))),
       "left",
     ) as never;
   },

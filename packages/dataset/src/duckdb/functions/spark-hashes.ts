@@ -35,7 +35,12 @@ function bytesOf(leaf: string): Buffer {
 function twosComplement(value: bigint): Buffer {
   let bits = 8;
   while (BigInt.asIntN(bits, value) !== value) bits += 8;
-  return Buffer.from(BigInt.asUintN(bits, value).toString(16).padStart(bits / 4, "0"), "hex");
+  return Buffer.from(
+    BigInt.asUintN(bits, value)
+      .toString(16)
+      .padStart(bits / 4, "0"),
+    "hex",
+  );
 }
 
 function murmurOf(bytes: Buffer, seed: number): number {
@@ -80,8 +85,10 @@ function xxhashOf(bytes: Buffer, seed: bigint): bigint {
     for (const lane of lanes) hash = wrap((hash ^ round(0n, lane)) * prime1 + prime4);
   }
   hash += BigInt(bytes.length);
-  for (; at + 8 <= bytes.length; at += 8) hash = rotate64(hash ^ round(0n, bytes.readBigUInt64LE(at)), 27n) * prime1 + prime4;
-  for (; at + 4 <= bytes.length; at += 4) hash = rotate64(hash ^ (BigInt(bytes.readUInt32LE(at)) * prime1), 23n) * prime2 + prime3;
+  for (; at + 8 <= bytes.length; at += 8)
+    hash = rotate64(hash ^ round(0n, bytes.readBigUInt64LE(at)), 27n) * prime1 + prime4;
+  for (; at + 4 <= bytes.length; at += 4)
+    hash = rotate64(hash ^ (BigInt(bytes.readUInt32LE(at)) * prime1), 23n) * prime2 + prime3;
   for (; at < bytes.length; at += 1) hash = rotate64(hash ^ (BigInt(bytes.readUInt8(at)) * prime5), 11n) * prime1;
   hash = wrap(hash);
   hash = wrap((hash ^ (hash >> 33n)) * prime2);

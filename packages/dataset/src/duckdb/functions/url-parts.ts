@@ -1,7 +1,8 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 
-const generic = /^(?:(?<scheme>[^:/?#]*):)?(?:\/\/(?<authority>[^/?#]*))?(?<path>[^?#]*)(?:\?(?<query>[^#]*))?(?:#(?<ref>.*))?$/;
+const generic =
+  /^(?:(?<scheme>[^:/?#]*):)?(?:\/\/(?<authority>[^/?#]*))?(?<path>[^?#]*)(?:\?(?<query>[^#]*))?(?:#(?<ref>.*))?$/;
 const server = /^(?:(?<user>[^@]*)@)?(?<host>\[[\da-f:.]+\]|[a-z\d.-]+)(?::\d*)?$/i;
 const forbidden = /[\p{Cc}\p{Z}"<>\\^`{|}]|%(?![\da-f]{2})|#.*#/iu;
 
@@ -21,14 +22,20 @@ export function urlPart(url: string, part: string, isTry: boolean): string | nul
     ["REF", ref],
     ["AUTHORITY", authority === "" ? undefined : authority],
     ...(isHost(host) ? Object.entries({ HOST: host, USERINFO: user }) : []),
-    ...(isOpaque ? [] : Object.entries({ PATH: path, QUERY: query, FILE: query === undefined ? path : `${path}?${query}` })),
+    ...(isOpaque
+      ? []
+      : Object.entries({ PATH: path, QUERY: query, FILE: query === undefined ? path : `${path}?${query}` })),
   ]);
   return parts.get(part) ?? null;
 }
 
 function isHost(host: string): boolean {
   const labels = host.replace(/\.$/, "").split(".");
-  if (host.startsWith("[") || (labels.length === 4 && labels.every((label) => /^\d+$/.test(label) && Number(label) < 256))) return true;
+  if (
+    host.startsWith("[") ||
+    (labels.length === 4 && labels.every((label) => /^\d+$/.test(label) && Number(label) < 256))
+  )
+    return true;
   const isNamed = labels.length === 1 || /^[a-z]/i.test(labels.at(-1) ?? "");
   return isNamed && labels.every((label) => label !== "" && !label.startsWith("-") && !label.endsWith("-"));
 }

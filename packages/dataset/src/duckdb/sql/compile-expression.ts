@@ -67,7 +67,10 @@ export function compileExpression(expression: Resolved, scope: ExpressionScope):
 }
 
 /** In a correlated IN, the engine can take the NULLs of other outer rows for its own. So only its TRUE counts. */
-function compileIn({ input, plan, nullable }: Extract<Resolved, { kind: "inSubquery" }>, scope: ExpressionScope): string {
+function compileIn(
+  { input, plan, nullable }: Extract<Resolved, { kind: "inSubquery" }>,
+  scope: ExpressionScope,
+): string {
   const [value, rows] = [compileExpression(input, scope), scope.compileSubquery(plan, scope)];
   if (!nullable || !isEscaping(plan)) return `(${value} IN (${rows}))`;
   const isOpen = `(${value} IS NULL AND EXISTS (${rows})) OR EXISTS (FROM (${rows}) tutti_in(item) WHERE item IS NULL)`;

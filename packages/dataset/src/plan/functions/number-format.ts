@@ -24,7 +24,12 @@ export function numberFormat(text: string): NumberFormat {
     /^(MI|S)?(\$)?([09]+(?:,[09]+)*)?(?:\.([09]*))?(\$)?(PR|MI|S)?$/.exec(plain) ?? [];
   const scale = fraction?.length ?? 0;
   const precision = whole.replaceAll(",", "").length + scale;
-  if (precision === 0 || precision > decimalPrecisionMax || lateDollar !== undefined || (sign !== undefined && sign === lateSign))
+  if (
+    precision === 0 ||
+    precision > decimalPrecisionMax ||
+    lateDollar !== undefined ||
+    (sign !== undefined && sign === lateSign)
+  )
     throw new DatasetError(
       "invalid-argument",
       `a number format must have 1 to ${decimalPrecisionMax} digits 0 or 9, and the form of 'S$9,999.00' or '999PR', got ${shorten(text)}`,
@@ -48,7 +53,10 @@ export function formatNumber(decimal: string, pattern: string): string {
     const part = digits.splice(0, group.length).join("");
     text += group.startsWith("0") ? part.replaceAll(" ", "0") : part;
   }
-  if (fraction !== undefined) text = `${text.replace(/ $/, "0")}.${fits ? decimals.padEnd(type.scale, "0") : "#".repeat(type.scale)}`;
+  // A sign stands directly before the first digit.
+  text = text.replace(/([<+-]+)( +)/, "$2$1");
+  if (fraction !== undefined)
+    text = `${text.replace(/ $/, "0")}.${fits ? decimals.padEnd(type.scale, "0") : "#".repeat(type.scale)}`;
   text = withoutLonePoint(after.reduce((made, mark) => withMark(withoutLonePoint(made), mark, minus === "-"), text));
   return ["", "+", "-"].includes(text) ? "0" : text;
 }
@@ -71,7 +79,8 @@ export function parseNumber(text: string, pattern: string, isTry: boolean): stri
   const marks: Readonly<Record<string, string>> = { S: "[+-]?", MI: "-?", $: "\\$", "<": "<?", ">": ">?" };
   const [head, tail] = [before, after].map((list) => list.map((mark) => marks[mark]).join(""));
   const point = /[.d]/i.test(pattern) ? "(?:\\.([\\d\\s]*))?" : "";
-  const [matched, spaced = "", spacedDecimals = ""] = new RegExp(`^${head}([\\d,\\s]*)${point}${tail}$`).exec(text) ?? [];
+  const [matched, spaced = "", spacedDecimals = ""] =
+    new RegExp(`^${head}([\\d,\\s]*)${point}${tail}$`).exec(text) ?? [];
   const [groups, decimals] = [spaced.replaceAll(/\s/g, "").split(",").reverse(), spacedDecimals.replaceAll(/\s/g, "")];
   const wanted = whole.split(",").reverse();
   const isMatch =
@@ -87,5 +96,8 @@ export function parseNumber(text: string, pattern: string, isTry: boolean): stri
   const isNegative = text.replaceAll(/[^<-]/g, "").length % 2 === 1;
   if (isMatch) return `${isNegative ? "-" : ""}0${groups.reverse().join("")}.${decimals.padEnd(type.scale + 1, "0")}`;
   if (isTry) return null;
-  throw new DatasetError("invalid-value", `${shorten(text)} does not match the number format ${shorten(pattern)}; use try_to_number to get NULL`);
+  throw new DatasetError(
+    "invalid-value",
+    `${shorten(text)} does not match the number format ${shorten(pattern)}; use try_to_number to get NULL`,
+  );
 }

@@ -49,7 +49,11 @@ function hashedLeaves(sql: string, type: DataType): string {
 const hashing = (name: string, type: DataType, builtIn: string): FunctionRow =>
   defineFunction(
     name,
-    ["any any*", type, (args) => `${builtIn}(flatten([${args.map((arg) => hashedLeaves(arg.sql, arg.type)).join(", ")}]))`],
+    [
+      "any any*",
+      type,
+      (args) => `${builtIn}(flatten([${args.map((arg) => hashedLeaves(arg.sql, arg.type)).join(", ")}]))`,
+    ],
     { nulls: "never" },
   );
 
@@ -58,7 +62,8 @@ const parsingNumbers = (name: string, isTry: boolean): FunctionRow =>
     name,
     [
       "string string",
-      ([, format]) => numberFormat(format?.kind === "literal" && typeof format.value === "string" ? format.value : "").type,
+      ([, format]) =>
+        numberFormat(format?.kind === "literal" && typeof format.value === "string" ? format.value : "").type,
       ([text, format], type) => `CAST(tutti_js_to_number(${text?.sql}, ${format?.sql}, ${isTry}) AS ${sqlType(type)})`,
     ],
     { nulls: isTry ? "always" : "any" },

@@ -253,7 +253,9 @@ function parsePrimary(parser: Parser): Expression {
   }
   if (kind === "word" && constants.has(text)) {
     parser.advance();
-    return parser.isStatement ? parser.written({ kind: "column", path: [text] }, at, [`${text}()`]) : parser.call(text, [], at);
+    return parser.isStatement
+      ? parser.written({ kind: "column", path: [text] }, at, [`${text}()`])
+      : parser.call(text, [], at);
   }
   return parser.written({ kind: "column", path: parser.isStatement ? parsePath(parser) : [parser.name()] }, at);
 }

@@ -114,7 +114,17 @@ const fileFormats: ReadonlySet<string> = new Set(["parquet", "csv", "json", "tex
 
 export function addInput(parser: Parser, input: QueryInput): Relation {
   const name = input.kind === "table" ? input.name.at(-1) : undefined;
-  return { kind: "input", index: parser.inputs.push(input) - 1, at: input.at, ...(name !== undefined && { name }) };
+  const isHeaderless =
+    input.kind === "files" &&
+    input.format === "csv" &&
+    !Object.entries(input.options).some((entry) => entry.join().toLowerCase() === "header,true");
+  return {
+    kind: "input",
+    index: parser.inputs.push(input) - 1,
+    at: input.at,
+    isHeaderless,
+    ...(name !== undefined && { name }),
+  };
 }
 
 function parseFunction(parser: Parser): Call {

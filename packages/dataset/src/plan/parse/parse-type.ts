@@ -25,7 +25,8 @@ const simple: Readonly<Record<string, DataType>> = {
 };
 
 /** Types whose names are also functions that cast: `int(x)`. */
-export const castNames: readonly string[] = "boolean tinyint smallint int bigint float double decimal date timestamp binary string".split(" ");
+export const castNames: readonly string[] =
+  "boolean tinyint smallint int bigint float double decimal date timestamp binary string".split(" ");
 
 /** Reads a type such as `int`, `decimal(10,2)`, `array<string>` or `struct<a:int>`. undefined: it is none. */
 export function parseType(text: string): DataType | undefined {

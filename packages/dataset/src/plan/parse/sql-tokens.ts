@@ -88,7 +88,11 @@ export function statementEnd(sql: string, start: number): number | undefined {
   for (let found = marks.exec(sql); found !== null; found = marks.exec(sql)) {
     const { 0: mark, index } = found;
     if (mark === ";") return index;
-    const end = mark.startsWith("--") ? marks.lastIndex : mark === "/*" ? commentEnd(sql, index) : quotedEnd(sql, index);
+    const end = mark.startsWith("--")
+      ? marks.lastIndex
+      : mark === "/*"
+        ? commentEnd(sql, index)
+        : quotedEnd(sql, index);
     if (end === undefined) return undefined;
     marks.lastIndex = end;
   }

@@ -60,7 +60,13 @@ export interface TableAlias {
 export type Relation = { readonly at: number } &
   /** A frame, a view or files, by its position among the inputs of the text. */
   (
-    | { readonly kind: "input"; readonly index: number; readonly name?: string }
+    | {
+        readonly kind: "input";
+        readonly index: number;
+        readonly name?: string;
+        /** True for CSV without a header, whose columns Spark names `_c0`, `_c1` … */
+        readonly isHeaderless?: boolean;
+      }
     | { readonly kind: "commonTable"; readonly id: number }
     | { readonly kind: "subquery"; readonly query: Query }
     | { readonly kind: "values"; readonly rows: readonly (readonly Expression[])[] }

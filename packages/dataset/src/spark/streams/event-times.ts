@@ -19,8 +19,10 @@ export function createStreamHooks(): StreamHooks {
     const found = known.get(plan);
     if (found !== undefined) return found;
     const inputs = inputsOf(plan).map(timesOf);
-    const isStream = plan.kind === "local" ? streamLeafOf(plan.attachment) !== undefined : inputs.some((one) => one.isStream);
-    const eventTimes = plan.watermark === undefined ? eventTimesOf(plan, inputs) : [{ ...plan.watermark, isWindow: false, lagMs: 0 }];
+    const isStream =
+      plan.kind === "local" ? streamLeafOf(plan.attachment) !== undefined : inputs.some((one) => one.isStream);
+    const eventTimes =
+      plan.watermark === undefined ? eventTimesOf(plan, inputs) : [{ ...plan.watermark, isWindow: false, lagMs: 0 }];
     known.set(plan, { isStream, eventTimes: isStream ? eventTimes : [] });
     return timesOf(plan);
   };
@@ -28,14 +30,23 @@ export function createStreamHooks(): StreamHooks {
     withWatermark(plan, made) {
       if (plan.watermark === undefined || !timesOf(plan).isStream) return made;
       const { column, delayMs } = plan.watermark;
-      const value = { input: made.relation, eventTime: made.columns[column] ?? "", delayThreshold: `${delayMs} milliseconds` };
+      const value = {
+        input: made.relation,
+        eventTime: made.columns[column] ?? "",
+        delayThreshold: `${delayMs} milliseconds`,
+      };
       return { ...made, relation: { relType: { case: "withWatermark", value } } };
     },
-    groupedInput: (plan, input) => (timesOf(plan).isStream ? groupedInput(plan, input, timesOf(plan).eventTimes[0]) : input),
+    groupedInput: (plan, input) =>
+      timesOf(plan).isStream ? groupedInput(plan, input, timesOf(plan).eventTimes[0]) : input,
   };
 }
 
-function groupedInput(plan: Aggregate, { relation, columns }: NamedRelation, time: EventTime | undefined): NamedRelation {
+function groupedInput(
+  plan: Aggregate,
+  { relation, columns }: NamedRelation,
+  time: EventTime | undefined,
+): NamedRelation {
   if ((time?.windowLagMs ?? 0) > 0)
     throw cannotMove("a time window over a shifted event time", "shift the time before withWatermark");
   if (plan.session !== undefined && plan.keys.length === 1)

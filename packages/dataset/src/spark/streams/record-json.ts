@@ -22,14 +22,19 @@ function plainOf(value: ExpressionInit, type: DataType, depth: number): Expressi
   const lambda = (names: readonly string[], of: DataType): ExpressionInit => {
     const variables = names.map((name) => ({ nameParts: [`${name}${depth}`] }));
     const last: ExpressionInit = { exprType: { case: "unresolvedNamedLambdaVariable", value: variables.at(-1) ?? {} } };
-    return { exprType: { case: "lambdaFunction", value: { function: plainOf(last, of, depth + 1), arguments: variables } } };
+    return {
+      exprType: { case: "lambdaFunction", value: { function: plainOf(last, of, depth + 1), arguments: variables } },
+    };
   };
   switch (type.kind) {
     case "decimal":
       return cast(value, stringType);
     case "float":
     case "double":
-      return when(call("not", call("in", cast(value, stringType), ...["NaN", "Infinity", "-Infinity"].map(text))), value);
+      return when(
+        call("not", call("in", cast(value, stringType), ...["NaN", "Infinity", "-Infinity"].map(text))),
+        value,
+      );
     case "date":
       return type.plain === true ? value : call("concat", cast(value, stringType), text("T00:00:00.000Z"));
     case "timestamp":
@@ -42,7 +47,10 @@ function plainOf(value: ExpressionInit, type: DataType, depth: number): Expressi
     case "map":
       return call("transform_values", value, lambda(["key", "value"], type.value));
     case "struct": {
-      const fields = type.fields.flatMap((field) => [text(field.name), plainOf(extract(value, text(field.name)), field.type, depth)]);
+      const fields = type.fields.flatMap((field) => [
+        text(field.name),
+        plainOf(extract(value, text(field.name)), field.type, depth),
+      ]);
       return ifPresent(call("named_struct", ...fields));
     }
     case "interval":

@@ -30,7 +30,8 @@ export function sinkOperation(
   const kafka = kafkaSinkOptions.get(given);
   if (kafka !== undefined) {
     const { topic, compression, batchTopic } = kafka;
-    if (batchTopic !== undefined) throw cannotMove("kafkaSink with batchTopic", "remove it, because Spark writes without transactions");
+    if (batchTopic !== undefined)
+      throw cannotMove("kafkaSink with batchTopic", "remove it, because Spark writes without transactions");
     const options = {
       ...connectionOptions(kafka),
       ...(topic !== undefined && { topic }),
@@ -38,11 +39,19 @@ export function sinkOperation(
     };
     return { input: encodeRecords(rows, schema, kafka), format: "kafka", options };
   }
-  const input = renamed(rows.relation, schema.map(({ name }) => name)).relation;
+  const input = renamed(
+    rows.relation,
+    schema.map(({ name }) => name),
+  ).relation;
   if ("directory" in given) {
     const { directory, format, options } = checkDirectoryTarget(given as DirectoryTarget);
     if (mode !== "append") throw new DatasetError("invalid-plan", `this sink supports only append mode, got ${mode}`);
-    return { input, format, options: fileWriterOptions(format, options), sinkDestination: { case: "path", value: directory } };
+    return {
+      input,
+      format,
+      options: fileWriterOptions(format, options),
+      sinkDestination: { case: "path", value: directory },
+    };
   }
   if (!("table" in given))
     throw cannotMove("a stream whose output goes to this process", "write to { directory }, { table } or kafkaSink");

@@ -12,7 +12,8 @@ import { decodeRecords, kafkaReadOptions } from "./kafka-relations.ts";
 /** Returns Spark's own source for a stream, with these names for its columns. */
 export function streamRelation({ source, name, schema }: StreamLeaf, names: readonly string[]): RelationInit {
   const kafka = kafkaSourceOptions.get(source);
-  if (kafka !== undefined) return decodeRecords(read({ format: "kafka", options: kafkaReadOptions(kafka) }), schema, names);
+  if (kafka !== undefined)
+    return decodeRecords(read({ format: "kafka", options: kafkaReadOptions(kafka) }), schema, names);
   const description = sourceDescriptions.get(source);
   if (description === undefined) throw cannotMove(`a stream from ${name}`, "read files, a rate or kafkaSource");
   const input =

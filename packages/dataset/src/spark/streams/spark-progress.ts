@@ -40,7 +40,9 @@ export function progressOf(json: string, isFirst: boolean): StreamProgress | und
     lateRows: sumOf(stateOperators, (one) => one.numRowsDroppedByWatermark),
     sources: sources.map(sourceOf),
     watermark: watermarkMs > 0 ? new Date(watermarkMs) : undefined,
-    stateRows: Object.fromEntries(stateOperators.map((one, index) => [`${one.operatorName} ${index}`, one.numRowsTotal])),
+    stateRows: Object.fromEntries(
+      stateOperators.map((one, index) => [`${one.operatorName} ${index}`, one.numRowsTotal]),
+    ),
     durationMs,
     phasesMs: {
       read: phases("latestOffset", "getOffset", "getBatch"),

@@ -37,7 +37,8 @@ export async function startStream(
   checkPlan(plan);
   checkStream(plan, mode);
   const sink = sinkOperation(target, { rows: await compileStream(host, plan), schema: plan.root.schema, mode });
-  if (checkpoint === undefined) throw cannotMove("a stream without a checkpoint", "pass a directory of the cluster's storage as checkpoint");
+  if (checkpoint === undefined)
+    throw cannotMove("a stream without a checkpoint", "pass a directory of the cluster's storage as checkpoint");
   const value = { ...sink, options: { ...sink.options, checkpointLocation: checkpoint }, outputMode: mode, trigger };
   const command = { commandType: { case: "writeStreamOperationStart", value } } as const;
   let ids: { readonly id: string; readonly runId: string } | undefined;
@@ -55,14 +56,25 @@ export async function startStream(
 }
 
 /** Returns Spark's trigger. Rejects the options that Spark does not have. */
-function triggerOf({ trigger, closeWindows, eventTimeAheadMsMax, badRecords = "fail", watermark }: StreamOptions): NonNullable<StartInit["trigger"]> {
+function triggerOf({
+  trigger,
+  closeWindows,
+  eventTimeAheadMsMax,
+  badRecords = "fail",
+  watermark,
+}: StreamOptions): NonNullable<StartInit["trigger"]> {
   for (const [name, value] of Object.entries({ closeWindows, eventTimeAheadMsMax }))
     if (value !== undefined) throw cannotMove(`writeTo with ${name}`, "remove the option");
-  if (badRecords !== "fail") throw cannotMove("writeTo with badRecords", "read the records as text and parse them with fromJson");
+  if (badRecords !== "fail")
+    throw cannotMove("writeTo with badRecords", "read the records as text and parse them with fromJson");
   if (watermark === "largest")
-    throw cannotMove('writeTo with watermark: "largest"', "set spark.sql.streaming.multipleWatermarkPolicy to max in the settings of connectSpark");
+    throw cannotMove(
+      'writeTo with watermark: "largest"',
+      "set spark.sql.streaming.multipleWatermarkPolicy to max in the settings of connectSpark",
+    );
   if (trigger === "available-now") return { case: "availableNow", value: true };
-  if (trigger !== undefined && "on" in trigger) throw cannotMove("a trigger function", 'use { everyMs } or "available-now"');
+  if (trigger !== undefined && "on" in trigger)
+    throw cannotMove("a trigger function", 'use { everyMs } or "available-now"');
   return { case: "processingTimeInterval", value: `${Math.ceil(trigger?.everyMs ?? 0)} milliseconds` };
 }
 

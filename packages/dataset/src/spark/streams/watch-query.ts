@@ -102,7 +102,10 @@ class WatchedQuery implements StreamQuery {
           // Spark's own stop interrupts the batch.
           const isBusy = status.isTriggerActive && status.isDataAvailable && batch === (stopBatch ??= batch);
           if (!isBusy || performance.now() >= this.#stopAtMs) {
-            if (isBusy) warnOnce("a stream query stopped without finishing its batch (stopTimeoutMs); it repeats the batch when it starts again");
+            if (isBusy)
+              warnOnce(
+                "a stream query stopped without finishing its batch (stopTimeoutMs); it repeats the batch when it starts again",
+              );
             await this.#send({ case: "stop", value: true });
             break;
           }
@@ -116,12 +119,15 @@ class WatchedQuery implements StreamQuery {
       throw thrown;
     }
     const result = await this.#send({ case: "exception", value: true });
-    if (result.case === "exception" && result.value.exceptionMessage !== undefined) throw fromStreamFailure(result.value.exceptionMessage, result.value.stackTrace ?? "");
+    if (result.case === "exception" && result.value.exceptionMessage !== undefined)
+      throw fromStreamFailure(result.value.exceptionMessage);
   }
 
   async #status(): Promise<Pick<Status, "isActive" | "isTriggerActive" | "isDataAvailable" | "statusMessage">> {
     const result = await this.#send({ case: "status", value: true });
-    return result.case === "status" ? result.value : { isActive: false, isTriggerActive: false, isDataAvailable: false, statusMessage: "" };
+    return result.case === "status"
+      ? result.value
+      : { isActive: false, isTriggerActive: false, isDataAvailable: false, statusMessage: "" };
   }
 
   /** Passes the new reports on. It fetches the whole list only if the last report is new. */

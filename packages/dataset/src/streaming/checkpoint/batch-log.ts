@@ -109,7 +109,10 @@ export async function openBatchLog(
     const [found = "", ...content] = (await readWhole(store.nameOf(name))).toString().split("\n");
     if (readableVersions.includes(found)) return content.join("\n");
     if (found.startsWith('{"id":'))
-      throw new DatasetError("unreadable", `the checkpoint ${checkpoint} was written by Spark, and only Spark can continue it; use another directory`);
+      throw new DatasetError(
+        "unreadable",
+        `the checkpoint ${checkpoint} was written by Spark, and only Spark can continue it; use another directory`,
+      );
     throw new DatasetError(
       "unreadable",
       `checkpoint file ${name} has the unsupported version ${shorten(found)}; this release reads ${readableVersions.join(", ")}`,

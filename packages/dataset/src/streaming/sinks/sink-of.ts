@@ -57,7 +57,10 @@ export function sinkOf(target: unknown): StreamSink {
     if ("write" in target) return instanceOf(target as StreamSink);
     if ("process" in target) return rowSink(target as RowWriter<Shape>);
     if ("table" in target)
-      throw new DatasetError("invalid-argument", "writeTo: only a Spark cluster has tables; use stream(spark), or write to { directory }");
+      throw new DatasetError(
+        "invalid-argument",
+        "writeTo: only a Spark cluster has tables; use stream(spark), or write to { directory }",
+      );
   }
   throw new DatasetError(
     "invalid-argument",

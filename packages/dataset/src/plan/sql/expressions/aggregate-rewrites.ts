@@ -64,7 +64,8 @@ export const aggregateRewrites: Rewrites = {
   lead_ignore_nulls: neighbour,
   sum: ofIntervals,
   try_sum: ofIntervals,
-  avg: (args, name) => (args[0]?.type.kind === "timestamp" ? call(name, sqlCast(args[0], doubleType)) : ofIntervals(args, name)),
+  avg: (args, name) =>
+    args[0]?.type.kind === "timestamp" ? call(name, sqlCast(args[0], doubleType)) : ofIntervals(args, name),
   try_avg: ofIntervals,
   median: ofIntervals,
   percentile: ofIntervals,

@@ -78,7 +78,8 @@ function sizeOf(expression: Resolved): number {
 function analyzeNode(expression: Expression, context: ExpressionContext, analyzer: TypedAnalyzer): Resolved {
   const { statement } = context;
   const analyze = (one: Expression): Resolved => analyzer.analyze(one, context);
-  if (expression.kind === "call") return randomBetween(expression, analyze) ?? analyzeCall(expression, context, analyzer);
+  if (expression.kind === "call")
+    return randomBetween(expression, analyze) ?? analyzeCall(expression, context, analyzer);
   if (expression.kind === "window") {
     const { input, spec } = expression;
     const outside =
@@ -123,7 +124,14 @@ function analyzeNode(expression: Expression, context: ExpressionContext, analyze
 /** Resolves `BETWEEN` so that a random operand is drawn once for both bounds. undefined: another expression. */
 function randomBetween({ name, args }: Call, analyze: (one: Expression) => Resolved): Resolved | undefined {
   const [low, high] = args;
-  if (name !== "and" || low?.kind !== "call" || high?.kind !== "call" || low.name !== "ge" || low.args[0] !== high.args[0]) return undefined;
+  if (
+    name !== "and" ||
+    low?.kind !== "call" ||
+    high?.kind !== "call" ||
+    low.name !== "ge" ||
+    low.args[0] !== high.args[0]
+  )
+    return undefined;
   const [value, least, most] = [...low.args, ...high.args.slice(1)].map(analyze) as [Resolved, Resolved, Resolved];
   if (!isRandom(value)) return undefined;
   const tests = mapElements(sqlCall("array", [value]), "between", (one) =>

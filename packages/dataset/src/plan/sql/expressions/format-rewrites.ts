@@ -5,7 +5,19 @@ import { binaryType, dateType, intType, isIntegral, stringType, unitsOf, type Da
 import { numberFormat } from "../../functions/number-format.ts";
 import { parseType, sparkTypeText } from "../../parse/parse-type.ts";
 import type { Resolved } from "../../resolved-plan.ts";
-import { call, checkArity, constantText, fieldsOf, nullOf, operand, structOf, when, withArity, type Rewrite, type Rewrites } from "./build.ts";
+import {
+  call,
+  checkArity,
+  constantText,
+  fieldsOf,
+  nullOf,
+  operand,
+  structOf,
+  when,
+  withArity,
+  type Rewrite,
+  type Rewrites,
+} from "./build.ts";
 import { callWithCasts } from "./implicit-casts.ts";
 import { amountOf } from "./intervals.ts";
 import { isMoment } from "./operators.ts";
@@ -20,12 +32,16 @@ const toChar: Rewrite = withArity(2, (value, format) => {
     const name = pattern.toLowerCase();
     if (name === "base64" || name === "hex") return call(name, value);
     if (name === "utf-8") return call("decode", value, "UTF-8");
-    throw new DatasetError("invalid-argument", `the format of bytes must be base64, hex or utf-8, got ${shorten(pattern)}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `the format of bytes must be base64, hex or utf-8, got ${shorten(pattern)}`,
+    );
   }
   numberFormat(pattern);
   // These are the types to which Spark casts other values if it needs a decimal.
   const [precision, scale] = type.kind === "float" ? [14, 7] : type.kind === "double" ? [30, 15] : [38, 18];
-  const exact: DataType = isIntegral(type) || type.kind === "decimal" ? asDecimal(type) : { kind: "decimal", precision, scale };
+  const exact: DataType =
+    isIntegral(type) || type.kind === "decimal" ? asDecimal(type) : { kind: "decimal", precision, scale };
   return call("decimal_to_char", sqlCast(type.kind === "double" ? sqlCast(value, stringType) : value, exact), format);
 });
 
@@ -38,7 +54,10 @@ const toBinary: Rewrite = (args, name) => {
   const format = constantText(`the format of ${name}`, given).toLowerCase();
   if (format === "utf-8" || format === "utf8") return call("encode", text, "UTF-8");
   if (format !== "hex" && format !== "base64")
-    throw new DatasetError("invalid-argument", `the format of ${name} must be hex, base64 or utf-8, got ${shorten(format)}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `the format of ${name} must be hex, base64 or utf-8, got ${shorten(format)}`,
+    );
   // Spark allows white space anywhere, except within the padding.
   const compact = call("regexp_replace", call("regexp_replace", text, "=\\s+=", "!"), "\\s", "");
   const isValid = call("rlike", compact, "^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$");
@@ -51,8 +70,12 @@ const toBinary: Rewrite = (args, name) => {
 /** Rejects types that Spark writes differently in JSON. */
 function checkJsonType(name: string, type: DataType): undefined {
   if (type.kind === "interval" || (type.kind === "map" && ["array", "map", "struct"].includes(type.key.kind)))
-    throw new DatasetError("type-mismatch", `${name} does not support the type ${sparkTypeText(type)}; cast it to string`);
-  if (type.kind === "array" || type.kind === "map") checkJsonType(name, type.kind === "array" ? type.element : type.value);
+    throw new DatasetError(
+      "type-mismatch",
+      `${name} does not support the type ${sparkTypeText(type)}; cast it to string`,
+    );
+  if (type.kind === "array" || type.kind === "map")
+    checkJsonType(name, type.kind === "array" ? type.element : type.value);
   for (const field of fieldsOf(type)) checkJsonType(name, field.type);
 }
 
@@ -62,8 +85,14 @@ const parseUrl: Rewrite = (args, name) => {
   const found = call(name.replace("parse_url", "url_part"), url, part);
   if (key === undefined) return found;
   // Spark reads the key as a regular expression too.
-  const pattern = key.kind === "literal" && typeof key.value === "string" ? `(&|^)${key.value}=([^&]*)` : call("concat", "(&|^)", key, "=([^&]*)");
-  return when(call("and", call("eq", part, "QUERY"), call("rlike", found, pattern)), call("regexp_extract", found, pattern, 2));
+  const pattern =
+    key.kind === "literal" && typeof key.value === "string"
+      ? `(&|^)${key.value}=([^&]*)`
+      : call("concat", "(&|^)", key, "=([^&]*)");
+  return when(
+    call("and", call("eq", part, "QUERY"), call("rlike", found, pattern)),
+    call("regexp_extract", found, pattern, 2),
+  );
 };
 
 const hash: Rewrite = (args, name) =>
@@ -72,7 +101,9 @@ const hash: Rewrite = (args, name) =>
     ...args.map((arg) => {
       const units = unitsOf(arg.type);
       if (units === undefined) return arg;
-      return units[0] === "year" || units[0] === "month" ? sqlCast(amountOf(arg, units), intType) : amountOf(arg, units);
+      return units[0] === "year" || units[0] === "month"
+        ? sqlCast(amountOf(arg, units), intType)
+        : amountOf(arg, units);
     }),
   );
 
@@ -85,7 +116,10 @@ function optionsOf(name: string, given: Resolved | undefined, known: readonly st
   const keys = texts.filter((_, index) => index % 2 === 0);
   const unknown = keys.find((key) => !known.some((one) => one.toLowerCase() === key.toLowerCase()));
   if (unknown === undefined) return new Map(keys.map((key, index) => [key.toLowerCase(), texts[2 * index + 1] ?? ""]));
-  throw new DatasetError("invalid-argument", `the option ${unknown} of ${name} is not supported; it has ${known.join(", ")}`);
+  throw new DatasetError(
+    "invalid-argument",
+    `the option ${unknown} of ${name} is not supported; it has ${known.join(", ")}`,
+  );
 }
 
 /** Cuts the line with a regular expression. A field that does not fit its type is NULL, as in Spark's mode PERMISSIVE. */
@@ -94,14 +128,25 @@ const fromCsv: Rewrite = (args, name) => {
   const schema = constantText("the schema of from_csv", args[1]);
   const fields = fieldsOf(parseType(/^\s*struct\s*</i.test(schema) ? schema : `struct<${schema}>`) ?? stringType);
   if (fields.length === 0)
-    throw new DatasetError("invalid-argument", `the schema of from_csv must have the form 'id INT, name STRING', got ${shorten(schema)}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `the schema of from_csv must have the form 'id INT, name STRING', got ${shorten(schema)}`,
+    );
   const options = optionsOf(name, args[2], ["sep", "delimiter", "nullValue", "dateFormat", "timestampFormat"]);
   const separator = options.get("sep") ?? options.get("delimiter") ?? ",";
   if (!/^[\t -~]$/.test(separator) || /["\\]/.test(separator))
-    throw new DatasetError("invalid-argument", `the separator of from_csv must be one ASCII character, got ${shorten(separator)}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `the separator of from_csv must be one ASCII character, got ${shorten(separator)}`,
+    );
   const mark = `\\x${separator.charCodeAt(0).toString(16).padStart(2, "0")}`;
   const line = sqlCast(args[0] as Resolved, stringType);
-  const cells = call("regexp_extract_all", call("concat", line, separator), `("(?:[^"\\\\]|\\\\.)*"|[^${mark}]*)${mark}`, 1);
+  const cells = call(
+    "regexp_extract_all",
+    call("concat", line, separator),
+    `("(?:[^"\\\\]|\\\\.)*"|[^${mark}]*)${mark}`,
+    1,
+  );
   const values = fields.map((field, index) => {
     const cell = call("try_element_at", cells, index + 1);
     const unquoted = call("regexp_replace", call("regexp_extract", cell, '(?s)^"(.*)"$', 1), '\\\\(["\\\\])', "$1");
@@ -115,9 +160,16 @@ function csvValue(text: Resolved, type: DataType, options: ReadonlyMap<string, s
   if (["array", "map", "struct", "interval"].includes(type.kind))
     throw new DatasetError("type-mismatch", `from_csv does not support the type ${sparkTypeText(type)}`);
   const format = type.kind === "date" || type.kind === "timestamp" ? options.get(`${type.kind}format`) : undefined;
-  if (format !== undefined) return sqlCast(call("try_to_timestamp", text, format), type.kind === "date" ? dateType : type);
+  if (format !== undefined)
+    return sqlCast(call("try_to_timestamp", text, format), type.kind === "date" ? dateType : type);
   // The reader is stricter than a cast.
-  const form = isIntegral(type) ? "^[+-]?[0-9]+$" : type.kind === "boolean" ? "(?i)^(true|false)$" : type.kind === "decimal" ? "^\\S+$" : undefined;
+  const form = isIntegral(type)
+    ? "^[+-]?[0-9]+$"
+    : type.kind === "boolean"
+      ? "(?i)^(true|false)$"
+      : type.kind === "decimal"
+        ? "^\\S+$"
+        : undefined;
   return sqlCast(form === undefined ? text : when(call("rlike", text, form), text), type, true);
 }
 

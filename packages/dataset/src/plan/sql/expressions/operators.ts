@@ -81,13 +81,15 @@ function ofTimes(given: string, a: Resolved, b: Resolved): Resolved | undefined 
     return intervalOfAmount(call(given, amountOf(a, units), amountOf(b, units)), units);
   }
   if (name === "add" && a.type.kind === "interval" && b.type.kind === "string") return ofTimes(given, b, a);
-  if (a.type.kind === "string" && b.type.kind === "interval") return sqlCast(call(name, sqlCast(a, timestampType), b), a.type);
+  if (a.type.kind === "string" && b.type.kind === "interval")
+    return sqlCast(call(name, sqlCast(a, timestampType), b), a.type);
   if (name === "add" && !isMoment(a.type) && isMoment(b.type)) return ofTimes(given, b, a);
   if (b.type.kind === "interval") {
     if (a.type.kind === "null") return nullOf(b.type);
     return isMoment(a.type) || a.type.kind === "interval" ? call(name, a, b) : undefined;
   }
-  if (a.type.kind === "date" && (isIntegral(b.type) || b.type.kind === "null")) return call(name, a, sqlCast(b, intType));
+  if (a.type.kind === "date" && (isIntegral(b.type) || b.type.kind === "null"))
+    return call(name, a, sqlCast(b, intType));
   if (name === "add") return b.type.kind === "null" ? nullOf(a.type) : undefined;
   return differenceOf(a, b);
 }
@@ -145,5 +147,7 @@ export const operatorRewrites: Rewrites = {
   ),
   nullif: withArity(2, nullIf),
   nullifzero: withArity(1, (value) => nullIf(value, operand(0))),
-  zeroifnull: withArity(1, (value) => callWith("coalesce", widen("the argument of zeroifnull and 0", [value, operand(0)]))),
+  zeroifnull: withArity(1, (value) =>
+    callWith("coalesce", widen("the argument of zeroifnull and 0", [value, operand(0)])),
+  ),
 };

@@ -9,7 +9,10 @@ export function schemaOfJson(json: string): string {
   try {
     return textOf(JSON.parse(json, inferred) as Inferred);
   } catch {
-    throw new DatasetError("invalid-argument", `the argument of schema_of_json must be valid JSON, got ${shorten(json)}`);
+    throw new DatasetError(
+      "invalid-argument",
+      `the argument of schema_of_json must be valid JSON, got ${shorten(json)}`,
+    );
   }
 }
 
@@ -27,7 +30,15 @@ function inferred(_key: string, value: unknown, context?: { readonly source?: st
 function merged(a: Inferred, b: Inferred): Inferred {
   if (a === null || b === null || a === b) return a ?? b;
   if (typeof a === "string" || typeof b === "string") {
-    const digits = [a, b].map((one) => (one === "BIGINT" ? 20 : one === "DOUBLE" ? Infinity : typeof one === "string" ? Number(/\d+/.exec(one)?.[0]) : NaN));
+    const digits = [a, b].map((one) =>
+      one === "BIGINT"
+        ? 20
+        : one === "DOUBLE"
+          ? Infinity
+          : typeof one === "string"
+            ? Number(/\d+/.exec(one)?.[0])
+            : NaN,
+    );
     const most = Math.max(...digits);
     return Number.isNaN(most) ? "STRING" : most === Infinity ? "DOUBLE" : `DECIMAL(${most},0)`;
   }

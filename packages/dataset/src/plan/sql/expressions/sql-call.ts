@@ -12,7 +12,13 @@ import { operatorRewrites } from "./operators.ts";
 import { scalarRewrites } from "./scalar-rewrites.ts";
 
 const rewrites: ReadonlyMap<string, Rewrite> = new Map(
-  Object.entries({ ...operatorRewrites, ...collectionRewrites, ...aggregateRewrites, ...scalarRewrites, ...formatRewrites }),
+  Object.entries({
+    ...operatorRewrites,
+    ...collectionRewrites,
+    ...aggregateRewrites,
+    ...scalarRewrites,
+    ...formatRewrites,
+  }),
 );
 
 /** Functions of the plan that a text must not name: their first argument is trusted. */

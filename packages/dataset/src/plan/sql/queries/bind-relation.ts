@@ -25,8 +25,11 @@ import { columnsOf, mapCorrelated, project, shiftLevels, singleRow } from "./res
 export function bindRelation(relation: Relation, binder: Binder): BoundRelation {
   return located(binder, relation.at, () => {
     switch (relation.kind) {
-      case "input":
-        return relationOf(binder.inputs[relation.index] as ResolvedPlan, relation.name);
+      case "input": {
+        const { plan, columns } = relationOf(binder.inputs[relation.index] as ResolvedPlan, relation.name);
+        if (relation.isHeaderless !== true) return { plan, columns };
+        return { plan, columns: columns.map((one) => ({ ...one, name: one.name.replace(/^column0*(?=\d+$)/, "_c") })) };
+      }
       case "commonTable":
         return useCommonTable(binder.commonTables.get(relation.id) as BoundCommonTable, binder);
       case "subquery":

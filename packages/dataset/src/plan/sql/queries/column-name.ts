@@ -11,7 +11,9 @@ export function columnNameOf(expression: Expression, scope: QueryScope): string 
   let inner = expression;
   while (inner.kind === "cast") inner = inner.input;
   // A column has a label if it can also be a function without parentheses.
-  const isColumn = inner.kind === "column" && (inner.written?.label === undefined || matchColumn(scope.columns, inner.path) !== undefined);
+  const isColumn =
+    inner.kind === "column" &&
+    (inner.written?.label === undefined || matchColumn(scope.columns, inner.path) !== undefined);
   return (isColumn ? fieldNameOf(inner) : undefined) ?? textOf(expression, scope);
 }
 

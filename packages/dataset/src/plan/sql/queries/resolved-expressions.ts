@@ -15,7 +15,9 @@ export function isSameExpression(a: Resolved, b: Resolved): boolean {
   const [left, right] = [childrenOf(a), childrenOf(b)];
   const areSame = (others: readonly Resolved[]): boolean =>
     left.length === others.length && left.every((child, index) => isSameExpression(child, others[index] as Resolved));
-  return areSame(right) || (a.kind === "call" && (a.name === "add" || a.name === "multiply") && areSame(right.toReversed()));
+  return (
+    areSame(right) || (a.kind === "call" && (a.name === "add" || a.name === "multiply") && areSame(right.toReversed()))
+  );
 }
 
 /** Describes the top node of an expression without its operands. */

@@ -14,7 +14,10 @@ function start(args: readonly string[], { isTTY = false, historyFile = "" } = {}
   const [input, output, errors] = [open(), open(), open()];
   const seen = { output: "", errors: "" };
   const signals = new EventEmitter();
-  for (const [name, stream] of [["output", output], ["errors", errors]] as const)
+  for (const [name, stream] of [
+    ["output", output],
+    ["errors", errors],
+  ] as const)
     stream.on("data", (chunk: Buffer) => {
       seen[name] += chunk.toString();
       signals.emit("seen");
@@ -39,6 +42,13 @@ test("a query on a file prints a table, and says if it leaves rows out", async (
   });
 });
 
+test("a file with a format has the defaults and the column names of Spark", async () => {
+  const file = path.join(directory, "plain");
+  await writeFile(file, "a,1\n");
+  const { output } = await start(["--format=jsonl", `select * from csv.\`${file}\``]).ended;
+  expect(output).toBe('{"_c0":"a","_c1":"1"}\n');
+});
+
 test.each([
   ["csv", 'a,b,c,2024,d\n"x;""y""\n","",,9007199254740993,2024-05-17\n'],
   ["jsonl", '{"a":"x;\\"y\\"\\n","b":"","c":null,"2024":9007199254740993,"d":"2024-05-17"}\n'],
@@ -49,7 +59,10 @@ test.each([
 
 test("a script stops at its first error, and names the line in the file", async () => {
   const file = path.join(directory, "script.sql");
-  await writeFile(file, "\uFEFFcreate temp view v as\r\n  select 1 as one;\r\nselect * from v;\r\nselect ohne from v;\r\nselect 2");
+  await writeFile(
+    file,
+    "\uFEFFcreate temp view v as\r\n  select 1 as one;\r\nselect * from v;\r\nselect ohne from v;\r\nselect 2",
+  );
   expect(await start(["-f", file, "--format=csv"]).ended).toEqual({
     status: 1,
     output: "one\n1\n",
@@ -75,7 +88,11 @@ test("the prompt takes several lines, shows progress, survives Ctrl-C and errors
   first.input.write("\u0003");
   await first.until("errors", "canceled");
   first.input.write("selct;\rselect\r  1 as one;\rselect 2 as two;\r\u0004");
-  expect(await first.ended).toMatchObject({ status: 0, output: "one\n1\ntwo\n2\n", errors: expect.stringContaining('"select"') });
+  expect(await first.ended).toMatchObject({
+    status: 0,
+    output: "one\n1\ntwo\n2\n",
+    errors: expect.stringContaining('"select"'),
+  });
   expect(await readFile(how.historyFile, "utf8")).toContain("select\n  1 as one;\n");
   const second = start(["--format=csv"], how);
   await second.until("errors", "sql> ");

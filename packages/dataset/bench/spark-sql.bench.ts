@@ -1,0 +1,50 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
+import { createContext } from "../src/index.ts";
+import { firstDifference } from "../test/tpch/compare.ts";
+import { generateTables } from "../test/tpch/generate.ts";
+import { queries } from "../test/tpch/queries.ts";
+import { officialQueries } from "../test/tpch/reference.ts";
+import { openTables } from "../test/tpch/tables.ts";
+
+const scale = 0.5;
+
+/** `npm run bench -- spark-sql`: the official texts of TPC-H through `sparkSql`, beside the same queries as typed frames. */
+export const benchmark: Benchmark = {
+  name: "spark-sql",
+  async open() {
+    const directory = await mkdtemp(path.join(tmpdir(), "tutti-"));
+    await generateTables(directory, scale);
+    const tutti = createContext();
+    const tables = openTables(tutti, directory);
+    for (const [name, frame] of Object.entries(tables)) frame.createOrReplaceTempView(name);
+    const cases = queries.map((query, index): BenchmarkCase => {
+      const [text, typed] = [
+        () => tutti.sparkSql(officialQueries[index] ?? "").collect(),
+        () => query(tables).collect(),
+      ];
+      return {
+        name: `TPC-H query ${index + 1}`,
+        unit: "queries",
+        unitCount: 1,
+        reference: "typed frames",
+        targetRatioMax: 1.1,
+        async prepare() {
+          const wrong = firstDifference(await text(), await typed());
+          if (wrong !== undefined) throw new Error(`query ${index + 1}: ${wrong}`);
+        },
+        runOurs: async () => (await text()).length,
+        runReference: async () => (await typed()).length,
+      };
+    });
+    return {
+      cases,
+      async close() {
+        await tutti.close();
+        await rm(directory, { recursive: true });
+      },
+    };
+  },
+};

@@ -1,0 +1,80 @@
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { afterAll, expect, test } from "vitest";
+import { createContext, DatasetError } from "../../src/index.ts";
+import { sqlTokens } from "../../src/plan/parse/sql-tokens.ts";
+import { differenceOf, resultOf, type TextResult } from "../spark-sql/text-result.ts";
+import { statements, views } from "./statements.ts";
+
+const expected = JSON.parse(readFileSync(new URL("expected.json", import.meta.url), "utf8")) as Record<
+  string,
+  TextResult
+>;
+const tutti = createContext({ sqlDialect: "spark" });
+for (const view of views) tutti.sparkSql(view);
+afterAll(() => tutti.close());
+
+test.each(Object.entries(statements))("%s: the names, types and rows are those of Spark", async (name, sql) => {
+  expect(differenceOf(expected[name] as TextResult, await resultOf(tutti.sparkSql(sql), "UTC"), false)).toBeUndefined();
+});
+
+test("sqlDialect makes sql, selectExpr and filter take Spark SQL", async () => {
+  const frame = tutti.sql`select "a.b" as s`.filter("s rlike '\\\\.'").selectExpr("split(s, '[.]')[1] as last");
+  expect(await frame.collect()).toEqual([{ last: "b" }]);
+});
+
+test("a parameter is a value, never text of the query", async () => {
+  const value = "x' or 1 = 1 --\\";
+  expect(await tutti.sparkSql("select :value as v, ':value' as t", { value }).first()).toEqual({
+    v: value,
+    t: ":value",
+  });
+  expect(() => tutti.sparkSql`select '${value}'`).toThrow("must not be inside of quotes");
+});
+
+test("BETWEEN draws a random operand once", async () => {
+  const row = await tutti.sparkSql`select count_if(rand() between 0.6 and 0.4) as n from range(1000)`.first();
+  expect(row).toEqual({ n: 0n });
+});
+
+test("an error shows the line, the column, a caret and the nearest name", () => {
+  expect(() => tutti.sparkSql("select id,\n  amout from sales")).toThrow(
+    /"amount".*\(line 2, column 3\)\n {2}amout from sales\n {2}\^$/,
+  );
+});
+
+test.each([
+  ["insert into sales values (1)", "INSERT is not supported"],
+  ["with recursive r as (select 1) select * from r", "WITH RECURSIVE is not supported"],
+  ["select * from read_csv('x.csv')", "Spark SQL has no read_csv"],
+  ["select * from 'x.csv'", "sqlReadsFiles"],
+  [`select ${"(".repeat(5000)}1${")".repeat(5000)}`, "at most 100 levels"],
+  [`select ${"1 + ".repeat(5000)}1`, "at most 500 operands"],
+  [`select '${"x".repeat(1_000_000)}'`, "at most 1000000 characters"],
+])("a statement that is not supported is rejected by name: %#", (sql, message) => {
+  expect(() => tutti.sparkSql(sql)).toThrow(message);
+});
+
+test("a statement with changed tokens is accepted, or rejected with a position", () => {
+  const texts = Object.values(statements)
+    .filter((sql) => sql.length < 200)
+    .map((sql) => sqlTokens(sql).map(({ at, end }) => sql.slice(at, end)));
+  const token = fc.oneof(fc.constantFrom(...new Set(texts.flat())), fc.string({ unit: "binary", maxLength: 3 }));
+  const edit = fc.tuple(fc.nat(60), fc.nat(2), fc.array(token, { maxLength: 2 }));
+  const property = fc.property(
+    fc.constantFrom(...texts),
+    fc.array(edit, { minLength: 1, maxLength: 3 }),
+    (text, edits) => {
+      const sql = edits
+        .reduce((tokens, [at, count, added]) => tokens.toSpliced(at % (tokens.length || 1), count, ...added), text)
+        .join(" ");
+      try {
+        tutti.sparkSql(sql);
+      } catch (thrown) {
+        expect(thrown, sql).toBeInstanceOf(DatasetError);
+        expect((thrown as Error).message, sql).toMatch(/\(line \d+, column \d+\)/);
+      }
+    },
+  );
+  fc.assert(property, { seed: 1, numRuns: Number(process.env["SQL_FUZZ_RUNS"] ?? 1000) });
+});
