@@ -76,7 +76,8 @@ export default {
       name: "files-are-touched-in-one-place",
       comment: "so that another place for files is one more implementation of FileAccess",
       severity: "error",
-      from: { path: "^packages/dataset/src", pathNot: "^packages/dataset/src/files/" },
+      // The shell reads its script and its history, which are local and no data of a query.
+      from: { path: "^packages/dataset/src", pathNot: "^packages/dataset/src/(files|shell)/" },
       to: { path: "^(node:)?fs(/promises)?$" },
     },
     {
@@ -145,7 +146,8 @@ export default {
       name: "spark-is-an-edge",
       comment: "so that programs without a cluster load neither it nor the packages that are bundled for it",
       severity: "error",
-      from: { path: "^packages/[^/]+/src", pathNot: "^packages/dataset/src/spark/" },
+      // The shell is a program of its own, and loads it only for --remote.
+      from: { path: "^packages/[^/]+/src", pathNot: "^packages/dataset/src/(spark/|shell/run-shell\\.ts)" },
       to: { path: ["^packages/dataset/src/spark/", bundledForSpark] },
     },
     { name: "no-unresolvable", severity: "error", from: {}, to: { couldNotResolve: true } },

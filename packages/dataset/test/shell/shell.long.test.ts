@@ -38,7 +38,7 @@ test("a query on a file prints a table, and says if it leaves rows out", async (
   expect(await start([query, "--rows", "1"]).ended).toEqual({
     status: 0,
     output: "+-------+-------+\n| shop  | units |\n+-------+-------+\n| north |     5 |\n+-------+-------+\n",
-    errors: expect.stringContaining("only the first 1 rows"),
+    errors: expect.stringContaining("only the first 1 rows") as unknown,
   });
 });
 
@@ -66,7 +66,7 @@ test("a script stops at its first error, and names the line in the file", async 
   expect(await start(["-f", file, "--format=csv"]).ended).toEqual({
     status: 1,
     output: "one\n1\n",
-    errors: expect.stringMatching(/script\.sql: .*"one".*\(line 4, column 8\)/),
+    errors: expect.stringMatching(/script\.sql: .*"one".*\(line 4, column 8\)/) as unknown,
   });
 });
 
@@ -91,7 +91,7 @@ test("the prompt takes several lines, shows progress, survives Ctrl-C and errors
   expect(await first.ended).toMatchObject({
     status: 0,
     output: "one\n1\ntwo\n2\n",
-    errors: expect.stringContaining('"select"'),
+    errors: expect.stringContaining('"select"') as unknown,
   });
   expect(await readFile(how.historyFile, "utf8")).toContain("select\n  1 as one;\n");
   const second = start(["--format=csv"], how);

@@ -52,6 +52,9 @@ test.each<[string, () => Promise<unknown>]>([
         .writeTo(out, options),
   ],
 ])("a stream that cannot move to Spark is rejected before the start: %s", async (reason, start) => {
-  await expect(start()).rejects.toMatchObject({ code: "cannot-travel", message: expect.stringContaining(reason) });
+  await expect(start()).rejects.toMatchObject({
+    code: "cannot-travel",
+    message: expect.stringContaining(reason) as unknown,
+  });
   expect(server.calls).not.toContain("executePlan");
 });
