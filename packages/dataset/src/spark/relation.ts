@@ -137,18 +137,8 @@ function createCompiler({ leaf, answerOf, stream }: PlanLeaves): Compiler {
       }
       case "limit":
         return limited(plan, compile(plan.input, outer));
-      case "distinct": {
-        const input = compile(plan.input, outer);
-        const columnNames = plan.on?.map((index) => input.columns[index] ?? "") ?? [];
-        const withinWatermark = stream !== undefined && plan.isWithinWatermark === true;
-        const value = {
-          input: input.relation,
-          columnNames,
-          allColumnsAsKeys: plan.on === undefined,
-          ...(withinWatermark && { withinWatermark }),
-        };
-        return { ...input, relation: { relType: { case: "deduplicate", value } } };
-      }
+      case "distinct":
+        return deduplicated(plan, compile(plan.input, outer), stream !== undefined);
       case "join":
         return join(plan, outer);
       case "setOperation": {
@@ -274,6 +264,20 @@ function limited({ count, offset }: Plan<"limit">, { relation, columns }: NamedR
     offset === 0 ? relation : { relType: { case: "offset", value: { input: relation, offset } } };
   if (count === undefined) return { relation: skipped, columns };
   return { relation: { relType: { case: "limit", value: { input: skipped, limit: count } } }, columns };
+}
+
+function deduplicated(
+  { on, isWithinWatermark }: Plan<"distinct">,
+  { relation, columns }: NamedRelation,
+  isStream: boolean,
+): NamedRelation {
+  const value = {
+    input: relation,
+    columnNames: on?.map((index) => columns[index] ?? "") ?? [],
+    allColumnsAsKeys: on === undefined,
+    ...(isStream && isWithinWatermark === true && { withinWatermark: true }),
+  };
+  return { relation: { relType: { case: "deduplicate", value } }, columns };
 }
 
 /** Returns the gap of the sessions of a stream. The optimizer lowers the sessions of other plans. */

@@ -114,7 +114,7 @@ class WatchedQuery implements StreamQuery {
       }
       await this.#report();
     } catch (thrown) {
-      // Nobody could stop the query afterwards, for example if `onProgress` has thrown.
+      // The query must not outlive its handle, for example if `onProgress` has thrown.
       await this.#send({ case: "stop", value: true }).catch(() => undefined);
       throw thrown;
     }
