@@ -14,11 +14,20 @@ afterEach(() => rm(directory, { recursive: true }));
 
 test("a server that was away copies the records that the log of the ensemble no longer has, and can then lead", async () => {
   const servers = await drawServers(3);
+  // With SASL, the links are the only way to the records.
+  const security = { sasl: { users: { ada: "password" } }, secret: Buffer.alloc(16, 1) };
   const start = (id: number): Promise<KafkaMember> =>
-    startKafkaMember({ id, servers, directory: path.join(directory, String(id)), onWarning: () => undefined });
+    startKafkaMember({
+      id,
+      servers,
+      ...security,
+      directory: path.join(directory, String(id)),
+      onWarning: () => undefined,
+    });
   const members = await Promise.all([1, 2, 3].map(start));
   const brokers = members.map(({ address }) => address);
-  const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING, retry: { initialRetryTime: 50, retries: 30 } });
+  const sasl = { mechanism: "plain", username: "ada", password: "password" } as const;
+  const kafka = new Kafka({ brokers, sasl, logLevel: logLevel.NOTHING, retry: { initialRetryTime: 50, retries: 30 } });
   const producer = kafka.producer();
   await producer.connect();
   await producer.send({ topic: "files", messages: [{ value: "first" }] });
