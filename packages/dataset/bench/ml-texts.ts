@@ -1,4 +1,4 @@
-// The text pipeline of ml-tutorials.ts. As a program, it fits the pipeline on a directory of Parquet files and prints its peak memory.
+// The text pipeline of ml-tutorials.ts. As a program, it fits the pipeline on a directory of Parquet files, with `threads` on two, and prints its peak memory.
 import { createContext, type DataFrame } from "../src/index.ts";
 import { createPipeline, naiveBayes, tfIdf, tokenizer } from "../src/ml/index.ts";
 
@@ -13,7 +13,7 @@ export async function fitTexts(texts: DataFrame): Promise<number> {
 }
 
 if (process.argv[1] === import.meta.filename) {
-  const tutti = createContext({ threads: 2 });
+  const tutti = createContext(process.argv[3] === "threads" ? { threads: 2 } : {});
   await fitTexts(tutti.read.parquet(process.argv[2] as string));
   await tutti.close();
   console.log(Math.round((process.resourceUsage().maxRSS * 1024) / 1e6));

@@ -14,6 +14,8 @@ interface Parts {
   /** Asks ml-client.py. */
   readonly ask: <A>(question: unknown) => Promise<A>;
   readonly version: string | undefined;
+  /** Gets the boosted trees, to compare their loss. */
+  readonly onBoosted: (model: ml.BoostingClassifier) => void;
 }
 
 /** Returns the cases of first tutorials. scikit-learn has its rows in memory, and our time includes reading them from Parquet files. */
@@ -42,7 +44,9 @@ export function openTutorials(tutti: Context, parts: Parts): BenchmarkCase[] {
       runReference: () => peer("texts"),
       note() {
         const args = ["--conditions=@tutti/source", path.join(import.meta.dirname, "ml-texts.ts"), texts];
-        return `peak memory of a process that does only this: ${execFileSync(process.execPath, args, { encoding: "utf8" }).trim()} MB (target: 500)`;
+        const peakOf = (how: string): string =>
+          execFileSync(process.execPath, [...args, how], { encoding: "utf8" }).trim();
+        return `peak memory of a process that does only this: ${peakOf("default")} MB, with two threads ${peakOf("threads")} MB (target: 500)`;
       },
     },
     {
@@ -66,28 +70,22 @@ export function openTutorials(tutti: Context, parts: Parts): BenchmarkCase[] {
 }
 
 function treeCases(
-  { rows, features }: Parts,
+  { rows, features, onBoosted }: Parts,
   { peer, reference }: { readonly peer: <A>(name: string, args?: object) => Promise<A>; readonly reference: string },
 ): BenchmarkCase[] {
   const [frame, options] = [rows as DataFrame, { features, label: "label" }];
-  const losses = { ours: 0, theirs: 0 };
-  const fitBoosting = (): Promise<ml.BoostingClassifier> => ml.gradientBoostingClassifier(options).fit(frame);
   const [forestRows, predictedCount] = [20_000, 100];
   let predictAll = (): number => 0;
   return [
     {
       ...{ name: "boosted trees, 100 of depth 5", unit: "rows", unitCount: 1_000_000, targetRatioMax: 2 },
       reference: `${reference}, HistGradientBoostingClassifier`,
-      async prepare() {
-        losses.ours = (
-          await ml.evaluateClassification((await fitBoosting()).transform(frame), { label: "label" })
-        ).logLoss;
-        await peer("boosting");
-        losses.theirs = await peer<number>("boosting_loss");
+      async runOurs() {
+        const model = await ml.gradientBoostingClassifier(options).fit(frame);
+        onBoosted(model);
+        return model.trees.length;
       },
-      runOurs: async () => (await fitBoosting()).trees.length,
       runReference: () => peer("boosting"),
-      note: () => `log loss: ${losses.ours.toFixed(4)}, scikit-learn ${losses.theirs.toFixed(4)}`,
     },
     {
       ...{

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { fetchFromPypi, type Benchmark, type BenchmarkCase } from "@tutti/testkit";
 import { createContext, rand, t, type Context, type DataFrame } from "../src/index.ts";
-import { kMeans, logisticRegression } from "../src/ml/index.ts";
+import { evaluateClassification, kMeans, logisticRegression, type BoostingClassifier } from "../src/ml/index.ts";
 import { openTutorials } from "./ml-tutorials.ts";
 import { startPython } from "./python-process.ts";
 
@@ -33,12 +33,14 @@ export const benchmark: Benchmark = {
       openLibrary("spark", directory),
       openLibrary("scikit-learn", directory),
     ]);
+    let boosted: BoostingClassifier | undefined;
     const tutorials = openTutorials(tutti, {
       directory,
       rows,
       features,
       ask: scikit.ask,
       version: scikit.hello.version,
+      onBoosted: (model) => void (boosted = model),
     });
     const costs = { ours: [] as number[], reference: [] as number[] };
     let ours: readonly number[] = [];
@@ -91,15 +93,22 @@ export const benchmark: Benchmark = {
         })),
       ],
       async notes() {
-        const skipped =
+        const lines =
           spark.hello.missing === undefined
             ? []
             : [`k-means was not measured: ${spark.hello.missing}; see PEERS_PYTHON in HACKING.md`];
-        if (ours.length === 0) return skipped;
+        if (boosted !== undefined) {
+          const { logLoss } = await evaluateClassification(boosted.transform(rows as unknown as DataFrame), {
+            label: "label",
+          });
+          const theirLoss = await scikit.ask<number>({ case: "boosting_loss" });
+          lines.push(`log loss of the boosted trees: ${logLoss.toFixed(4)}, scikit-learn ${theirLoss.toFixed(4)}`);
+        }
+        if (ours.length === 0) return lines;
         const lossOf = async (loss: readonly number[]): Promise<string> =>
           (await scikit.ask<{ readonly loss: number }>({ loss })).loss.toFixed(9);
         const losses = `log loss of the logistic regressions: ${await lossOf(ours)}, scikit-learn ${await lossOf(theirs)}`;
-        return [...skipped, losses, await compareSizes(tutti, rows, path.join(directory, "large"))];
+        return [...lines, losses, await compareSizes(tutti, rows, path.join(directory, "large"))];
       },
       async close() {
         spark.close();

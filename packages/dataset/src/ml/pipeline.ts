@@ -72,7 +72,7 @@ export function createPipeline<const T extends readonly Stage[]>(...stages: T): 
       for (const stage of all) {
         const model = stage.fit === undefined ? (stage as AnyModel) : await stage.fit(current, options);
         models.push(model);
-        current = model.transform(current);
+        if (models.length < all.length) current = model.transform(current);
       }
       return modelOf(models);
     },

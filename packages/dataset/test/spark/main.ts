@@ -10,6 +10,7 @@ import { clusterChecks } from "./cluster-checks.ts";
 import { answerChecks } from "./answer-checks.ts";
 import { sqlChecks } from "./sql-checks.ts";
 import { streamChecks } from "./stream-checks.ts";
+import { modelChecks } from "./model-checks.ts";
 import { startSpark } from "./start-spark.ts";
 
 const { values } = parseArgs({
@@ -44,6 +45,7 @@ const run = async (checks: Readonly<Record<string, () => Promise<void>>>): Promi
 };
 
 await run(await answerChecks(spark, target));
+if (!values.sample) await run(modelChecks(spark));
 if (values.only === undefined) {
   const berlin = await connectSpark(target.address, { ...options, timeZone: "Europe/Berlin" });
   await runCases(berlin, casesOf("berlin", 1), tally.record);

@@ -12,6 +12,7 @@ import type {
 import { createDecimal, createInterval, createTimestamp, plainDate, safeNumber } from "../../frame/rows/values.ts";
 import type { DataType, Field } from "../../plan/data-type.ts";
 import { mapItems, mapRaw, readRaw, type ColumnReader } from "./column-reader.ts";
+import { readStrings } from "./string-reader.ts";
 
 /** Returns the reader of a column. It depends on the analyzer's type, not on how the engine stores the values. */
 export function readerOf({ name, type }: Field): ColumnReader {
@@ -33,8 +34,9 @@ export function readerOf({ name, type }: Field): ColumnReader {
     case "timestamp":
     case "timestampNtz":
       return (vector, count) => mapRaw(vector, count, (micros) => createTimestamp(micros as bigint));
-    case "boolean":
     case "string":
+      return readStrings;
+    case "boolean":
     case "null":
       return (vector, count) => mapItems(vector, count, (item) => item);
     default: {

@@ -74,11 +74,16 @@ export function topWordsKernel(parts: readonly WordCounts[], { count }: { readon
   const sums = new Map<string, number>();
   for (const { words, counts } of parts)
     for (const [at, word] of words.entries()) sums.set(word, (sums.get(word) ?? 0) + (counts[at] as number));
-  const all = [...sums];
-  const most = all.length <= count ? all : all.sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1)).slice(0, count);
+  let words = [...sums.keys()];
+  if (words.length > count) {
+    const least = Float64Array.from(sums.values()).sort()[words.length - count] as number;
+    const above = words.filter((word) => (sums.get(word) as number) > least);
+    const equal = words.filter((word) => sums.get(word) === least);
+    words = above.concat(equal.sort().slice(0, count - above.length));
+  }
   return {
     rowCount: parts.reduce((sum, { rowCount }) => sum + rowCount, 0),
-    words: most.map(([word]) => word),
-    counts: most.map(([, own]) => own),
+    words,
+    counts: words.map((word) => sums.get(word) as number),
   };
 }

@@ -1,5 +1,6 @@
 import { createPrng, mixSeed } from "@tutti/stdx";
 import type { BinnedBlock } from "./bins.ts";
+import { blockRowsMax } from "./feature-block.ts";
 import { shortsIn } from "./shared-arrays.ts";
 
 /** A tree that is growing, as a list of nodes. The root is at 0. */
@@ -39,15 +40,19 @@ export function growKernel(blocks: readonly BinnedBlock[], args: GrowArgs, parti
   const size = statisticCount(classCount);
   const choiceCount = slotCount === 0 ? 0 : choices.length / slotCount;
   const histograms = new Float64Array(choices.length * binCount * size);
+  const nodes = new Int32Array(blockRowsMax);
   for (const [treeIndex, tree] of trees.entries()) {
     const draw = seed === undefined ? undefined : createPrng(mixSeed(mixSeed(seed, treeIndex), partition));
     if (!tree.slots.some((slot) => slot >= 0)) continue;
-    for (const { width, bins: packed, labels, weights } of blocks) {
-      const bins = shortsIn(packed);
+    const findNodes = nodeFinder(tree);
+    for (const block of blocks) {
+      const { width, labels, weights } = block;
+      const bins = shortsIn(block.bins);
+      findNodes(block, nodes);
       for (let row = 0; row < labels.length; row += 1) {
         const count = draw === undefined ? 1 : drawCount(draw.nextUnit());
         if (count === 0) continue;
-        const slot = tree.slots[nodeOf(tree, bins, row * width)] as number;
+        const slot = tree.slots[nodes[row] as number] as number;
         if (slot < 0) continue;
         const weight = count * (weights?.[row] ?? 1);
         const label = labels[row] as number;
@@ -69,14 +74,43 @@ export function growKernel(blocks: readonly BinnedBlock[], args: GrowArgs, parti
   return histograms;
 }
 
-/** Returns the node without children that a row reaches. */
-export function nodeOf({ features, bins: limits, children }: GrowingTree, bins: Uint16Array, start: number): number {
-  let node = 0;
-  for (let feature = features[0] as number; feature >= 0; feature = features[node] as number) {
-    const isAbove = (bins[start + feature] as number) > (limits[node] as number);
-    node = (children[node] as number) + Number(isAbove);
+/**
+ * Returns the function that writes for each row of a block the node without children that it reaches. Each row takes the same number of
+ * steps without a branch, because the processor cannot predict its path.
+ */
+export function nodeFinder({
+  features,
+  bins: limits,
+  children,
+}: GrowingTree): (block: BinnedBlock, nodes: Int32Array) => void {
+  const depths = new Int32Array(features.length);
+  const table = new Int32Array(4 * features.length);
+  for (const [node, feature] of features.entries()) {
+    const child = children[node] as number;
+    // A node without children leads to itself.
+    table.set(feature < 0 ? [0, 0xffff, node] : [feature, limits[node] as number, child], 4 * node);
+    if (feature >= 0) depths.fill((depths[node] as number) + 1, child, child + 2);
   }
-  return node;
+  const depth = depths.reduce((most, own) => Math.max(most, own));
+  return ({ bins: packed, width, labels }, nodes) =>
+    descend({ table, depth }, shortsIn(packed), width, nodes.subarray(0, labels.length));
+}
+
+function descend(
+  { table, depth }: { readonly table: Int32Array; readonly depth: number },
+  bins: Uint16Array,
+  width: number,
+  nodes: Int32Array,
+): void {
+  for (let row = 0, start = 0; row < nodes.length; row += 1, start = (start + width) | 0) {
+    let node = 0;
+    for (let level = 0; level < depth; level += 1) {
+      const at = node << 2;
+      const bin = bins[(start + (table[at] as number)) | 0] as number;
+      node = ((table[at | 2] as number) - (((table[at | 1] as number) - bin) >> 31)) | 0;
+    }
+    nodes[row] = node;
+  }
 }
 
 /** Shares of a Poisson distribution with mean 1, added up. How often a row is drawn with replacement has this distribution. */

@@ -14,7 +14,7 @@ import { errorsKernel, scoresKernel } from "./scores.ts";
 import { sparseKernel } from "./sparse-block.ts";
 import { assignSparseKernel, farthestKernel } from "./sparse-clusters.ts";
 import { sparseMomentsKernel } from "./sparse-moments.ts";
-import { spreadsKernel } from "./spreads.ts";
+import { classSumsKernel, spreadsKernel } from "./spreads.ts";
 import { valueCountsKernel } from "./value-counts.ts";
 
 /** Makes one element of all blocks of a partition. */
@@ -30,6 +30,7 @@ interface Kernels {
   readonly bin: typeof binKernel;
   readonly boost: typeof boostKernel;
   readonly classes: typeof classesKernel;
+  readonly classSums: typeof classSumsKernel;
   readonly cutRatings: typeof cutRatingsKernel;
   readonly cutWords: typeof cutWordsKernel;
   readonly drawFactors: typeof drawFactorsKernel;
@@ -63,6 +64,7 @@ const kernels: Kernels = {
   bin: binKernel,
   boost: boostKernel,
   classes: classesKernel,
+  classSums: classSumsKernel,
   cutRatings: cutRatingsKernel,
   cutWords: cutWordsKernel,
   drawFactors: drawFactorsKernel,

@@ -17,19 +17,13 @@ export interface SpreadArgs {
   readonly classes: readonly number[] | undefined;
 }
 
-export interface PartSpreads extends Spreads {
-  /** An entry below 0. undefined: there is none. */
-  readonly negative: { readonly feature: number; readonly value: number } | undefined;
-}
-
 /** Updates the moments entry by entry (West, 1979), which keeps the digits of columns with a large mean. Adds the zeros at the end. */
-export function spreadsKernel(blocks: readonly SparseBlock[], { featureCount, classes }: SpreadArgs): PartSpreads {
+export function spreadsKernel(blocks: readonly SparseBlock[], { featureCount, classes }: SpreadArgs): Spreads {
   const classOf = classes === undefined ? () => 0 : classFinder(classes);
   const classCount = classes?.length ?? 1;
   const create = (): Float64Array => new Float64Array(classCount * featureCount);
   const [weights, means, squares, stored] = [create(), create(), create(), create()];
   const totals = new Float64Array(classCount);
-  let negative: PartSpreads["negative"];
   for (const block of blocks) {
     const [starts, indices] = [intsIn(block.starts), intsIn(block.indices)];
     for (let row = 0; row < block.labels.length; row += 1) {
@@ -41,7 +35,6 @@ export function spreadsKernel(blocks: readonly SparseBlock[], { featureCount, cl
         const place = own * featureCount + (indices[at] as number);
         stored[place] = (stored[place] as number) + weight;
         if (Number.isNaN(value)) continue;
-        if (value < 0) negative ??= { feature: indices[at] as number, value };
         const total = (weights[place] as number) + weight;
         const distance = value - (means[place] as number);
         weights[place] = total;
@@ -53,7 +46,7 @@ export function spreadsKernel(blocks: readonly SparseBlock[], { featureCount, cl
   const zeros = stored.map((weight, place) => (totals[Math.floor(place / featureCount)] as number) - weight);
   const none = create();
   addSpreads({ weights, means, squares }, { weights: zeros, means: none, squares: none });
-  return { weights, means, squares, negative };
+  return { weights, means, squares };
 }
 
 /** Merges the spreads of disjoint rows. */
@@ -75,4 +68,30 @@ function addSpreads({ weights, means, squares }: Spreads, part: Spreads): void {
     means[at] = (means[at] as number) + distance * share;
     squares[at] = (squares[at] as number) + (part.squares[at] as number) + distance * distance * before * share;
   }
+}
+
+/** Returns the weighted sum of each feature in each class, at `class * featureCount + feature`, and an entry below 0 if there is one. */
+export function classSumsKernel(
+  blocks: readonly SparseBlock[],
+  { featureCount, classes }: { readonly featureCount: number; readonly classes: readonly number[] },
+): {
+  readonly sums: Float64Array;
+  readonly negative: { readonly feature: number; readonly value: number } | undefined;
+} {
+  const classOf = classFinder(classes);
+  const sums = new Float64Array(classes.length * featureCount);
+  for (const block of blocks) {
+    const [starts, indices] = [intsIn(block.starts), intsIn(block.indices)];
+    for (let row = 0; row < block.labels.length; row += 1) {
+      const first = classOf(block.labels[row] as number) * featureCount;
+      const weight = block.weights?.[row] ?? 1;
+      for (let at = starts[row] as number; at < (starts[row + 1] as number); at += 1) {
+        const feature = indices[at] as number;
+        const value = block.values[at] as number;
+        if (value < 0) return { sums, negative: { feature, value } };
+        sums[first + feature] = (sums[first + feature] as number) + weight * value;
+      }
+    }
+  }
+  return { sums, negative: undefined };
 }

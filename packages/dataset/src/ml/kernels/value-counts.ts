@@ -115,14 +115,13 @@ export function mergeValueCounts(left: ValueCounts, right: ValueCounts): ValueCo
   return { values: values.subarray(0, count), counts: counts.subarray(0, count) };
 }
 
-/** Returns the number of sorted values that are below a value. */
-export function positionOf(sorted: Float64Array, value: number): number {
-  let low = 0;
-  // The loop has no branch that depends on the value, because the processor could not predict it.
-  for (let size = sorted.length; size > 1;) {
-    const half = size >> 1;
-    low += half * Number((sorted[low + half - 1] as number) < value);
-    size -= half;
+/** Returns the number of sorted values that are below a value, which must be from `from` to `to`. */
+export function positionOf(sorted: Float64Array, value: number, from: number = 0, to: number = sorted.length): number {
+  let low = from;
+  for (let high = to; low < high;) {
+    const middle = (low + high) >> 1;
+    if ((sorted[middle] as number) < value) low = middle + 1;
+    else high = middle;
   }
-  return sorted.length === 0 ? 0 : low + Number((sorted[low] as number) < value);
+  return low;
 }

@@ -13,6 +13,7 @@ import { checkFeatures, type FeatureList } from "../data/feature-columns.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
 import type { Moments } from "../kernels/moments.ts";
 import { dependentColumn, momentsWidthMax, readMoments } from "../data/read-moments.ts";
+import { solveByGradients } from "../kernels/conjugate-gradients.ts";
 import { solveSymmetric } from "../kernels/solve-symmetric.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
 import { doubleType } from "../../plan/data-type.ts";
@@ -134,7 +135,9 @@ function solveLeastSquares({ products }: Moments, features: readonly string[], r
     matrix[i * size + i] = (matrix[i * size + i] as number) + ridge / scale / scale;
     right[i] = (products[i * width + size] as number) / scale;
   }
-  const solution = solveSymmetric(matrix, right);
+  // With a ridge the solution is unique. The systems of categories take only a few rounds.
+  const values = ridge > 0 && size > 128 ? solveByGradients(matrix, right) : undefined;
+  const solution = values === undefined ? solveSymmetric(matrix, right) : ({ isUnique: true, values } as const);
   if (!solution.isUnique) throw dependentColumn(features, solution.column);
   return Array.from(solution.values, (value, i) => value / (scales[i] as number));
 }

@@ -26,6 +26,7 @@ import {
 } from "../data/feature-columns.ts";
 import { checkWeights, weighClasses, type ClassBlocks, type ClassWeightOptions } from "../data/weights.ts";
 import { mergeSpreads, type Spreads } from "../kernels/spreads.ts";
+import { addArrays } from "../kernels/vector-math.ts";
 import { kernelOf, type Step } from "../steps/step.ts";
 import { linearScores } from "./linear-scores.ts";
 import type { Estimator, FeaturesAndLabel, FitOptions, Model } from "../stage.ts";
@@ -101,10 +102,12 @@ export function naiveBayes<const F extends string, const L extends string>(
       return await withBlocks(columns, fitOptions, async (read) => {
         const blocks = await weighClasses(read, options);
         const { classes, totals, names } = blocks;
-        const spreads = await readSpreads(blocks, distribution);
         const total = totals.reduce((sum, own) => sum + own, 0);
         const priors = totals.map((own) => Math.log(own / total));
-        const fitted = distribution === "counts" ? fitCounts(spreads, smoothing) : fitNormal(spreads, names, smoothing);
+        const fitted =
+          distribution === "counts"
+            ? await fitCounts(blocks, smoothing)
+            : fitNormal(await readSpreads(blocks), names, smoothing);
         return modelOf(blocks.list, { classes, priors, ...fitted });
       });
     },
@@ -125,16 +128,10 @@ export function naiveBayes<const F extends string, const L extends string>(
 type FittedClasses = Pick<NaiveBayesModelData, "centers" | "variances">;
 
 /** Returns the spreads of each class. */
-async function readSpreads(blocks: ClassBlocks, distribution: BayesFeatures): Promise<readonly Spreads[]> {
+async function readSpreads(blocks: ClassBlocks): Promise<readonly Spreads[]> {
   const { classes, names } = blocks;
   const featureCount = names.length - 1;
   const parts = await blocks.run("spreads", { featureCount, classes });
-  const negative = parts.find((part) => part.negative !== undefined)?.negative;
-  if (distribution === "counts" && negative !== undefined)
-    throw new DatasetError(
-      "invalid-value",
-      `column ${JSON.stringify(names[negative.feature])} must be non-negative for the distribution "counts", got ${negative.value}; use the distribution "normal"`,
-    );
   const { weights, means, squares } = mergeSpreads(parts);
   return classes.map((_, index) => {
     const own = (all: Float64Array): Float64Array => all.subarray(index * featureCount, (index + 1) * featureCount);
@@ -142,12 +139,23 @@ async function readSpreads(blocks: ClassBlocks, distribution: BayesFeatures): Pr
   });
 }
 
-function fitCounts(spreads: readonly Spreads[], smoothing: number): FittedClasses {
-  const centers = spreads.map(({ means, weights }) => {
-    const sums = means.map((mean, i) => Math.max(0, mean) * (weights[i] as number) + smoothing);
-    const total = sums.reduce((all, sum) => all + sum, 0);
+async function fitCounts(blocks: ClassBlocks, smoothing: number): Promise<FittedClasses> {
+  const { classes, names } = blocks;
+  const featureCount = names.length - 1;
+  const parts = await blocks.run("classSums", { featureCount, classes });
+  const negative = parts.find((part) => part.negative !== undefined)?.negative;
+  if (negative !== undefined)
+    throw new DatasetError(
+      "invalid-value",
+      `column ${JSON.stringify(names[negative.feature])} must be non-negative for the distribution "counts", got ${negative.value}; use the distribution "normal"`,
+    );
+  const centers = classes.map((_, index) => {
+    const sums = addArrays(parts.map((part) => part.sums.subarray(index * featureCount, (index + 1) * featureCount)));
+    const total = sums.reduce((all, sum) => all + sum, smoothing * featureCount);
+    const logs: number[] = [];
     // JSON cannot hold the logarithm of 0.
-    return [...sums.map((sum) => Math.log(sum / total || Number.MIN_VALUE))];
+    for (const sum of sums) logs.push(Math.log((sum + smoothing) / total || Number.MIN_VALUE));
+    return logs;
   });
   return { centers };
 }

@@ -61,13 +61,14 @@ export function openProgram({ inputs, calls, results }: StepProgram): RowRunner 
   const wanted = new Array<unknown>(results.length).fill(null);
   return (columns, row) => {
     for (let slot = 0; slot < inputs.length; slot += 1) slots[slot] = (columns[slot] as ArrayLike<unknown>)[row];
-    for (const { name, slot } of vectors)
-      if (slots[slot] !== null && !Array.isArray(slots[slot])) checkSparse(name, slots[slot]);
-    let slot = inputs.length;
-    for (const { run, from, values } of opened) {
+    if (vectors.length > 0) {
+      for (const { name, slot } of vectors)
+        if (slots[slot] !== null && !Array.isArray(slots[slot])) checkSparse(name, slots[slot]);
+    }
+    for (let index = 0; index < opened.length; index += 1) {
+      const { run, from, values } = opened[index] as (typeof opened)[number];
       for (let at = 0; at < from.length; at += 1) values[at] = slots[from[at] as number];
-      slots[slot] = run(values);
-      slot += 1;
+      slots[inputs.length + index] = run(values);
     }
     for (let at = 0; at < results.length; at += 1) wanted[at] = slots[results[at] as number];
     return wanted;
