@@ -1,4 +1,5 @@
 import type { Column } from "../../frame/column.ts";
+import { t } from "../../frame/schema.ts";
 import { arrayOf, doubleType } from "../../plan/data-type.ts";
 import { arrayMax, arrayPosition, get, tryElementAt } from "../../frame/functions/collection-functions.ts";
 import { col, when } from "../../frame/functions/core-functions.ts";
@@ -22,7 +23,7 @@ const probabilities = col<readonly number[]>("probabilities");
 /** Returns the steps for the {@link ClassColumns}. `shares` computes the probabilities. */
 export function classSteps(shares: Omit<Step, "output" | "type">, classes: readonly number[]): Step[] {
   const derived = { inputs: [{ name: "probabilities", kind: "vector" }], type: doubleType, isSmall: true } as const;
-  const position = arrayPosition(probabilities, arrayMax(probabilities) as Column<number>);
+  const position = arrayPosition(probabilities, arrayMax(probabilities) as Column<number>).cast(t.int);
   return [
     { ...shares, output: "probabilities", type: arrayOf(doubleType), size: classes.length },
     {

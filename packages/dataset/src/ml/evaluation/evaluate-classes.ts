@@ -3,6 +3,7 @@ import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
+import { t } from "../../frame/schema.ts";
 import { doubleOf, numberColumn } from "../data/feature-columns.ts";
 import { emptyFrame } from "../data/read-moments.ts";
 import type { FeaturesAndLabel, FitOptions, HasColumns } from "../stage.ts";
@@ -117,7 +118,7 @@ function lossColumn(label: string, classes: readonly number[]): Column<number> {
       `evaluateClasses: classes must be an array of numbers, got ${shorten(classes)}`,
     );
   const probabilities = col<readonly number[]>("probabilities");
-  const position = arrayPosition(array(...classes.map(doubleOf)), numberColumn(label));
+  const position = arrayPosition(array(...classes.map(doubleOf)), numberColumn(label)).cast(t.int);
   const own = when(position.gt(0), tryElementAt(probabilities, position)) as Column<number>;
   const message = `column "probabilities" must have an entry for each of the ${classes.length} classes`;
   const loss = ln(greatest(own, doubleOf(probabilityMin))).neg();
