@@ -110,3 +110,11 @@ test("the compiler refuses columns of another type, and those that no stage adds
   ];
   expect(check).toBeTypeOf("function");
 });
+
+test("short strings that repeat or share a slot of the reader's cache are read as they are", async () => {
+  const some = ["", "\0", "a", "a\0", "größe", "twelve bytes", "thirteen byte", null];
+  const labels = [...some, ...Array.from({ length: 20_000 }, (_, i) => `z${i % 17_000}`), ...some];
+  const found = await tutti.createDataFrame(labels.map((label) => ({ label }))).collect();
+  expect(found.filter(({ label }, at) => label !== labels[at])).toEqual([]);
+  expect(found).toHaveLength(labels.length);
+});
