@@ -27,9 +27,8 @@ export function modelChecks(spark: Spark): Record<string, () => Promise<void>> {
     JSON.stringify(value, (_, one: unknown) => (typeof one === "number" ? Math.round(one * 1e8) : one));
   const check = async (estimator: AnyEstimator): Promise<void> => {
     const tutti = createContext();
-    const model = await estimator
-      .fit(tutti.createDataFrame(storedRows) as unknown as DataFrame)
-      .finally(() => tutti.close());
+    const model = await estimator.fit(tutti.createDataFrame(storedRows) as unknown as DataFrame);
+    await tutti.close();
     const found = await model
       .transform(spark.createDataFrame(rows) as unknown as DataFrame)
       .orderBy("id")
