@@ -1,5 +1,6 @@
 import type { AnyFunction, JobGraph, KeepPlace, OutputSource, Stage, StageInput, TaskModule } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
+import { BoundedRecursion } from "../base/bounded-recursion.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { isStackOverflow, rddTooDeep } from "../base/too-deep.ts";
 import type { Lineage, NarrowNode, SourceNode, WideNode } from "./lineage.ts";
@@ -43,9 +44,12 @@ export function planJob(lineage: Lineage, sink: ActionSink, options: PlanOptions
 }
 
 function planStages(lineage: Lineage, sink: ActionSink, options: PlanOptions): PlannedJob {
-  const planner = new Planner(options, new Planner(options));
-  planner.close(lineage, sink.kind, (stage) =>
-    sink.kind === "reduce" ? { ...sink, fn: stage.closure(sink.fn) } : sink,
+  const recursion = new BoundedRecursion();
+  const planner = new Planner(options, recursion, new Planner(options, recursion));
+  recursion.run(() =>
+    planner.close(lineage, sink.kind, (stage) =>
+      sink.kind === "reduce" ? { ...sink, fn: stage.closure(sink.fn) } : sink,
+    ),
   );
   const last = planner.stages.at(-1);
   const { hasEffects, rowsMax } = options;
@@ -121,7 +125,10 @@ class Planner {
   /** Without these, each join in a chain would double the time to plan it. */
   readonly #partitionCounts: Map<Lineage, number> = new Map();
 
-  constructor(options: PlanOptions, trial?: Planner) {
+  readonly #recursion: BoundedRecursion;
+
+  constructor(options: PlanOptions, recursion: BoundedRecursion, trial?: Planner) {
+    this.#recursion = recursion;
     this.#trial = trial;
     this.#options = options;
   }
@@ -175,9 +182,12 @@ class Planner {
   #closeOnce(node: Lineage, label: string, make: () => Closed): Closed {
     const closed = this.#closed.get(node) ?? new Map<string, Closed>();
     this.#closed.set(node, closed);
-    const present = closed.get(label) ?? make();
-    closed.set(label, present);
-    return present;
+    const remember = (): Closed => {
+      const made = make();
+      closed.set(label, made);
+      return made;
+    };
+    return closed.get(label) ?? this.#recursion.nest(remember);
   }
 
   /** Collects all rows of an RDD without changing their partitions. */
@@ -458,10 +468,12 @@ class Planner {
     const trial = this.#trial ?? this;
     const known = trial.#partitionCounts.get(node);
     if (known !== undefined) return known;
-    const branches = trial.#open(node, { stage: new StageParts(), first: 0 });
-    const count = branches.reduce((sum, branch) => sum + branch.partitionCount, 0);
-    trial.#partitionCounts.set(node, count);
-    return count;
+    return this.#recursion.nest(() => {
+      const branches = trial.#open(node, { stage: new StageParts(), first: 0 });
+      const count = branches.reduce((sum, branch) => sum + branch.partitionCount, 0);
+      trial.#partitionCounts.set(node, count);
+      return count;
+    });
   }
 }
 

@@ -26,6 +26,20 @@ describe("an RDD that grows in a loop runs", () => {
     expect(await long.collect()).toEqual([1001, 1002]);
   });
 
+  test("as a thousand shuffles", async () => {
+    const pairs = (rdd: Rdd<number>) => rdd.map((x) => [x + 1, 0] as const);
+    const steps = [
+      (rdd: Rdd<number>) =>
+        pairs(rdd)
+          .reduceByKey((a) => a)
+          .keys(),
+      (rdd: Rdd<number>) => pairs(rdd).leftOuterJoin(pairs(numbers())).keys(),
+      (rdd: Rdd<number>) => rdd.map((x) => x + 1).sortBy((x) => -x),
+    ];
+    const long = repeat(1002, (rdd, index) => steps[index % steps.length]!(rdd));
+    expect(await long.collect()).toEqual([1004, 1003, 1002]);
+  });
+
   test("as a union of thousands, in order", async () => {
     const all = repeat(4000, (rdd, index) => rdd.union(tutti.parallelize([index + 3], { partitionCount: 1 })));
     expect(await all.collect()).toEqual(Array.from({ length: 4003 }, (_, index) => index));
@@ -46,7 +60,7 @@ test("a union gives each task the rows of its own partition only", async () => {
 });
 
 test("an RDD that is too deep is refused with advice", async () => {
-  const deep = repeat(20_000, (rdd) => rdd.coalesce(1));
+  const deep = repeat(20_000, (rdd) => rdd.union(tutti.emptyRdd<number>()).map((x) => x));
   for (const act of [() => deep.count(), () => deep.getNumPartitions(), () => deep.toDebugString()]) {
     await expect(act()).rejects.toMatchObject({
       code: "invalid-plan",
