@@ -1,6 +1,8 @@
 // `registerHooks` is not imported by name, because Bun does not have it and would refuse the whole package.
 import nodeModule, { createRequire, isBuiltin } from "node:module";
-import { pathToFileURL } from "node:url";
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import type { ModuleReference } from "./graph.ts";
 
 /** Imports modules as the files that refer to them would, in the given order. */
@@ -14,16 +16,45 @@ export async function importModules(modules: readonly ModuleReference[]): Promis
 
 /** Returns the `require` of a file, or that of this module for a function whose file has no address. */
 export function requireFrom(importer: string): (specifier: string) => unknown {
-  return createRequire(isFile(importer) ? importer : import.meta.url);
+  const own = createRequire(isFile(importer) ? importer : import.meta.url);
+  const local = isFile(importer) ? localImporter(importer) : importer;
+  if (local === importer) return own;
+  const require = (specifier: string): unknown =>
+    nearestOf([importer, local], (from) => createRequire(from)(specifier));
+  return Object.assign(require, own);
 }
 
 /** Returns the `import()` of a file. */
 export function importFrom(importer: string): (specifier: string) => Promise<unknown> {
   return async (specifier) => {
     const isAbsolute = isBuiltin(specifier) || /^(?:file|data|node):/.test(specifier);
-    const url = isAbsolute || !isFile(importer) ? specifier : resolveFrom(importer, specifier);
+    const url =
+      isAbsolute || !isFile(importer)
+        ? specifier
+        : nearestOf([importer, localImporter(importer)], (from) => resolveFrom(from, specifier));
     return import(url) as Promise<unknown>;
   };
+}
+
+/** Resolves a module from the first place, or else from the second. */
+function nearestOf<T>([first, second]: readonly [string, string], resolve: (importer: string) => T): T {
+  try {
+    return resolve(first);
+  } catch (thrown) {
+    if (first === second || !String((thrown as NodeJS.ErrnoException).code).endsWith("MODULE_NOT_FOUND")) throw thrown;
+    return resolve(second);
+  }
+}
+
+/**
+ * Returns the place of an importing file on this machine. If it is not here, it counts as part of the working
+ * directory, or of its packages.
+ */
+function localImporter(importer: string): string {
+  if (existsSync(fileURLToPath(importer))) return importer;
+  const inPackage = importer.indexOf("/node_modules/");
+  const here = pathToFileURL(path.join(process.cwd(), "worker.js"));
+  return (inPackage === -1 ? here : new URL(importer.slice(inPackage + 1), here)).href;
 }
 
 function isFile(importer: string): boolean {

@@ -4,7 +4,8 @@
  * @module
  */
 export { startClusterExecutor, type ClusterExecutor, type ClusterExecutorOptions } from "./master/cluster-executor.ts";
-export { startWorker, type ClusterWorker, type WorkerOptions, type WorkerSettings } from "./worker/worker.ts";
+export { startWorker, type ClusterWorker } from "./worker/worker.ts";
+export type { WorkerOptions, WorkerSettings } from "./worker/worker-options.ts";
 export type { ClusterAddress, ClusterSecurity, ClusterTls } from "./wire/cluster-link.ts";
 export { startMaster, type ClusterMaster, type MasterOptions } from "./master/master.ts";
 export { connectCluster, type ClusterDriver, type ConnectClusterOptions } from "./driver/connect-cluster.ts";

@@ -460,7 +460,9 @@ class JobLoop<Block, R> {
     else if (outcome.kind === "failed") this.#done.reject(this.#errorOf(outcome.task, outcome.attemptCount));
     else if (outcome.kind === "outputsLost") {
       const { name } = this.#job.stages[outcome.stage] ?? { name: "" };
-      const what = `stage ${outcome.stage} (${name}): its outputs were lost ${outcome.runCount} times`;
+      const last =
+        this.#lastFailure instanceof Error ? `; last: ${this.#lastFailure.message.replace(/^\[[a-z-]+\] /, "")}` : "";
+      const what = `stage ${outcome.stage} (${name}): its outputs were lost ${outcome.runCount} times${last}`;
       this.#done.reject(new RuntimeError("block-lost", what, { cause: this.#lastFailure }));
     }
     this.#run.emitter.emit("jobFinished", {

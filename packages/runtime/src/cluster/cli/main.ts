@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { runProgram, shutdownSignal } from "@tutti/stdx/server";
-import { help, runCommand } from "./run-command.ts";
+import { help } from "./help.ts";
+import { runCommand } from "./run-command.ts";
 
 await runProgram({
   packageName: "@tutti/runtime",

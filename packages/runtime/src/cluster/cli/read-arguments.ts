@@ -3,11 +3,18 @@ import { parseArgs } from "node:util";
 import { parseAddress } from "@tutti/stdx";
 import { readPrivateSecret } from "@tutti/stdx/server";
 import { RuntimeError } from "../../runtime-error.ts";
+import type { CoordOptions } from "../coordination/coord-place.ts";
 import type { ClusterAddress, ClusterTls } from "../wire/cluster-link.ts";
 
 /** Parsed arguments of a command. */
 export interface Arguments {
   readonly coord: string;
+  readonly master: ClusterAddress | undefined;
+  readonly coordOptions: CoordOptions["coordOptions"];
+  readonly metrics: ClusterAddress | undefined;
+  readonly memoryBytesMax: number | undefined;
+  readonly heapBytesMax: number | undefined;
+  readonly masterWaitMs: number | undefined;
   readonly secret: Uint8Array | undefined;
   readonly tls: ClusterTls | undefined;
   /** `false` if `--no-closures` was given. */
@@ -21,6 +28,8 @@ export interface Arguments {
   readonly compression: "zstd" | "none" | undefined;
   readonly eventLog: string | undefined;
   readonly sessionTimeoutMs: number | undefined;
+  /** The flags on the command line, without dashes. */
+  readonly flags: readonly string[];
   readonly isJson: boolean;
   readonly isHelp: boolean;
   readonly names: readonly string[];
@@ -28,6 +37,12 @@ export interface Arguments {
 
 const flags = {
   coord: { type: "string" },
+  master: { type: "string" },
+  "coord-auth-file": { type: "string" },
+  metrics: { type: "string" },
+  memory: { type: "string" },
+  heap: { type: "string" },
+  "master-wait-ms": { type: "string" },
   listen: { type: "string" },
   advertise: { type: "string" },
   web: { type: "string" },
@@ -56,9 +71,28 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
   }
   const { values, positionals } = parsed;
   const secretFile = values["secret-file"] ?? environment["TUTTI_SECRET_FILE"];
+  const authFile = values["coord-auth-file"];
+  const master = values.master ?? (values.coord === undefined ? environment["TUTTI_MASTER"] : undefined);
+  if (values.master !== undefined && values.coord !== undefined)
+    throw new RuntimeError("invalid-argument", "--master and --coord must not be used together");
+  const secretText = environment["TUTTI_SECRET"];
   return {
+    master: master === undefined ? undefined : addressOf("--master", master),
+    coordOptions: coordOptionsOf(
+      authFile === undefined ? environment["TUTTI_COORD_AUTH"] : Buffer.from(readSecret(authFile)).toString(),
+    ),
+    metrics: values.metrics === undefined ? undefined : addressOf("--metrics", values.metrics),
+    memoryBytesMax: bytesOf("--memory", values.memory),
+    heapBytesMax: bytesOf("--heap", values.heap),
+    masterWaitMs: countOf("--master-wait-ms", values["master-wait-ms"]),
+    flags: Object.keys(values),
     coord: values.coord ?? environment["TUTTI_COORD"] ?? "127.0.0.1:2181/tutti",
-    secret: secretFile === undefined ? undefined : readSecret(secretFile),
+    secret:
+      secretFile === undefined
+        ? secretText === undefined
+          ? undefined
+          : Buffer.from(secretText)
+        : readSecret(secretFile),
     tls: readTls([values["tls-cert"], values["tls-key"], values["tls-ca"]]),
     allowClosures: values["no-closures"] === true ? false : undefined,
     listen: values.listen === undefined ? undefined : addressOf("--listen", values.listen),
@@ -89,7 +123,7 @@ function readTls([cert, key, ca]: readonly (string | undefined)[]): ClusterTls |
 }
 
 /**
- * Reads a secret from a file. Rejects a file that others can read. Secrets are never arguments, because every user sees
+ * Reads a secret from a file. Rejects a file that all users can read. Secrets are never arguments, because every user sees
  * those.
  */
 function readSecret(file: string): Uint8Array {
@@ -101,7 +135,25 @@ function readSecret(file: string): Uint8Array {
   }
   throw new RuntimeError(
     "invalid-argument",
-    `the secret file ${file} is accessible by other users; it must have mode 600 (chmod 600 ${file})`,
+    `the secret file ${file} is accessible by other users; it must have mode 600 or 640 (chmod 600 ${file})`,
+  );
+}
+
+function coordOptionsOf(auth: string | undefined): CoordOptions["coordOptions"] {
+  if (auth === undefined) return undefined;
+  if (auth.includes(":")) return { auth: [{ scheme: "digest", credential: auth.trim() }] };
+  throw new RuntimeError("invalid-argument", "the credentials for the coordination service must be user:password");
+}
+
+/** All units are powers of 1024, as in Java and Spark. */
+function bytesOf(name: string, text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  const [, count, unit = ""] = /^(\d+(?:\.\d+)?)(?:([kmgt])i?b?)?$/i.exec(text) ?? [];
+  const bytes = Math.floor(Number(count) * 1024 ** (unit === "" ? 0 : "kmgt".indexOf(unit.toLowerCase()) + 1));
+  if (bytes >= 1024 ** 2) return bytes;
+  throw new RuntimeError(
+    "invalid-argument",
+    `${name} must be a size of at least 1m, such as 512m or 4Gi, got ${JSON.stringify(text)}`,
   );
 }
 

@@ -9,62 +9,30 @@ import { readLines } from "../master/event-log.ts";
 import { masterOptionNames, startMaster } from "../master/master.ts";
 import type { MasterReport } from "../wire/master-report.ts";
 import { startWebServer } from "../web/web-server.ts";
-import { type ClusterWorker, startWorker, workerOptionNames } from "../worker/worker.ts";
+import { startWorker } from "../worker/worker.ts";
+import { workerOptionNames } from "../worker/worker-options.ts";
+import { help } from "./help.ts";
 import { readArguments, type Arguments } from "./read-arguments.ts";
 import { showJob, showJobs, showWorkers } from "./show-report.ts";
 
-export const help: string = `usage: tutti COMMAND [OPTIONS]
+const memberFlags = ["listen", "advertise", "metrics"];
 
-Commands:
-  master [--listen host:port] [--event-log FILE] [--web host:port]
-              Start a master. It leads the cluster, or waits as a standby.
-  worker [--listen host:port] [--slots N] [--directory DIR]
-              Start a worker, which runs tasks.
-  jobs        List running and recently finished jobs.
-  job ID      Show the stages of a job.
-  workers     List the workers.
-  kill ID     Cancel a job.
-  result ID   Wait for a detached job, and print its rows as JSON, one per line.
-  forget ID   Delete the stored result of a detached job.
-  history FILE --web host:port
-              Serve the web page for the event log of a stopped cluster.
-
-Options:
-  --coord host:port,host:port/path
-              The coordination servers and the cluster's path on them.
-              Default: TUTTI_COORD, or else 127.0.0.1:2181/tutti.
-  --secret-file FILE
-              The secret that all processes of the cluster share. The file must
-              have at least 32 bytes and mode 600. Default: TUTTI_SECRET_FILE.
-  --tls-cert FILE, --tls-key FILE, --tls-ca FILE
-              PEM files for mutual TLS on every connection.
-  --advertise host:port
-              The address at which others reach this process, if it differs from
-              the address that it listens on.
-  --blob-directory DIR
-              Master only: a directory that all masters share. It stores large
-              jobs and the results of detached jobs.
-  --compression zstd|none
-              Worker only: the compression of rows between stages.
-              Default: zstd if the worker accepts connections from other machines.
-  --no-closures
-              Worker only: run only functions that installed modules export, and
-              reject functions that drivers send.
-  --session-timeout-ms N
-              How long a process may be unreachable before others take over its
-              work. Default: 10000.
-  --json      Print the result as JSON.
-  --version   Print the version. Use it without a command.
-
-Masters and workers run until they receive SIGTERM or SIGINT. A worker then stops
-accepting tasks, and exits when its data is not needed any more, or after one
-minute. A second signal stops it immediately.
-
-Anyone who can connect to a master or a worker can run code on it. If a secret is
-set, they also need the secret.
-
-Exit status: 0 success, 1 failure, 2 invalid command line.
-`;
+/** The flags that only some commands use. */
+const ownFlags: Readonly<Record<string, readonly string[]>> = {
+  master: [...memberFlags, "web", "event-log", "blob-directory"],
+  worker: [
+    ...memberFlags,
+    "master",
+    "slots",
+    "memory",
+    "heap",
+    "master-wait-ms",
+    "directory",
+    "compression",
+    "no-closures",
+  ],
+  history: ["web"],
+};
 
 const namesWanted: Readonly<Record<string, string>> = {
   job: "the id of a job",
@@ -104,11 +72,14 @@ async function run(command: string, given: Arguments, io: CommandIo): Promise<nu
     const what = wanted !== undefined ? `${command} expects ${wanted}` : `${command} expects no arguments, got ${id}`;
     throw new RuntimeError("invalid-argument", `${what}; tutti help lists the commands`);
   }
+  const foreign = Object.values(ownFlags).flat();
+  for (const flag of given.flags.filter((one) => foreign.includes(one) && ownFlags[command]?.includes(one) !== true))
+    io.say(`warning: --${flag} has no effect on tutti ${command}`);
   switch (command) {
     case "master":
-      return await untilAborted(await startMaster({ ...pick(given, masterOptionNames), onEvent: io.say }), io);
+      return await untilAborted(await startMaster({ ...pick(given, masterOptionNames), onEvent: logOf(io) }), io);
     case "worker":
-      return await untilDrained(await startWorker({ ...pick(given, workerOptionNames), onEvent: io.say }), io);
+      return await runWorker(given, io);
     case "history":
       return await untilAborted(await showHistory(id ?? "", given, io), io);
     case "result":
@@ -181,9 +152,22 @@ async function showHistory(file: string, { web }: Arguments, { say }: CommandIo)
   return server;
 }
 
-/** Runs a worker until it is aborted, then drains it. */
-async function untilDrained(worker: ClusterWorker, io: CommandIo): Promise<number> {
-  return await untilAborted({ close: () => worker.drain() }, io);
+function logOf({ say }: CommandIo): (line: string) => void {
+  return (line) => say(`${new Date().toISOString()} ${line}`);
+}
+
+/** Runs a worker until it is aborted, then drains it. It fails if its master stays away. */
+async function runWorker(given: Arguments, io: CommandIo): Promise<number> {
+  const { coord, master, ...settings } = pick(given, workerOptionNames);
+  const worker = await startWorker({
+    ...settings,
+    ...(master === undefined ? { coord } : { master }),
+    onEvent: logOf(io),
+  });
+  await Promise.race([worker.closed, untilAborted({ close: () => worker.drain() }, io)]);
+  if ((await worker.closed) === "closed") return exitCodes.ok;
+  logOf(io)(`exits, because it has had no master for ${given.masterWaitMs} ms`);
+  return exitCodes.failed;
 }
 
 async function untilAborted(member: { close(): Promise<void> }, { signal }: CommandIo): Promise<number> {
@@ -195,30 +179,11 @@ async function untilAborted(member: { close(): Promise<void> }, { signal }: Comm
   return 0;
 }
 
-/** Leaves out missing arguments, so that the defaults of the called function apply. */
-function defined(given: Arguments): { coord: string } & Partial<Omit<MemberArguments, "coord">> {
-  const { coord, secret, tls, allowClosures, listen, advertise, web, slotCount, directory } = given;
-  const { blobDirectory, compression, eventLog, sessionTimeoutMs } = given;
-  const member = { listen, advertise, web, slotCount, directory, blobDirectory, compression, eventLog, allowClosures };
-  const all = { coord, secret, tls, sessionTimeoutMs, ...member };
-  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as { coord: string };
-}
-
 type MemberArguments = {
-  [
-    K in
-      | "coord"
-      | "secret"
-      | "tls"
-      | "allowClosures"
-      | "listen"
-      | "advertise"
-      | "web"
-      | "slotCount"
-      | "directory"
-      | "blobDirectory"
-      | "compression"
-      | "eventLog"
-      | "sessionTimeoutMs"
-  ]: NonNullable<Arguments[K]>;
+  [K in Exclude<keyof Arguments, "flags" | "isJson" | "isHelp" | "names">]: NonNullable<Arguments[K]>;
 };
+
+/** Leaves out missing arguments, so that the defaults of the called function apply. */
+function defined(given: Arguments): { coord: string } & Partial<MemberArguments> {
+  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as { coord: string };
+}

@@ -1,6 +1,7 @@
 import type { ConnectOptions, Session } from "@tutti/coord";
-import type { OptionNames } from "@tutti/stdx";
+import { parseAddress, type OptionNames } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
+import type { ClusterAddress } from "../wire/cluster-link.ts";
 
 export const sessionNames: OptionNames<Omit<CoordOptions, "coord">> = { sessionTimeoutMs: true, coordOptions: true };
 
@@ -51,6 +52,11 @@ export async function openCoord(options: CoordOptions, signal: AbortSignal): Pro
     await session.close();
     throw thrown;
   }
+}
+
+/** Returns the first server of a connect string. */
+export function firstServerOf({ coord }: CoordOptions): ClusterAddress | undefined {
+  return parseAddress(splitConnectString(coord).hosts.split(",")[0]?.trim() ?? "", 2181);
 }
 
 /** Returns the name of a worker, which follows from the name of its node. */

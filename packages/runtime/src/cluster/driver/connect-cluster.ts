@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { checkOptions, guardListeners, linkSignals, type OptionNames, withValidCallback } from "@tutti/stdx";
@@ -10,6 +11,7 @@ import { checkJob } from "../../executor/check-job.ts";
 import type { Executor, JobResult, RunOptions } from "../../executor/executor.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { captureJob } from "../wire/captured-job.ts";
+import { installedVersions, packagesField } from "../wire/package-versions.ts";
 import { type ClusterSecurity, linkOptions, securityNames } from "../wire/cluster-link.ts";
 import { type CoordOptions, endOf, openCoord, sessionNames } from "../coordination/coord-place.ts";
 import { followMaster } from "../coordination/follow-master.ts";
@@ -105,7 +107,13 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
   const emitter = guardListeners(new EventEmitter<JobEvents>());
   const connection = createMasterConnection({ driver, emitter, masterWaitMs });
   const closing = new AbortController();
-  const about = { role: "driver", node: process.version, pid: String(process.pid) };
+  const about = {
+    role: "driver",
+    node: process.version,
+    pid: String(process.pid),
+    machine: hostname(),
+    [packagesField]: JSON.stringify(installedVersions()),
+  };
   const link = (): ReturnType<typeof linkOptions> => linkOptions(`driver ${process.pid}`, about, options);
   const following = (async () => {
     while (!closing.signal.aborted) {

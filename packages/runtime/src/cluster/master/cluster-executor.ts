@@ -1,5 +1,5 @@
 import { listenForLinks } from "@tutti/link";
-import { checkOptions, guardListeners, type OptionNames } from "@tutti/stdx";
+import { checkOptions, guardListeners, warnOnce, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { SentFunction } from "../../calls/function-table.ts";
 import type { JobEvents } from "../../core/job-events.ts";
@@ -18,7 +18,7 @@ import {
   securityNames,
 } from "../wire/cluster-link.ts";
 import type { ClusterBlock } from "../wire/messages.ts";
-import { problemWithNode } from "../wire/node-version.ts";
+import { createAdmission } from "./admission.ts";
 import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
 import { createWorkerPool } from "./worker-pool.ts";
 
@@ -80,19 +80,30 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   checkBind(listen.host, options);
   const emitter = guardListeners(new EventEmitter<JobEvents>());
   const pool = createWorkerPool({ emitter, workerWaitMs, workerGraceMs });
+  const warnings: string[] = [];
+  const admission = createAdmission(options, (line) => {
+    warnings.push(line);
+    warnOnce(line);
+  });
   const server = await listenForLinks(listen, {
     ...linkOptions("master", {}, options),
-    admit: (peer) => problemWithNode(peer.about ?? {}),
-    onLink: (link) => pool.register(link),
+    admit: admission.problemWith,
+    onLink(link) {
+      pool.register(link);
+      admission.inspect(link);
+    },
   });
   options.onListening?.(server.address);
   let laneCount = 0;
   const stop = async (): Promise<void> => {
+    admission.close();
     pool.close();
     await server.close();
   };
   try {
-    await within(workerWaitMs, pool.untilWorkers(workersMin), `fewer than ${workersMin} workers registered`);
+    const late = (): string =>
+      [`fewer than ${workersMin} workers registered within ${workerWaitMs} ms`, ...warnings.slice(-3)].join("; ");
+    await within(workerWaitMs, pool.untilWorkers(workersMin), late);
   } catch (thrown) {
     await stop();
     throw thrown;
@@ -112,10 +123,10 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   return { ...executor, address: server.address };
 }
 
-async function within(timeoutMs: number, promise: Promise<void>, what: string): Promise<void> {
+async function within(timeoutMs: number, promise: Promise<void>, message: () => string): Promise<void> {
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => {
-    late.reject(new RuntimeError("timeout", `${what} within ${timeoutMs} ms`));
+    late.reject(new RuntimeError("timeout", message()));
   }, timeoutMs);
   try {
     await Promise.race([promise, late.promise]);

@@ -15,6 +15,7 @@ import {
   type CoordOptions,
   type CoordPlace,
   endOf,
+  firstServerOf,
   openCoord,
   sessionNames,
   workerNameOf,
@@ -26,7 +27,10 @@ import { processClock } from "../../clock.ts";
 import { openMasterTerm, type MasterTerm } from "./master-term.ts";
 import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
 import { startWebServer, type WebServer, type WebSource } from "../web/web-server.ts";
-import { problemWithNode } from "../wire/node-version.ts";
+import { metricsOf } from "../web/metrics.ts";
+import { startMetricsServer } from "../web/metrics-server.ts";
+import { addressToAdvertise, defaultHostToward } from "../wire/own-address.ts";
+import { createAdmission } from "./admission.ts";
 
 export const masterOptionNames: OptionNames<MasterOptions> = {
   coord: true,
@@ -42,6 +46,7 @@ export const masterOptionNames: OptionNames<MasterOptions> = {
   resultsMax: true,
   eventLog: true,
   web: true,
+  metrics: true,
   onEvent: true,
   ...sessionNames,
   ...securityNames,
@@ -55,8 +60,8 @@ const defaultResultBytesMax = 64 * 1024 * 1024;
 /** Options of {@link startMaster}. */
 export interface MasterOptions extends ClusterSecurity, CoordOptions {
   /**
-   * Address on which workers and drivers reach this master. Default: a free port on 127.0.0.1. Other addresses need a
-   * secret.
+   * Address on which workers and drivers reach this master. Addresses other than loopback need a secret.
+   * Default: a free port on 127.0.0.1; with a secret, on the address that reaches the coordination service.
    */
   readonly listen?: ClusterAddress;
   /** Address under which others reach this master, if it differs from `listen`, for example in a container. */
@@ -88,6 +93,8 @@ export interface MasterOptions extends ClusterSecurity, CoordOptions {
   readonly eventLog?: string;
   /** Address of a web page that shows the cluster, reachable only from this machine. Default: no page. */
   readonly web?: ClusterAddress;
+  /** Address for `/health` and `/metrics`. They have no data of users, so it may be any. Default: none. */
+  readonly metrics?: ClusterAddress;
   /** Called with a line for people when something happens. */
   readonly onEvent?: (line: string) => void;
 }
@@ -97,6 +104,8 @@ export interface ClusterMaster extends AsyncDisposable {
   readonly address: ClusterAddress;
   /** Address of the web page. undefined: none was requested. */
   readonly webAddress: ClusterAddress | undefined;
+  /** undefined: no metrics were requested. */
+  readonly metricsAddress: ClusterAddress | undefined;
   /** True while this master is elected. */
   readonly isLeading: boolean;
   /** Gives up the leadership and stops. Workers and drivers go on with the next master. Further calls do nothing. */
@@ -119,26 +128,43 @@ export async function startMaster(options: MasterOptions): Promise<ClusterMaster
   checkOptions("startMaster", options, masterOptionNames);
   options = withValidCallback("startMaster", options, "onEvent");
   checkSpeculationNames("startMaster", options.speculation);
-  const { listen = defaultListen, onEvent = () => undefined } = options;
+  const { onEvent = () => undefined } = options;
+  const peer = firstServerOf(options);
+  const listen = options.listen ?? (await defaultListenToward(peer, options, onEvent));
   checkBind(listen.host, options);
   speculationOf(options.speculation);
   if (options.blobDirectory !== undefined) makeBlobDirectory(options.blobDirectory);
   const eventLog = openEventLog(options.eventLog);
   let term: MasterTerm | undefined;
+  const admission = createAdmission(options, (line) => onEvent(`warning: ${line}`));
   const server = await listenForLinks(listen, {
     ...linkOptions("master", {}, options),
-    admit: (peer) => {
+    admit: (member) => {
       if (term === undefined) return "this master is not the leader; connect to the elected master";
-      return peer.about?.["role"] === "tool" ? undefined : problemWithNode(peer.about ?? {});
+      return admission.problemWith(member);
     },
-    onLink: (link: Link) => (term === undefined ? link.destroy() : term.accept(link)),
+    onLink(link: Link) {
+      if (term === undefined) return link.destroy();
+      term.accept(link);
+      admission.inspect(link);
+    },
   });
   const web = await openWeb(options, { ...eventLog, report: () => term?.report() });
+  let isStanding = false;
+  const metrics =
+    options.metrics &&
+    (await startMetricsServer(options.metrics, {
+      problem: () => (isStanding ? undefined : "no session with the coordination service"),
+      metrics: () => metricsOf(eventLog.lines()),
+    }));
   const closing = new AbortController();
   const parts = {
     options,
     eventLog,
-    address: options.advertise ?? server.address,
+    address:
+      options.advertise ??
+      (await addressToAdvertise(server.address, peer).catch(() => addressToAdvertise(server.address))),
+    setStanding: (value: boolean) => (isStanding = value),
     setTerm: (one: MasterTerm | undefined) => (term = one),
   };
   const standing = (async () => {
@@ -152,19 +178,38 @@ export async function startMaster(options: MasterOptions): Promise<ClusterMaster
   const close = async (): Promise<void> => {
     closing.abort();
     await standing;
+    admission.close();
     await server.close();
+    await metrics?.close();
     await web?.close();
     eventLog.close();
   };
   return {
     address: server.address,
     webAddress: web?.address,
+    metricsAddress: metrics?.address,
     get isLeading() {
       return term !== undefined;
     },
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** A name may not resolve yet. The master then starts on loopback, as it would without a secret. */
+async function defaultListenToward(
+  peer: ClusterAddress | undefined,
+  options: MasterOptions,
+  onEvent: (line: string) => void,
+): Promise<ClusterAddress> {
+  try {
+    return peer === undefined ? defaultListen : { host: await defaultHostToward(peer, options), port: 0 };
+  } catch (thrown) {
+    onEvent(
+      `warning: only this machine can reach this master, because ${peer?.host} has no route (${String(thrown)}); set --listen`,
+    );
+    return defaultListen;
+  }
 }
 
 async function openWeb({ web, onEvent }: MasterOptions, source: WebSource): Promise<WebServer | undefined> {
@@ -178,6 +223,7 @@ interface StandingParts {
   readonly options: MasterOptions;
   readonly eventLog: EventLog;
   readonly address: ClusterAddress;
+  readonly setStanding: (isStanding: boolean) => void;
   readonly setTerm: (term: MasterTerm | undefined) => void;
 }
 
@@ -190,8 +236,10 @@ async function standForElection(parts: StandingParts, closing: AbortSignal): Pro
     const election = createElection(place.session, place.masters, { id: encodeAddress(address) });
     const until = AbortSignal.any([closing, endOf(place)]);
     parts.options.onEvent?.("stands for election");
+    parts.setStanding(true);
     await election.run((lease) => lead(parts, place, lease, until), { signal: until });
   } finally {
+    parts.setStanding(false);
     await place.session.close();
   }
 }

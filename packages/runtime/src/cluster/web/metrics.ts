@@ -84,6 +84,26 @@ export function metricsOf(lines: readonly string[]): string {
   ].join("\n");
 }
 
+export interface WorkerGauges {
+  readonly isRegistered: boolean;
+  readonly slotCount: number;
+  readonly runningCount: number;
+  readonly memoryBytesMax: number;
+}
+
+export function workerMetricsOf({ isRegistered, slotCount, runningCount, memoryBytesMax }: WorkerGauges): string {
+  const gauge = (name: string, help: string, value: number): string[] =>
+    metric(`tutti_worker_${name}`, "gauge", help, [["", value]]);
+  return [
+    ...gauge("registered", "1 while the worker has a link to a master", Number(isRegistered)),
+    ...gauge("slots", "Tasks that may run at once", slotCount),
+    ...gauge("tasks", "Tasks that run or wait on the worker", runningCount),
+    ...gauge("resident_bytes", "Memory of the process", process.memoryUsage.rss()),
+    ...gauge("memory_limit_bytes", "Memory limit of the process", memoryBytesMax),
+    "",
+  ].join("\n");
+}
+
 function labelled(label: string, counts: Readonly<Record<string, number>>): (readonly [string, number])[] {
   return Object.entries(counts).map(([value, count]) => [`{${label}="${value}"}`, count] as const);
 }

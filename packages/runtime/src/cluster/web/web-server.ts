@@ -1,4 +1,4 @@
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { isLoopback } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
@@ -26,14 +26,26 @@ const unreadBytesMax = 16 * 1024 * 1024;
 /** Serves the page, its events and metrics. Read-only, and only to this machine. */
 export async function startWebServer({ host, port }: ClusterAddress, source: WebSource): Promise<WebServer> {
   if (!isLoopback(host)) {
-    const what = `the web page has no authentication, so its host must be a loopback address, got ${host}; use 127.0.0.1 and a tunnel`;
+    const what = `the web page has no authentication, so its host must be a loopback address, got ${host}; use 127.0.0.1 and a tunnel, or --metrics for probes and Prometheus`;
     throw new RuntimeError("invalid-argument", what);
   }
-  const server = createServer((request, response) => answer(request, response, source));
+  return await serveHttp({ host, port }, "the web page", (pathname, response) => answer(pathname, response, source));
+}
+
+/** Serves GET requests. `what` names the server in errors. */
+export async function serveHttp(
+  { host, port }: ClusterAddress,
+  what: string,
+  respond: (pathname: string, response: ServerResponse) => void,
+): Promise<WebServer> {
+  const server = createServer(({ method, url = "/" }, response) => {
+    if (method === "GET") respond(url.split("?")[0] ?? "", response);
+    else send(response, 405, "text/plain", "method not allowed; use GET\n");
+  });
   await new Promise<void>((resolve, reject) => {
     server.once("error", (cause) => {
       reject(
-        new RuntimeError("invalid-argument", `cannot serve the web page on ${host}:${port}: ${cause.message}`, {
+        new RuntimeError("invalid-argument", `cannot serve ${what} on ${host}:${port}: ${cause.message}`, {
           cause,
         }),
       );
@@ -51,9 +63,9 @@ export async function startWebServer({ host, port }: ClusterAddress, source: Web
   };
 }
 
-function answer(request: IncomingMessage, response: ServerResponse, source: WebSource): void {
-  const { pathname } = new URL(request.url ?? "/", "http://localhost");
-  if (request.method !== "GET") return send(response, 405, "text/plain", "method not allowed; use GET\n");
+export const metricsType = "text/plain; version=0.0.4";
+
+function answer(pathname: string, response: ServerResponse, source: WebSource): void {
   switch (pathname) {
     case "/":
       return send(response, 200, "text/html; charset=utf-8", page);
@@ -64,13 +76,13 @@ function answer(request: IncomingMessage, response: ServerResponse, source: WebS
     case "/report":
       return send(response, 200, "application/json", JSON.stringify(source.report() ?? null));
     case "/metrics":
-      return send(response, 200, "text/plain; version=0.0.4", metricsOf(source.lines()));
+      return send(response, 200, metricsType, metricsOf(source.lines()));
     default:
       send(response, 404, "text/plain", "not found; available paths: /, /events, /stream, /report and /metrics\n");
   }
 }
 
-function send(response: ServerResponse, status: number, type: string, body: string): void {
+export function send(response: ServerResponse, status: number, type: string, body: string): void {
   response.writeHead(status, {
     "content-type": type,
     "content-security-policy": "default-src 'self' 'unsafe-inline'; img-src data:",

@@ -6,6 +6,7 @@ import { RuntimeError } from "../../runtime-error.ts";
 import {
   decodeFrame,
   encodeMessage,
+  messageBytesMax,
   openChunk,
   type ClusterMessage,
   type FetchMessage,
@@ -56,7 +57,18 @@ export function openChannel({ link, directory, onMessage, onDown }: ChannelParts
   /** All senders that wait share it. */
   let drained = Promise.withResolvers<void>();
   let downReason: Error | undefined;
-  const send = (message: ClusterMessage): void => link.send(encodeMessage(message));
+  /** Messages that wait for the link, which breaks if too many bytes are unsent. */
+  const waiting: Uint8Array[] = [];
+  const sendWaiting = (): void => {
+    let count = 0;
+    while (count < waiting.length && link.unsentBytes <= messageBytesMax) link.send(waiting[count++] as Uint8Array);
+    waiting.splice(0, count);
+  };
+  const send = (message: ClusterMessage): void => {
+    const frame = encodeMessage(message);
+    if (waiting.length === 0 && link.unsentBytes <= messageBytesMax) link.send(frame);
+    else if (downReason === undefined) waiting.push(frame);
+  };
 
   const ready = async (): Promise<void> => {
     while (link.unsentBytes > aheadBytesMax && downReason === undefined) await drained.promise;
@@ -98,11 +110,13 @@ export function openChannel({ link, directory, onMessage, onDown }: ChannelParts
     },
     down(reason) {
       downReason = reason;
+      waiting.length = 0;
       drained.resolve();
       for (const id of [...fetches.keys()]) finish(id, problemOf(reason));
       onDown(reason);
     },
     drained() {
+      sendWaiting();
       drained.resolve();
       drained = Promise.withResolvers();
     },

@@ -36,6 +36,8 @@ export type ToWorker =
   | { readonly kind: "registered"; readonly worker: string }
   /** The outputs and tasks of the worker were given to others. It must register again under a new name. */
   | { readonly kind: "reset"; readonly reason: string }
+  /** A warning for the worker's log. Earlier releases ignore it. */
+  | { readonly kind: "notice"; readonly text: string }
   | Announcement
   | {
       readonly kind: "task";

@@ -1,5 +1,6 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import path from "node:path";
+import { formatAddress } from "@tutti/stdx";
 import type { StoredBlock } from "../../executor/stored-block.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { chunksOf } from "../wire/channel.ts";
@@ -27,6 +28,8 @@ export interface FetchedInputs {
   readonly fetchedBytes: number;
   /** Blocks that could not be fetched. */
   readonly lost: readonly HeldBlock[];
+  /** From where one of them could not be fetched, and why. */
+  readonly problem?: string | undefined;
 }
 
 /** Number of workers that are read at once. Spark limits this with `spark.reducer.maxReqsInFlight`. */
@@ -74,8 +77,11 @@ export async function fetchInputs(
     const file = path.join(directories.get(block.worker) ?? source.directory, path.basename(block.file));
     return { path: file, offset: block.offset, bytes, crc32, codec };
   };
-  const { fetchedBytes, lost } = fetched;
-  return { inputs: inputs.map((blocks) => blocks.map(stored)), fetchedBytes: fetchedBytes + nearBytes, lost };
+  return {
+    ...fetched,
+    inputs: inputs.map((blocks) => blocks.map(stored)),
+    fetchedBytes: fetched.fetchedBytes + nearBytes,
+  };
 }
 
 const nothing: Omit<FetchedInputs, "inputs"> = { fetchedBytes: 0, lost: [] };
@@ -105,6 +111,7 @@ async function fetchPortions(
 ): Promise<Omit<FetchedInputs, "inputs">> {
   const lost: HeldBlock[] = [];
   let fetchedBytes = 0;
+  let why: string | undefined;
   let file: number | undefined;
   /**
    * The first error of the file. It is thrown at the end, because `take` is called by code that could not handle it.
@@ -128,6 +135,7 @@ async function fetchPortions(
     const problem = await fetch(first, blocks, take, false);
     fetchedBytes += Math.min(comeBytes, bytes);
     if (problem === undefined && comeBytes === bytes) return;
+    why ??= `from ${first.worker} at ${formatAddress(first)}: ${problem?.message ?? "bytes are missing"}`;
     const place = problem?.range;
     lost.push(...(place === undefined ? blocks : blocks.slice(place, place + 1)));
   };
@@ -144,7 +152,7 @@ async function fetchPortions(
   } finally {
     if (file !== undefined) closeSync(file);
   }
-  return { fetchedBytes, lost };
+  return { fetchedBytes, lost, problem: why };
 }
 
 /** Returns the blocks that cannot be read where they are stored. Called when a task could not read one. */

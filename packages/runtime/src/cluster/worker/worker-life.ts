@@ -21,6 +21,9 @@ export interface WorkerLife {
   readonly over: AbortSignal;
   /** Registers over a new link, and serves it until it is down. */
   serve(link: Link, until: AbortSignal): Promise<void>;
+  /** True while it has a link to a master. */
+  readonly isLinked: boolean;
+  readonly runningCount: number;
   /** True if no task is running and no output is needed. */
   isIdle(): boolean;
   close(): Promise<void>;
@@ -61,7 +64,8 @@ export function createWorkerLife(parts: WorkerLifeParts, given: string | undefin
     } else if (message.kind === "reset") {
       onEvent(`given up by the master: ${message.reason}`);
       over.abort();
-    } else named?.tasks.handle(message);
+    } else if (message.kind === "notice") onEvent(`warning: this worker ${message.text}`);
+    else named?.tasks.handle(message);
   };
 
   return {
@@ -99,6 +103,12 @@ export function createWorkerLife(parts: WorkerLifeParts, given: string | undefin
       until.removeEventListener("abort", onEnd);
       channel = undefined;
       if (!until.aborted) onEvent(`the link to the master is down: ${reason.message}`);
+    },
+    get isLinked() {
+      return channel !== undefined;
+    },
+    get runningCount() {
+      return named?.tasks.report().running.length ?? 0;
     },
     isIdle() {
       const { running, done } = named?.tasks.report() ?? { running: [], done: [] };

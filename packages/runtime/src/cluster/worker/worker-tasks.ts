@@ -1,5 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
+import { hostname } from "node:os";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
@@ -32,6 +33,7 @@ import {
   type WorkerAnswer,
 } from "../wire/messages.ts";
 import { watchMemory } from "./memory-watch.ts";
+import { withWorkerNamed } from "./name-worker.ts";
 import { unpackBundle } from "./unpack-bundle.ts";
 
 /** A task that does not notice the end of its job within this time loses its thread. */
@@ -47,7 +49,7 @@ export interface WorkerTasksParts {
   readonly slotCount: number;
   readonly workBytesMax: number;
   /** Compression of block files. */
-  readonly codec: BlockCodec | undefined;
+  readonly codec: () => BlockCodec | undefined;
   readonly heapBytesMax: number;
   /** Memory limit of the process. */
   readonly memoryBytesMax: number;
@@ -59,7 +61,7 @@ export interface WorkerTasksParts {
   readonly send: (message: WorkerAnswer | NoteMessage) => void;
 }
 
-export type WorkerOrder = Exclude<ToWorker, { kind: "registered" | "reset" }>;
+export type WorkerOrder = Exclude<ToWorker, { kind: "registered" | "reset" | "notice" }>;
 
 /** Runs the tasks and calls of a worker on its threads. They outlive links and masters. */
 export interface WorkerTasks {
@@ -166,11 +168,15 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
       return { kind: "failed", id, error: portError(thrown), lost };
     };
     try {
-      const { inputs, fetchedBytes, lost } = await fetchInputs(task.inputs, source, fetchPath);
-      if (lost.length > 0) return failed(new RuntimeError("block-lost", `cannot fetch ${lost.length} blocks`), lost);
+      const { inputs, fetchedBytes, lost, problem } = await fetchInputs(task.inputs, source, fetchPath);
+      if (lost.length > 0)
+        return failed(
+          new RuntimeError("block-lost", `${source.worker} cannot fetch ${lost.length} blocks ${problem}`),
+          lost,
+        );
       return await onThread({ id }, async (thread) => {
         announce(thread, key);
-        const place = { spillPath, workBytesMax, codec: parts.codec, isTight: memory.isTight };
+        const place = { spillPath, workBytesMax, codec: parts.codec(), isTight: memory.isTight };
         const what = {
           kind: "task",
           stageKey: key,
@@ -278,11 +284,13 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
       switch (message.kind) {
         case "task":
           void runTask(message).then((answer) =>
-            answer.kind === "done" ? finished.add(answer, running.size - slotCount) : answerWith(answer),
+            answer.kind === "done"
+              ? finished.add(answer, running.size - slotCount)
+              : answerWith(withWorkerNamed(answer, source.worker)),
           );
           break;
         case "calls":
-          void runCalls(message).then(answerCalls);
+          void runCalls(message).then((answer) => answerCalls(withWorkerNamed(answer, source.worker)));
           break;
         case "stage":
           announcements.set(message.stageKey, withModules(located(message, allowClosures)));
@@ -353,7 +361,7 @@ function located(message: StageAnnouncement, allowClosures: boolean): StageAnnou
     return { ...message, module: { ...module, url: pathToFileURL(resolved).href } };
   } catch (thrown) {
     if (allowClosures && module.url.startsWith("file:") && existsSync(fileURLToPath(module.url))) return message;
-    const what = `this worker, started in ${process.cwd()}, cannot find the module ${module.specifier}; install it there`;
+    const what = `the worker at ${hostname()}, started in ${process.cwd()}, cannot find the module ${module.specifier}; install it there`;
     return new RuntimeError("invalid-argument", what, { cause: thrown });
   }
 }

@@ -1,0 +1,151 @@
+import { availableParallelism } from "node:os";
+import {
+  checkOptions,
+  isLoopback,
+  type OptionNames,
+  type OptionRules,
+  showValue,
+  withValidCallback,
+} from "@tutti/stdx";
+import {
+  checkBind,
+  type ClusterAddress,
+  type ClusterSecurity,
+  defaultListen,
+  securityNames,
+} from "../wire/cluster-link.ts";
+import { type CoordOptions, sessionNames } from "../coordination/coord-place.ts";
+import { processMemoryBytes } from "../../executor/process-memory.ts";
+import type { BlockCodec } from "../../executor/stored-block.ts";
+import { RuntimeError } from "../../runtime-error.ts";
+
+export const workerOptionNames: OptionNames<WorkerSettings & CoordOptions & { readonly master: ClusterAddress }> = {
+  master: true,
+  coord: true,
+  slotCount: true,
+  listen: true,
+  advertise: true,
+  directory: true,
+  compression: true,
+  readsNeighborFiles: true,
+  workBytesMax: true,
+  heapBytesMax: true,
+  memoryBytesMax: true,
+  allowClosures: true,
+  masterWaitMs: true,
+  metrics: true,
+  onEvent: true,
+  ...sessionNames,
+  ...securityNames,
+};
+const optionRules: OptionRules<WorkerSettings> = {
+  toError: (message) => new RuntimeError("invalid-argument", message),
+  foreign: { cores: { use: "slotCount" }, threads: { use: "slotCount" }, maxThreads: { use: "slotCount" } },
+};
+
+/** V8's own limit on machines with much memory. */
+const heapBytesLargest = 4 * 1024 * 1024 * 1024;
+
+/** A process with two threads hardly starts with less. */
+const memoryBytesMin = 128 * 1024 * 1024;
+
+/** `host`: the one on which the worker listens. */
+export function codecOf(compression: string | undefined, host: string = defaultListen.host): BlockCodec | undefined {
+  if (compression === "none") return undefined;
+  if (compression === "zstd") return "zstd";
+  if (compression === undefined) return isLoopback(host) ? undefined : "zstd";
+  throw new RuntimeError(
+    "invalid-argument",
+    `compression must be "zstd" or "none", got ${JSON.stringify(compression)}`,
+  );
+}
+
+/** How a worker finds its master: by its address, or by the election in a coordination service. */
+export type WorkerPlace = { readonly master: ClusterAddress } | CoordOptions;
+
+/** Resources that a worker offers, and its address. */
+export interface WorkerSettings extends ClusterSecurity {
+  /** Number of tasks that run at once. Default: the cores of this machine. */
+  readonly slotCount?: number;
+  /**
+   * Address on which other workers fetch blocks from this one. Default: a free port on 127.0.0.1; with a secret, on the
+   * address that reaches the master.
+   */
+  readonly listen?: ClusterAddress;
+  /** Address under which others reach this worker, if it differs from `listen`, for example in a container. */
+  readonly advertise?: ClusterAddress;
+  /**
+   * Folder in which the worker creates its directory for blocks. `close()` removes it. Default: the system's for
+   * temporary files.
+   */
+  readonly directory?: string;
+  /**
+   * Compression of rows between stages, used if it saves at least a tenth. All workers read both forms. Default: `zstd`
+   * if the worker listens to other machines, and `none` on one machine, where compression is slower than copying.
+   */
+  readonly compression?: "zstd" | "none";
+  /**
+   * True: tasks read the block files of workers on the same machine. False: they fetch those blocks over the network, too.
+   * Default: true.
+   */
+  readonly readsNeighborFiles?: boolean;
+  /** Bytes that one task may hold while it works. Default: an eighth of the memory, divided by the slots. */
+  readonly workBytesMax?: number;
+  /**
+   * Heap limit of one task. A task that needs more fails, and the worker goes on. Default: four fifths of the memory,
+   * divided by the slots, at most 4 GiB.
+   */
+  readonly heapBytesMax?: number;
+  /**
+   * Memory limit of the whole process, including buffers, native memory and threads. Above 60 % tasks spill earlier,
+   * above 80 % the worker takes no new tasks, and at 95 % the task that uses most memory fails with `out-of-memory`.
+   * Default: four fifths of the memory of the machine or container.
+   */
+  readonly memoryBytesMax?: number;
+  /**
+   * If false, the worker runs only exports of modules that are installed where it was started, and no functions of
+   * drivers. Default: true.
+   */
+  readonly allowClosures?: boolean;
+  /** The worker closes when it has had no master for this long. Default: it waits forever. */
+  readonly masterWaitMs?: number;
+  /** Address for `/health` and `/metrics`. They have no data of users, so it may be any. Default: none. */
+  readonly metrics?: ClusterAddress;
+  /** Called with a line for people when something happens. */
+  readonly onEvent?: (line: string) => void;
+}
+
+/** Options of {@link startWorker}. */
+export type WorkerOptions = WorkerSettings & WorkerPlace;
+
+/** Returns the options without an invalid callback. Throws if one is invalid. */
+export function checkWorkerOptions(options: WorkerOptions): WorkerOptions {
+  checkOptions<WorkerSettings>("startWorker", options, workerOptionNames, {
+    ...optionRules,
+    flags: ["allowClosures", "readsNeighborFiles"],
+  });
+  checkBind((options.listen ?? defaultListen).host, options);
+  codecOf(options.compression);
+  const { masterWaitMs = Infinity } = options;
+  if (!(masterWaitMs > 0))
+    throw new RuntimeError("invalid-argument", `masterWaitMs must be positive, got ${showValue(masterWaitMs)}`);
+  return withValidCallback("startWorker", options, "onEvent");
+}
+
+type WorkerLimits = Required<Pick<WorkerSettings, "slotCount" | "workBytesMax" | "heapBytesMax" | "memoryBytesMax">>;
+
+export function limitsOf(options: WorkerSettings): WorkerLimits {
+  const slotCount = options.slotCount ?? availableParallelism();
+  const processBytes = processMemoryBytes();
+  const workBytesMax = options.workBytesMax ?? Math.floor(processBytes / 8 / slotCount);
+  const heapBytesMax =
+    options.heapBytesMax ?? Math.min(heapBytesLargest, Math.floor((processBytes * 4) / 5 / slotCount));
+  const memoryBytesMax = options.memoryBytesMax ?? Math.floor((processBytes * 4) / 5);
+  if (!(memoryBytesMax >= memoryBytesMin)) {
+    throw new RuntimeError(
+      "invalid-argument",
+      `memoryBytesMax must be at least ${memoryBytesMin}, got ${showValue(memoryBytesMax)}`,
+    );
+  }
+  return { slotCount, workBytesMax, heapBytesMax, memoryBytesMax };
+}
