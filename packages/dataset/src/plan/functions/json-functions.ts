@@ -104,7 +104,11 @@ function fromJson([text]: readonly SqlArgument[], type: DataType): string {
   const empty = `CASE WHEN trim(${text?.sql}) <> '' THEN json_transform('{}', ${structure}) END`;
   const parsed = `json_transform(${json}, ${structure})`;
   const value = type.kind === "struct" ? `coalesce(${parsed}, ${empty})` : parsed;
-  return `list_extract(list_transform([${value}], lambda j0: ${converted("j0", type, 1)}), 1)`;
+  const list = `list_transform([${value}], lambda j0: ${converted("j0", type, 1)})`;
+  if (type.kind !== "array" || type.element.kind === "struct") return `list_extract(${list}, 1)`;
+  // An element that does not fit makes the whole array NULL.
+  const present = `len(list_filter(json_type(${json}, '$[*]'), lambda t: t <> 'NULL'))`;
+  return `list_filter(${list}, lambda j: len(list_filter(j, lambda e: e IS NOT NULL)) = ${present})[1]`;
 }
 
 /** The engine's name of a type whose values are JSON. */
