@@ -15,10 +15,14 @@ export interface OwnResult extends TextResult {
   readonly types: readonly string[];
 }
 
-export async function resultOf(frame: Pick<DataFrame, "schema" | "collect">, timeZone: string): Promise<OwnResult> {
+export async function resultOf(frame: Pick<DataFrame, "schema" | "toDF">, timeZone: string): Promise<OwnResult> {
   const fields = await frame.schema();
-  const rows = (await frame.collect({ timeoutMs: 600_000 })).map((row) =>
-    fields.map(({ name, type }) => (row[name] === null ? "NULL" : textOf(row[name], type, { timeZone }))).join("\t"),
+  // Spark itself can repeat a name, and a row has only one value for it.
+  const numbered = frame.toDF(...fields.map((_, index) => `c${index}`)) as DataFrame;
+  const rows = (await numbered.collect({ timeoutMs: 600_000 })).map((row) =>
+    fields
+      .map(({ type }, index) => (row[`c${index}`] === null ? "NULL" : textOf(row[`c${index}`], type, { timeZone })))
+      .join("\t"),
   );
   return {
     schema: sparkTypeText({ kind: "struct", fields }),

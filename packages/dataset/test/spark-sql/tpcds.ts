@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Tally } from "@tutti/testkit";
-import { createContext, type FrameSource } from "../../src/index.ts";
+import { sessionOf } from "../../src/frame/data-frame-handle.ts";
+import { planOf } from "../../src/frame/frame-plan.ts";
+import { createContext, type DataFrame, type FrameSource } from "../../src/index.ts";
 import { connectSpark } from "../../src/spark/index.ts";
 import { startSpark } from "../spark/start-spark.ts";
 import { differenceOf, resultOf, type TextResult } from "./text-result.ts";
@@ -32,7 +34,7 @@ export async function checkTpcds(
     const expected = JSON.parse(readFileSync(recordOf(directory, name), "utf8")) as Outcome;
     const found = await outcomeOf(() => resultOf(tutti.sparkSql(sql), "UTC"));
     if (typeof expected !== "string" && expected.rows.length > 0) withRowsCount += 1;
-    tally.record(`TPC-DS ${name}`, problemOf(expected, found));
+    tally.record(`TPC-DS ${name}`, problemOf(expected, found, await sortKeysOf(tutti.sparkSql(sql))));
   }
   const times = [...queries].map(([name, sql]) => ({ name, ms: bindMsOf(tutti, sql) })).sort((a, b) => b.ms - a.ms);
   const [slowest, median] = [times[0], times[times.length >> 1]];
@@ -45,8 +47,31 @@ export async function checkTpcds(
     await tally.check(`at least ${withRowsMin} results have rows`, () => assert.ok(withRowsCount >= withRowsMin));
 }
 
-function problemOf(expected: Outcome, found: Outcome): string | undefined {
-  if (typeof expected !== "string" && typeof found !== "string") return differenceOf(expected, found)?.message;
+/** Returns the positions of the columns that order a result. undefined: a key is no column of it. */
+async function sortKeysOf(frame: DataFrame): Promise<readonly number[] | undefined> {
+  let plan = await sessionOf(frame).analyze(planOf("TPC-DS", frame));
+  while (plan.kind === "limit" || (plan.kind === "project" && plan.input.kind === "limit")) plan = plan.input;
+  if (plan.kind === "project" && plan.input.kind === "sort") return undefined;
+  const keys = plan.kind === "sort" ? plan.keys.map(({ input }) => (input.kind === "column" ? input.index : -1)) : [];
+  return keys.includes(-1) ? undefined : keys;
+}
+
+/** Rows with equal sort keys can have any order. */
+function orderedDifference(
+  expected: TextResult,
+  found: TextResult,
+  keys: readonly number[] | undefined,
+): string | undefined {
+  if (keys === undefined) return differenceOf(expected, found)?.message;
+  const keysOf = ({ schema, rows }: TextResult): TextResult => ({
+    schema,
+    rows: rows.map((row) => keys.map((key) => row.split("\t")[key]).join("\t")),
+  });
+  return (differenceOf(expected, found, false) ?? differenceOf(keysOf(expected), keysOf(found)))?.message;
+}
+
+function problemOf(expected: Outcome, found: Outcome, keys: readonly number[] | undefined): string | undefined {
+  if (typeof expected !== "string" && typeof found !== "string") return orderedDifference(expected, found, keys);
   const text = (one: Outcome): string => (typeof one === "string" ? `the error ${one}` : `${one.rows.length} rows`);
   return expected === found && found === "division-by-zero"
     ? undefined
@@ -61,14 +86,15 @@ function outcomeOf(run: () => Promise<TextResult>): Promise<Outcome> {
     );
 }
 
-/** The columns of the views are known, so that `sparkSql` binds the query before it returns. */
+/** The columns of the views are known, so that `sparkSql` binds the query before it returns. Returns the median CPU time. */
 function bindMsOf(source: FrameSource, sql: string): number {
-  const times = Array.from({ length: 7 }, () => {
-    const start = performance.now();
+  const times = Array.from({ length: 15 }, () => {
+    const start = process.threadCpuUsage();
     source.sparkSql(sql);
-    return performance.now() - start;
+    const { user, system } = process.threadCpuUsage(start);
+    return (user + system) / 1000;
   });
-  return times.sort((a, b) => a - b)[3] ?? Infinity;
+  return times.sort((a, b) => a - b)[7] ?? Infinity;
 }
 
 async function createViews(source: FrameSource, directory: string): Promise<void> {

@@ -32,6 +32,11 @@ test("a parameter is a value, never text of the query", async () => {
   expect(() => tutti.sparkSql`select '${value}'`).toThrow("must not be inside of quotes");
 });
 
+test("the keys of a window can be expressions that may fail", async () => {
+  const frame = tutti.sparkSql`select rank() over (partition by 1 / sign(id) order by 1 / id) as r from range(1, 3) order by id`;
+  expect(await frame.collect()).toEqual([{ r: 2 }, { r: 1 }]);
+});
+
 test("BETWEEN draws a random operand once", async () => {
   const row = await tutti.sparkSql`select count_if(rand() between 0.6 and 0.4) as n from range(1000)`.first();
   expect(row).toEqual({ n: 0n });

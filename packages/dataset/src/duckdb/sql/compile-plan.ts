@@ -3,6 +3,7 @@ import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
 import { isUnionAll, type SetOperation } from "../../plan/walk-plan.ts";
 import { compileExpression, compileLiteral, compileSortKey, type ExpressionScope } from "./compile-expression.ts";
+import { withPlainWindowKeys } from "./window-keys.ts";
 
 /** Compiles the leaves of a plan. The compiler itself knows neither files nor rows in memory. */
 export interface LeafCompiler {
@@ -87,7 +88,7 @@ function createCompiler(leaves: LeafCompiler): Compiler {
       case "sql":
         return named(typedSql(plan, sqlText(plan, outer)), plan.schema.length);
       case "project":
-        return project(plan, outer);
+        return project(withPlainWindowKeys(plan), outer);
       case "filter": {
         const input = base(plan.input, outer);
         const predicate = compileExpression(plan.predicate, scopeOf(input, outer));
