@@ -5,6 +5,7 @@ import type { Tally } from "@tutti/testkit";
 import { sessionOf } from "../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../src/frame/frame-plan.ts";
 import { createContext, type DataFrame, type FrameSource } from "../../src/index.ts";
+import type { Resolved, ResolvedPlan } from "../../src/plan/resolved-plan.ts";
 import { connectSpark } from "../../src/spark/index.ts";
 import { startSpark } from "../spark/start-spark.ts";
 import { differenceOf, resultOf, type TextResult } from "./text-result.ts";
@@ -49,10 +50,14 @@ export async function checkTpcds(
 
 /** Returns the positions of the columns that order a result. undefined: a key is no column of it. */
 async function sortKeysOf(frame: DataFrame): Promise<readonly number[] | undefined> {
-  let plan = await sessionOf(frame).analyze(planOf("TPC-DS", frame));
-  while (plan.kind === "limit" || (plan.kind === "project" && plan.input.kind === "limit")) plan = plan.input;
-  if (plan.kind === "project" && plan.input.kind === "sort") return undefined;
-  const keys = plan.kind === "sort" ? plan.keys.map(({ input }) => (input.kind === "column" ? input.index : -1)) : [];
+  const positionOf = (value: Resolved | undefined): number => (value?.kind === "column" ? value.index : -1);
+  const keysOf = (plan: ResolvedPlan): readonly number[] => {
+    if (plan.kind === "sort") return plan.keys.map(({ input }) => positionOf(input));
+    if (plan.kind === "limit") return keysOf(plan.input);
+    if (plan.kind !== "project") return [];
+    return keysOf(plan.input).map((key) => (key === -1 ? key : plan.columns.map(positionOf).indexOf(key)));
+  };
+  const keys = keysOf(await sessionOf(frame).analyze(planOf("TPC-DS", frame)));
   return keys.includes(-1) ? undefined : keys;
 }
 
