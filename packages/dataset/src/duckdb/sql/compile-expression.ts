@@ -66,6 +66,13 @@ export function compileExpression(expression: Resolved, scope: ExpressionScope):
   }
 }
 
+/** In a filter NULL counts as false, so that IN needs no exact NULL and stays a single semi join. */
+export function asPredicate(condition: Resolved): Resolved {
+  if (condition.kind === "inSubquery") return { ...condition, nullable: false };
+  const isLogic = condition.kind === "call" && (condition.name === "and" || condition.name === "or");
+  return isLogic ? { ...condition, args: condition.args.map(asPredicate) } : condition;
+}
+
 /** In a correlated IN, the engine can take the NULLs of other outer rows for its own. So only its TRUE counts. */
 function compileIn(
   { input, plan, nullable }: Extract<Resolved, { kind: "inSubquery" }>,

@@ -2,7 +2,13 @@ import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
 import { isUnionAll, type SetOperation } from "../../plan/walk-plan.ts";
-import { compileExpression, compileLiteral, compileSortKey, type ExpressionScope } from "./compile-expression.ts";
+import {
+  asPredicate,
+  compileExpression,
+  compileLiteral,
+  compileSortKey,
+  type ExpressionScope,
+} from "./compile-expression.ts";
 import { withPlainWindowKeys } from "./window-keys.ts";
 
 /** Compiles the leaves of a plan. The compiler itself knows neither files nor rows in memory. */
@@ -91,7 +97,7 @@ function createCompiler(leaves: LeafCompiler): Compiler {
         return project(withPlainWindowKeys(plan), outer);
       case "filter": {
         const input = base(plan.input, outer);
-        const predicate = compileExpression(plan.predicate, scopeOf(input, outer));
+        const predicate = compileExpression(asPredicate(plan.predicate), scopeOf(input, outer));
         return { ...input, where: [...(input.where ?? []), predicate] };
       }
       case "aggregate":
