@@ -28,6 +28,7 @@ export class TopicTable {
   #cleaning: Promise<void> | undefined;
   /** Partitions whose last cleaning failed, so that a lasting failure is reported once. */
   readonly #uncleaned = new WeakSet<Partition>();
+  readonly #listeners = new Set<() => void>();
   #isClosed = false;
 
   /** `clusterId` is a function, because an ensemble decides on its id after the table exists. */
@@ -76,6 +77,13 @@ export class TopicTable {
     this.#byUuid.delete(changed.uuid);
     changed.uuid = uuid;
     this.#byUuid.set(uuid, changed);
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** Calls `listener` after a topic is created, changed or deleted. Returns a function that cancels it. */
+  onChanged(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   async #openPartitions(topic: Topic, partitionCount: number): Promise<void> {
@@ -100,6 +108,7 @@ export class TopicTable {
   async #delete(topic: Topic): Promise<void> {
     this.#topics.delete(topic.name);
     this.#byUuid.delete(topic.uuid);
+    for (const listener of this.#listeners) listener();
     for (const partition of topic.partitions) {
       partition.isDeleted = true;
       partition.wake();

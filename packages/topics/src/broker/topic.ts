@@ -30,7 +30,7 @@ export function isTopicName(name: string): boolean {
 
 /** Refuses names that Kafka refuses, so that a topic can move to it. */
 export function checkTopicName(name: string): void {
-  if (isTopicName(name)) return;
+  if (typeof name === "string" && isTopicName(name)) return;
   const rule = `1 to ${nameLengthMax} letters, digits, ".", "_" and "-"`;
   throw new TopicsError("invalid-topic", `topic name must be ${rule}, got ${JSON.stringify(name)}`);
 }

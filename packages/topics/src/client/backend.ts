@@ -46,7 +46,7 @@ export interface GroupChannel {
   mustJoin(member: MemberRequest): boolean;
   /** Sends heartbeats until `leave`. */
   keepAlive(member: () => MemberRequest, sessionTimeoutMs: number): void;
-  /** Calls `wake` once when `mustJoin` may have changed. Returns a function that cancels it. */
+  /** Calls `wake` when `mustJoin` or a topic may have changed. Returns a function that cancels it. */
   onceRebalancing(wake: () => void): () => void;
   /** Returns the reason if the member may not commit. undefined: the offsets are stored. */
   commit(member: MemberRequest, topic: string, offsets: Positions): Promise<TopicsErrorCode | undefined>;
@@ -71,6 +71,8 @@ export interface Backend {
   nowMs(): number;
   /** As last known. undefined: the topic does not exist. */
   partitionCountOf(topic: string): number | undefined;
+  /** As last known. undefined: the topic does not exist, or its server has no ids. */
+  topicIdOf(topic: string): string | undefined;
   /** `max.message.bytes` of an existing topic, as last known. */
   batchBytesMaxOf(topic: string): number;
   /** Throws if only a server knows them. */

@@ -34,6 +34,10 @@ export async function openDeadLetters(
       ...Object.entries(added).map(([field, one]) => ({ key: prefix + field, value: String(one) })),
     ];
     const target = { topic: name, spare: partition, key: bytes, value: bytes, compression: undefined };
-    for (const batch of buildBatches([{ key, value, headers: all }], backend, target)) await backend.append(batch);
+    for (const batch of buildBatches([{ key, value, headers: all }], backend, target)) {
+      // The record may have fit its own topic only because it was compressed.
+      const compression = batch.byteCount > backend.batchBytesMaxOf(name) ? "gzip" : undefined;
+      await backend.append({ ...batch, compression });
+    }
   };
 }

@@ -31,8 +31,8 @@ export class GroupMembership {
   readonly #options: MembershipOptions;
   #memberId = "";
   #generation = -1;
-  /** Partitions of the topic when this member assigned them. It joins again if there are more. undefined: it does not lead. */
-  #assignedCount: number | undefined;
+  /** Partitions of the group's topics when this member assigned them. It joins again if they change. Empty: it does not lead. */
+  #assignedCounts: readonly { readonly topic: string; readonly count: number | undefined }[] = [];
 
   constructor(backend: Backend, options: MembershipOptions) {
     this.#backend = backend;
@@ -47,8 +47,7 @@ export class GroupMembership {
   /** True if the member must commit its offsets and join again. */
   mustJoin(): boolean {
     if (this.#generation < 0 || this.#channel.mustJoin(this.#identity)) return true;
-    const count = this.#assignedCount;
-    return count !== undefined && (this.#backend.partitionCountOf(this.#options.topic) ?? 0) !== count;
+    return this.#assignedCounts.some(({ topic, count }) => this.#backend.partitionCountOf(topic) !== count);
   }
 
   /** Joins the group, or joins it again. Resolves with the partitions of this member. */
@@ -69,7 +68,7 @@ export class GroupMembership {
       const { memberId, generation, leaderId, members, protocol } = joined;
       this.#memberId = memberId;
       this.#generation = generation;
-      this.#assignedCount = undefined;
+      this.#assignedCounts = [];
       const assignments = leaderId === memberId ? await this.#assign(protocol, members) : [];
       const synced = await channel.sync({ ...this.#identity, assignments }, signal);
       if (synced.error === undefined) {
@@ -85,9 +84,13 @@ export class GroupMembership {
     members: readonly { readonly memberId: string; readonly metadata: Uint8Array }[],
   ): Promise<SyncRequest["assignments"]> {
     const subscribed = members.map(({ memberId, metadata }) => ({ memberId, topics: decodeSubscription(metadata) }));
-    const described = await this.#backend.describeTopics([...new Set(subscribed.flatMap(({ topics }) => topics))]);
+    const names = [...new Set(subscribed.flatMap(({ topics }) => topics))];
+    const described = await this.#backend.describeTopics(names);
     const counts = new Map(described.map(({ name, partitionCount }) => [name, partitionCount]));
-    this.#assignedCount = this.#backend.partitionCountOf(this.#options.topic) ?? 0;
+    this.#assignedCounts = names.map((topic) => ({
+      topic,
+      count: counts.get(topic) ?? this.#backend.partitionCountOf(topic),
+    }));
     const assigned = assignPartitions(strategy, subscribed, (topic) => counts.get(topic) ?? 0);
     return [...assigned].map(([memberId, topics]) => ({
       memberId,

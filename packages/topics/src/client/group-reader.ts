@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { visibleRecords, type VisibleRecord, type VisibleRecords } from "../broker/visible-records.ts";
 import { closedError, TopicsError } from "../topics-error.ts";
 import type { Backend, Positions, RecordFeed } from "./backend.ts";
@@ -19,7 +20,9 @@ export class GroupReader {
   readonly #topic: string;
   readonly #options: ConsumeOptions;
   readonly #membership: GroupMembership;
-  readonly #feed: RecordFeed;
+  #feed: RecordFeed;
+  /** Id of the topic that the positions belong to. undefined: it is not known. */
+  #topicId: string | undefined;
   /** Offset of the next fetch, by partition. The partition that was read last comes last. */
   #positions = new Map<number, number>();
   /** Offsets after done records that are not committed. */
@@ -48,7 +51,13 @@ export class GroupReader {
   /** True if the reader must call `join` before it takes another record. Throws if the topics are closed. */
   mustJoin(): boolean {
     if (this.#backend.isClosed) throw closedError();
-    return this.#membership.mustJoin();
+    return this.#membership.mustJoin() || this.#isRecreated;
+  }
+
+  /** True if another topic has taken the name of the one that the positions belong to. */
+  get #isRecreated(): boolean {
+    const id = this.#backend.topicIdOf(this.#topic);
+    return this.#topicId !== undefined && id !== undefined && id !== this.#topicId;
   }
 
   /** Commits what is done, and gets partitions from the group. Chunks of earlier calls are stale afterwards. */
@@ -58,14 +67,30 @@ export class GroupReader {
     this.#positions = new Map();
     try {
       const partitions = await this.#membership.join(signal);
-      if (partitions.length > 0) this.#positions = await this.#startsOf(partitions);
+      if (!signal.aborted) await this.#takeOver(partitions);
     } catch (thrown) {
       this.#membership.forgetAssignment();
       if (!signal.aborted) throw thrown;
     }
-    // Otherwise a record that arrives now could be skipped by the next reader of the partition.
-    if (this.#options.from === "end")
+  }
+
+  /** Sets the positions in the assigned partitions. */
+  async #takeOver(partitions: readonly number[]): Promise<void> {
+    const [backend, topic, { group, from }] = [this.#backend, this.#topic, this.#options];
+    if ((await backend.describeTopics([topic])).length === 0)
+      warnOnce(`consumer group ${group}: topic ${topic} does not exist; its consumers wait until it is created again`);
+    const [isRecreated, id] = [this.#isRecreated, backend.topicIdOf(topic)];
+    if (isRecreated) {
+      this.#feed.close();
+      this.#feed = backend.openFeed(topic);
+      // The commits do not count, because a member may have made them for the earlier topic.
+      this.#positions = new Map(partitions.map((partition) => [partition, 0]));
+    } else if (partitions.length > 0) this.#positions = await this.#startsOf(partitions);
+    this.#topicId = id ?? this.#topicId;
+    // Otherwise the next reader of a partition could start at a later offset.
+    if (isRecreated || from === "end")
       for (const [partition, offset] of this.#positions) this.markDone(partition, offset);
+    if (isRecreated) await this.commitDone();
   }
 
   async #startsOf(partitions: readonly number[]): Promise<Map<number, number>> {
@@ -143,6 +168,8 @@ export class GroupReader {
   commitDone({ isStrict = false }: { readonly isStrict?: boolean } = {}): Promise<void> {
     this.#committedAtMs = performance.now();
     const commit = async (): Promise<void> => {
+      // A later topic with the same name must not inherit these offsets.
+      if (this.#topicId !== undefined && this.#backend.topicIdOf(this.#topic) !== this.#topicId) this.#done.clear();
       if (this.#done.size === 0) return;
       const done = new Map(this.#done);
       const refused = await this.#membership.commit(done);

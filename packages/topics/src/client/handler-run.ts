@@ -162,7 +162,7 @@ export class HandlerRun<Value, Key> implements HandlerConsumer {
       } catch (error) {
         if (signal.aborted) return false;
         const { attemptsMax = 3, firstDelayMs = 100, delayMsMax = 10_000, isRetryable } = this.#options.retry ?? {};
-        const isRetried = record !== undefined && attempt < attemptsMax && (isRetryable?.(error) ?? true);
+        const isRetried = record !== undefined && attempt < attemptsMax && ((await isRetryable?.(error)) ?? true);
         const outcome = isRetried ? "retry" : this.#sendDeadLetter === undefined ? "stop" : "dead-letter";
         const failure: RecordFailure = { error, topic, partition, offset: BigInt(stored.offset), attempt, outcome };
         runGuarded(() => this.#options.onFailure?.(failure));

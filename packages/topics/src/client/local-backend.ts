@@ -29,6 +29,7 @@ export function localBackend(broker: Broker, close: () => Promise<void>): Backen
     },
     nowMs: () => broker.nowMs,
     partitionCountOf: (topic) => broker.findTopic(topic)?.partitions.length,
+    topicIdOf: (topic) => broker.findTopic(topic)?.uuid,
     batchBytesMaxOf: (topic) => (partitionsOf(topic)[0] as Partition).settings.messageBytesMax,
     offsetsNow: (topic) =>
       partitionsOf(topic).map((partition) => ({
@@ -125,7 +126,12 @@ function localGroup(broker: Broker, group: string): GroupChannel {
         if (member().generation >= 0) groups.heartbeat(group, member());
       });
     },
-    onceRebalancing: (wake) => groups.onceRebalancing(group, wake),
+    onceRebalancing(wake) {
+      const cancels = [groups.onceRebalancing(group, wake), broker.table.onChanged(wake)];
+      return () => {
+        for (const cancel of cancels) cancel();
+      };
+    },
     async commit(member, topic, offsets) {
       const refused = groups.checkCommit(group, member);
       if (refused !== undefined) return refused;

@@ -106,9 +106,15 @@ const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
   },
 };
 
-export function checkTopicOptions(options: Pick<TopicOptions<unknown, unknown>, "compression">): void {
+export function checkTopicOptions(
+  options: Pick<TopicOptions<unknown, unknown>, "compression" | "key" | "value">,
+): void {
   checkOptions<object>("topics.openTopic", options, topicNames, topicRules as OptionRules<object>);
-  const { compression } = options;
+  const { compression, key, value } = options;
+  for (const [name, codec] of Object.entries({ key, value })) {
+    if (codec === undefined || codec === null || (codec.encode ?? codec.decode) !== undefined) continue;
+    warnOnce(`topics.openTopic: ${name} must be a codec, such as json() or bytes, got ${showValue(codec)}`);
+  }
   if (compression === undefined || Object.hasOwn(compressions, compression)) return;
   const names = Object.keys(compressions).join(", ");
   throw invalidOptions(`topics.openTopic: compression must be one of ${names}, got ${shown(compression)}`);
@@ -123,6 +129,12 @@ export function checkTopicNames(names: unknown): void {
 export function checkGroupName(caller: string, group: unknown): void {
   if (typeof group === "string" && group !== "") return;
   throw new TopicsError("invalid-group", `${caller}: group must be a non-empty string, got ${showValue(group)}`);
+}
+
+/** Only warns, because topics in this process take any value for the name of a group. */
+export function warnOfGroupName(caller: string, group: unknown): void {
+  if (typeof group === "string") return;
+  warnOnce(`${caller}: group must be a string, got ${showValue(group)}; all consumers without a name share one group`);
 }
 
 export function checkOffsetOptions(options: OffsetOptions): void {
@@ -168,8 +180,10 @@ const readRules: OptionRules<ReadOptions> = {
 export function checkReadOptions(options: ReadOptions): void {
   checkOptions("topic.read", options, readNames, readRules);
   const from: unknown = options.from ?? "start";
-  if (from === "start" || typeof from === "bigint" || (from as Partial<Date>).getTime !== undefined) return;
-  throw invalidOptions(`topic.read: from must be "start", a bigint offset or a Date, got ${shown(from)}`);
+  if (from !== "start" && typeof from !== "bigint" && !Number.isFinite((from as Partial<Date>).getTime?.()))
+    throw invalidOptions(`topic.read: from must be "start", a bigint offset or a Date, got ${shown(from)}`);
+  if (Number.isNaN(Number(options.to ?? 0)))
+    throw invalidOptions(`topic.read: to must be a bigint offset or a Date, got ${shown(options.to)}`);
 }
 
 const consumeNames: OptionNames<ConsumeOptions> = {
@@ -201,6 +215,7 @@ const consumeRules: OptionRules<ConsumeOptions> = {
 export function checkConsumeOptions(options: ConsumeOptions): void {
   checkPresent("topic.consume", options, "group");
   checkOptions("topic.consume", options, consumeNames, consumeRules);
+  warnOfGroupName("topic.consume", options.group);
   const from: unknown = options.from ?? "start";
   if (from === "start" || from === "end") return;
   warnOnce(`topic.consume: from must be "start" or "end", got ${shown(from)}; using "start"`);
@@ -231,9 +246,8 @@ export function checkRecord(caller: string, record: AnyRecord): void {
 }
 
 export function checkRecords(caller: string, records: readonly AnyRecord[]): void {
-  if (records === null || records === undefined)
-    throw invalidOptions(`${caller} takes an array of records, got ${String(records)}`);
-  // The call itself rejects any other argument.
+  if (typeof records?.entries !== "function")
+    throw invalidOptions(`${caller} takes an array of records, got ${showValue(records)}`);
   if (Array.isArray(records)) for (const record of records as readonly AnyRecord[]) checkRecord(caller, record);
 }
 

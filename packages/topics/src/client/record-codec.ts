@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { warnOnce } from "@tutti/stdx";
 import { TopicsError } from "../topics-error.ts";
 
@@ -25,7 +26,7 @@ export const text: RecordCodec<string> = {
 
 /** Converts a value of untyped code, such as a number. Throws if the string would not hold its content. */
 function stringOf(value: unknown): string {
-  const isBytes = ArrayBuffer.isView(value) && !Buffer.isBuffer(value);
+  const isBytes = Buffer.isBuffer(value) ? !isUtf8(value) : ArrayBuffer.isView(value);
   const converted = isBytes || Object.getPrototypeOf(value) === null ? undefined : String(value);
   if (converted !== undefined && (Buffer.isBuffer(value) || !/\[object \w+\]/.test(converted))) {
     if (Array.isArray(value))

@@ -117,11 +117,13 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     const options = orNone(given);
     checkReadOptions(options);
     const [backend, topic] = [this.#backend, this.name];
-    const partitions = options.partition === undefined ? undefined : [Number(options.partition)];
+    const { partition: wanted = null, from, to } = options;
+    const partitions = wanted === null ? undefined : [Number(wanted)];
     const ends = await backend.findOffsets(topic, { at: "end", isolation: "committed", partitions });
     for (const [partition, endAtCall] of ends) {
-      const end = Math.min(Number(options.to ?? Infinity), endAtCall);
-      let offset = await this.#startOf(partition, options.from ?? "start");
+      const limit = to instanceof Date ? await this.#offsetAt(partition, to) : Number(to ?? Infinity);
+      const end = Math.min(limit, endAtCall);
+      let offset = await this.#offsetAt(partition, from ?? "start");
       while (offset < end) {
         if (options.signal?.aborted === true)
           throw new TopicsError("aborted", "the signal was aborted", { cause: options.signal.reason });
@@ -137,9 +139,9 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     }
   }
 
-  async #startOf(partition: number, from: "start" | bigint | Date): Promise<number> {
-    if (typeof from === "bigint") return Number(from);
-    const at = from === "start" ? from : { timestampMs: from.getTime() };
+  async #offsetAt(partition: number, place: "start" | bigint | Date): Promise<number> {
+    if (typeof place === "bigint") return Number(place);
+    const at = place === "start" ? place : { timestampMs: place.getTime() };
     const found = await this.#backend.findOffsets(this.name, { at, isolation: "committed", partitions: [partition] });
     return found.get(partition) ?? 0;
   }

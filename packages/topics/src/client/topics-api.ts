@@ -1,3 +1,4 @@
+import { checkTopicName } from "../broker/topic.ts";
 import type { Backend } from "./backend.ts";
 import {
   checkProducerOptions,
@@ -14,6 +15,12 @@ import { openTransactionalProducer } from "./transactional-producer.ts";
 
 const transactionTimeoutMs = 60_000;
 
+/** Runs a change of a topic. A name that is no string would make the request malformed. */
+async function withName(name: string, change: () => Promise<void>): Promise<void> {
+  if (typeof name !== "string") checkTopicName(name);
+  await change();
+}
+
 /** Returns the API over a backend. Only a backend in this process has the synchronous `offsets` of its topics. */
 export function createTopicsApi(backend: Backend, listTopics: Topics["listTopics"]): Topics {
   const handlers = new Set<HandlerConsumer>();
@@ -26,6 +33,7 @@ export function createTopicsApi(backend: Backend, listTopics: Topics["listTopics
   return {
     openTopic: async (name, given) => {
       const options = orNone(given);
+      checkTopicName(name);
       checkTopicOptions(options);
       const { partitions = 1, settings = {}, value, key, compression } = options;
       const [existing] = await backend.describeTopics([name]);
@@ -40,9 +48,11 @@ export function createTopicsApi(backend: Backend, listTopics: Topics["listTopics
     },
     alterTopic: (name, change) => {
       checkTopicChange(change);
-      return backend.alterTopic(name, { partitions: change.partitions, changes: change.settings });
+      return withName(name, () =>
+        backend.alterTopic(name, { partitions: change.partitions, changes: change.settings }),
+      );
     },
-    deleteTopic: (name) => backend.deleteTopic(name),
+    deleteTopic: (name) => withName(name, () => backend.deleteTopic(name)),
     listTopics,
     fetchTopics: async (names) => {
       checkTopicNames(names);

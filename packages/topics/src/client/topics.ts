@@ -71,8 +71,8 @@ export interface ReadOptions {
   readonly partition?: number;
   /** First record: the oldest one, an offset, or the first one since a time. Default `start`. */
   readonly from?: "start" | bigint | Date;
-  /** Offset at which to stop. Default: the end at the time of the call. */
-  readonly to?: bigint;
+  /** Offset at which to stop, or the time of the first record to leave out. Default: the end at the time of the call. */
+  readonly to?: bigint | Date;
   readonly signal?: AbortSignal;
 }
 
@@ -118,7 +118,7 @@ export interface RetryOptions {
   /** Default 10000. */
   readonly delayMsMax?: number;
   /** Returns false for an error that another attempt cannot fix. Default: all errors are retried. */
-  readonly isRetryable?: (error: unknown) => boolean;
+  readonly isRetryable?: (error: unknown) => boolean | Promise<boolean>;
 }
 
 /** A failed attempt to decode or handle a record. */

@@ -9,7 +9,7 @@ import type {
   Transaction,
   TransactionalProducer,
 } from "./topics.ts";
-import { checkRecord, checkRecords } from "./option-checks.ts";
+import { checkRecord, checkRecords, warnOfGroupName } from "./option-checks.ts";
 
 /** Opens a producer. Fences an earlier one with the same id. */
 export async function openTransactionalProducer(
@@ -92,6 +92,7 @@ class OpenTransaction implements Transaction {
     group: string,
     { topic, partition, offset }: Pick<TopicRecord, "topic" | "partition" | "offset">,
   ): Promise<void> {
+    warnOfGroupName("transaction.commitRecord", group);
     const next = { group, topic, partition, offset: Number(offset) + 1, metadata: "" };
     return this.#track(() => this.#producer.addOffset(next));
   }

@@ -2,6 +2,7 @@ import type { Backend } from "../client/backend.ts";
 import { invalidOptions } from "../client/option-checks.ts";
 import type { PortableTopics } from "../client/topics.ts";
 import { createTopicsApi } from "../client/topics-api.ts";
+import { noUuid } from "../protocol/codec.ts";
 import { closedError } from "../topics-error.ts";
 import type { Cluster } from "./cluster.ts";
 import { RecordSender } from "./record-sender.ts";
@@ -43,6 +44,11 @@ function remoteBackend(cluster: Cluster): Backend {
     partitionCountOf(topic) {
       used.add(topic);
       return cluster.knownTopic(topic)?.partitions.length;
+    },
+    topicIdOf(topic) {
+      used.add(topic);
+      const id = cluster.knownTopic(topic)?.id;
+      return id === noUuid ? undefined : id;
     },
     batchBytesMaxOf,
     offsetsNow: () => refuseSynchronous("offsets()", "topic.fetchOffsets()"),

@@ -1,5 +1,6 @@
 import type { Backend, GroupChannel, Positions } from "../client/backend.ts";
 import { rejoinCodes } from "../client/group-membership.ts";
+import { checkGroupName } from "../client/option-checks.ts";
 import type { MemberRequest, SyncRequest } from "../core/group.ts";
 import { errorCodeOf } from "../protocol/error-numbers.ts";
 import type { Requests } from "../protocol/requests.ts";
@@ -87,7 +88,7 @@ export class RemoteGroup implements GroupChannel {
   }
 
   join(...[request, signal]: Parameters<GroupChannel["join"]>): ReturnType<GroupChannel["join"]> {
-    if (this.#group === "") throw new TopicsError("invalid-group", "group id must not be empty");
+    checkGroupName("topic.consume", this.#group);
     this.#joinCount += 1;
     this.#aliveAtMs = -Infinity;
     this.#rebalanceTimeoutMs = request.rebalanceTimeoutMs;

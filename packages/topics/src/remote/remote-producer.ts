@@ -1,5 +1,7 @@
+import { showValue } from "@tutti/stdx";
 import type { ProducerChannel } from "../client/backend.ts";
 import type { PendingBatch } from "../client/build-batches.ts";
+import { checkGroupName, invalidOptions } from "../client/option-checks.ts";
 import type { PendingOffset, ProducerIdentity, TopicPartition } from "../core/transaction.ts";
 import { errorNumbers } from "../protocol/error-numbers.ts";
 import type { PartitionErrors } from "../protocol/group-requests.ts";
@@ -21,7 +23,8 @@ export async function openRemoteProducer(
   known: ProducerIdentity = newProducer,
 ): Promise<ProducerChannel> {
   const { cluster, transactionalId, timeoutMs } = parts;
-  if (transactionalId === "") throw new TopicsError("invalid-options", "transactional id must not be empty");
+  if (typeof transactionalId !== "string" || transactionalId === "")
+    throw invalidOptions(`transactional id must be a non-empty string, got ${showValue(transactionalId)}`);
   return cluster.retrying(`initializing transactions for ${transactionalId} at`, async () => {
     const node = await cluster.coordinatorOf(coordinatorKinds.transaction, transactionalId);
     const { error, ...answer } = await cluster.shared.call(node, "initProducer", {
@@ -94,6 +97,7 @@ class RemoteProducer implements ProducerChannel {
   addOffset({ group, topic, partition, offset, metadata }: PendingOffset): Promise<void> {
     const { cluster } = this.#parts;
     return this.#inTurn(async () => {
+      checkGroupName("transaction.commitRecord", group);
       if (!this.#added.has(`group ${group}`)) {
         await this.#atCoordinator("extending", async (node) =>
           checkResponse((await cluster.shared.call(node, "addOffsets", { ...this.#transaction, group })).error),

@@ -1,6 +1,9 @@
 import { buffers, freeBuffer } from "../node/buffer-pool.ts";
 import { TopicsError } from "../topics-error.ts";
 
+/** The first two bytes of a TLS handshake. */
+const tlsHandshakeStart = 0x1603;
+
 /** Cuts a stream into frames: a length of four bytes, then the content. Each frame is copied into a buffer of the pool. */
 export class FrameDecoder {
   /** Limit for the next frames. */
@@ -44,7 +47,9 @@ export class FrameDecoder {
     this.#filled += 1;
     if (this.#filled < 4) return;
     if (size < 0 || size > this.bytesMax) {
-      throw new TopicsError("malformed-request", `request size must be from 0 to ${this.bytesMax} bytes, got ${size}`);
+      const hint = size >>> 16 === tlsHandshakeStart ? "; the client uses TLS, but this port does not" : "";
+      const reason = `request size must be from 0 to ${this.bytesMax} bytes, got ${size}${hint}`;
+      throw new TopicsError("malformed-request", reason);
     }
     this.#frame = buffers.take(size);
     this.#filled = 0;

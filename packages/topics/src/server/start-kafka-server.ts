@@ -5,6 +5,7 @@ import {
   type OptionNames,
   type OptionRules,
   parseAddress,
+  showValue,
 } from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
 import { brokerOf, openCheckedTopics } from "../client/open-topics.ts";
@@ -84,7 +85,7 @@ function checkValues({ port = 0, partitionsOfNewTopics = 1, topics, directory }:
     throw new TopicsError("invalid-options", message);
   };
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
-    refuse(`port must be an integer from 0 to 65535, got ${port}`);
+    refuse(`port must be an integer from 0 to 65535, got ${showValue(port)}`);
   if (!Number.isInteger(partitionsOfNewTopics) || partitionsOfNewTopics < 0) {
     refuse(`partitionsOfNewTopics must be a non-negative integer, got ${partitionsOfNewTopics}`);
   }

@@ -2,6 +2,7 @@ import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { type HandlerConsumer, openTopics } from "../../src/index.ts";
 import { recordsOf } from "../contract/contract-place.ts";
+import { valuesOf } from "../read-all.ts";
 
 test("a handler may await the close of its own consumer, and its record counts as done", async () => {
   await using topics = await openTopics();
@@ -62,4 +63,27 @@ test.each<[object, string]>([
   await using topics = await openTopics();
   const topic = await topics.openTopic("t");
   expect(() => topic.consume({ group: "g", ...options }, () => undefined)).toThrow(message);
+});
+
+test("an asynchronous isRetryable ends the attempts", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  await topic.sendAll(recordsOf("1"));
+  const retry = { isRetryable: async () => false };
+  const consumer = topic.consume({ group: "g", retry }, () => Promise.reject(new Error("bad")));
+  await expect(consumer.stopped).rejects.toThrow("in attempt 1");
+});
+
+test("a record that fits its topic only compressed becomes a dead letter", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t", { compression: "gzip", settings: { "max.message.bytes": 1000 } });
+  const value = "a".repeat(50_000);
+  await topic.send({ value });
+  const options = { group: "g", deadLetterTopic: "dead", retry: { attemptsMax: 1 } };
+  const consumer: HandlerConsumer = topic.consume(options, async () => {
+    await consumer.close();
+    throw new Error("bad");
+  });
+  await consumer.stopped;
+  expect(await valuesOf(await topics.openTopic("dead"))).toEqual([value]);
 });

@@ -58,13 +58,10 @@ export const groupCases: ContractCases = {
     await one.close();
     await eventually(() => other.partitions, [0, 1, 2, 3]);
     await topics.alterTopic(group, { partitions: 5 });
-    await topic.send({ partition: 0, value: "wakes the consumer" });
-    await waiting[1];
-    const next = other.next();
     await topic.send({ partition: 4, value: "in a new partition" });
-    await eventually(() => other.partitions, [0, 1, 2, 3, 4]);
+    assert.equal((await waiting[1])?.value?.value, "in a new partition");
+    assert.deepEqual(other.partitions, [0, 1, 2, 3, 4]);
     await other.close();
-    await next;
   },
 
   async "with offsets in transactions, each input has its effect once"({ topics, name: group, disturb }) {

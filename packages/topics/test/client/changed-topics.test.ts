@@ -1,0 +1,51 @@
+import { collectWarnings } from "@tutti/testkit";
+import { expect, test } from "vitest";
+import { connectTopics, openTopics, type PortableTopics } from "../../src/index.ts";
+import { startKafkaServer } from "../../src/server/index.ts";
+import { eventually, recordsOf } from "../contract/contract-place.ts";
+
+async function recreate(topics: PortableTopics, ...values: readonly string[]): Promise<void> {
+  await topics.deleteTopic("t");
+  await (await topics.openTopic("t")).sendAll(recordsOf(...values));
+}
+
+test.each(["in this process", "on a server"])("a consumer %s reads a recreated topic from its start", async (place) => {
+  await using server = await startKafkaServer();
+  await using remote = await connectTopics(server.address);
+  const topics: PortableTopics = place === "on a server" ? remote : server.topics;
+  const topic = await topics.openTopic("t");
+  await topic.sendAll(recordsOf("old"));
+  await using consumer = topic.consume({ group: "g" });
+  await consumer.next();
+  await recreate(server.topics, "1", "2");
+  // A client that has not seen the new topic yet commits an offset of the old one.
+  await consumer.commit();
+  await topics.fetchTopics(["t"]);
+  expect((await consumer.next()).value).toMatchObject({ value: "1" });
+  expect((await topic.fetchLag("g"))[0]?.lag).toBe(2);
+});
+
+test("a consumer whose topic is deleted warns, and continues with a new one", async () => {
+  await using topics = await openTopics();
+  const consumer = (await topics.openTopic("t")).consume({ group: "g", from: "end" });
+  const next = consumer.next();
+  await eventually(() => consumer.partitions, [0]);
+  const warnings = await collectWarnings(async () => {
+    await topics.deleteTopic("t");
+    await eventually(() => consumer.partitions, []);
+  });
+  expect(warnings).toEqual([expect.stringContaining("topic t does not exist")]);
+  await (await topics.openTopic("t")).send({ value: "new" });
+  expect((await next).value).toMatchObject({ value: "new" });
+});
+
+test("a new partition is read although the leader of the group consumes another topic", async () => {
+  await using topics = await openTopics();
+  const [quiet, growing] = [await topics.openTopic("quiet"), await topics.openTopic("growing")];
+  const leader = quiet.consume({ group: "g" }, () => undefined);
+  await eventually(() => leader.partitions, [0]);
+  const follower = growing.consume({ group: "g" }, () => undefined);
+  await eventually(() => follower.partitions, [0]);
+  await topics.alterTopic("growing", { partitions: 2 });
+  await eventually(() => follower.partitions, [0, 1]);
+});

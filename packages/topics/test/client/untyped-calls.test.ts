@@ -1,0 +1,57 @@
+import { collectWarnings } from "@tutti/testkit";
+import { expect, test } from "vitest";
+import { connectTopics, json, openTopics, type ReadOptions } from "../../src/index.ts";
+import { startKafkaServer } from "../../src/server/index.ts";
+import { valuesOf } from "../read-all.ts";
+
+test("a Buffer for a topic of strings is rejected unless it is UTF-8", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  await topic.send({ value: Buffer.from("ü") as never });
+  await expect(topic.send({ value: Buffer.of(0, 255) as never })).rejects.toThrow("with the codec bytes");
+  expect(await valuesOf(topic)).toEqual(["ü"]);
+});
+
+test("read stops at a Date, takes null for all partitions, and rejects bounds that it cannot use", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t", { partitions: 2 });
+  await topic.sendAll([1, 2, 3].map((one) => ({ partition: 1, value: String(one), timestampMs: one * 1000 })));
+  const read = async (options: object): Promise<readonly unknown[]> =>
+    (await Array.fromAsync(topic.read(options as ReadOptions))).map(({ value }) => value);
+  expect(await read({ from: new Date(2000), to: new Date(3000) })).toEqual(["2"]);
+  expect(await read({ partition: null, to: new Date(9000) })).toEqual(["1", "2", "3"]);
+  for (const options of [{ to: "end" }, { to: new Date(NaN) }, { from: new Date(NaN) }])
+    await expect(read(options)).rejects.toMatchObject({ code: "invalid-options" });
+});
+
+test("a name that is no string is rejected before it reaches a server", async () => {
+  await using server = await startKafkaServer();
+  await using topics = await connectTopics(server.address, { timeoutMs: 100 });
+  const [topic, producer] = [await topics.openTopic("t"), await topics.openProducer("p")];
+  const record = { topic: "t", partition: 0, offset: 0n };
+  for (const name of [undefined, { topic: "t" }] as never[]) {
+    for (const [code, call] of [
+      ["invalid-topic", () => topics.openTopic(name)],
+      ["invalid-topic", () => topics.alterTopic(name, { partitions: 2 })],
+      ["invalid-topic", () => topics.deleteTopic(name)],
+      ["invalid-options", () => topics.openProducer(name)],
+      ["invalid-group", () => topic.consume({ group: name }).next()],
+      ["invalid-group", () => producer.transact((transaction) => transaction.commitRecord(name, record))],
+    ] as const)
+      await expect(call()).rejects.toMatchObject({ code });
+  }
+});
+
+test("a missing group, a codec that is not called and the arguments of kafkajs are named", async () => {
+  await using topics = await openTopics();
+  const topic = await topics.openTopic("t");
+  const warnings = await collectWarnings(async () => {
+    await topic.consume({ group: null } as never).close();
+    await topics.openTopic("t", { value: json as never });
+  });
+  expect(warnings).toEqual([
+    expect.stringContaining("group must be a string, got null"),
+    expect.stringContaining("value must be a codec"),
+  ]);
+  await expect(async () => topic.sendAll({ messages: [] } as never)).rejects.toThrow("takes an array of records");
+});
