@@ -86,6 +86,7 @@ test("wrong options are refused when they are given", () => {
   const signOn = (sasl: object): unknown => kafkaSource({ servers, topic: "a", sasl: sasl as never });
   expect(() => signOn({ mechanism: "GSSAPI" })).toThrow(/sasl.mechanism must be one of PLAIN.*, got 'GSSAPI'/);
   expect(() => signOn({ mechanism: "PLAIN", username: "ada" })).toThrow(/sasl.password must be a string/);
+  expect(() => signOn({ mechanism: "scram-sha-256", username: "ada", password: "a" })).not.toThrow();
   expect(() => kafkaSource({ servers, topic: [] })).toThrow(/the option topic must .*, got \[\]/);
   expect(() => kafkaSource({ servers, topic: "a b" })).toThrow(/the option topic/);
   expect(() => kafkaSource({ servers, topic: "a", start: "first" as never })).toThrow(

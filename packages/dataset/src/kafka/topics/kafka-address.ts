@@ -33,7 +33,7 @@ const needs: Readonly<Record<string, readonly string[]>> = {
 export function checkSignOn(sasl: KafkaOptions["sasl"]): void {
   if (sasl === undefined) return;
   const given: Readonly<Record<string, unknown>> = { ...sasl };
-  const names = needs[sasl.mechanism];
+  const names = needs[String(sasl.mechanism).toUpperCase()];
   if (names === undefined) {
     throw new DatasetError(
       "invalid-argument",
