@@ -112,7 +112,7 @@ export function checkTopicOptions(
   checkOptions<object>("topics.openTopic", options, topicNames, topicRules as OptionRules<object>);
   const { compression, key, value } = options;
   for (const [name, codec] of Object.entries({ key, value })) {
-    if (codec === undefined || codec === null || (codec.encode ?? codec.decode) !== undefined) continue;
+    if (!codec || typeof codec.encode === "function" || typeof codec.decode === "function") continue;
     warnOnce(`topics.openTopic: ${name} must be a codec, such as json() or bytes, got ${showValue(codec)}`);
   }
   if (compression === undefined || Object.hasOwn(compressions, compression)) return;

@@ -1,8 +1,8 @@
 import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
-import { connectTopics, json, openTopics, type ReadOptions } from "../../src/index.ts";
+import { connectTopics, json, openTopics } from "../../src/index.ts";
 import { startKafkaServer } from "../../src/server/index.ts";
-import { valuesOf } from "../read-all.ts";
+import { readAll, valuesOf } from "../read-all.ts";
 
 test("a Buffer for a topic of strings is rejected unless it is UTF-8", async () => {
   await using topics = await openTopics();
@@ -17,7 +17,7 @@ test("read stops at a Date, takes null for all partitions, and rejects bounds th
   const topic = await topics.openTopic("t", { partitions: 2 });
   await topic.sendAll([1, 2, 3].map((one) => ({ partition: 1, value: String(one), timestampMs: one * 1000 })));
   const read = async (options: object): Promise<readonly unknown[]> =>
-    (await Array.fromAsync(topic.read(options as ReadOptions))).map(({ value }) => value);
+    (await readAll(topic, options)).map(({ value }) => value);
   expect(await read({ from: new Date(2000), to: new Date(3000) })).toEqual(["2"]);
   expect(await read({ partition: null, to: new Date(9000) })).toEqual(["1", "2", "3"]);
   for (const options of [{ to: "end" }, { to: new Date(NaN) }, { from: new Date(NaN) }])
