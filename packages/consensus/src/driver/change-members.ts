@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { checkOptions, showValue } from "@tutti/stdx";
 import { changeTo, type Configuration, type Members } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { MembershipView, Prepared } from "../core/replica-core.ts";
@@ -26,7 +26,12 @@ export function parseMembers(given: MemberList): Members {
   const isList = (value: unknown): value is Iterable<NodeId> =>
     typeof value === "object" && Symbol.iterator in Object(value);
   const { voters, observers = [] } = isList(given) ? { voters: given } : (given ?? {});
-  if (isList(voters) && isList(observers)) return { voters: [...voters], observers: [...observers] };
+  if (isList(voters) && isList(observers)) {
+    // The result of `replica.config()` has two more fields.
+    const named = isList(given) ? {} : { ...given, outgoing: undefined, position: undefined };
+    checkOptions<Partial<Members>>("the list of members", named, { voters: true, observers: true });
+    return { voters: [...voters], observers: [...observers] };
+  }
   const rule = "members must be an array of voters, or { voters, observers } with arrays";
   throw new ConsensusError("invalid-options", `${rule}, got ${showValue(given)}`);
 }

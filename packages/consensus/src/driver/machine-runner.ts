@@ -14,6 +14,7 @@ import { type Applied, applyOn, isPromise, ownBytes } from "./call-machine.ts";
 import type { AsyncMachine } from "./machine.ts";
 import { chunksOf, isSynchronous, ownChunk, readChunks } from "./read-chunks.ts";
 import { resetMachine } from "./reset-machine.ts";
+import { checkRestored, restoreFromStream } from "./restore-machine.ts";
 import { type SnapshotLimits, SnapshotSchedule } from "./snapshot-schedule.ts";
 import { writeSnapshot } from "./write-snapshot.ts";
 
@@ -265,7 +266,7 @@ export class MachineRunner {
     if (this.#machine.restore === undefined) {
       throw new ConsensusError("machine-failed", "the machine must have restore or restoreStream to load a snapshot");
     }
-    return this.#machine.restore(chunks.map((chunk) => ownBytes(this.#machine, chunk)));
+    return checkRestored("restore", this.#machine.restore(chunks.map((chunk) => ownBytes(this.#machine, chunk))));
   }
 
   async #loadStream(snapshot: Snapshot, isNeeded: boolean): Promise<void> {
@@ -286,7 +287,7 @@ export class MachineRunner {
       const chunks = this.#untilStopped(reader.chunks());
       const table = await chunks.next();
       this.table.decode(table.done === true ? nothing : table.value);
-      if (isNeeded) await this.#machine.restoreStream?.(chunks, { position });
+      if (isNeeded) await restoreFromStream(this.#machine, chunks, position);
     } finally {
       await reader.close();
     }

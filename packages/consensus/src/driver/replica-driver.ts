@@ -241,7 +241,7 @@ export class ReplicaDriver implements Replica {
   }
 
   async #propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
-    if (members === undefined) this.#checkSize(request);
+    if (members === undefined) this.#checkRequest(request);
     const given = options.request ?? { client: this.#client, sequence: (this.#sequence += 1) };
     // The log stores an unsigned 64-bit client. Convert it first, so that it stays the same.
     const name = { client: BigInt.asUintN(64, given.client), sequence: given.sequence };
@@ -285,14 +285,17 @@ export class ReplicaDriver implements Replica {
     });
   }
 
-  #checkSize({ length }: Uint8Array): void {
+  #checkRequest(request: Uint8Array): void {
+    if (!ArrayBuffer.isView(request))
+      throw new ConsensusError("invalid-options", `a request must be a Uint8Array, got ${typeof request}`);
+    const { length } = request;
     const limit = this.#settings.requestBytesMax;
     if (length <= limit) return;
     throw new ConsensusError("proposal-too-large", `request of ${length} bytes exceeds requestBytesMax (${limit})`);
   }
 
   submit(request: Uint8Array): boolean {
-    this.#checkSize(request);
+    this.#checkRequest(request);
     if (this.#error !== undefined || !this.#core.isInStep) return false;
     this.#counts.proposed += 1;
     this.#stepSoon({ kind: "submit", payload: ownBytes(this.#machine, request) });

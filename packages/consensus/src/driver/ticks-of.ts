@@ -1,4 +1,4 @@
-import { showValue } from "@tutti/stdx";
+import { checkOptions, showValue } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import { zabDefaults, type ZabTiming } from "../core/zab/zab-options.ts";
 
@@ -36,6 +36,7 @@ const limitMsMin = 100;
  * ```
  */
 export function ticksOf(timing: EnsembleTiming): Pick<ZabTiming, "silenceTicks" | "joinTicks" | "stallTicks"> {
+  checkOptions("ticksOf", timing, { silenceMs: true, joinTimeoutMs: true, diskStallMs: true });
   const convert = (name: keyof EnsembleTiming, missing: number): number => {
     const value = timing[name];
     if (value === undefined) return missing;

@@ -11,6 +11,7 @@ import {
   type Replica,
   type ReplicaOptions,
   slotPaxos,
+  ticksOf,
   zab,
 } from "../../src/index.ts";
 
@@ -372,4 +373,49 @@ test("a busy machine gets two streamed snapshots, although the second removes th
     gate.resolve();
   }
   expect(await busy.read(() => machine.count)).toBe(51);
+});
+
+describe("a restore that does not load the snapshot", () => {
+  async function reopen(part: Partial<AsyncMachine>): Promise<Replica> {
+    const storage = createMemoryDisk();
+    const machine: AsyncMachine = { apply: () => one, snapshot: () => [one], restore: () => undefined };
+    const replica = await open(machine, { storage, snapshotEntries: 3 });
+    await propose(replica, 3);
+    await expect.poll(() => replica.status().snapshot, { interval: 1 }).toBeGreaterThan(0n);
+    await replica.close();
+    return open({ ...machine, ...part }, { storage });
+  }
+
+  test.each<[string, object, RegExp]>([
+    ["restore is a generator", { *restore() {} }, /restore must not be a generator/],
+    ["restoreStream is a generator", { async *restoreStream() {} }, /restoreStream must not be a generator/],
+    [
+      "restoreStream does not await its reads",
+      {
+        restoreStream: (chunks: AsyncIterable<Uint8Array>) =>
+          void chunks[Symbol.asyncIterator]()
+            .next()
+            .catch(() => undefined),
+      },
+      /must resolve after it has read/,
+    ],
+  ])("fails if %s", async (_name, part, rule) => {
+    await expect(reopen(part)).rejects.toThrow(rule);
+  });
+
+  test("warns if restoreStream reads nothing", async () => {
+    const warnings = await collectWarnings(() => reopen({ restoreStream: async () => undefined }));
+    expect(warnings.join()).toMatch(/restoreStream has not read/);
+  });
+});
+
+test("a request that is a string is rejected, and unknown names of members and limits cause warnings", async () => {
+  const replica = await open(inPlace());
+  await expect(replica.propose("a=1" as never)).rejects.toThrow(/request must be a Uint8Array, got string/);
+  const warnings = await collectWarnings(async () => {
+    await replica.reconfigure(replica.config());
+    await replica.reconfigure({ voters: [1], learners: [2] } as never);
+    ticksOf({ syncLimit: 5 } as never);
+  });
+  expect(warnings).toEqual([expect.stringMatching(/no option learners/), expect.stringMatching(/no option syncLimit/)]);
 });

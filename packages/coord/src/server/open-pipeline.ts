@@ -149,7 +149,11 @@ export function createReplicatedParts(
     ...context,
     machine: replication,
     protocol: zab({
-      ...ticksOf(options),
+      ...ticksOf({
+        silenceMs: options.silenceMs,
+        joinTimeoutMs: options.joinTimeoutMs,
+        diskStallMs: options.diskStallMs,
+      }),
       waitingRequestsMax: Math.max(options.outstandingMax, outstandingMaxOfOthers) * memberCount,
     }),
     slowDiskMs: options.slowDiskMs,
