@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 
 /** Converts values to the data of a node, and back. */
@@ -12,7 +13,12 @@ const decoder = new TextDecoder("utf-8", { fatal: true });
 
 /** Text in UTF-8. */
 export const text: DataCodec<string> = {
-  encode: (value) => encoder.encode(value),
+  encode: (value) => {
+    const kind = typeof value;
+    if (kind === "object" || kind === "undefined")
+      warnOnce(`a value of the codec text must be a string, got ${kind}; use json() for other values`);
+    return encoder.encode(value);
+  },
   decode: (bytes) => {
     try {
       return decoder.decode(bytes);

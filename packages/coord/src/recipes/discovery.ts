@@ -23,6 +23,8 @@ export interface ServiceInstance {
   readonly sslPort?: number;
   /** Relative share of the requests, default 1. Curator ignores it. */
   readonly weight?: number;
+  /** False keeps the instance in lists, but `pick` and Curator's providers leave it out. Default true. */
+  readonly enabled?: boolean;
   readonly payload?: unknown;
 }
 
@@ -42,7 +44,7 @@ export interface Services extends AsyncDisposable {
   /** The last known instances. Warns if the updates have ended with an error. */
   all(): readonly ServiceInstance[];
   /**
-   * Returns the instance for the next request. Throws `no-node` if there is none. If the updates have ended with an error,
+   * Returns an enabled instance for the next request. Throws `no-node` if there is none. If the updates have ended with an error,
    * such as `session-expired`, throws with its code.
    */
   pick(): ServiceInstance;
@@ -93,6 +95,8 @@ export async function registerService(
   checkNodeName(name, "service name");
   checkNodeName(id, "instance id");
   checkWeight(instance);
+  if (typeof instance.address !== "string")
+    warnOnce(`registerService: an instance of ${name} must have an address, or clients may not find it`);
   let current = instance;
   const registrationTimeUTC = Date.now();
   const encoded = (): string => JSON.stringify({ ...current, registrationTimeUTC, serviceType: "DYNAMIC" });
@@ -110,7 +114,11 @@ export async function registerService(
       return current;
     },
     update: async (change, limits) => {
-      const next = { ...current, ...change, name, id };
+      const merged = { ...current, ...change };
+      if (merged.name !== name || merged.id !== id)
+        warnOnce("registration.update ignores name and id; register another instance to change them");
+      const { address = current.address, port = current.port } = change ?? {};
+      const next = { ...merged, name, id, address, port };
       checkWeight(next);
       current = next;
       await node.set(encoded(), checked("registration.update", limits));
@@ -186,9 +194,13 @@ export async function discoverService(
           cause.code === "session-expired" ? "; connect with renew: true to continue in a new session" : "";
         throw new CoordError(cause.code, `${what}: the list is no longer updated${remedy}`, { path, cause });
       }
-      const instances = all();
+      const registered = all();
+      const instances = registered.filter(({ enabled }) => enabled !== false);
       const [first] = instances;
-      if (first === undefined) throw new CoordError("no-node", `service ${name}: no instance is registered`, { path });
+      if (first === undefined) {
+        const state = registered.length === 0 ? "registered" : "enabled";
+        throw new CoordError("no-node", `service ${name}: no instance is ${state}`, { path });
+      }
       if (strategy === "random") return pickByWeight(instances, prng) ?? first;
       turn += 1;
       return instances[(turn - 1) % instances.length] ?? first;

@@ -48,7 +48,7 @@ export interface Election {
   leader(options?: CallOptions): Promise<string | undefined>;
   /**
    * Yields the current leader and then each new one; undefined while there is none. A slow reader skips short terms. Ends
-   * when `signal` aborts, and throws when the session ends for good. etcd's `observe`.
+   * when `signal` aborts or the session is closed, and throws when it expires for good. etcd's `observe`.
    */
   observe(options?: { readonly signal?: AbortSignal }): AsyncIterable<Leader | undefined>;
   /** Ids of all candidates, the leader first. */
@@ -154,6 +154,8 @@ async function* observeLeaders(
       yield leader;
     }
   } catch (thrown) {
+    // A watch ends without an error when its session is closed. A read in flight must not change that.
+    if (shown !== undefined && hasCode(thrown, "closed")) return;
     if (signal?.aborted !== true || !hasCode(thrown, "aborted")) throw thrown;
   }
 }

@@ -1,4 +1,4 @@
-import { linkSignals, type OptionNames } from "@tutti/stdx";
+import { linkSignals, type OptionNames, showValue } from "@tutti/stdx";
 import { callNames, checked } from "../client/call-options.ts";
 import type { CallOptions } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
@@ -18,6 +18,11 @@ export async function holdLease<T>(
   run: (lease: Lease) => Promise<T>,
   options: HoldOptions | undefined,
 ): Promise<T> {
+  if (typeof run !== "function")
+    throw new CoordError(
+      "invalid-options",
+      `the first argument of lock.hold must be a function, got ${showValue(run)}`,
+    );
   const { passSignal = false, ...limits } = checked("lock.hold", options, holdNames);
   const lease = await acquire(limits);
   const linked = passSignal ? linkSignals([lease.signal, limits.signal]) : undefined;

@@ -1,3 +1,4 @@
+import { CoordError } from "../coord-error.ts";
 import { holdLease } from "./hold-lease.ts";
 import type { Lease } from "./lease.ts";
 import type { CallOptions } from "../client/session.ts";
@@ -29,6 +30,11 @@ import { checked } from "../client/call-options.ts";
  * ```
  */
 export function createReentrantLock(lock: Lock): Lock {
+  if (typeof (lock as Partial<Lock> | undefined)?.acquire !== "function")
+    throw new CoordError(
+      "invalid-options",
+      "the argument of createReentrantLock must be a lock, such as createLock(session, path)",
+    );
   let held: Held | undefined;
   const forget = (current: Held): void => {
     if (held === current) held = undefined;

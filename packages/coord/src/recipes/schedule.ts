@@ -8,7 +8,7 @@ import { createElection } from "./election.ts";
 import type { Lease } from "./lease.ts";
 import { hasCode, waitWithin } from "./recipe-options.ts";
 import { createTicks, type NextTick, type Ticks } from "./schedule-ticks.ts";
-import { pause, retry } from "./steps.ts";
+import { pause, retry, whileSessionLasts } from "./steps.ts";
 
 /** One run of a scheduled task. */
 export interface Tick extends Pick<Lease, "fencingToken" | "check"> {
@@ -196,13 +196,28 @@ async function runTicks(term: Term, { signal, check, fencingToken }: Lease): Pro
     const time = new Date(due.timeMs);
     const store = guarded.set(node, `tick ${time.toISOString()}`);
     if (signal.aborted) break;
-    // Without the signal, because a stored tick must run.
-    await retry<unknown>(() => (interrupted === "skip" ? store : guarded).commit());
+    if (!(await commitInSession(session, interrupted === "skip" ? store : guarded))) break;
     const hasEnded = await runTick(term, { time, missed, signal, check, fencingToken });
-    if (interrupted === "repeat" && hasEnded) await retry(() => store.commit());
+    if (interrupted === "repeat" && hasEnded) await commitInSession(session, store);
     missed = 0;
   }
   return undefined;
+}
+
+/**
+ * Commits without the lease's signal, because a stored tick must run. Returns false if the session ends first: a renewed
+ * session would wait for a server without a limit.
+ */
+async function commitInSession(
+  session: Session,
+  transaction: { commit(options: CallOptions): Promise<unknown> },
+): Promise<boolean> {
+  let isCommitted = false;
+  await whileSessionLasts(session, async (signal) => {
+    await retry(() => transaction.commit({ signal }));
+    isCommitted = true;
+  });
+  return isCommitted;
 }
 
 /** Runs the task. Returns false if its signal aborted before its end. */

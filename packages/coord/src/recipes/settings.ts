@@ -1,4 +1,4 @@
-import { guardListeners } from "@tutti/stdx";
+import { checkOptions, guardListeners, showValue, warnOnce } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { DataCodec } from "../client/codecs.ts";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
@@ -22,7 +22,7 @@ export type SettingsSchema<Values> = { readonly [Name in keyof Values]: Setting<
 export interface SettingsEvents<Values> {
   /** A setting has a new valid value, which is already in `values`. */
   change: [change: { readonly name: keyof Values }];
-  /** A setting was changed to an invalid value. `values` keeps the last valid one. */
+  /** A setting was changed to an invalid value. `values` keeps the last valid one. Without a listener, the process warns. */
   invalid: [problem: { readonly name: keyof Values; readonly error: CoordError }];
 }
 
@@ -62,6 +62,12 @@ function withInvalid<Value>(codec: DataCodec<Value>): DataCodec<Decoded<Value>> 
       }
     },
   };
+}
+
+function checkSetting(name: string, setting: Partial<Setting<unknown>> | undefined): void {
+  if (typeof setting?.codec?.decode === "function")
+    checkOptions(`openSettings: the setting ${name}`, setting, { codec: true, default: true });
+  else warnOnce(`openSettings: the setting ${name} must be { codec, default }, with a codec such as text or json()`);
 }
 
 /**
@@ -120,6 +126,7 @@ class SharedSettings<Values extends object> implements Settings<Values> {
     this.#path = path;
     this.#schema = schema;
     const names = Object.keys(schema) as (keyof Values & string)[];
+    for (const name of names) checkSetting(name, schema[name]);
     this.values = Object.fromEntries(names.map((name) => [name, schema[name].default])) as Values;
     const waits = names.map((name) => {
       const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -140,6 +147,10 @@ class SharedSettings<Values extends object> implements Settings<Values> {
   }
 
   async set<Name extends keyof Values & string>(name: Name, value: Values[Name], options?: CallOptions): Promise<void> {
+    if (!Object.hasOwn(this.values, name)) {
+      const names = Object.keys(this.values).join(", ");
+      throw new CoordError("invalid-options", `the name of a setting must be one of ${names}, got ${showValue(name)}`);
+    }
     await this.#shared(name).set({ kind: "good", value }, checked("settings.set", options));
   }
 
@@ -157,11 +168,21 @@ class SharedSettings<Values extends object> implements Settings<Values> {
   }
 
   async #follow<Name extends keyof Values & string>(name: Name, onFirst: () => void): Promise<void> {
+    const path = childPath(this.#path, name);
     let isFirst = true;
     for await (const decoded of this.#shared(name).values({ signal: this.#stop.signal })) {
       if (decoded?.kind === "bad") {
-        queueMicrotask(() => this.events.emit("invalid", { name, error: decoded.error }));
+        const { error } = decoded;
+        queueMicrotask(() => {
+          // At the start, the program has had no chance to add a listener.
+          if (!this.events.emit("invalid", { name, error }))
+            warnOnce(
+              `the stored value of ${path} is invalid, so the last valid value or the default applies: ${error.message}`,
+            );
+        });
       } else {
+        if (decoded !== undefined && decoded.value === undefined && this.#schema[name].default !== undefined)
+          warnOnce(`the codec of ${path} has returned undefined; the function given to json must return the value`);
         this.values[name] = decoded === undefined ? this.#schema[name].default : decoded.value;
         if (!isFirst) queueMicrotask(() => this.events.emit("change", { name }));
       }

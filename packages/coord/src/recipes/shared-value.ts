@@ -46,9 +46,13 @@ export function createSharedValue<Value>(session: Session, path: string, codec: 
   const read = async (options: CallOptions): Promise<Reading<Value>> => {
     try {
       const { data, stat } = await session.get(path, options);
-      // A node without data was created only as a parent, so it has no value yet.
-      const value = data.length === 0 ? undefined : codec.decode(data);
-      return { value, version: stat.version, mzxid: data.length === 0 ? 0n : stat.mzxid };
+      // An empty node that was never set was created only as a parent, so it has no value yet.
+      const hasValue = data.length > 0 || (stat.version !== 0 && hasEmptyValue(codec));
+      return {
+        value: hasValue ? codec.decode(data) : undefined,
+        version: stat.version,
+        mzxid: hasValue ? stat.mzxid : 0n,
+      };
     } catch (thrown) {
       if (hasCode(thrown, "no-node")) return { value: undefined, version: -1, mzxid: 0n };
       throw thrown;
@@ -84,6 +88,15 @@ export function createSharedValue<Value>(session: Session, path: string, codec: 
       return valuesOf(session, { ...options, path, read });
     },
   };
+}
+
+/** True if the codec encodes a value as empty data, as `text` does with the empty string. */
+function hasEmptyValue<Value>(codec: DataCodec<Value>): boolean {
+  try {
+    return codec.encode(codec.decode(new Uint8Array())).length === 0;
+  } catch {
+    return false;
+  }
 }
 
 interface Reading<Value> {

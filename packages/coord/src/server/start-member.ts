@@ -110,16 +110,19 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
   const resolved = resolveServerOptions(options);
   const { id, servers, secret, isNetworkTrusted = false, bootstrap = false, signal } = options;
   const { onLinkProblem } = withValidCallback("startMember", options, "onLinkProblem");
-  // Programs without types may forget it.
-  const own = (servers as MemberOptions["servers"] | undefined)?.get(id);
+  checkServers(servers);
+  const own = servers.get(id);
   if (own === undefined || !Number.isInteger(id) || id < 1 || id > idMax) {
     throw new CoordError(
       "invalid-options",
       `id must be an integer from 1 to ${idMax} and a key of servers, got ${showValue(id)}`,
     );
   }
-  for (const server of servers.values())
-    checkOptions<MemberServer>("startMember: an entry of servers", server, serverNames, { flags: ["isObserver"] });
+  if (!options.dataDir)
+    throw new CoordError(
+      "invalid-options",
+      `dataDir must be the path of a directory, got ${showValue(options.dataDir)}`,
+    );
   let config: EnsembleConfig = new Map([...servers].map(([member, server]) => [member, specOf(member, server)]));
   const wait = new WaitReport(id, () => config);
   const transport = await createTcpTransport({
@@ -162,5 +165,18 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
   } catch (thrown) {
     await transport.close();
     throw thrown;
+  }
+}
+
+function checkServers(servers: MemberOptions["servers"] | undefined): void {
+  if (typeof servers?.get !== "function")
+    throw new CoordError(
+      "invalid-options",
+      `servers must be a Map from id to { host, port }, got ${showValue(servers)}`,
+    );
+  for (const [id, server] of servers) {
+    if (typeof server !== "object")
+      throw new CoordError("invalid-options", `server ${id} must be { host, port }, got ${showValue(server)}`);
+    checkOptions<MemberServer>("startMember: an entry of servers", server, serverNames, { flags: ["isObserver"] });
   }
 }

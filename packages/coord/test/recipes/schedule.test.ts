@@ -93,3 +93,21 @@ test.each([
   const session = await (await World.open()).session();
   expect(() => startSchedule(session, "/s", { run: () => undefined, ...options })).toThrow(message);
 });
+
+test.each(["skip", "repeat"] as const)(
+  "interrupted: %s lets close end with the session while a tick cannot be stored",
+  async (interrupted) => {
+    const world = await World.open();
+    const { session, proxy } = await world.link({ renew: true, sessionTimeoutMs: 200 });
+    const next = await withPastTicks(session);
+    const ran = Promise.withResolvers<void>();
+    const run = async (): Promise<void> => {
+      await proxy.close();
+      ran.resolve();
+    };
+    const schedule = startSchedule(session, "/s", { next, missed: "all", interrupted, run });
+    await ran.promise;
+    await new Promise((resolve) => setImmediate(resolve));
+    await expect(schedule.close({ timeoutMs: 3000 })).resolves.toBeUndefined();
+  },
+);

@@ -1,0 +1,107 @@
+import { collectWarnings } from "@tutti/testkit";
+import { expect, test } from "vitest";
+import { json, text } from "../../src/index.ts";
+import {
+  createElection,
+  createLock,
+  createReentrantLock,
+  createSharedValue,
+  discoverService,
+  openSettings,
+  registerService,
+} from "../../src/recipes/index.ts";
+import { startMember } from "../../src/server/index.ts";
+import { World } from "./world.ts";
+
+const often = { interval: 2 };
+const web = { name: "web", id: "a", address: "10.0.0.1", port: 80 };
+
+test("an empty string is a value of a setting and of a shared value", async () => {
+  const session = await (await World.open()).session();
+  const settings = await openSettings(session, "/c", { banner: { codec: text, default: "closed today" } });
+  await settings.set("banner", "");
+  await expect.poll(() => settings.values.banner, often).toBe("");
+  expect(await createSharedValue(session, "/c/banner", text).get()).toBe("");
+  expect(await createSharedValue(session, "/c", text).get()).toBeUndefined();
+});
+
+test("empty data is no value for a codec that never writes it", async () => {
+  const session = await (await World.open()).session();
+  await session.create("/n", "1");
+  await session.set("/n", "");
+  const number = {
+    encode: (value: number) => text.encode(String(value)),
+    decode: (bytes: Uint8Array) => Number(text.decode(bytes)),
+  };
+  for (const codec of [number, json<number>()])
+    expect(await createSharedValue(session, "/n", codec).get()).toBeUndefined();
+});
+
+test("settings warn about a value that is invalid at the start, and about a faulty schema", async () => {
+  const session = await (await World.open()).session();
+  await session.create("/c");
+  for (const [name, data] of Object.entries({ limit: "{", checked: "2" })) await session.create(`/c/${name}`, data);
+  const warnings = await collectWarnings(async () => {
+    const settings = await openSettings(session, "/c", {
+      limit: { codec: json<number>(), default: 1 },
+      checked: { codec: json<unknown>(() => undefined), default: 1 },
+      bare: 5 as never,
+      extra: { codec: text, default: "", validate: () => false } as never,
+    });
+    await settings.set("extra", {});
+    await expect(settings.set("limt" as never, 1 as never)).rejects.toThrow(/one of limit, .*got "limt"/);
+  });
+  for (const part of [
+    /\/c\/limit is invalid.*not valid JSON/,
+    /\/c\/checked.*must return the value/,
+    /bare must be \{ codec, default \}/,
+    /no option validate/,
+    /text must be a string/,
+  ])
+    expect(warnings.join("\n")).toMatch(part);
+});
+
+test("pick leaves out an instance that is not enabled, as Curator does", async () => {
+  const session = await (await World.open()).session();
+  await registerService(session, "/s", { ...web, enabled: false });
+  const other = await registerService(session, "/s", { ...web, id: "b", port: 81 });
+  const services = await discoverService(session, "/s", "web", { strategy: "roundRobin" });
+  expect([services.all().length, services.pick().id, services.pick().id]).toEqual([2, "b", "b"]);
+  await other.update({ enabled: false });
+  await expect.poll(() => services.all().at(-1)?.enabled, often).toBe(false);
+  expect(() => services.pick()).toThrow(/no instance is enabled/);
+});
+
+test("a registration keeps its address and port, and warns about what has no effect", async () => {
+  const session = await (await World.open()).session();
+  const warnings = await collectWarnings(async () => {
+    await registerService(session, "/s", { name: "web", id: "b", host: "10.0.0.2", port: 80 } as never);
+    const registration = await registerService(session, "/s", web);
+    await registration.update({ id: "c", address: undefined, port: undefined } as never);
+    expect(registration.instance).toEqual(web);
+  });
+  expect(warnings).toEqual([expect.stringMatching(/must have an address/), expect.stringMatching(/name and id/)]);
+});
+
+test("observe ends when its session is closed, also with an unread change", async () => {
+  const session = await (await World.open()).session();
+  const election = createElection(session, "/e");
+  const seen: unknown[] = [];
+  for await (const leader of election.observe()) {
+    seen.push(leader);
+    await election.campaign();
+    await session.close();
+  }
+  expect(seen).toEqual([undefined]);
+});
+
+test("arguments of the wrong kind are rejected with the rule", async () => {
+  const session = await (await World.open()).session();
+  expect(() => createReentrantLock(session as never)).toThrow(/createLock\(session, path\)/);
+  await expect(createLock(session, "/l").hold({} as never)).rejects.toThrow(/first argument .* must be a function/);
+  const own = { host: "127.0.0.1", port: 0 };
+  const start = (more: object): Promise<unknown> => startMember({ id: 1, ...more } as never);
+  await expect(start({ servers: { 1: own } })).rejects.toThrow(/servers must be a Map/);
+  await expect(start({ servers: new Map([[1, "127.0.0.1:0"]]) })).rejects.toThrow(/must be \{ host, port \}/);
+  await expect(start({ servers: new Map([[1, own]]) })).rejects.toThrow(/dataDir must be/);
+});
