@@ -1,4 +1,5 @@
 import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { ConsensusError } from "../consensus-error.ts";
 import type { CallOptions, ProposeOptions, ReconfigureOptions } from "./replica.ts";
 
 const callNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
@@ -17,4 +18,13 @@ export function checkReconfigureOptions(options: ReconfigureOptions): void {
 export function checkProposeOptions(caller: string, options: ProposeOptions | undefined): void {
   checkOptions(caller, options, proposeNames);
   checkOptions("the option request", options?.request, requestNames);
+}
+
+/** Throws if a request is not bytes, or is too large. */
+export function checkRequest(request: Uint8Array, bytesMax: number): void {
+  if (!ArrayBuffer.isView(request))
+    throw new ConsensusError("invalid-options", `a request must be a Uint8Array, got ${typeof request}`);
+  const { length } = request;
+  if (length <= bytesMax) return;
+  throw new ConsensusError("proposal-too-large", `request of ${length} bytes exceeds requestBytesMax (${bytesMax})`);
 }

@@ -39,7 +39,7 @@ import { ReplicaLinks } from "./replica-links.ts";
 import type { SnapshotLimits } from "./snapshot-schedule.ts";
 import { transferLeadership } from "./transfer-leadership.ts";
 import { type CallContext, waitForAnswer, type Waiting, type WaitingOptions } from "./wait-for-answer.ts";
-import { checkCallOptions, checkProposeOptions, checkReconfigureOptions } from "./call-options.ts";
+import { checkCallOptions, checkProposeOptions, checkReconfigureOptions, checkRequest } from "./call-options.ts";
 import { resultOf } from "./result-of.ts";
 
 export interface DriverSettings extends SnapshotLimits {
@@ -241,7 +241,7 @@ export class ReplicaDriver implements Replica {
   }
 
   async #propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
-    if (members === undefined) this.#checkRequest(request);
+    if (members === undefined) checkRequest(request, this.#settings.requestBytesMax);
     const given = options.request ?? { client: this.#client, sequence: (this.#sequence += 1) };
     // The log stores an unsigned 64-bit client. Convert it first, so that it stays the same.
     const name = { client: BigInt.asUintN(64, given.client), sequence: given.sequence };
@@ -285,17 +285,8 @@ export class ReplicaDriver implements Replica {
     });
   }
 
-  #checkRequest(request: Uint8Array): void {
-    if (!ArrayBuffer.isView(request))
-      throw new ConsensusError("invalid-options", `a request must be a Uint8Array, got ${typeof request}`);
-    const { length } = request;
-    const limit = this.#settings.requestBytesMax;
-    if (length <= limit) return;
-    throw new ConsensusError("proposal-too-large", `request of ${length} bytes exceeds requestBytesMax (${limit})`);
-  }
-
   submit(request: Uint8Array): boolean {
-    this.#checkRequest(request);
+    checkRequest(request, this.#settings.requestBytesMax);
     if (this.#error !== undefined || !this.#core.isInStep) return false;
     this.#counts.proposed += 1;
     this.#stepSoon({ kind: "submit", payload: ownBytes(this.#machine, request) });
