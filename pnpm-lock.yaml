@@ -148,6 +148,15 @@ importers:
         specifier: workspace:*
         version: link:../../packages/coord
 
+  examples/deploy:
+    dependencies:
+      '@tutti/dataset':
+        specifier: workspace:*
+        version: link:../../packages/dataset
+      '@tutti/runtime':
+        specifier: workspace:*
+        version: link:../../packages/runtime
+
   examples/doctest:
     dependencies:
       '@tutti/consensus':

@@ -166,6 +166,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "kubernetes",
+    about: "the launcher and the example's manifests on a real API server, with a test double for the kubelet",
+    program: "packages/runtime/test/launch/kubernetes.ts",
+    tools: ["openssl"],
+    nightly: "",
+  },
+  {
+    kind: "interop",
     name: "recipes",
     about: 'the page "In your project" with bundlers, test runners, Bun and Deno',
     program: "scripts/test-recipes.ts",

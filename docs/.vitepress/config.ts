@@ -78,6 +78,7 @@ const guides = [
       { text: "Topics with TLS and SASL", link: "/guide/topics-security" },
       { text: "Threads and jobs", link: "/guide/executor" },
       { text: "Clusters", link: "/guide/cluster" },
+      { text: "Deployment", link: "/guide/deploy" },
       { text: "When one machine is not enough", link: "/guide/spark" },
     ],
   },

@@ -1,7 +1,13 @@
 import { collectWarnings, uncheckedOptions } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { startServer } from "@tutti/coord/server";
-import { connectCluster, startClusterExecutor, startMaster, startWorker } from "../src/cluster/index.ts";
+import {
+  connectCluster,
+  kubernetesLauncher,
+  startClusterExecutor,
+  startMaster,
+  startWorker,
+} from "../src/cluster/index.ts";
 import {
   type Executor,
   createExecutor,
@@ -47,6 +53,12 @@ test("every function that takes options reports an unknown one once", async () =
     traceJobs: async (unknown) => (await traceJobs(executor.events, unknown))(),
     connectCluster: async (unknown) => (await connectCluster(coord, { slotsMin: 0, ...unknown })).close(),
     startClusterExecutor: async (unknown) => (await startClusterExecutor({ workersMin: 0, ...unknown })).close(),
+    kubernetesLauncher: (unknown) =>
+      kubernetesLauncher({
+        podTemplate: { spec: { containers: [{ image: "a" }] } },
+        server: "https://127.0.0.1:1",
+        ...unknown,
+      }),
     startMaster: async (unknown) => (await startMaster({ coord, ...unknown })).close(),
     "startMaster, speculation": async (unknown) => (await startMaster({ coord, speculation: unknown })).close(),
     startWorker: async (unknown) => (await startWorker({ coord, slotCount: 1, ...unknown })).close(),

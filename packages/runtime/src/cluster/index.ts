@@ -11,3 +11,7 @@ export { startMaster, type ClusterMaster, type MasterOptions } from "./master/ma
 export { connectCluster, type ClusterDriver, type ConnectClusterOptions } from "./driver/connect-cluster.ts";
 export type { CoordOptions } from "./coordination/coord-place.ts";
 export type { SpeculationSettings } from "./master/speculation.ts";
+export type { LaunchedWorkers, Launcher, LaunchProblem, LaunchRequest } from "./launch/launcher.ts";
+export { kubernetesLauncher, type KubernetesOptions } from "./launch/kubernetes-launcher.ts";
+export type { KubernetesAccess } from "./launch/kubernetes-api.ts";
+export type { PodContainer, PodTemplate } from "./launch/kubernetes-job.ts";

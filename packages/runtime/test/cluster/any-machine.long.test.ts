@@ -95,7 +95,7 @@ test("the command logs with times, names flags without effect, and fails if its 
     signal: new AbortController().signal,
   };
   const flags = `--master 127.0.0.1:${port} --master-wait-ms 400 --memory 1Gi --heap 256m --web 127.0.0.1:0`;
-  expect(await runCommand(["worker", ...flags.split(" ")], io)).toBe(1);
+  expect(await runCommand(["worker", ...flags.split(" ")], io)).toBe(3);
   expect(lines).toEqual([
     "warning: --web has no effect on tutti worker",
     expect.stringMatching(/^\d{4}-\S+Z the master cannot be reached: .*ECONNREFUSED/),

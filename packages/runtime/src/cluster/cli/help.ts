@@ -38,7 +38,7 @@ Options:
               Worker only: the limit of the process, and of one task's heap,
               such as 512m or 4Gi.
   --master-wait-ms N
-              Worker only: exit with status 1 after this long without a master.
+              Worker only: exit with status 3 after this long without a master.
   --tls-cert FILE, --tls-key FILE, --tls-ca FILE
               PEM files for mutual TLS on every connection.
   --advertise host:port
@@ -66,5 +66,5 @@ minute. A second signal stops it immediately.
 Anyone who can connect to a master or a worker can run code on it. If a secret is
 set, they also need the secret.
 
-Exit status: 0 success, 1 failure, 2 invalid command line.
+Exit status: 0 success, 1 failure, 2 invalid command line, 3 no master.
 `;

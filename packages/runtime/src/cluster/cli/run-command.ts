@@ -5,6 +5,7 @@ import { askMaster } from "../driver/ask-master.ts";
 import { defaultListen } from "../wire/cluster-link.ts";
 import { connectCluster, driverOptionNames } from "../driver/connect-cluster.ts";
 import type { MasterQuestion } from "../wire/driver-messages.ts";
+import { noMasterStatus } from "../launch/launcher.ts";
 import { readLines } from "../master/event-log.ts";
 import { masterOptionNames, startMaster } from "../master/master.ts";
 import type { MasterReport } from "../wire/master-report.ts";
@@ -167,7 +168,7 @@ async function runWorker(given: Arguments, io: CommandIo): Promise<number> {
   await Promise.race([worker.closed, untilAborted({ close: () => worker.drain() }, io)]);
   if ((await worker.closed) === "closed") return exitCodes.ok;
   logOf(io)(`exits, because it has had no master for ${given.masterWaitMs} ms`);
-  return exitCodes.failed;
+  return noMasterStatus;
 }
 
 async function untilAborted(member: { close(): Promise<void> }, { signal }: CommandIo): Promise<number> {

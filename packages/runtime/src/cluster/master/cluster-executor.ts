@@ -1,5 +1,6 @@
+import { randomBytes } from "node:crypto";
 import { listenForLinks } from "@tutti/link";
-import { checkOptions, guardListeners, warnOnce, type OptionNames } from "@tutti/stdx";
+import { checkOptions, guardListeners, showValue, warnOnce, type OptionNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { SentFunction } from "../../calls/function-table.ts";
 import type { JobEvents } from "../../core/job-events.ts";
@@ -18,12 +19,17 @@ import {
   securityNames,
 } from "../wire/cluster-link.ts";
 import type { ClusterBlock } from "../wire/messages.ts";
+import { awaitWorkers } from "../launch/await-workers.ts";
+import type { LaunchedWorkers, Launcher } from "../launch/launcher.ts";
+import { addressToAdvertise } from "../wire/own-address.ts";
 import { createAdmission } from "./admission.ts";
 import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
 import { createWorkerPool } from "./worker-pool.ts";
 
 const optionNames: OptionNames<ClusterExecutorOptions> = {
   listen: true,
+  advertise: true,
+  launch: true,
   workersMin: true,
   workerWaitMs: true,
   workerGraceMs: true,
@@ -39,10 +45,18 @@ const defaultWorkerGraceMs = 1_000;
 export interface ClusterExecutorOptions extends ClusterSecurity {
   /** Address on which workers register. Default: a free port on 127.0.0.1. Other addresses need a secret. */
   readonly listen?: ClusterAddress;
+  /**
+   * Starts `workersMin` workers, and ends them with this executor. The defaults then are a random secret, and a free port on all
+   * addresses.
+   */
+  readonly launch?: Launcher;
+  /** The address that launched workers connect to. Default: `listen`, or this machine's first external address. */
+  readonly advertise?: ClusterAddress;
   /** Number of workers to wait for before the promise resolves. Default: 1. */
   readonly workersMin?: number;
   /**
-   * How long tasks wait while no worker is available, and how long the start waits for `workersMin`. Default: 30,000.
+   * How long tasks wait while no worker is available, and how long the start waits for `workersMin`. Default: 30,000;
+   * with `launch`, 300,000.
    */
   readonly workerWaitMs?: number;
   /** How long a disconnected worker may take to reconnect before its tasks go to others. Default: 1,000. */
@@ -57,6 +71,8 @@ export interface ClusterExecutorOptions extends ClusterSecurity {
 export interface ClusterExecutor extends Executor {
   /** Address on which workers register. */
   readonly address: ClusterAddress;
+  /** Asks the launcher for another number of workers, and waits until at least that many are registered. */
+  scale(count: number): Promise<void>;
 }
 
 /**
@@ -74,7 +90,8 @@ export interface ClusterExecutor extends Executor {
 export async function startClusterExecutor(options: ClusterExecutorOptions = {}): Promise<ClusterExecutor> {
   checkOptions("startClusterExecutor", options, optionNames);
   checkSpeculationNames("startClusterExecutor", options.speculation);
-  const { listen = defaultListen, workersMin = 1, workerWaitMs = 30_000 } = options;
+  options = withLaunchDefaults(options);
+  const { listen = defaultListen, workersMin = 1, workerWaitMs = 30_000, launch } = options;
   const { workerGraceMs = defaultWorkerGraceMs } = options;
   const speculation = speculationOf(options.speculation);
   checkBind(listen.host, options);
@@ -95,17 +112,39 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   });
   options.onListening?.(server.address);
   let laneCount = 0;
+  let launched: LaunchedWorkers | undefined;
   const stop = async (): Promise<void> => {
     admission.close();
     pool.close();
-    await server.close();
+    await Promise.all([server.close(), launched?.close()]);
+  };
+  const untilWorkers = (count: number): Promise<void> =>
+    awaitWorkers(pool.untilWorkers(count), {
+      count,
+      timeoutMs: workerWaitMs,
+      launched,
+      warnings: () => warnings.slice(-3),
+      warn: warnOnce,
+    });
+  const scale = async (count: number): Promise<void> => {
+    if (launched === undefined) throw new RuntimeError("invalid-argument", "scale requires the option launch");
+    if (!Number.isSafeInteger(count) || count < 0)
+      throw new RuntimeError(
+        "invalid-argument",
+        `scale: count must be a non-negative integer, got ${showValue(count)}`,
+      );
+    await launched.scale(count);
+    await untilWorkers(count);
   };
   try {
-    const late = (): string =>
-      [`fewer than ${workersMin} workers registered within ${workerWaitMs} ms`, ...warnings.slice(-3)].join("; ");
-    await within(workerWaitMs, pool.untilWorkers(workersMin), late);
+    launched = await launch?.start({
+      master: options.advertise ?? (await addressToAdvertise(server.address)),
+      secret: Buffer.from(options.secret ?? []).toString(),
+      count: workersMin,
+    });
+    await untilWorkers(workersMin);
   } catch (thrown) {
-    await stop();
+    await stop().catch(() => undefined);
     throw thrown;
   }
   const executor = createExecutorFrom<ClusterBlock, SentFunction>({
@@ -120,17 +159,29 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
       pool.onLost((worker) => onGone((block) => block.kind === "held" && block.worker === worker)),
     close: stop,
   });
-  return { ...executor, address: server.address };
+  return { ...executor, address: server.address, scale };
 }
 
-async function within(timeoutMs: number, promise: Promise<void>, message: () => string): Promise<void> {
-  const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => {
-    late.reject(new RuntimeError("timeout", message()));
-  }, timeoutMs);
-  try {
-    await Promise.race([promise, late.promise]);
-  } finally {
-    clearTimeout(timer);
+function withLaunchDefaults(options: ClusterExecutorOptions): ClusterExecutorOptions {
+  const { launch, secret = Buffer.from(randomBytes(32).toString("hex")) } = options;
+  if (launch === undefined) {
+    if (options.advertise !== undefined) warnOnce("startClusterExecutor: advertise has no effect without launch");
+    return options;
   }
+  if (typeof launch?.start !== "function")
+    throw new RuntimeError(
+      "invalid-argument",
+      `launch must be a launcher, such as kubernetesLauncher(…), got ${showValue(launch)}`,
+    );
+  if (!/^[\s!-~]*$/.test(Buffer.from(secret).toString("latin1")))
+    throw new RuntimeError(
+      "invalid-argument",
+      "with launch, secret must be ASCII text, because workers get it in a variable",
+    );
+  return {
+    ...options,
+    secret,
+    listen: options.listen ?? { host: "0.0.0.0", port: 0 },
+    workerWaitMs: options.workerWaitMs ?? 300_000,
+  };
 }

@@ -1,0 +1,73 @@
+# An ensemble of three coordination servers.
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: tutti-coord }
+data:
+  zoo.cfg: |
+    clientPort=2181
+    dataDir=/data
+    tutti.secretFile=/secret/secret
+    metricsProvider.httpPort=9100
+    server.1=tutti-coord-0.tutti-coord:2888:3888
+    server.2=tutti-coord-1.tutti-coord:2888:3888
+    server.3=tutti-coord-2.tutti-coord:2888:3888
+---
+apiVersion: v1
+kind: Service
+metadata: { name: tutti-coord }
+spec:
+  clusterIP: None
+  # The servers must find each other before they can be ready.
+  publishNotReadyAddresses: true
+  selector: { app: tutti-coord }
+  ports: [{ name: client, port: 2181 }]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: tutti-coord }
+spec: { maxUnavailable: 1, selector: { matchLabels: { app: tutti-coord } } }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: tutti-coord }
+spec:
+  serviceName: tutti-coord
+  replicas: 3
+  # A new ensemble waits for all its servers.
+  podManagementPolicy: Parallel
+  selector: { matchLabels: { app: tutti-coord } }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
+  template:
+    metadata: { labels: { app: tutti-coord } }
+    spec:
+      terminationGracePeriodSeconds: 30
+      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: { matchLabels: { app: tutti-coord } }
+      volumes:
+        - { name: secret, secret: { secretName: tutti, defaultMode: 0440 } }
+        - { name: config, configMap: { name: tutti-coord } }
+      containers:
+        - name: coord
+          image: program
+          command: [bash, -c]
+          args:
+            - |
+              echo $((${HOSTNAME##*-} + 1)) > /data/myid
+              exec node_modules/.bin/tutti-coord serve --config /config/zoo.cfg
+          # A server opens a session only while it has a leader.
+          readinessProbe:
+            exec: { command: [node_modules/.bin/tutti-coord, stat, /] }
+            timeoutSeconds: 10
+          livenessProbe: { tcpSocket: { port: 2181 }, initialDelaySeconds: 120 }
+          resources: { requests: { cpu: 500m, memory: 1Gi }, limits: { memory: 1Gi } }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: config, mountPath: /config }
+            - { name: secret, mountPath: /secret }
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

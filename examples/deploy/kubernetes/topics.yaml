@@ -1,0 +1,58 @@
+# An ensemble of three servers for Kafka's clients. Add --users-file and --tls-cert before other teams can reach it.
+apiVersion: v1
+kind: Service
+metadata: { name: tutti-topics }
+spec:
+  clusterIP: None
+  # The servers must find each other before they can be ready.
+  publishNotReadyAddresses: true
+  selector: { app: tutti-topics }
+  ports: [{ name: client, port: 9092 }]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: tutti-topics }
+spec: { maxUnavailable: 1, selector: { matchLabels: { app: tutti-topics } } }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: tutti-topics }
+spec:
+  serviceName: tutti-topics
+  replicas: 3
+  # A new ensemble waits for all its servers.
+  podManagementPolicy: Parallel
+  selector: { matchLabels: { app: tutti-topics } }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 100Gi } } }
+  template:
+    metadata: { labels: { app: tutti-topics } }
+    spec:
+      terminationGracePeriodSeconds: 30
+      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: { matchLabels: { app: tutti-topics } }
+      volumes:
+        - { name: secret, secret: { secretName: tutti, defaultMode: 0440 } }
+      containers:
+        - name: topics
+          image: program
+          command: [bash, -c]
+          args:
+            - >-
+              exec node_modules/.bin/tutti-topics serve --id $((${HOSTNAME##*-} + 1)) --host 0.0.0.0
+              --directory /data/topics --secret-file /secret/secret --metrics-port 9100 --metrics-host 0.0.0.0
+              --server 1=tutti-topics-0.tutti-topics:9092:9093
+              --server 2=tutti-topics-1.tutti-topics:9092:9093
+              --server 3=tutti-topics-2.tutti-topics:9092:9093
+          readinessProbe: { httpGet: { path: /health, port: 9100 } }
+          livenessProbe: { tcpSocket: { port: 9100 }, initialDelaySeconds: 300 }
+          resources: { requests: { cpu: "1", memory: 2Gi }, limits: { memory: 2Gi } }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: secret, mountPath: /secret }
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

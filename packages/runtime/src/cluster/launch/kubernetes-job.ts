@@ -1,0 +1,68 @@
+import { formatAddress } from "@tutti/stdx";
+import { exitCodes } from "@tutti/stdx/server";
+import { noMasterStatus, type LaunchRequest } from "./launcher.ts";
+
+/** A container of a pod, as in Kubernetes' API. */
+export interface PodContainer {
+  readonly name?: string;
+  readonly image: string;
+  readonly command?: readonly string[];
+  readonly args?: readonly string[];
+  readonly env?: readonly object[];
+  readonly [field: string]: unknown;
+}
+
+/** A `PodTemplateSpec` of Kubernetes' API. Its first container is the worker. */
+export interface PodTemplate {
+  readonly metadata?: object;
+  readonly spec: { readonly containers: readonly PodContainer[]; readonly [field: string]: unknown };
+}
+
+/** The object with which Kubernetes removes another one. */
+export interface OwnerReference {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+interface JobParts extends LaunchRequest {
+  readonly name: string;
+  readonly owner: OwnerReference | undefined;
+  readonly masterWaitMs: number;
+}
+
+/** A worker drains for up to a minute. */
+const graceSeconds = 70;
+
+/** Returns the Job of the workers. They read the secret from the Secret with the Job's name. */
+export function jobOf({ metadata, spec }: PodTemplate, { name, master, count, owner, masterWaitMs }: JobParts): object {
+  const [given, ...others] = spec.containers as [PodContainer, ...PodContainer[]];
+  const worker = {
+    name: "worker",
+    command: ["node_modules/.bin/tutti", "worker"],
+    terminationMessagePolicy: "FallbackToLogsOnError",
+    ...given,
+    args: ["--master", formatAddress(master), "--master-wait-ms", String(masterWaitMs), ...(given.args ?? [])],
+    env: [...(given.env ?? []), { name: "TUTTI_SECRET", valueFrom: { secretKeyRef: { name, key: "secret" } } }],
+  };
+  const pod = { terminationGracePeriodSeconds: graceSeconds, automountServiceAccountToken: false, ...spec };
+  const fatal = { containerName: worker.name, operator: "In", values: [exitCodes.usage, noMasterStatus] };
+  return {
+    metadata: { name, ...(owner && { ownerReferences: [owner] }) },
+    spec: {
+      parallelism: count,
+      // A worker that was drained exits with 0. Without this number, the Job would then start no more pods.
+      completions: 2 ** 31 - 1,
+      backoffLimit: 6 + 3 * count,
+      podFailurePolicy: {
+        rules: [
+          { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] },
+          { action: "FailJob", onExitCodes: fatal },
+        ],
+      },
+      ttlSecondsAfterFinished: 300,
+      template: { metadata, spec: { ...pod, restartPolicy: "Never", containers: [worker, ...others] } },
+    },
+  };
+}

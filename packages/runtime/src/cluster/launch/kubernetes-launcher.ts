@@ -1,0 +1,88 @@
+import { randomBytes } from "node:crypto";
+import { hostname } from "node:os";
+import { checkOptions, showValue, type OptionNames } from "@tutti/stdx";
+import { RuntimeError } from "../../runtime-error.ts";
+import { openKubernetesApi, type KubernetesAccess, type KubernetesApi } from "./kubernetes-api.ts";
+import { jobOf, type OwnerReference, type PodTemplate } from "./kubernetes-job.ts";
+import { problemOfJob } from "./kubernetes-problems.ts";
+import type { Launcher } from "./launcher.ts";
+
+/** Options of {@link kubernetesLauncher}. */
+export interface KubernetesOptions extends KubernetesAccess {
+  /**
+   * The pod of each worker. Its image needs the program's packages in its working directory. `args` are further flags of `tutti worker`.
+   */
+  readonly podTemplate: PodTemplate;
+  /** The pod with which the workers are removed. Default: the one of this process, by its host name. false: none. */
+  readonly ownerPod?: string | false;
+  /** Workers exit when they have had no master for this long. Default: 60,000. */
+  readonly masterWaitMs?: number;
+}
+
+const optionNames: OptionNames<KubernetesOptions> = {
+  podTemplate: true,
+  ownerPod: true,
+  masterWaitMs: true,
+  server: true,
+  token: true,
+  ca: true,
+  namespace: true,
+};
+
+interface Stored {
+  readonly metadata: { readonly uid: string };
+}
+
+/**
+ * Starts workers as one Job on Kubernetes. They connect to this process, so it must run in the cluster, too.
+ *
+ * ```ts no-run
+ * import { kubernetesLauncher, startClusterExecutor } from "@tutti/runtime/cluster";
+ *
+ * const podTemplate = { spec: { containers: [{ image: "registry.example/reports:1", args: ["--slots", "2"] }] } };
+ * const executor = await startClusterExecutor({ launch: kubernetesLauncher({ podTemplate }), workersMin: 4 });
+ * await executor.close();
+ * ```
+ */
+export function kubernetesLauncher(options: KubernetesOptions): Launcher {
+  checkOptions("kubernetesLauncher", options, optionNames);
+  const { podTemplate, masterWaitMs = 60_000 } = options ?? {};
+  if (typeof podTemplate?.spec?.containers?.[0]?.image !== "string") {
+    const what = `podTemplate must be { spec: { containers: [{ image }] } }, got ${showValue(podTemplate)}`;
+    throw new RuntimeError("invalid-argument", `kubernetesLauncher: ${what}`);
+  }
+  const api = openKubernetesApi(options);
+  return {
+    async start(request) {
+      const name = `tutti-workers-${randomBytes(4).toString("hex")}`;
+      const manifest = jobOf(podTemplate, { ...request, name, masterWaitMs, owner: await ownerOf(api, options) });
+      const job = (await api<Stored>("POST", "jobs?fieldValidation=Strict", manifest)) as Stored;
+      const close = async (): Promise<void> => void (await api("DELETE", `jobs/${name}?propagationPolicy=Background`));
+      // The pods wait for the Secret. It comes second, so that the Job can own it.
+      const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid: job.metadata.uid }];
+      try {
+        await api("POST", "secrets", { metadata: { name, ownerReferences }, stringData: { secret: request.secret } });
+      } catch (thrown) {
+        await close().catch(() => undefined);
+        throw thrown;
+      }
+      return {
+        scale: async (parallelism) => void (await api("PATCH", `jobs/${name}`, { spec: { parallelism } })),
+        explain: () => problemOfJob(api, name),
+        close,
+      };
+    },
+  };
+}
+
+async function ownerOf(
+  api: KubernetesApi,
+  { ownerPod, server }: KubernetesOptions,
+): Promise<OwnerReference | undefined> {
+  const name = ownerPod ?? (server === undefined && hostname());
+  if (name === false) return undefined;
+  const pod = await api<Stored>("GET", `pods/${encodeURIComponent(name)}`);
+  if (pod !== undefined) return { apiVersion: "v1", kind: "Pod", name, uid: pod.metadata.uid };
+  const what = `the namespace has no pod ${name}; set ownerPod to the name of this pod, or to false`;
+  throw new RuntimeError("invalid-argument", `kubernetesLauncher: ${what}`);
+}
