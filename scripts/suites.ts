@@ -174,6 +174,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "yarn",
+    about: "the launcher on a real ResourceManager, NodeManager and HDFS",
+    program: "packages/dataset/test/launch/yarn.ts",
+    tools: java,
+    nightly: "",
+  },
+  {
+    kind: "interop",
     name: "recipes",
     about: 'the page "In your project" with bundlers, test runners, Bun and Deno',
     program: "scripts/test-recipes.ts",

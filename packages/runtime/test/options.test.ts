@@ -7,6 +7,7 @@ import {
   startClusterExecutor,
   startMaster,
   startWorker,
+  yarnLauncher,
 } from "../src/cluster/index.ts";
 import {
   type Executor,
@@ -57,6 +58,13 @@ test("every function that takes options reports an unknown one once", async () =
       kubernetesLauncher({
         podTemplate: { spec: { containers: [{ image: "a" }] } },
         server: "https://127.0.0.1:1",
+        ...unknown,
+      }),
+    yarnLauncher: (unknown) =>
+      yarnLauncher({
+        resourceManager: "http://127.0.0.1:1",
+        nameNode: "http://127.0.0.1:1",
+        archive: import.meta.filename,
         ...unknown,
       }),
     startMaster: async (unknown) => (await startMaster({ coord, ...unknown })).close(),

@@ -15,3 +15,4 @@ export type { LaunchedWorkers, Launcher, LaunchProblem, LaunchRequest } from "./
 export { kubernetesLauncher, type KubernetesOptions } from "./launch/kubernetes-launcher.ts";
 export type { KubernetesAccess } from "./launch/kubernetes-api.ts";
 export type { PodContainer, PodTemplate } from "./launch/kubernetes-job.ts";
+export { yarnLauncher, type YarnOptions } from "./launch/yarn-launcher.ts";

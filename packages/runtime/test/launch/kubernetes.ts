@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
-import { createTally } from "@tutti/testkit";
+import { createTally, eventually } from "@tutti/testkit";
 import { kubernetesLauncher, startClusterExecutor, type KubernetesOptions } from "../../src/cluster/index.ts";
 import { openKubernetesApi } from "../../src/cluster/launch/kubernetes-api.ts";
 import { startKubeletDouble } from "./kubelet-double.ts";
-import { eventually, startKubernetes } from "./start-kubernetes.ts";
+import { startKubernetes } from "./start-kubernetes.ts";
 
 const manifests = path.join(import.meta.dirname, "../../../../examples/deploy/kubernetes");
 const { access, kubectl, stop } = await startKubernetes();

@@ -4,8 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
-import { fetchFromConda, freePorts, keepOutput } from "@tutti/testkit";
-import { setTimeout as delay } from "node:timers/promises";
+import { eventually, fetchFromConda, freePorts, keepOutput } from "@tutti/testkit";
 
 const version = "1.34.3";
 
@@ -15,17 +14,6 @@ export interface Kubernetes {
   /** Runs kubectl as an administrator. `input` becomes its standard input, as JSON. */
   readonly kubectl: (args: string, input?: object) => Promise<{ stdout: string; stderr: string }>;
   readonly stop: () => void;
-}
-
-/** Repeats a check until it passes, and returns its result. */
-export async function eventually<T>(check: () => Promise<T> | T, timeoutMs: number = 120_000): Promise<T> {
-  for (const endMs = Date.now() + timeoutMs; ; await delay(500)) {
-    try {
-      return await check();
-    } catch (thrown) {
-      if (Date.now() > endMs) throw thrown;
-    }
-  }
 }
 
 export async function startKubernetes(): Promise<Kubernetes> {

@@ -1,9 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
-import type { IncomingMessage } from "node:http";
-import { once } from "node:events";
-import { text } from "node:stream/consumers";
 import { formatAddress } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
+import { httpCall } from "./http-call.ts";
 
 /** How to reach the API server. In a pod, all defaults come from its service account. */
 export interface KubernetesAccess {
@@ -22,7 +20,6 @@ export interface KubernetesApi {
 }
 
 const accountDirectory = "/var/run/secrets/kubernetes.io/serviceaccount";
-const requestMsMax = 30_000;
 
 function accountFile(name: string): string | undefined {
   const file = `${accountDirectory}/${name}`;
@@ -51,14 +48,13 @@ export function openKubernetesApi(access: KubernetesAccess): KubernetesApi {
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
     };
     const url = `${server.replace(/\/$/, "")}/${group}/namespaces/${namespace}/${resource}`;
-    const { request } = await import("node:https");
-    const options = { method, headers, signal: AbortSignal.timeout(requestMsMax), ...(ca && { ca: Buffer.from(ca) }) };
+    const options = { method, headers, ...(ca && { ca: Buffer.from(ca) }) };
     const failure = (why: string, cause?: unknown): RuntimeError =>
       new RuntimeError("no-workers", `Kubernetes: ${method} ${resource.split("?")[0]} failed: ${why}`, { cause });
-    const [response] = (await once(request(url, options).end(body && JSON.stringify(body)), "response").catch(
-      (cause: unknown) => Promise.reject(failure(`${server}: ${String(cause)}`, cause)),
-    )) as [IncomingMessage];
-    const [content, status] = [await text(response), response.statusCode ?? 0];
+    const response = await httpCall(new URL(url), options, body && JSON.stringify(body)).catch((cause: unknown) => {
+      throw failure(`${server}: ${String(cause)}`, cause);
+    });
+    const { status, text: content } = response;
     if (status < 300) return JSON.parse(content) as T;
     if (status === 404 && method !== "POST" && method !== "PATCH") return undefined;
     const isStatus = response.headers["content-type"] === "application/json";

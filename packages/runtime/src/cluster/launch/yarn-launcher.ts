@@ -1,0 +1,164 @@
+import { existsSync } from "node:fs";
+import { userInfo } from "node:os";
+import { checkOptions, showValue, type OptionNames } from "@tutti/stdx";
+import { RuntimeError } from "../../runtime-error.ts";
+import { callHadoop, openStagingFiles } from "./hadoop-rest.ts";
+import type { LaunchedWorkers, Launcher, LaunchProblem, LaunchRequest } from "./launcher.ts";
+import { applicationName, stagedFiles, startScript, submissionOf, type YarnSettings } from "./yarn-application.ts";
+
+/** Options of {@link yarnLauncher}. */
+export interface YarnOptions {
+  /** HTTP address of the active ResourceManager, such as `http://rm:8088`. */
+  readonly resourceManager: string;
+  /** HTTP address of the active NameNode of the cluster's default file system, such as `http://nn:9870`. */
+  readonly nameNode: string;
+  /** A local `.tar.gz` file with `node_modules` and the program `node`. It is copied to HDFS for each application. */
+  readonly archive: string;
+  /** Default: `HADOOP_USER_NAME`, or else the user of this process. */
+  readonly user?: string;
+  readonly queue?: string;
+  /** Slots and virtual cores of each worker. Default: 1. */
+  readonly slotCount?: number;
+  /** Memory of each container. Default: 2 GiB. */
+  readonly memoryBytes?: number;
+  /** Workers exit when they have had no master for this long. Default: 60,000. */
+  readonly masterWaitMs?: number;
+  /** Java's class path on the nodes, with Hadoop's configuration and its distributed shell. Default: that of Apache's distribution. */
+  readonly classPath?: string;
+}
+
+const optionNames: OptionNames<YarnOptions> = {
+  resourceManager: true,
+  nameNode: true,
+  archive: true,
+  user: true,
+  queue: true,
+  slotCount: true,
+  memoryBytes: true,
+  masterWaitMs: true,
+  classPath: true,
+};
+
+const defaultClassPath = [
+  "$HADOOP_CONF_DIR",
+  ...["common", "hdfs", "yarn"].flatMap((part) =>
+    ["*", "lib/*"].map((jars) => `$HADOOP_${part.toUpperCase()}_HOME/share/hadoop/${part}/${jars}`),
+  ),
+].join(":");
+
+/**
+ * Starts workers in containers of YARN, through the REST APIs of its ResourceManager and of HDFS. Kerberos is not supported.
+ *
+ * ```ts no-run
+ * import { startClusterExecutor, yarnLauncher } from "@tutti/runtime/cluster";
+ *
+ * const launch = yarnLauncher({ resourceManager: "http://rm:8088", nameNode: "http://nn:9870", archive: "program.tar.gz" });
+ * const executor = await startClusterExecutor({ launch, workersMin: 4 });
+ * await executor.close();
+ * ```
+ */
+export function yarnLauncher(options: YarnOptions): Launcher {
+  checkOptions("yarnLauncher", options, optionNames);
+  const { archive, queue, slotCount = 1, memoryBytes = 2 * 2 ** 30, masterWaitMs = 60_000 } = options ?? {};
+  const reject = (name: string, what: string, value: unknown): never => {
+    throw new RuntimeError("invalid-argument", `yarnLauncher: ${name} must be ${what}, got ${showValue(value)}`);
+  };
+  for (const name of ["resourceManager", "nameNode"] as const)
+    if (!/^https?:\/\/[^/]+\/?$/.test(options?.[name])) reject(name, "a URL such as http://host:port", options?.[name]);
+  if (typeof archive !== "string" || !existsSync(archive)) reject("archive", "an existing file", archive);
+  for (const [name, value] of Object.entries({ slotCount, masterWaitMs }))
+    if (!Number.isSafeInteger(value) || value < 1) reject(name, "a positive integer", value);
+  if (!(memoryBytes >= 256 * 2 ** 20)) reject("memoryBytes", "at least 256 MiB", memoryBytes);
+  const { classPath = defaultClassPath } = options;
+  const settings = { queue, slotCount, masterWaitMs, classPath, memoryMiB: Math.ceil(memoryBytes / 2 ** 20) };
+  return {
+    async start(request) {
+      const workers = openApplications(options, settings, request);
+      try {
+        await workers.scale(request.count);
+      } catch (thrown) {
+        await workers.close().catch(() => undefined);
+        throw thrown;
+      }
+      return workers;
+    },
+  };
+}
+
+interface Application {
+  readonly id: string;
+  readonly directory: string;
+  /** 0: it was not submitted. */
+  count: number;
+}
+
+interface ApplicationReport {
+  readonly state: string;
+  readonly finalStatus: string;
+  readonly diagnostics: string;
+}
+
+/** An application has a fixed number of containers. So more workers are another application, and fewer end the newest ones. */
+function openApplications(options: YarnOptions, settings: YarnSettings, request: LaunchRequest): LaunchedWorkers {
+  const user = options.user ?? process.env["HADOOP_USER_NAME"] ?? userInfo().username;
+  const files = openStagingFiles(options.nameNode, user);
+  const applications: Application[] = [];
+  const call = async (method: string, resource: string, body?: object): Promise<string> => {
+    const url = new URL(`/ws/v1/cluster/apps${resource}`, options.resourceManager);
+    const response = await callHadoop(url, {
+      method,
+      user,
+      type: "application/json",
+      body: body && JSON.stringify(body),
+    });
+    if (response.status < 300) return response.text;
+    const what = `${options.resourceManager} is a standby; the active ResourceManager is at ${response.headers.location}`;
+    throw new RuntimeError("no-workers", what);
+  };
+  const submit = async (count: number): Promise<void> => {
+    const { "application-id": id } = JSON.parse(await call("POST", "/new-application")) as { "application-id": string };
+    const home = await files.home();
+    const application = { id, directory: `${home}/${applicationName}/${id}`, count: 0 };
+    await files.makeDirectory(application.directory);
+    applications.push(application);
+    await files.write(`${application.directory}/${stagedFiles.secret}`, request.secret);
+    await files.write(`${application.directory}/${stagedFiles.script}`, startScript(request.master, settings));
+    await files.write(`${application.directory}/${stagedFiles.archive}`, { file: options.archive });
+    await call("POST", "", submissionOf({ id, count, home }, settings));
+    application.count = count;
+  };
+  const endNewest = async (): Promise<void> => {
+    const { id, directory, count } = applications.pop() as Application;
+    if (count > 0) await call("PUT", `/${id}/state`, { state: "KILLED" });
+    await files.remove(directory);
+  };
+  const total = (): number => applications.reduce((sum, { count }) => sum + count, 0);
+  return {
+    async scale(count) {
+      while (total() > count) await endNewest();
+      if (total() < count) await submit(count - total());
+    },
+    async explain() {
+      const problems: LaunchProblem[] = [];
+      for (const { id } of applications.filter(({ count }) => count > 0))
+        problems.push(...problemsOf(id, (JSON.parse(await call("GET", `/${id}`)) as { app: ApplicationReport }).app));
+      return problems.find(({ isFinal }) => isFinal) ?? problems[0];
+    },
+    async close() {
+      while (applications.length > 0) await endNewest();
+    },
+  };
+}
+
+function problemsOf(id: string, { state, finalStatus, diagnostics }: ApplicationReport): readonly LaunchProblem[] {
+  if (finalStatus !== "UNDEFINED")
+    return [
+      {
+        reason: `${id} has ended as ${finalStatus}: ${diagnostics.trim()}; see yarn logs -applicationId ${id}`,
+        isFinal: true,
+      },
+    ];
+  // The text begins with the time, which would make each report another one.
+  const waiting = diagnostics.replace(/^\[.*?\] /, "").trim();
+  return [{ reason: `${id} is ${state}${waiting === "" ? "" : `: ${waiting}`}`, isFinal: false }];
+}
