@@ -215,7 +215,13 @@ function trialSceneOf<M extends Machine>(stack: Stack<M>): TrialScene<M> {
   const recovers = async (ids: readonly NodeId[], limitMs: number): Promise<void> => {
     await healed(stack, ids, world.nowMs + limitMs);
   };
-  return { world, nodes, recovers, mayWipe: (id) => electorates.mayWipe(id) };
+  return {
+    world,
+    nodes,
+    recovers,
+    mayWipe: (id) => electorates.mayWipe(id),
+    hasIntactQuorum: () => electorates.suffices(world.ids),
+  };
 }
 
 function createStackNemesis<M extends Machine>(

@@ -7,6 +7,8 @@ import type { StackNode } from "./stack-node.ts";
 export interface TrialScene<M extends Machine> extends SlowScene<M> {
   /** True if the ensemble must survive the loss of this node's disk. */
   readonly mayWipe: (id: NodeId) => boolean;
+  /** False if a change of members has given a needed vote to a damaged disk. A restart would find the damage, and lose the vote. */
+  readonly hasIntactQuorum: () => boolean;
   /** Runs until these nodes are in step and have committed a new proposal. Throws if that takes longer than `limitMs`. */
   readonly recovers: (ids: readonly NodeId[], limitMs: number) => Promise<void>;
 }
@@ -85,7 +87,9 @@ async function joinSlowly<M extends Machine>(scene: TrialScene<M>, chance: Prng)
 async function slowAllDisks<M extends Machine>(scene: TrialScene<M>, chance: Prng): Promise<void> {
   const { leader, ids } = ensembleOf(scene);
   for (const { host } of scene.nodes.values()) host.diskDelayMs = 30 + chance.nextBelow(120);
-  leader.end("kill");
-  leader.start();
+  if (scene.hasIntactQuorum()) {
+    leader.end("kill");
+    leader.start();
+  }
   await scene.recovers(ids, limitMs);
 }
