@@ -26,7 +26,7 @@ export async function problemOfJob(api: KubernetesApi, name: string): Promise<La
   if (job === undefined) return { reason: `the Job ${name} was deleted`, isFinal: true };
   const pods = (await api<{ items: Described[] }>("GET", `pods?labelSelector=job-name%3D${name}`))?.items ?? [];
   const ofPod = pods.flatMap((pod) => problemOfPod(pod) ?? []).at(-1);
-  const failed = job.status?.conditions?.find(({ type, status }) => /^Fail/.test(type) && status === "True");
+  const failed = job.status?.conditions?.find(({ type, status }) => type.startsWith("Fail") && status === "True");
   if (failed !== undefined) return { reason: ofPod ?? `the Job ${name} failed: ${failed.message}`, isFinal: true };
   if (ofPod !== undefined) return { reason: ofPod, isFinal: false };
   // A policy or a quota that rejects a pod shows only in the events.
