@@ -1,8 +1,6 @@
 import type { ConnectionOptions } from "node:tls";
 import type { PortableTopics } from "@tutti/topics";
-
-/** Topics of `@tutti/topics`: from `openTopics`, from `connectTopics`, or of a server. */
-export type EmbeddedTopics = PortableTopics;
+import type { EmbeddedTopics } from "./topics/embedded-topics.ts";
 
 /** A secret, or a function that returns it when a connection needs it. */
 export type KafkaSecret = string | (() => string | Promise<string>);
@@ -23,7 +21,7 @@ export interface KafkaOptions {
    *
    * Or the result of `openTopics` or `connectTopics` of `@tutti/topics`, which needs no other option.
    */
-  readonly servers: string | readonly string[] | EmbeddedTopics;
+  readonly servers: string | readonly string[] | PortableTopics | EmbeddedTopics;
   readonly sasl?: KafkaSignOn;
   /** Encrypts connections. `true` trusts the authorities that Node.js trusts. Default: false. */
   readonly tls?: boolean | ConnectionOptions;

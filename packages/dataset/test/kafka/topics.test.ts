@@ -1,7 +1,7 @@
 import { bytes, openTopics, type Topics } from "@tutti/topics";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { count, createContext, struct, t, timestamp, type Context } from "../../src/index.ts";
-import { kafkaSink, kafkaSource, readKafka, writeKafka } from "../../src/kafka/index.ts";
+import { type EmbeddedTopics, kafkaSink, kafkaSource, readKafka, writeKafka } from "../../src/kafka/index.ts";
 import { stream } from "../../src/streaming/index.ts";
 
 let tutti: Context;
@@ -134,4 +134,40 @@ test("a sink ignores a batch that is written, and stops when another process has
   await expect(first?.write({ batch: 1, rows })).rejects.toThrow(/\[output-exists\]/);
   await second?.write({ batch: 1, rows });
   expect(await valuesIn("once")).toHaveLength(2);
+});
+
+test("a stream runs on a stand-in that has only the calls of EmbeddedTopics", async () => {
+  const real: EmbeddedTopics = topics;
+  type Opened = Awaited<ReturnType<EmbeddedTopics["openTopic"]>>;
+  const inner = new Map<object, Opened>();
+  const servers: EmbeddedTopics = {
+    listTopics: () => real.listTopics(),
+    async openTopic(name, options) {
+      const topic = await real.openTopic(name, options);
+      const standIn: Opened = {
+        partitionCount: topic.partitionCount,
+        sendAll: (records) => topic.sendAll(records),
+        read: (range) => topic.read(range),
+        offsets: () => topic.offsets().map(({ start, end }) => ({ start, end })),
+      };
+      inner.set(standIn, topic);
+      return standIn;
+    },
+    async openProducer(id, options) {
+      const producer = await real.openProducer(id, options);
+      return {
+        transact: (run) =>
+          producer.transact((open) => run({ sendAll: (to, records) => open.sendAll(inner.get(to) ?? to, records) })),
+      };
+    },
+  };
+  await fill("stand-in-from", ["a", "b"]);
+  await fill("stand-in-to", []);
+  const query = await stream(tutti)
+    .from(kafkaSource({ servers, topic: "stand-in-from", start: "earliest" }))
+    .select("value")
+    .writeTo(kafkaSink({ servers, topic: "stand-in-to" }));
+  await query.processAllAvailable();
+  await query.stop();
+  expect(await valuesIn("stand-in-to")).toEqual(["a", "b"]);
 });

@@ -1,17 +1,30 @@
-import type { Compression, PortableTopic, PortableTopics } from "@tutti/topics";
+import type { Compression, PortableTopic, PortableTopics, RecordCodec } from "@tutti/topics";
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { EmbeddedTopic, EmbeddedTopics } from "./embedded-topics.ts";
 
-export type BytesTopic = PortableTopic<Uint8Array, Uint8Array>;
+/** Topics without `fetchTopics` and `fetchOffsets` are a stand-in, or belong to an older `@tutti/topics`. */
+export type GivenTopics = PortableTopics | EmbeddedTopics;
+export type BytesTopic = PortableTopic<Uint8Array, Uint8Array> | EmbeddedTopic;
+
+/** Returns the description of a topic. undefined: it does not exist. */
+export async function describeTopic(
+  topics: GivenTopics,
+  name: string,
+): Promise<{ readonly name: string; readonly id?: string } | undefined> {
+  const found = "fetchTopics" in topics ? await topics.fetchTopics([name]) : topics.listTopics();
+  return found.find((one) => one.name === name);
+}
 
 /** Returns a topic that exists, or throws `not-found`. */
 export type FindTopic = (name: string) => Promise<BytesTopic>;
 
 const unchanged = (bytes: Uint8Array): Uint8Array => bytes;
-const codec = { encode: unchanged, decode: unchanged };
+const codec: RecordCodec<Uint8Array> = { encode: unchanged, decode: unchanged };
+export const codecs: Readonly<Record<"key" | "value", RecordCodec<Uint8Array>>> = { key: codec, value: codec };
 
 /** `describe` returns the beginning of an error message. */
 export function topicFinder(
-  topics: PortableTopics,
+  topics: GivenTopics,
   options: { readonly describe: (topic: string) => string; readonly compression?: Compression | undefined },
 ): FindTopic {
   const { describe, compression = "none" } = options;
@@ -20,9 +33,10 @@ export function topicFinder(
     const known = opened.get(name);
     if (known !== undefined) return known;
     // Opening a topic would create it.
-    if ((await topics.fetchTopics([name])).length === 0)
+    if ((await describeTopic(topics, name)) === undefined)
       throw new DatasetError("not-found", `${describe(name)}topic ${name} does not exist`);
-    const topic = await topics.openTopic(name, { key: codec, value: codec, compression });
+    const form = { ...codecs, compression };
+    const topic = await topics.openTopic(name, form);
     opened.set(name, topic);
     return topic;
   };

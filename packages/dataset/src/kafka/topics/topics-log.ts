@@ -1,6 +1,5 @@
-import type { PortableTopics } from "@tutti/topics";
 import type { TopicLog } from "../topic-log.ts";
-import { topicFinder } from "./topic-finder.ts";
+import { codecs, describeTopic, type GivenTopics, topicFinder } from "./topic-finder.ts";
 import { explained } from "./topics-errors.ts";
 import { topicsReader } from "./topics-reader.ts";
 import { openTopicsWriter } from "./topics-writer.ts";
@@ -10,18 +9,18 @@ interface TopicsPlace {
   readonly name: string;
   /** undefined: the program has opened the topics itself. */
   readonly address: string | undefined;
-  open(): Promise<{ readonly topics: PortableTopics; readonly close: () => Promise<void> }>;
+  open(): Promise<{ readonly topics: GivenTopics; readonly close: () => Promise<void> }>;
 }
 
 /** Only complete segments are compacted, so they are small. */
-const compactedSettings = { "cleanup.policy": "compact", "segment.bytes": 16 << 20 };
+const compactedSettings = { "cleanup.policy": "compact", "segment.bytes": 16 << 20 } as const;
 
 /** Numbers of the logs that were used, because two of them can have topics with the same name. */
-const numbers = new WeakMap<PortableTopics, number>();
+const numbers = new WeakMap<GivenTopics, number>();
 let count = 0;
 
 /** Topics that the program has opened or connected to. They stay open. */
-export function givenLog(topics: PortableTopics): TopicLog {
+export function givenLog(topics: GivenTopics): TopicLog {
   const number = numbers.get(topics) ?? (count += 1);
   numbers.set(topics, number);
   const open = async (): ReturnType<TopicsPlace["open"]> => ({ topics, close: async () => undefined });
@@ -52,8 +51,8 @@ export function topicsLog(place: TopicsPlace): TopicLog {
     async ensureCompacted(topic) {
       const { topics, close } = await place.open();
       const create = async (): Promise<void> => {
-        if ((await topics.fetchTopics([topic])).length === 0)
-          await topics.openTopic(topic, { settings: compactedSettings });
+        if ((await describeTopic(topics, topic)) === undefined)
+          await topics.openTopic(topic, { ...codecs, settings: compactedSettings });
       };
       try {
         await explained(create, "write-failed");

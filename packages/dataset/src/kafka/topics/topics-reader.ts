@@ -1,9 +1,10 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
-import type { PartitionOffsets, PortableTopics } from "@tutti/topics";
+import type { PartitionOffsets } from "@tutti/topics";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { firstLeft } from "../deleted-records.ts";
 import type { RecordPlace, RecordRange, RecordReader, RecordReaderOptions, StoredRecord } from "../topic-log.ts";
-import type { BytesTopic, FindTopic } from "./topic-finder.ts";
+import type { EmbeddedTopic } from "./embedded-topics.ts";
+import { type BytesTopic, describeTopic, type FindTopic, type GivenTopics } from "./topic-finder.ts";
 import { explain, explained, topicsCodeOf } from "./topics-errors.ts";
 
 /** Number of records that are passed on at once. */
@@ -12,14 +13,14 @@ const chunkSize = 1_000;
 const transactionWaits: RetryPolicy = { timeoutMs: 120_000, firstDelayMs: 10, delayMsMax: 200 };
 
 export function topicsReader(
-  topics: PortableTopics,
+  topics: GivenTopics,
   find: FindTopic,
   options: RecordReaderOptions,
 ): Omit<RecordReader, "close"> {
   return {
     offsets: (name, place) => explained(async () => offsetsIn(await find(name), place)),
     async topicId(name) {
-      const id = (await explained(() => topics.fetchTopics([name])))[0]?.id ?? "";
+      const id = (await explained(() => describeTopic(topics, name)))?.id ?? "";
       // Old brokers have no ids, and report zeros.
       return /^A*$/.test(id) ? undefined : id;
     },
@@ -28,7 +29,7 @@ export function topicsReader(
       try {
         for (const [name, own] of Map.groupBy(wanted, ({ topic }) => topic)) {
           const topic = await find(name);
-          const offsets = await topic.fetchOffsets();
+          const offsets = await committedOffsets(topic);
           for (const range of own) yield* readRange(topic, range, { ...options, known: offsets[range.partition] });
         }
       } catch (thrown) {
@@ -38,8 +39,27 @@ export function topicsReader(
   };
 }
 
+async function committedOffsets(topic: BytesTopic): Promise<readonly PartitionOffsets[]> {
+  if ("fetchOffsets" in topic) return await topic.fetchOffsets();
+  return topic.offsets().map(({ start, end }, partition) => ({ partition, start, end }));
+}
+
+/**
+ * Returns an offset after all records, also after those of open transactions, for a topic without `fetchOffsets`. It appends the
+ * deletion of a key that does not exist, which compaction removes.
+ */
+async function offsetOfNext(topic: EmbeddedTopic, partition: number): Promise<number> {
+  const [written] = await topic.sendAll([{ partition, key: Buffer.from("end"), value: null }]);
+  return Number(written?.offset ?? 0n) + 1;
+}
+
 async function offsetsIn(topic: BytesTopic, place: RecordPlace): Promise<readonly number[]> {
-  const known = await topic.fetchOffsets({ isolation: place === "written" ? "uncommitted" : "committed" });
+  if (place === "written") {
+    if ("fetchOffsets" in topic)
+      return (await topic.fetchOffsets({ isolation: "uncommitted" })).map(({ end }) => Number(end));
+    return await Promise.all(topic.offsets().map((_, partition) => offsetOfNext(topic, partition)));
+  }
+  const known = await committedOffsets(topic);
   if (typeof place === "string") return known.map(({ start, end }) => Number(place === "earliest" ? start : end));
   const from = new Date(place.sinceMs);
   const firstSince = async ({ partition, end }: PartitionOffsets): Promise<number> => {
@@ -81,10 +101,14 @@ async function* readRange(
 /** Waits for open transactions in a range. Returns its first offset that is not deleted. */
 async function untilReadable(topic: BytesTopic, range: RecordRange, options: RecordReaderOptions): Promise<number> {
   const { topic: name, partition, to } = range;
-  const { start = 0n, end = 0n } = (await topic.fetchOffsets({ isolation: "uncommitted" }))[partition] ?? {};
+  // Without `fetchOffsets`, the end of open transactions is unknown.
+  const { start = 0n, end = 0n } =
+    "fetchOffsets" in topic
+      ? ((await topic.fetchOffsets({ isolation: "uncommitted" }))[partition] ?? {})
+      : { start: topic.offsets()[partition]?.start, end: to };
   const from = firstLeft(range, { first: Number(start), end: Number(end) }, options);
   const backoff = createBackoff(transactionWaits);
-  while (((await topic.fetchOffsets())[partition]?.end ?? 0n) < to) {
+  while (((await committedOffsets(topic))[partition]?.end ?? 0n) < to) {
     if (await backoff.wait()) continue;
     throw new DatasetError(
       "timeout",

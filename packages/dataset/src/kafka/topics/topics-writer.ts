@@ -1,7 +1,7 @@
-import type { NewRecord as TopicRecord, PortableTopics, Transaction } from "@tutti/topics";
+import type { NewRecord as TopicRecord, PortableTopic, PortableTopics, Transaction } from "@tutti/topics";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { NewRecord, RecordWriter } from "../topic-log.ts";
-import type { FindTopic } from "./topic-finder.ts";
+import type { FindTopic, GivenTopics } from "./topic-finder.ts";
 import { explain, explained, topicsCodeOf } from "./topics-errors.ts";
 
 /** Servers abort a transaction that is open for longer. */
@@ -9,14 +9,17 @@ const transactionMsMax = 60_000;
 
 /** `hasAddress`: a wrong partition is `invalid-value`. With topics that the program has opened, it is `not-found`. */
 export async function openTopicsWriter(
-  topics: PortableTopics,
+  given: GivenTopics,
   find: FindTopic,
   { id, hasAddress }: { readonly id: string; readonly hasAddress: boolean },
 ): Promise<Omit<RecordWriter, "close">> {
+  // Both kinds have the same calls for transactions, and `find` returns topics of the same kind.
+  const topics = given as Pick<PortableTopics, "openProducer">;
   const producer = await explained(() => topics.openProducer(id, { timeoutMs: transactionMsMax }), "write-failed");
   const add = async (transaction: Transaction, records: readonly NewRecord[]): Promise<void> => {
     for (const [name, own] of Map.groupBy(records, ({ topic }) => topic)) {
-      await transaction.sendAll(await find(name), own.map(topicRecord)).catch((thrown: unknown) => {
+      const topic = (await find(name)) as PortableTopic<Uint8Array, Uint8Array>;
+      await transaction.sendAll(topic, own.map(topicRecord)).catch((thrown: unknown) => {
         const [, rule] = /^\[unknown-topic\] (partition must .*)/.exec((thrown as Error).message) ?? [];
         throw hasAddress && rule ? new DatasetError("invalid-value", `${rule}; fix or remove the column`) : thrown;
       });
