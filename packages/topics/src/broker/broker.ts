@@ -57,6 +57,7 @@ export class Broker {
     const broker = new Broker(options);
     try {
       broker.#load(options.entries);
+      if (broker.#nextTopicId > 0) broker.groups.noteTakeover();
       await broker.transactions.recover();
     } catch (thrown) {
       await broker.close();

@@ -2,6 +2,7 @@ import type { Clock } from "@tutti/consensus";
 import {
   ConsumerGroup,
   type ConsumerHeartbeat,
+  consumerSessionMs,
   epochs,
   type FindTopics,
   type HeartbeatOutcome,
@@ -36,6 +37,8 @@ export class GroupCoordinator {
   /** Times at which groups lost their last member, oldest first. */
   readonly #emptiedAtMs = new Map<string, number>();
   #ticket = 0;
+  /** Time until which members of an earlier coordinator may have a session. */
+  #inheritedUntilMs = -Infinity;
   /** Members in this process that wait for records. */
   readonly #listeners = new Map<string, Set<() => void>>();
   /** Cancels the timer of each group. */
@@ -49,6 +52,11 @@ export class GroupCoordinator {
   /** Sessions must not end because the wall clock jumps. */
   #nowMs(): number {
     return this.#clock.monotonicMs?.() ?? this.#clock.nowMs();
+  }
+
+  /** Notes that an earlier coordinator has served these topics, before a restart or an election. */
+  noteTakeover(): void {
+    this.#inheritedUntilMs = this.#nowMs() + consumerSessionMs;
   }
 
   /** Loads an offset from the journal. */
@@ -102,7 +110,10 @@ export class GroupCoordinator {
   /** Handles a heartbeat of the protocol of Kafka 4. A group changes its protocol only while it has no members. */
   consumerHeartbeat(name: string, request: ConsumerHeartbeat, findTopics: FindTopics): HeartbeatOutcome {
     const found = this.#groups.get(name);
-    // After a restart or an election, this error makes the members join again.
+    const isUnknown = !(found instanceof ConsumerGroup && found.members.has(request.memberId));
+    // Kafka stores members, and we do not. `@platformatic/kafka` joins again only after this error, not after `unknown-member`.
+    if (isUnknown && request.epoch > epochs.join && this.#nowMs() < this.#inheritedUntilMs)
+      return { error: "fenced-epoch" };
     if (!(found instanceof ConsumerGroup) && request.epoch !== epochs.join) return { error: "unknown-member" };
     if (found instanceof Group && !found.isEmpty) {
       const message = `the members of consumer group ${name} use the classic protocol; stop them before you set group.protocol=consumer`;

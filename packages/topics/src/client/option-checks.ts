@@ -11,6 +11,7 @@ import { listSettings } from "../core/topic-settings.ts";
 import { compressions } from "../log/compression.ts";
 import { TopicsError } from "../topics-error.ts";
 import type {
+  Compression,
   ConsumeOptions,
   NewRecord,
   OffsetOptions,
@@ -106,18 +107,21 @@ const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
   },
 };
 
-export function checkTopicOptions(
-  options: Pick<TopicOptions<unknown, unknown>, "compression" | "key" | "value">,
-): void {
+export function checkTopicOptions(options: Pick<TopicOptions<unknown, unknown>, "key" | "value">): void {
   checkOptions<object>("topics.openTopic", options, topicNames, topicRules as OptionRules<object>);
-  const { compression, key, value } = options;
+  const { key, value } = options;
   for (const [name, codec] of Object.entries({ key, value })) {
     if (!codec || typeof codec.encode === "function" || typeof codec.decode === "function") continue;
     warnOnce(`topics.openTopic: ${name} must be a codec, such as json() or bytes, got ${showValue(codec)}`);
   }
-  if (compression === undefined || Object.hasOwn(compressions, compression)) return;
+}
+
+/** An unknown compression only causes a warning, because the records are the same without it. */
+export function resolveCompression(compression: Compression | undefined): Compression | undefined {
+  if (compression === undefined || Object.hasOwn(compressions, compression)) return compression;
   const names = Object.keys(compressions).join(", ");
-  throw invalidOptions(`topics.openTopic: compression must be one of ${names}, got ${shown(compression)}`);
+  warnOnce(`topics.openTopic: compression must be one of ${names}, got ${shown(compression)}; using "none"`);
+  return undefined;
 }
 
 export function checkTopicNames(names: unknown): void {

@@ -24,18 +24,25 @@ export const text: RecordCodec<string> = {
   },
 };
 
-/** Converts a value of untyped code, such as a number. Throws if the string would not hold its content. */
+/** Converts a value of untyped code, such as a number. Throws for an object whose string has none of its content. */
 function stringOf(value: unknown): string {
-  const isBytes = Buffer.isBuffer(value) ? !isUtf8(value) : ArrayBuffer.isView(value);
-  const converted = isBytes || Object.getPrototypeOf(value) === null ? undefined : String(value);
-  if (converted !== undefined && (Buffer.isBuffer(value) || !/\[object \w+\]/.test(converted))) {
+  // Only a warning, because such a key still keeps its records in one partition.
+  if (Buffer.isBuffer(value) ? !isUtf8(value) : ArrayBuffer.isView(value))
+    warnOnce(
+      "a topic of strings changes bytes, unless they are a Buffer of UTF-8; open the topic with the codec bytes",
+    );
+  const converted = Object.getPrototypeOf(value) === null ? undefined : String(value);
+  if (
+    converted !== undefined &&
+    (Buffer.isBuffer(value) || value instanceof Error || !/\[object \w+\]/.test(converted))
+  ) {
     if (Array.isArray(value))
       warnOnce("an array for a topic of strings is joined with commas; open the topic with the codec json()");
     if (value instanceof Date)
       warnOnce("a Date for a topic of strings is stored in local time, without milliseconds; use toISOString()");
     return converted;
   }
-  const [kind, codec] = isBytes ? ["bytes", "bytes"] : ["an object", "json()"];
+  const [kind, codec] = ArrayBuffer.isView(value) ? ["bytes", "bytes"] : ["an object", "json()"];
   throw new TopicsError(
     "invalid-options",
     `a key or value must be a string, got ${kind}; open the topic with the codec ${codec}`,

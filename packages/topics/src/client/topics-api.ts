@@ -5,6 +5,7 @@ import {
   checkTopicChange,
   checkTopicNames,
   checkTopicOptions,
+  resolveCompression,
   orNone,
   warnOfOtherOptions,
 } from "./option-checks.ts";
@@ -35,7 +36,8 @@ export function createTopicsApi(backend: Backend, listTopics: Topics["listTopics
       const options = orNone(given);
       checkTopicName(name);
       checkTopicOptions(options);
-      const { partitions = 1, settings = {}, value, key, compression } = options;
+      const { partitions = 1, settings = {}, value, key } = options;
+      const compression = resolveCompression(options.compression);
       const [existing] = await backend.describeTopics([name]);
       if (existing === undefined) await backend.ensureTopic(name, { partitions, settings });
       else warnOfOtherOptions(existing, options);

@@ -108,7 +108,12 @@ class OpenTransaction implements Transaction {
 
   /** Waits for calls that the program did not await. One that failed fails the transaction. */
   async finish(): Promise<void> {
-    await Promise.all(this.#pending);
+    // A call that ends may start another one.
+    while (this.#pending.size > 0) {
+      const calls = [...this.#pending];
+      this.#pending.clear();
+      await Promise.all(calls);
+    }
     this.isOver = true;
   }
 }

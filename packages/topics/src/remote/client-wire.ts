@@ -38,7 +38,7 @@ export async function clientDialer({ clientId, tls, sasl }: ConnectOptions): Pro
     let socketError: unknown;
     connection.on("error", (error) => (socketError ??= error));
     // The error of the socket says more than "Connection closed".
-    const explain = (thrown: unknown): TopicsError => explainFailure([thrown, socketError], formatAddress(node));
+    const explain = (thrown: unknown): TopicsError => explainFailure([thrown, socketError], formatAddress(node), tls);
     try {
       await connection.connect(node.host, node.port);
     } catch (thrown) {
@@ -88,8 +88,18 @@ interface ClientFailure extends Error {
   readonly response?: { readonly mechanisms?: readonly string[] };
 }
 
+/** Node.js takes a path in `ca` for a list without certificates, and then blames the certificate of the server. */
+function tlsRemedy(tls: ConnectOptions["tls"]): string {
+  const isPath = (one: unknown): boolean => typeof one === "string" && one !== "" && !one.includes("-----BEGIN");
+  const given = typeof tls === "object" && tls !== null ? tls : {};
+  const name = (["ca", "cert", "key"] as const).find((field) => [given[field]].flat().some(isPath));
+  return name === undefined
+    ? "check the option tls"
+    : `tls.${name} must be a PEM text; if it is a path, read the file first`;
+}
+
 /** Converts errors of the client. The result keeps only strings, because objects of the client contain passwords. */
-function explainFailure(thrown: readonly unknown[], address: string): TopicsError {
+function explainFailure(thrown: readonly unknown[], address: string, tls: ConnectOptions["tls"]): TopicsError {
   // A set also visits elements that are added during the loop. The deepest errors come last.
   const found = new Set<ClientFailure>(thrown.filter((one) => one instanceof Error));
   for (const one of found) {
@@ -100,7 +110,7 @@ function explainFailure(thrown: readonly unknown[], address: string): TopicsErro
   const has = (pattern: RegExp): boolean =>
     failures.some(({ code, message, apiId }) => pattern.test(`${String(code)} ${apiId} ${message}`));
   if (has(/^(ERR_(SSL|TLS|OSSL)_|EPROTO|\w*CERT|UNABLE_TO_)|requires TLS/))
-    return new TopicsError("tls-failed", `TLS with ${address} failed: ${reason}; check the option tls`);
+    return new TopicsError("tls-failed", `TLS with ${address} failed: ${reason}; ${tlsRemedy(tls)}`);
   const offered = failures.find(({ response }) => response?.mechanisms)?.response?.mechanisms;
   if (offered !== undefined) {
     const rule =

@@ -94,7 +94,6 @@ test("a value whose content would not be stored is rejected, and a number is sti
     await expect(strings.send({ value } as never)).rejects.toThrow(
       "got an object; open the topic with the codec json()",
     );
-  await expect(strings.send({ key: Uint8Array.of(1), value: "" } as never)).rejects.toThrow("got bytes");
   await expect(strings.send({ value: "", headers: { n: 5 } } as never)).rejects.toThrow("the header n");
   for (const headers of [{ n: ["x"] }, new Map([["n", "x"]]), "n"])
     await expect(strings.send({ value: "", headers } as never)).rejects.toMatchObject({ code: "invalid-options" });

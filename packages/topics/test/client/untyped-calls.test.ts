@@ -4,12 +4,21 @@ import { connectTopics, json, openTopics } from "../../src/index.ts";
 import { startKafkaServer } from "../../src/server/index.ts";
 import { readAll, valuesOf } from "../read-all.ts";
 
-test("a Buffer for a topic of strings is rejected unless it is UTF-8", async () => {
+test("bytes for a topic of strings cause a warning unless they are a Buffer of UTF-8", async () => {
   await using topics = await openTopics();
   const topic = await topics.openTopic("t");
   await topic.send({ value: Buffer.from("ü") as never });
-  await expect(topic.send({ value: Buffer.of(0, 255) as never })).rejects.toThrow("with the codec bytes");
-  expect(await valuesOf(topic)).toEqual(["ü"]);
+  const records = [Buffer.of(0, 255), Uint8Array.of(1)].map((key) => ({ key: key as never, value: "x" }));
+  expect(await collectWarnings(() => topic.sendAll(records))).toEqual([expect.stringContaining("the codec bytes")]);
+  expect(await valuesOf(topic)).toEqual(["ü", "x", "x"]);
+});
+
+test("an unknown compression causes a warning, and the records are stored without one", async () => {
+  await using topics = await openTopics();
+  const send = async (): Promise<unknown> =>
+    (await topics.openTopic("t", { compression: "brotli" as never })).send({ value: "x" });
+  expect(await collectWarnings(send)).toEqual([expect.stringContaining('got "brotli"; using "none"')]);
+  expect(await valuesOf(await topics.openTopic("t"))).toEqual(["x"]);
 });
 
 test("read stops at a Date, takes null for all partitions, and rejects bounds that it cannot use", async () => {

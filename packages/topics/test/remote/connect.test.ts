@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import { makeCertificate } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { connectTopics, type Topic, type Topics } from "../../src/index.ts";
 import { loadClient } from "../../src/remote/client-wire.ts";
@@ -75,4 +76,25 @@ test("versions of Node.js that the client does not support are named", async () 
   for (const version of ["22.18.0", "23.5.0", "24.5.1"])
     await expect(loadClient(version)).rejects.toThrow(`requires Node.js 22.22, 24.6 or newer, got ${version}`);
   for (const version of ["22.22.0", "24.6.0", "26.0.0"]) expect(await loadClient(version)).toHaveProperty("Connection");
+});
+
+test.concurrent("a transaction includes a record that is sent when an unawaited call ends", async () => {
+  await using server = await startTestServer();
+  await using topics = await connectTopics(server.address);
+  const [first, second] = [await topics.openTopic("first"), await topics.openTopic("second")];
+  await (
+    await topics.openProducer("p")
+  ).transact(async (transaction) => {
+    transaction
+      .send(first, { value: "1" })
+      .then(() => transaction.send(second, { value: "2" }))
+      .catch(() => undefined);
+  });
+  expect([await valuesOf(first), await valuesOf(second)]).toEqual([["1"], ["2"]]);
+});
+
+test.concurrent("a path in place of a certificate is named as the cause", async () => {
+  await using server = await startTestServer({ tls: makeCertificate() });
+  for (const tls of [{ ca: "ca.pem" }, { ca: ["ca.pem"] }, { cert: "cert.pem" }])
+    await expect(connectTopics(server.address, { tls })).rejects.toThrow("if it is a path, read the file first");
 });

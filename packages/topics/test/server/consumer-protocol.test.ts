@@ -1,6 +1,9 @@
-import { expect, test } from "vitest";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join as joinPath } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import type { ConsumerHeartbeatRequest } from "../../src/protocol/consumer-group-requests.ts";
-import type { KafkaServer } from "../../src/server/index.ts";
+import { type KafkaServer, startKafkaServer } from "../../src/server/index.ts";
 import { startTestServer } from "../../src/testing/index.ts";
 import { call } from "./raw-requests.ts";
 
@@ -63,4 +66,18 @@ test.each<[Partial<ConsumerHeartbeatRequest>, number]>([
 ])("the heartbeat %j has the error %d", async (fields, error) => {
   await using server = await startTestServer();
   expect((await beat(server, fields)).error).toBe(error);
+});
+
+test("after a restart, each earlier member is fenced, so that it joins again", async () => {
+  const directory = await mkdtemp(joinPath(tmpdir(), "topics-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const earlier = await startKafkaServer({ directory });
+  await earlier.topics.openTopic("t");
+  for (const memberId of ["a", "b"]) await beat(earlier, { memberId });
+  await earlier.close();
+  await using server = await startKafkaServer({ directory });
+  for (const memberId of ["a", "b"]) {
+    expect((await beat(server, { memberId, epoch: 2 })).error).toBe(110);
+    expect((await beat(server, { memberId })).error).toBe(0);
+  }
 });
