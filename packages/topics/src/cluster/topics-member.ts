@@ -96,9 +96,15 @@ export class TopicsMember {
   static async open(options: TopicsMemberOptions): Promise<TopicsMember> {
     const { id, members, storage, transport, clock, bootstrap = false, tuning } = options;
     const member = new TopicsMember(options);
+    const { silenceMs, joinTimeoutMs, diskStallMs } = options.timing ?? {};
+    const timing = {
+      ...(silenceMs !== undefined && { silenceMs }),
+      ...(joinTimeoutMs !== undefined && { joinTimeoutMs }),
+      ...(diskStallMs !== undefined && { diskStallMs }),
+    };
     const replica = await openReplica({
       ...{ id, members, storage, transport, clock, bootstrap, snapshotBytes, requestBytesMax },
-      protocol: zab(ticksOf(options.timing ?? {})),
+      protocol: zab(ticksOf(timing)),
       ...tuning,
       machine: member.#machine,
     });
