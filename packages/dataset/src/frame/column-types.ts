@@ -185,9 +185,14 @@ export type RowOf<S> = string extends keyof S ? Row : { -readonly [K in keyof S]
  * Shows an intersection as a single object type. It is built from a list of entries, so that it does not refer to `T`. Otherwise the type
  * of a frame would nest those of all earlier steps, and the compiler would give up on long pipelines.
  */
-export type Flat<T> = Spread<string extends keyof T ? T : FromEntries<Entries<T, keyof T>>>;
+export type Flat<T> = Spread<string extends keyof T ? T : Rebuilt<T> extends infer U extends T ? U : T>;
 
+/** The compiler cannot see through this while `T` is generic, so `Flat` tells it that the result extends `T`. */
+type Rebuilt<T> = [T[keyof T] & undefined] extends [never] ? FromEntries<Entries<T, keyof T>> : WithOptional<T>;
 type Spread<T> = { readonly [K in keyof T]: T[K] } & {};
+type WithOptional<T, O extends keyof T = OptionalKeys<T, keyof T>> = FromEntries<Entries<T, Exclude<keyof T, O>>> &
+  Partial<FromEntries<Entries<Required<T>, O>>>;
+type OptionalKeys<T, K extends keyof T> = K extends unknown ? (T extends Record<K, unknown> ? never : K) : never;
 type Entry<K, V> = { readonly key: K; readonly value: V };
 type Entries<T, K extends keyof T> = K extends unknown ? Entry<K, T[K]> : never;
 type FromEntries<E extends Entry<PropertyKey, unknown>> = { readonly [P in E as P["key"]]: P["value"] };

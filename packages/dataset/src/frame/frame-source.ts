@@ -65,7 +65,7 @@ export interface FrameSource {
    * await tutti.close();
    * ```
    */
-  sparkSql<S extends Shape = Row>(parts: TemplateStringsArray, ...holes: readonly (Literal | AnyFrame)[]): DataFrame<S>;
+  sparkSql<S extends Shape = Row>(parts: TemplateStringsArray, ...holes: readonly SqlParameter[]): DataFrame<S>;
   /** The same for a string. `:name` is a value or a frame of `parameters`; with an array, each `?` is the next one. */
   sparkSql<S extends Shape = Row>(text: string, parameters?: SqlParameters): DataFrame<S>;
   /**

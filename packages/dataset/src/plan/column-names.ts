@@ -6,6 +6,8 @@ import type { Resolved } from "./resolved-plan.ts";
 /** Returns the name of a column: its alias, its own name, or the text of its expression. */
 export function nameOf(expression: Expression, resolved: Resolved): string {
   if (expression.kind === "alias") return expression.name;
+  // The parser reads `alias.column` as a field of a struct.
+  if (expression.kind === "call" && expression.name === "get_field" && resolved.kind === "column") return resolved.name;
   if (expression.kind !== "column") return expressionText(expression);
   if (resolved.kind === "column") return resolved.name;
   // A field of a struct, behind the last dot.

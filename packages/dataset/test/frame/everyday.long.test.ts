@@ -50,6 +50,8 @@ describe("a string in a function", () => {
     ["a date", f.year("2021-01-01"), 2021],
     ["a number", f.sqrt("16"), 4],
     ["a string beside a column", f.concat(col("city"), "town"), "Graztown"],
+    ["a string that names a number beside a string column", f.greatest(col("city"), "n"), "n"],
+    ["a string that starts like a column", f.greatest(col("city"), "town.com"), "town.com"],
     ["a string beside a string column", f.greatest(col("city"), "town"), "town"],
     ["lit", f.upper(f.lit("city")), "CITY"],
   ])("stays a value as %s", async (_name, column, value) => {
@@ -105,4 +107,31 @@ test("isStreaming is true for all frames that read a stream", () => {
   const mapped = ticks.mapAsync(() => ({ n: 1 }), struct({ n: t.int }));
   const frames = [ticks, tutti.rangeFrame(1).crossJoin(ticks), mapped, tutti.sql`from ${ticks}`, tutti.rangeFrame(1)];
   expect(frames.map((frame) => frame.isStreaming)).toEqual([true, true, true, true, false]);
+});
+
+test("keys of maps that are structs or bytes stay distinct in JSON", async () => {
+  const maps = tutti.sql`select map([{a: 1}, {a: 2}], [1, 2]) s, map([unhex('ff'), unhex('fe')], [1, 2]) b`;
+  const expected = [{ s: { '{"a":1}': 1, '{"a":2}': 2 }, b: { "/w==": 1, "/g==": 2 } }];
+  expect(await maps.collectJson()).toEqual(expected);
+  expect(JSON.parse(await maps.toJSON())).toEqual(expected);
+});
+
+test("an array can lie between two bounds", async () => {
+  const lists = tutti.createDataFrame([{ a: [1, null] }, { a: [3] }], struct({ a: t.array(t.int.nullable()) }));
+  expect(await lists.filter(f.expr("a between array(1, null) and array(1, 1)")).count()).toBe(1);
+});
+
+test("an optional column stays optional in the type of a derived frame", async () => {
+  const rows = tutti.sql<{ a: number; b?: string }>`select 1 a`;
+  const wider: f.DataFrame<{ readonly a: number; readonly b?: string; readonly k: number }> = rows.withColumn(
+    "k",
+    (c) => c.a,
+  );
+  expect(await wider.collect()).toEqual([{ a: 1, k: 1 }]);
+});
+
+test("a generic function can use the column that it adds", async () => {
+  const marked = <S extends { readonly a: number }>(frame: f.DataFrame<S>) =>
+    frame.withColumn("k", f.lit(1)).select((c) => c.k);
+  expect(await marked(tutti.sql<{ a: number }>`select 1 a`).collect()).toEqual([{ k: 1 }]);
 });

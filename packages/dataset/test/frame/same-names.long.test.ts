@@ -32,6 +32,15 @@ describe("aliases", () => {
     expect(await groups.orderBy("b.name").collect()).toEqual([{ name: "Ann", n: 1n }]);
   });
 
+  test("expr names a qualified column as col does", async () => {
+    expect(await pairs.select(expr("a.name")).collect()).toEqual([{ name: "Bo" }]);
+  });
+
+  test("withColumn replaces a qualified column whose twin is gone", async () => {
+    const rest = pairs.drop("b.id", "b.name", "b.boss", "a.boss");
+    expect(await rest.withColumn("name", expr("upper(name)")).collect()).toEqual([{ "a.id": 2, name: "BO" }]);
+  });
+
   test("a name without its alias is ambiguous", () => {
     expect(() => pairs.select("id")).toThrow(/ambiguous.*write a.id or b.id/);
   });

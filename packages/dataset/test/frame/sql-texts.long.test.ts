@@ -26,6 +26,17 @@ describe("an array as a parameter", () => {
   });
 });
 
+test.each([
+  ["item in :items", ["ink", "pen"], 1],
+  ["item in (:items, 'ink')", ["it's"], 2],
+  ["item in (:items)", [], 0],
+  ["item not in :items", [], 3],
+  ["item not in :items", ["pen", null], 0],
+  ["array_contains(:items, year)", [2025], 2],
+])("in Spark SQL, %s with %j keeps %i rows", async (condition, items, count) => {
+  expect(await tutti.sparkSql(`select * from :sales where ${condition}`, { sales, items }).count()).toBe(count);
+});
+
 describe("PIVOT without a list", () => {
   const all = { shop: "a", ink: 1, "it's": 2 };
   test.each([

@@ -96,7 +96,7 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
       assert(call !== undefined, "a queued call is open");
       return call;
     });
-    let batch = queue.shorten(offered, lane.countFitting?.(calls) ?? calls.length);
+    let batch = queue.shorten(offered, Math.min(lane.countFitting?.(calls) ?? calls.length, countBeforeMove(calls)));
     const startedAtMs = performance.now();
     const id = `b${(batchCount += 1)}`;
     const slot = shared ?? { overlapGroup: calls[0]?.overlapGroup, batches: new Set(), computing: id };
@@ -225,4 +225,10 @@ function callError(thrown: unknown, attemptCount: number): RuntimeError {
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   const times = attemptCount === 1 ? "" : ` (${attemptCount} attempts)`;
   return new RuntimeError("task-failed", `the submitted function failed${times}: ${message}`, { cause: thrown });
+}
+
+/** The calls behind one that waits for I/O are sent again, which a moved buffer cannot be. So such a call starts a batch. */
+function countBeforeMove(calls: readonly Call<unknown>[]): number {
+  const count = calls.findIndex((call, index) => index > 0 && call.wantsWaiting === true && call.transfers.length > 0);
+  return count === -1 ? calls.length : count;
 }

@@ -60,7 +60,8 @@ function fieldsOf(thrown: object): Pick<PortableError, "fields"> {
 /** Rebuilds the error with its name, message, stack, fields and built-in class. A RuntimeError gets its class back, too. */
 export function reviveError(ported: PortableError): Error {
   const error = construct(ported);
-  if (error.name !== ported.name) Object.defineProperty(error, "name", { value: ported.name, configurable: true });
+  if (error.name !== ported.name)
+    Object.defineProperty(error, "name", { value: ported.name, writable: true, configurable: true });
   if (ported.stack !== undefined) error.stack = ported.stack;
   if (ported.code !== undefined && !(error instanceof RuntimeError)) Object.assign(error, { code: ported.code });
   for (const [name, bytes] of ported.fields ?? []) {

@@ -102,7 +102,8 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
   const settle = (id: number): Asked | undefined => {
     const settled = asked.get(id);
     asked.delete(id);
-    if (asked.size === 0) worker.unref();
+    // A late answer must not let the program exit while it waits for the end of the thread.
+    if (settled !== undefined && asked.size === 0) worker.unref();
     return settled;
   };
   const endWith = (reason: RuntimeError): void => {

@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
 import { expect, test } from "vitest";
-import { reportProgress, type Executor } from "../../src/index.ts";
+import { move, reportProgress, type Executor } from "../../src/index.ts";
 
 const causeOf = (call: Promise<unknown>): Promise<unknown> =>
   call.then(
@@ -79,6 +79,15 @@ export function testTaskContract(executorOf: () => Executor): void {
         await new Promise((resolve) => setImmediate(resolve));
       });
     await expect(call).rejects.toMatchObject({ code: "canceled", cause: { message: "enough" } });
+  });
+
+  test("overlapping calls get their moved buffers", async () => {
+    const buffers = Array.from({ length: 120 }, () => move(new Uint8Array(8)));
+    const lengthOf = async (bytes: Uint8Array, index: number) => {
+      if (index > 100) await new Promise((resolve) => setTimeout(resolve, 1));
+      return bytes.length;
+    };
+    expect(new Set(await executorOf().map(buffers, lengthOf, { concurrency: 120 }))).toEqual(new Set([8]));
   });
 
   test("map overlaps as many waiting calls as its concurrency allows, and a slow call holds back no other", async () => {

@@ -21,7 +21,7 @@ function objectText(value: object): string {
   if (Array.isArray(value)) return `[${value.map(jsonText).join(",")}]`;
   if (value instanceof Uint8Array) return JSON.stringify(Buffer.from(value).toString("base64"));
   if (value instanceof Map)
-    return objectText(Object.fromEntries(Array.from(value, ([key, one]) => [String(key), one as unknown])));
+    return objectText(Object.fromEntries(Array.from(value, ([key, one]) => [keyText(key), one as unknown])));
   if ("toJSON" in value && typeof value.toJSON === "function")
     return JSON.stringify((value as { toJSON(): unknown }).toJSON());
   const fields = Object.entries(value).map(([name, one]) => `${JSON.stringify(name)}:${jsonText(one)}`);
@@ -38,5 +38,12 @@ export function jsonValue(value: unknown): unknown {
   if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
   if ("toJSON" in value && typeof value.toJSON === "function") return (value as { toJSON(): unknown }).toJSON();
   const entries: Iterable<readonly [unknown, unknown]> = value instanceof Map ? value : Object.entries(value);
-  return Object.fromEntries(Array.from(entries, ([key, one]) => [String(key), jsonValue(one)]));
+  return Object.fromEntries(Array.from(entries, ([key, one]) => [keyText(key), jsonValue(one)]));
+}
+
+/** Names a key of a map by its JSON form, so that different keys stay different. */
+function keyText(key: unknown): string {
+  if (typeof key !== "object") return String(key);
+  const plain = jsonValue(key);
+  return typeof plain === "string" ? plain : jsonText(key);
 }

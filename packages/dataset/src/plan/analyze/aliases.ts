@@ -34,7 +34,7 @@ export type Selection = readonly [written: Expression | undefined, column: Resol
 /** Returns the names of selected columns. One that a join has qualified loses its alias if the names stay distinct. */
 export function shortestNames(input: Schema, selections: readonly Selection[]): string[] {
   const short = selections.map(([written, column, name]) =>
-    written?.kind === "column" ? (originOf(input, column, name)?.name ?? name) : name,
+    written !== undefined && written.kind !== "alias" ? (originOf(input, column, name)?.name ?? name) : name,
   );
   return selections.map(([, , name], index) => {
     const wanted = short[index] ?? name;

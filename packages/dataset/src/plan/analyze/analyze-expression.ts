@@ -3,7 +3,7 @@ import { implicitCast, commonTypeOf } from "../coercion.ts";
 import { booleanType, intType, longType, nullType, typeText, type DataType } from "../data-type.ts";
 import type { Expression, LiteralValue, SortKeyExpression, WindowSpec } from "../expression.ts";
 import { qualifiedNameIn } from "./aliases.ts";
-import { nameOrValue } from "./name-or-value.ts";
+import { nameOrValue, withComparedStrings } from "./name-or-value.ts";
 import { resolveCall } from "./resolve-call.ts";
 import type { PlanNode } from "../plan-node.ts";
 import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../resolved-plan.ts";
@@ -85,8 +85,9 @@ function analyzeCall(call: Extract<Expression, { kind: "call" }>, context: Expre
       ]),
     },
   });
-  const resolved = resolveCall(call.name, call.args, {
-    analyze: (one) => analyzeExpression(one, context),
+  const analyze = (one: Expression): Resolved => analyzeExpression(one, context);
+  const resolved = resolveCall(call.name, withComparedStrings(call.args, analyze), {
+    analyze,
     analyzeBody: (body, variables) => analyzeExpression(body, scoped(variables)),
   });
   if (call.aggregate === undefined || resolved.kind !== "call") return resolved;

@@ -54,7 +54,8 @@ function withColumns(input: ResolvedPlan, added: readonly NamedExpression[], ana
   const expressions = added.map(({ expression }) => expression);
   const generated = analyzeGenerator(input, { method: "withColumns", expressions }, analysis);
   for (const { name, expression } of added) {
-    const present = names.findIndex((one) => one.toLowerCase() === name.toLowerCase());
+    const exact = names.findIndex((one) => one.toLowerCase() === name.toLowerCase());
+    const present = exact === -1 ? soleQualified(input.schema, name) : exact;
     const at = present === -1 ? names.length : present;
     columns[at] =
       expression === generated?.expression
@@ -69,6 +70,13 @@ function withColumns(input: ResolvedPlan, added: readonly NamedExpression[], ana
     );
   }
   return projection(generated?.plan ?? input, columns, names);
+}
+
+/** Returns the position of the only column that a join has renamed from `name` to `alias.name`, or -1. */
+function soleQualified(schema: Schema, name: string): number {
+  const matches = ({ origin }: Field): boolean => origin?.name.toLowerCase() === name.toLowerCase();
+  const first = schema.findIndex(matches);
+  return first === schema.findLastIndex(matches) ? first : -1;
 }
 
 function select(input: ResolvedPlan, expressions: readonly Expression[], analysis: PlanAnalysis): ResolvedPlan {

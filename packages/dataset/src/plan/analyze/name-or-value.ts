@@ -1,6 +1,7 @@
 import { warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { stringType } from "../data-type.ts";
-import type { StringRole } from "../expression.ts";
+import type { Expression, StringRole } from "../expression.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { findColumn, resolveColumn, type Scope } from "./scope.ts";
 
@@ -16,11 +17,33 @@ export function nameOrValue(scope: Scope, string: string, role: StringRole): Res
       warnOnce(`the argument ${quoted} is a constant; for the column write col(${quoted}), or else lit(${quoted})`);
     return value;
   }
-  const column = findColumn(scope, string);
+  const column = columnNamed(scope, string);
   if (role === "valueIfString") return column === undefined || column.type.kind === "string" ? value : column;
   if (column !== undefined) return column;
   if (castable.test(string)) return value;
   if (role === "name") return resolveColumn(scope, string, undefined);
   warnOnce(`there is no column ${quoted}, so the argument is a constant; for a constant write lit(${quoted})`);
   return value;
+}
+
+/** A string such as `name.com` is no column, even if `name` is one. */
+function columnNamed(scope: Scope, string: string): Resolved | undefined {
+  try {
+    return findColumn(scope, string);
+  } catch (thrown) {
+    if (thrown instanceof DatasetError && thrown.code === "type-mismatch") return undefined;
+    throw thrown;
+  }
+}
+
+/** Makes the strings that are compared with a first argument of the type string values, whatever columns there are. */
+export function withComparedStrings(
+  args: readonly Expression[],
+  analyze: (one: Expression) => Resolved,
+): readonly Expression[] {
+  const isCompared = (arg: Expression): boolean => arg.kind === "literal" && arg.role === "valueIfString";
+  if (args[0] === undefined || !args.some(isCompared) || analyze(args[0]).type.kind !== "string") return args;
+  return args.map((arg) =>
+    arg.kind === "literal" ? { kind: "literal", value: arg.value, ...(arg.type && { type: arg.type }) } : arg,
+  );
 }

@@ -15,7 +15,7 @@ import { intervalOf } from "../parse/interval-literal.ts";
 import { compileCast } from "./compile-cast.ts";
 import { divideDecimals } from "./decimal-sql.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
-import { orderKey } from "./nested-order.ts";
+import { hasInnerNulls, orderKey } from "./nested-order.ts";
 import { sqlError, sqlType } from "./sql-type.ts";
 
 const divideByZero = sqlError(
@@ -113,7 +113,11 @@ const order = (name: string, operator: string): FunctionRow =>
   defineFunction(name, [
     "same same",
     booleanType,
-    (args) => `(${args.map(({ sql, type }) => orderKey(sql, type)).join(` ${operator} `)})`,
+    (args) => {
+      const comparison = `(${args.map(({ sql, type }) => orderKey(sql, type)).join(` ${operator} `)})`;
+      // The engine merges two bounds into a BETWEEN, which fails for nested values. It does not look into casts.
+      return args.some(({ type }) => hasInnerNulls(type)) ? `(${comparison}::TINYINT::BOOLEAN)` : comparison;
+    },
   ]);
 
 export const operators: readonly FunctionRow[] = [

@@ -1,7 +1,7 @@
 import { isStackOverflow } from "../../base/too-deep.ts";
 import type { CaseBranch, Expression } from "../expression.ts";
 import { parseCall, parseCastType, parsePath } from "./parse-call.ts";
-import { parseLiteral, parseNumber } from "./parse-literal.ts";
+import { elementsOfParameter, parseLiteral, parseNumber, parseParameter } from "./parse-literal.ts";
 import { label, labelOfList, literal, Parser, type ParserOptions } from "./parser.ts";
 
 /** The rules for expressions. */
@@ -132,8 +132,15 @@ function parseMembership(parser: Parser, left: Expression, isNot: boolean): Expr
     const shown = label`(${left} IN (listquery()))`;
     return signed(parser.written({ kind: "sqlSubquery", mode: "in", query, values }, at, shown));
   }
-  const list = parser.parenthesized(() => (parser.sees(")") ? [] : parser.list(() => parser.expression())));
-  return signed(parser.call("in", [left, ...list], at, label`(${left} IN (${labelOfList(list)}))`));
+  const list =
+    elementsOfParameter(parseParameter(parser)) ??
+    parser
+      .parenthesized(() => (parser.sees(")") ? [] : parser.list(() => parser.expression())))
+      .flatMap((item) => elementsOfParameter(item) ?? [item]);
+  const shown = label`(${left} IN (${labelOfList(list)}))`;
+  const test = parser.call("in", [left, ...list], at, shown);
+  // An empty parameter contains nothing, not even NULL.
+  return signed(list.length === 0 && parser.isStatement ? parser.call("and", [test, literal(false)], at, shown) : test);
 }
 
 /** Reads `LIKE` and its relatives. undefined: none comes next. */

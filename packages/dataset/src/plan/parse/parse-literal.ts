@@ -51,13 +51,25 @@ export function parseLiteral(parser: Parser): Expression | undefined {
   return parser.written(literal({ tag: "binary", hex }), at, [`X'${hex.toUpperCase()}'`]);
 }
 
-function parseParameter(parser: Parser): Expression | undefined {
+/** Returns the elements of an array that is a parameter. undefined: it is another expression. */
+export function elementsOfParameter(expression: Expression | undefined): readonly Expression[] | undefined {
+  const isArray = expression?.kind === "call" && expression.name === "array" && expression.written === undefined;
+  return isArray ? expression.args : undefined;
+}
+
+/** Reads a parameter. undefined: none comes next. */
+export function parseParameter(parser: Parser): Expression | undefined {
   const { at } = parser.next;
   const parameter = parser.parameter();
   if (parameter === undefined || parser.bindings === undefined) return undefined;
+  const { literalOf } = parser.bindings;
+  // Not marked as written, so that an integer is no position in ORDER BY.
+  const expressionOf = (value: unknown): Expression =>
+    Array.isArray(value)
+      ? { kind: "call", name: "array", args: Array.from(value, expressionOf) }
+      : literal(literalOf(value));
   try {
-    // Not marked as written, so that an integer is no position in ORDER BY.
-    return literal(parser.bindings.literalOf(parameter.value));
+    return expressionOf(parameter.value);
   } catch (thrown) {
     throw withPosition(thrown, { sql: parser.sql, at });
   }
