@@ -43,7 +43,7 @@ export function jsonValue(value: unknown): unknown {
 
 /** Names a key of a map by its JSON form, so that different keys stay different. */
 function keyText(key: unknown): string {
-  if (typeof key !== "object") return String(key);
+  if (typeof key === "number" || typeof key === "bigint") return String(key);
   const plain = jsonValue(key);
   return typeof plain === "string" ? plain : jsonText(key);
 }
