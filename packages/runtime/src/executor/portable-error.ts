@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { deserialize, serialize } from "node:v8";
 import { RuntimeError, type RuntimeErrorCode } from "../runtime-error.ts";
 import type { PortableError } from "./thread-messages.ts";
@@ -93,7 +94,11 @@ function textOf(thrown: unknown): string {
   try {
     const { message } = Object(thrown) as { readonly message?: unknown };
     if (typeof message === "string") return message;
-    return typeof thrown === "string" ? thrown : `a thrown ${typeof thrown}: ${String(thrown)}`;
+    if (typeof thrown === "string") return thrown;
+    const text = String(thrown);
+    const shown =
+      text === "[object Object]" ? inspect(thrown, { depth: 1, breakLength: Infinity }).slice(0, 200) : text;
+    return `a thrown ${typeof thrown}: ${shown}`;
   } catch {
     // A value whose toString throws is named by its type, because the second error would hide the first.
     return `a thrown ${typeof thrown}`;

@@ -43,6 +43,8 @@ export function testTaskContract(executorOf: () => Executor): void {
   test("a thrown object keeps its fields", async () => {
     const thrown = executorOf().submit(() => Promise.reject({ status: 503, message: "busy" } as unknown as Error));
     expect(await causeOf(thrown)).toMatchObject({ status: 503, message: "busy" });
+    const unnamed = executorOf().submit(() => Promise.reject({ status: 503 } as unknown as Error));
+    await expect(unnamed).rejects.toThrow("a thrown object: { status: 503 }");
   });
 
   test("the stack of an error names the file of the function", async () => {
