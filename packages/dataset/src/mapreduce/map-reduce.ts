@@ -12,6 +12,7 @@ import type { SortKey } from "../rdd/sort-order.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { TransformationsHandle } from "../rdd/transformations-handle.ts";
 import type { PartitionOperator } from "../rdd/partition-steps.ts";
+import { countIgnoredResults, warnOfIgnoredResults } from "./ignored-results.ts";
 import {
   mapSide,
   outputText,
@@ -156,13 +157,18 @@ export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduce
     warnOnce("a job with reducers: 0 does not combine, group or reduce");
   let pairs = operate(
     input,
-    mapSide({ openMapper, openCombiner: isMapOnly ? undefined : openCombiner, report, bufferSize }),
+    mapSide({
+      openMapper: countIgnoredResults("map", openMapper),
+      openCombiner: isMapOnly ? undefined : openCombiner && countIgnoredResults("combine", openCombiner),
+      report,
+      bufferSize,
+    }),
   );
   if (!isMapOnly) {
     const partitioner = group === undefined ? {} : { partitioner: partitionerOf(group, reducers) };
     pairs = operate(
       pairs.repartitionAndSortWithinPartitions(reducers, partitioner),
-      reduceSide({ openReducer, group, report }),
+      reduceSide({ openReducer: countIgnoredResults("reduce", openReducer), group, report }),
     );
   }
   const lines = operate(pairs, () => ({
@@ -171,7 +177,7 @@ export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduce
   }));
   const nameOf = (index: number): string => `part-${isMapOnly ? "m" : "r"}-${String(index).padStart(5, "0")}`;
   await (lines as unknown as ActionsHandle).saveTextAs(output, nameOf, { signal, timeoutMs });
-  return { counters: totals.value(), output };
+  return { counters: warnOfIgnoredResults(totals.value()), output };
 }
 
 /** As Hadoop's `TextOutputFormat`: a pair of two nulls has no line. */

@@ -18,7 +18,7 @@ export interface TaskTools {
 
 /** The user's part of a task. */
 export interface Worker<Args extends readonly unknown[]> {
-  readonly take: (...args: Args) => void;
+  readonly take: (...args: Args) => unknown;
   readonly end: () => void;
 }
 

@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createPrng } from "@tutti/stdx";
 import { createContext } from "../../src/index.ts";
 import { mapSide, type OpenReducer } from "../../src/mapreduce/operators.ts";
@@ -37,6 +37,16 @@ describe.each([{}, { threads: 2 }])("with %o", (options) => {
   const tutti = createContext(options);
   afterAll(() => tutti.close());
   const name = "threads" in options ? "threads" : "alone";
+
+  test("sets and maps are written with their contents", async () => {
+    const output = path.join(directory, `${name}-collections`);
+    const reduce = (word: string, counts: readonly number[], emit: Emit<string, unknown>): void => {
+      emit(word, new Set(counts));
+      emit(word, { byName: new Map([["n", 1n]]), byPair: new Map([[[1, 2], 3]]) });
+    };
+    await mapReduce(tutti, { input: tutti.parallelize(["a a"]), map: words, reduce, output });
+    expect(await linesOf(output)).toEqual([["a\t[1]", 'a\t{"byName":{"n":1},"byPair":[[[1,2],3]]}']]);
+  });
 
   test("words are counted, sorted within each file and counted once in the counters", async () => {
     const input = tutti.parallelize(["to be or", "not to be", "to"], { partitionCount: 2 });
@@ -126,4 +136,26 @@ test("a combiner that runs any number of times does not change the answer", () =
     for (const word of lines.flatMap((line) => line.split(" "))) expected.set(word, (expected.get(word) ?? 0) + 1);
     expect(totals).toEqual(expected);
   }
+});
+
+test("a function that returns its pairs instead of emitting them gets a warning", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  await using tutti = createContext({ threads: 1 });
+  const run = async (changes: object): Promise<unknown[]> => {
+    warn.mockClear();
+    const output = path.join(await mkdtemp(path.join(directory, "ignored-")), "out");
+    const input = tutti.parallelize(["a b"]);
+    const { counters } = await mapReduce(tutti, { input, map: words, reduce: sum, output, ...changes });
+    expect(Object.keys(counters).join()).not.toContain("ignored");
+    return warn.mock.calls.map(([message]) => String(message).split(",")[0]);
+  };
+  function* pairs(line: string): Iterable<unknown> {
+    yield [line, 1];
+  }
+  expect(await run({ map: (line: string) => line === "" })).toEqual([]);
+  expect(await run({ map: pairs })).toEqual(["map emitted no pairs"]);
+  expect(await run({ combine: (word: string) => [word, 1] })).toEqual(["combine emitted no pairs"]);
+  expect(await run({ reduce: () => 1 })).toEqual(["reduce emitted no pairs"]);
+  expect(await run({ map: () => Promise.resolve() })).toEqual(["map returned a promise"]);
 });

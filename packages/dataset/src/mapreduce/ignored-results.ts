@@ -1,0 +1,43 @@
+import { warnOnce } from "@tutti/stdx";
+import type { Counters, TaskTools, Worker } from "./operators.ts";
+
+const phases = ["map", "combine", "reduce"] as const;
+
+/** Counters with this prefix bring findings from the tasks to the program, which removes them. */
+const prefix = "tutti.ignored.";
+
+/** Counts the calls of a function that return a result or a promise, because the job ignores both. */
+export function countIgnoredResults<Args extends readonly unknown[]>(
+  phase: (typeof phases)[number],
+  open: (tools: TaskTools) => Worker<Args>,
+): (tools: TaskTools) => Worker<Args> {
+  return (tools) => {
+    const { take, end } = open(tools);
+    return {
+      take(...args) {
+        const result = take(...args);
+        if (result instanceof Promise) tools.count(`${prefix}${phase}.promises`, 1);
+        else if (isResult(result)) tools.count(`${prefix}${phase}.results`, 1);
+      },
+      end,
+    };
+  };
+}
+
+/** False for the values of `isWanted && emit(…)` and `words.map((word) => emit(…))`. */
+function isResult(value: unknown): boolean {
+  return Array.isArray(value) ? value.some((one) => one !== undefined) : Boolean(value) && value !== true;
+}
+
+/** Warns of functions whose pairs may be lost, and returns the counters that users see. */
+export function warnOfIgnoredResults(counters: Counters): Counters {
+  for (const phase of phases) {
+    if (counters[`${prefix}${phase}.promises`] !== undefined)
+      warnOnce(`${phase} returned a promise, which the job does not await; pairs that it emits later may be lost`);
+    else if (counters[`${prefix}${phase}.results`] !== undefined && !counters[`${phase}OutputRecords`])
+      warnOnce(
+        `${phase} emitted no pairs, and the job ignores what it returns or yields; call emit(key, value), or context.write in a class`,
+      );
+  }
+  return Object.fromEntries(Object.entries(counters).filter(([name]) => !name.startsWith(prefix)));
+}
