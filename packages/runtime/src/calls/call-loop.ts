@@ -2,6 +2,7 @@ import { assert, ChurningMap } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
 import { createCallQueue, type CallBatch } from "../core/call-queue.ts";
 import type { JobEvents } from "../core/job-events.ts";
+import { thrownText } from "../executor/portable-error.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { Call, CallAnswer, CallLane, RunningBatch } from "./call-lane.ts";
 import { checkTravels } from "../codec/serialized-values.ts";
@@ -222,7 +223,7 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
 
 function callError(thrown: unknown, attemptCount: number): RuntimeError {
   if (thrown instanceof RuntimeError && thrown.code !== "task-failed") return thrown;
-  const message = thrown instanceof Error ? thrown.message : String(thrown);
+  const message = thrownText(thrown);
   const times = attemptCount === 1 ? "" : ` (${attemptCount} attempts)`;
   return new RuntimeError("task-failed", `the submitted function failed${times}: ${message}`, { cause: thrown });
 }

@@ -18,7 +18,14 @@ const builtInClasses = { EvalError, RangeError, ReferenceError, SyntaxError, Typ
 export function portError(thrown: unknown, depth: number = 0): PortableError {
   if (!(thrown instanceof Error)) {
     const fields = typeof thrown === "object" && thrown !== null ? fieldsOf(thrown) : {};
-    return { name: "Error", message: textOf(thrown), stack: undefined, code: undefined, cause: undefined, ...fields };
+    return {
+      name: "Error",
+      message: thrownText(thrown),
+      stack: undefined,
+      code: undefined,
+      cause: undefined,
+      ...fields,
+    };
   }
   const { code } = thrown as { readonly code?: unknown };
   const base = Object.entries({ ...builtInClasses, AggregateError, DOMException }).find(
@@ -90,7 +97,8 @@ function fieldOf(bytes: string): unknown {
   }
 }
 
-function textOf(thrown: unknown): string {
+/** Returns the message of a thrown value, or else describes the value. */
+export function thrownText(thrown: unknown): string {
   try {
     const { message } = Object(thrown) as { readonly message?: unknown };
     if (typeof message === "string") return message;
