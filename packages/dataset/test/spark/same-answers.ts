@@ -2,11 +2,13 @@ import {
   array,
   avg,
   coalesce,
+  col,
   count,
   countDistinct,
   decimal,
   exists,
   explode,
+  expr,
   interval,
   lit,
   max,
@@ -285,6 +287,25 @@ export const programs: Readonly<Record<string, (from: FrameSource) => Pick<DataF
           .as("span"),
       )
       .orderBy("id"),
+  "a Date in a row": (from) => from.createDataFrame([{ at: new Date("2024-05-01T10:00:00.123Z") }]),
+  "a self-join with aliases and a broadcast hint": (from) =>
+    saleFrame(from)
+      .alias("a")
+      .join(saleFrame(from).alias("b").hint("broadcast"), expr("a.id = b.id + 1"), "left")
+      .select("a.id", "b.id", "b.shop", year("a.day").as("year"))
+      .orderBy("a.id"),
+  "changed fields, in the order of structs with NULL": (from) =>
+    saleFrame(from)
+      .select("id", (c) => c.place.withField("open", true).dropFields("city"))
+      .orderBy(col("place"), "id"),
+  "nested lambdas, an index and a finish function": (from) =>
+    from
+      .rangeFrame(1)
+      .select(
+        expr(
+          "aggregate(filter(array(1, 2, 3), (x, i) -> i > 0), 0, (s, x) -> s + x, s -> transform(array(1), y -> y + s)) as v",
+        ),
+      ),
   "one row of each group": (from) => saleFrame(from).select("shop").dropDuplicates("shop").orderBy("shop"),
   "the first row of each group by a window": (from) =>
     saleFrame(from)
