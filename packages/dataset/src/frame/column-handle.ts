@@ -14,6 +14,9 @@ import { dataTypeOf } from "./schema.ts";
 import { isDecimal, isInterval, isTimestamp } from "./rows/values.ts";
 import type { Window } from "./window.ts";
 
+/** The engine parses and binds each value of a list on its own, which takes seconds for longer lists. */
+const quickListLengthMax = 10_000;
+
 /** All names of the interface. A class that lacks one of these methods does not compile. */
 type Methods = { readonly [K in Exclude<keyof Column<never>, symbol>]: (...args: never[]) => unknown };
 
@@ -100,8 +103,11 @@ class ColumnHandle implements Methods {
     return this.ge(low).and(this.le(high));
   }
   isIn(values: unknown): ColumnHandle {
-    if (Array.isArray(values)) return this.#call("in", ...(values as readonly unknown[]));
-    return new ColumnHandle({ kind: "inSubquery", input: this.expression, plan: planOf("isIn", values) });
+    if (!Array.isArray(values))
+      return new ColumnHandle({ kind: "inSubquery", input: this.expression, plan: planOf("isIn", values) });
+    if (values.length > quickListLengthMax)
+      warnOnce(`isIn is slow with more than ${quickListLengthMax} values; pass them as a frame with one column`);
+    return new ColumnHandle({ kind: "call", name: "in", args: [this.expression, ...Array.from(values, toExpression)] });
   }
   isNull(): ColumnHandle {
     return this.#call("isnull");

@@ -1,6 +1,7 @@
 import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Expression, LiteralValue } from "../plan/expression.ts";
+import { functionOf } from "../plan/functions/catalogue.ts";
 import type { AggregateNode, PlanNode, PlanShape } from "../plan/plan-node.ts";
 import { shorten } from "../base/shorten.ts";
 import { literalOf } from "./column-handle.ts";
@@ -43,6 +44,7 @@ export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedH
     };
   const methods: GroupedHandle = {
     agg: (make) => {
+      checkNotFunctionNames(make);
       const columns = namedColumns("agg", make);
       if (columns.length === 0) throw new DatasetError("invalid-argument", "agg requires at least one aggregate");
       return aggregate(columns.map(({ name, expression }) => ({ kind: "alias", input: expression, name })));
@@ -67,4 +69,18 @@ export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedH
     counts: { sum: Infinity, avg: Infinity, min: Infinity, max: Infinity },
     hints: { agg: "return all aggregates in one object", count: "to count the values of a column, use agg" },
   });
+}
+
+/** Rejects `agg({ price: "max" })` of PySpark and pandas, whose strings would be constants. */
+function checkNotFunctionNames(given: unknown): void {
+  const values: unknown[] = typeof given === "object" && given !== null ? Object.values(given) : [];
+  const isFunctionName = (value: unknown): boolean =>
+    typeof value === "string" &&
+    (functionOf(value.toLowerCase())?.kind === "aggregate" ||
+      /^(mean|average|std|stddev|var|variance|size|nunique)$/i.test(value));
+  if (!values.every((value) => typeof value === "string") || !values.some(isFunctionName)) return;
+  throw new DatasetError(
+    "invalid-argument",
+    `agg: the aggregates must be columns, as in agg(() => ({ highest: max("price") })), got ${shorten(given)}`,
+  );
 }

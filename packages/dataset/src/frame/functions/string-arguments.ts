@@ -19,10 +19,12 @@ export function callWithNames<V>(name: string, ...args: readonly unknown[]): Col
   const hasColumn = args.some(isColumn);
   const roles = args.map((arg, index) => (typeof arg === "string" ? roleOf(name, args, index) : undefined));
   const isConstant = !hasColumn && roles.every((role) => role === undefined || role === "value");
+  const hasLit = args.some((arg) => isColumn(arg) && toExpression(arg).kind === "literal");
   const expressions = args.map((arg, index): Expression => {
     const role = roles[index];
-    // A constant beside a column is usual. A call with constants alone is more likely a mistake.
-    if (role === undefined || (role === "value" && !isConstant)) return toExpression(arg);
+    // A constant after a column is usual. It is more likely a name in front, among constants alone, or if others are marked by lit.
+    const mayBeName = isConstant || hasLit || index === 0;
+    if (role === undefined || (role === "value" && !mayBeName)) return toExpression(arg);
     return stringWithRole(arg as string, role);
   });
   return createColumn({ kind: "call", name, args: expressions });

@@ -12,6 +12,7 @@ import { functionOf } from "../functions/catalogue.ts";
 import { sessionOfRow } from "../functions/date-functions.ts";
 import type { AggregateNode } from "../plan-node.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { callWith } from "./resolve-call.ts";
 import { columnAt } from "./scope.ts";
 import { mapExpression, someExpression } from "../walk-expression.ts";
 
@@ -155,7 +156,23 @@ export function aggregateOf(
       nullable,
     })),
   ];
-  return { kind: "aggregate", input, keys, groupingSets, aggregates, schema };
+  if (keys.length > 0 || aggregates.some((one) => someExpression(one, readsSeveralRows)))
+    return { kind: "aggregate", input, keys, groupingSets, aggregates, schema };
+  // Engines return one row for all rows only if there is an aggregate function.
+  const count = callWith("count", []);
+  const counted: ResolvedPlan = {
+    kind: "aggregate",
+    input,
+    keys,
+    groupingSets,
+    aggregates: [...aggregates, count],
+    schema: [...schema, { name: "count()", type: count.type, nullable: false }],
+  };
+  return { kind: "project", input: counted, columns: schema.map((_, index) => columnAt(schema, index)), schema };
+}
+
+function readsSeveralRows(one: Resolved): boolean {
+  return one.kind === "window" || (one.kind === "call" && functionOf(one.name)?.kind === "aggregate");
 }
 
 function checkKey(key: Resolved): void {
@@ -163,9 +180,7 @@ function checkKey(key: Resolved): void {
 }
 
 function checkFlat(aggregate: Extract<Resolved, { kind: "call" }>): void {
-  const isInner = (one: Resolved): boolean =>
-    one.kind === "window" || (one.kind === "call" && functionOf(one.name)?.kind === "aggregate");
-  if (!aggregate.args.some((arg) => someExpression(arg, isInner))) return;
+  if (!aggregate.args.some((arg) => someExpression(arg, readsSeveralRows))) return;
   throw new DatasetError(
     "invalid-plan",
     `the argument of ${aggregate.name} cannot contain an aggregate or a window function; compute it in an earlier step`,

@@ -1,8 +1,9 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { stringType } from "../data-type.ts";
+import { stringType, type Field } from "../data-type.ts";
 import type { Expression, StringRole } from "../expression.ts";
 import type { Resolved } from "../resolved-plan.ts";
+import { qualifiedName } from "./aliases.ts";
 import { findColumn, resolveColumn, type Scope } from "./scope.ts";
 
 /** Strings that a cast to a number, a boolean, a date or a timestamp may accept. */
@@ -13,7 +14,7 @@ export function nameOrValue(scope: Scope, string: string, role: StringRole): Res
   const value: Resolved = { kind: "literal", value: string, type: stringType, nullable: false };
   const quoted = JSON.stringify(string);
   if (role === "value") {
-    if (scope.columns.some(({ name }) => name === string))
+    if (scope.columns.some((column) => isNameIn(column, string)))
       warnOnce(`the argument ${quoted} is a constant; for the column write col(${quoted}), or else lit(${quoted})`);
     return value;
   }
@@ -46,4 +47,13 @@ export function withComparedStrings(
   return args.map((arg) =>
     arg.kind === "literal" ? { kind: "literal", value: arg.value, ...(arg.type && { type: arg.type }) } : arg,
   );
+}
+
+/** True if a string is the name of a column, with or without its alias, or the path of one of its fields. */
+function isNameIn(column: Field, string: string): boolean {
+  return [column.name, qualifiedName(column)].some((name) => {
+    if (name === string) return true;
+    if (name === undefined || column.type.kind !== "struct" || !string.startsWith(`${name}.`)) return false;
+    return column.type.fields.some((field) => isNameIn(field, string.slice(name.length + 1)));
+  });
 }
