@@ -181,15 +181,19 @@ type PlainValue<V> = V extends Int
 /** Rows of a frame. */
 export type RowOf<S> = string extends keyof S ? Row : { -readonly [K in keyof S]: Plain<S[K]> };
 
-/**
- * Shows an intersection as a single object type. It is built from a list of entries, so that it does not refer to `T`. Otherwise the type
- * of a frame would nest those of all earlier steps, and the compiler would give up on long pipelines.
- */
-export type Flat<T> = Spread<string extends keyof T ? T : Rebuilt<T> extends infer U extends T ? U : T>;
+/** Shows an intersection as a single object type. */
+export type Flat<T> = { readonly [K in keyof T]: T[K] } & {};
 
-/** The compiler cannot see through this while `T` is generic, so `Flat` tells it that the result extends `T`. */
+/**
+ * Like {@link Flat}, but built from a list of entries, so that it does not refer to `T`. Otherwise the type of a frame would nest those of
+ * all earlier steps, and the compiler would give up on long pipelines.
+ */
+export type Detached<T> = Flat<string extends keyof T ? T : Rebuilt<T> extends infer U extends T ? U : T>;
+
+/** Matches any `this` unless `S` is generic. The compiler cannot see through {@link Detached} then, so a second overload has `Flat`. */
+export type UnlessGeneric<S> = S extends object ? unknown : never;
+
 type Rebuilt<T> = [T[keyof T] & undefined] extends [never] ? FromEntries<Entries<T, keyof T>> : WithOptional<T>;
-type Spread<T> = { readonly [K in keyof T]: T[K] } & {};
 type WithOptional<T, O extends keyof T = OptionalKeys<T, keyof T>> = FromEntries<Entries<T, Exclude<keyof T, O>>> &
   Partial<FromEntries<Entries<Required<T>, O>>>;
 type OptionalKeys<T, K extends keyof T> = K extends unknown ? (T extends Record<K, unknown> ? never : K) : never;

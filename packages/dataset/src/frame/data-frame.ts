@@ -4,7 +4,20 @@ import type { Schema } from "../plan/data-type.ts";
 import type { StreamTarget } from "../streaming/sinks/sink-of.ts";
 import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";
 import type { Column } from "./column.ts";
-import type { AnyFrame, Flat, JsonOf, Named, Plain, Row, RowOf, Shape, Valued, ValueIn } from "./column-types.ts";
+import type {
+  AnyFrame,
+  Detached,
+  Flat,
+  UnlessGeneric,
+  JsonOf,
+  Named,
+  Plain,
+  Row,
+  RowOf,
+  Shape,
+  Valued,
+  ValueIn,
+} from "./column-types.ts";
 import type { FrameSource } from "./frame-source.ts";
 import type { FrameWriter } from "./frame-writer.ts";
 import type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./map-async.ts";
@@ -158,7 +171,7 @@ type Nullable<S> = { readonly [K in keyof S]: S[K] | null };
 /** Columns of a join. Columns of a side without a match can be NULL. */
 export type Joined<L, R, K extends PropertyKey, H extends JoinHow> = string extends keyof L | keyof R
   ? Row
-  : Flat<
+  : Detached<
       H extends "semi" | "anti"
         ? L
         : H extends "left"
@@ -197,7 +210,7 @@ export type Unionable<S, R> = string extends keyof S | keyof R
 
 export type United<S, R> = string extends keyof S | keyof R
   ? Row
-  : Flat<{ [K in keyof S]: S[K] | (K extends keyof R ? Extract<R[K], null> : never) }>;
+  : Detached<{ [K in keyof S]: S[K] | (K extends keyof R ? Extract<R[K], null> : never) }>;
 
 type SortItem<S> = (keyof S & string) | OrderKey | Named<unknown, string>;
 
@@ -222,19 +235,41 @@ export interface DataFrame<S extends Shape = Row> extends AnyFrame, AsyncIterabl
   where(condition: ((c: Columns<S>) => Valued<boolean | null>) | Valued<boolean | null> | string): DataFrame<S>;
   /** Adds a column, or replaces one. */
   withColumn<const N extends string, V>(
+    this: UnlessGeneric<S>,
+    name: N,
+    column: ((c: Columns<S>) => Valued<V>) | Valued<V>,
+  ): DataFrame<Detached<Omit<S, N> & { readonly [K in N]: Unknown<V> }>>;
+  withColumn<const N extends string, V>(
     name: N,
     column: ((c: Columns<S>) => Valued<V>) | Valued<V>,
   ): DataFrame<Flat<Omit<S, N> & { readonly [K in N]: Unknown<V> }>>;
   withColumns<const R extends NamedColumns>(
+    this: UnlessGeneric<S>,
+    columns: (c: Columns<S>) => R,
+  ): DataFrame<Detached<Omit<S, keyof R> & ShapeOfColumns<R>>>;
+  withColumns<const R extends NamedColumns>(
     columns: (c: Columns<S>) => R,
   ): DataFrame<Flat<Omit<S, keyof R> & ShapeOfColumns<R>>>;
+  withColumnRenamed<const F extends keyof S & string, const T extends string>(
+    this: UnlessGeneric<S>,
+    from: F,
+    to: T,
+  ): DataFrame<Detached<{ [K in keyof S as K extends F ? T : K]: S[K] }>>;
   withColumnRenamed<const F extends keyof S & string, const T extends string>(
     from: F,
     to: T,
   ): DataFrame<Flat<{ [K in keyof S as K extends F ? T : K]: S[K] }>>;
   withColumnsRenamed<const M extends { readonly [K in keyof S & string]?: string }>(
+    this: UnlessGeneric<S>,
+    names: M,
+  ): DataFrame<Detached<{ [K in keyof S as K extends keyof M ? (M[K] extends string ? M[K] : K) : K]: S[K] }>>;
+  withColumnsRenamed<const M extends { readonly [K in keyof S & string]?: string }>(
     names: M,
   ): DataFrame<Flat<{ [K in keyof S as K extends keyof M ? (M[K] extends string ? M[K] : K) : K]: S[K] }>>;
+  drop<const N extends keyof S & string>(
+    this: UnlessGeneric<S>,
+    ...names: readonly N[]
+  ): DataFrame<Detached<Omit<S, N>>>;
   drop<const N extends keyof S & string>(...names: readonly N[]): DataFrame<Flat<Omit<S, N>>>;
   /** Renames all columns, in order. */
   toDF(...names: readonly string[]): DataFrame;

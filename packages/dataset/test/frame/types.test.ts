@@ -3,6 +3,7 @@ import {
   avg,
   col,
   count,
+  createContext,
   decimal,
   interval,
   length,
@@ -157,4 +158,14 @@ test("the types of frames reject wrong programs", () => {
   expectTypeOf(programs).toBeFunction();
   expectTypeOf(lit(1)).toExtend<{ as(name: string): unknown }>();
   expectTypeOf<Int>().toExtend<number>();
+});
+
+test("a generic helper can use the columns that it adds, and name its result", () => {
+  const sorted = <S extends Row>(frame: DataFrame<S>) =>
+    frame.withColumn("k", lit(1)).withColumn("j", lit(1)).orderBy("k");
+  const anonymous = <S extends { readonly id: string }>(frame: DataFrame<S>): DataFrame<Omit<S, "id">> =>
+    frame.drop("id");
+  const people = createContext().createDataFrame([{ id: "a", name: "Ann" }]);
+  expectTypeOf(anonymous(people).collect).returns.resolves.toEqualTypeOf<{ name: string }[]>();
+  expectTypeOf(sorted(people).select("j").collect).returns.resolves.toEqualTypeOf<{ j: number }[]>();
 });
