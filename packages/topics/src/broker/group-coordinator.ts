@@ -231,6 +231,16 @@ export class GroupCoordinator {
     return member.generation < 0 ? undefined : "unknown-member";
   }
 
+  /** Checks if a member of the protocol of Kafka 4 may read offsets. */
+  checkFetch(name: string, memberId: string, epoch: number): "unknown-member" | "stale-epoch" | undefined {
+    const group = this.#groups.get(name);
+    if (!(group instanceof ConsumerGroup)) return undefined;
+    const member = group.members.get(memberId);
+    if (member !== undefined) return member.epoch === epoch ? undefined : "stale-epoch";
+    // Kafka would still know a member of an earlier coordinator.
+    return this.#nowMs() < this.#inheritedUntilMs ? undefined : "unknown-member";
+  }
+
   /** Stores offsets. They belong to the group, whether it has members or not. */
   async commit(name: string, commits: readonly OffsetCommit[]): Promise<void> {
     await this.#changes.put(commits.map((commit) => entryOf({ group: name, ...commit })));

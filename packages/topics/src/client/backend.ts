@@ -24,6 +24,8 @@ export interface FeedChunk extends FetchedBatches {
   readonly partition: number;
   /** Later than the wanted offset if those records were deleted. */
   readonly offset: number;
+  /** First offset that the partition still has. undefined: it is not after the position that was asked for. */
+  readonly startOffset?: number;
 }
 
 /** Supplies one consumer with the committed records of a topic. */
@@ -73,6 +75,8 @@ export interface Backend {
   partitionCountOf(topic: string): number | undefined;
   /** As last known. undefined: the topic does not exist, or its server has no ids. */
   topicIdOf(topic: string): string | undefined;
+  /** Updates the id and the partition count of a topic, if a server can be reached. */
+  refreshTopic(topic: string): Promise<void>;
   /** `max.message.bytes` of an existing topic, as last known. */
   batchBytesMaxOf(topic: string): number;
   /** Throws if only a server knows them. */

@@ -4,6 +4,7 @@ import { closedError, TopicsError } from "../topics-error.ts";
 import type { Backend, Positions, RecordFeed } from "./backend.ts";
 import { GroupMembership } from "./group-membership.ts";
 import type { ConsumeOptions } from "./topics.ts";
+import { type HoldOffset, offsetHolders } from "./transaction-offsets.ts";
 
 export const commitEveryMs = 1000;
 
@@ -27,6 +28,10 @@ export class GroupReader {
   #positions = new Map<number, number>();
   /** Offsets after done records that are not committed. */
   readonly #done = new Map<number, number>();
+  /** Offsets that transactions have committed, or are about to. An earlier offset would make their records count as undone. */
+  #held = new Map<number, number>();
+  /** Partitions of the topic at the first join. undefined: the reader has not joined. */
+  #firstPartitionCount: number | undefined;
   #committedAtMs = 0;
   /** Commits run one at a time, so that an older offset cannot replace a newer one. */
   #committing: Promise<unknown> = Promise.resolve();
@@ -64,7 +69,9 @@ export class GroupReader {
   async join(signal: AbortSignal): Promise<void> {
     await this.commitDone();
     this.#done.clear();
+    this.#held = new Map();
     this.#positions = new Map();
+    offsetHolders(this.#backend).add(this.#hold);
     try {
       const partitions = await this.#membership.join(signal);
       if (!signal.aborted) await this.#takeOver(partitions);
@@ -80,6 +87,7 @@ export class GroupReader {
     if ((await backend.describeTopics([topic])).length === 0)
       warnOnce(`consumer group ${group}: topic ${topic} does not exist; its consumers wait until it is created again`);
     const [isRecreated, id] = [this.#isRecreated, backend.topicIdOf(topic)];
+    this.#firstPartitionCount ??= backend.partitionCountOf(topic);
     if (isRecreated) {
       this.#feed.close();
       this.#feed = backend.openFeed(topic);
@@ -104,9 +112,18 @@ export class GroupReader {
     return new Map(
       partitions.map((partition) => {
         const [start = 0, end = 0, offset] = [starts.get(partition), ends.get(partition), committed.get(partition)];
+        if (offset !== undefined && offset < start) this.#warnOfDeleted(partition, offset, start);
         if (offset !== undefined && offset <= end) return [partition, Math.max(offset, start)];
-        return [partition, this.#options.from === "end" ? end : start];
+        // All records of a new partition were sent after the reader had started.
+        const isNew = partition >= (this.#firstPartitionCount ?? Infinity);
+        return [partition, this.#options.from === "end" && !isNew ? end : start];
       }),
+    );
+  }
+
+  #warnOfDeleted(partition: number, position: number, start: number): void {
+    warnOnce(
+      `consumer group ${this.#options.group}: offsets ${position} to ${start - 1} of ${this.#topic}-${partition} were deleted before they were read; check the retention of the topic`,
     );
   }
 
@@ -118,7 +135,9 @@ export class GroupReader {
   async fill(isWanted?: (partition: number) => boolean): Promise<Chunk | undefined> {
     const fetched = await this.#feed.take(this.#positionsOf(isWanted));
     if (fetched === undefined) return undefined;
-    const { partition, offset } = fetched;
+    const { partition, offset, startOffset = 0 } = fetched;
+    const position = this.#positions.get(partition) ?? offset;
+    if (position < startOffset) this.#warnOfDeleted(partition, position, startOffset);
     this.#positions.delete(partition);
     this.#positions.set(partition, offset);
     return { ...visibleRecords(fetched, offset, `${this.#topic}-${partition}`), partition, position: offset };
@@ -142,6 +161,16 @@ export class GroupReader {
   markDone(partition: number, nextOffset: number): void {
     this.#done.set(partition, nextOffset);
   }
+
+  readonly #hold: HoldOffset = async ({ group, topic, partition, offset }) => {
+    if (group !== this.#options.group || topic !== this.#topic || !this.#positions.has(partition))
+      return () => undefined;
+    const held = this.#held;
+    const before = held.get(partition) ?? 0;
+    held.set(partition, offset);
+    await this.#committing.catch(() => undefined);
+    return () => void held.set(partition, before);
+  };
 
   /** Waits for records of the wanted partitions, for a rebalance, or for the signal. */
   async wait(signal: AbortSignal, isWanted?: (partition: number) => boolean): Promise<void> {
@@ -168,11 +197,17 @@ export class GroupReader {
   commitDone({ isStrict = false }: { readonly isStrict?: boolean } = {}): Promise<void> {
     this.#committedAtMs = performance.now();
     const commit = async (): Promise<void> => {
-      // A later topic with the same name must not inherit these offsets.
-      if (this.#topicId !== undefined && this.#backend.topicIdOf(this.#topic) !== this.#topicId) this.#done.clear();
       if (this.#done.size === 0) return;
-      const done = new Map(this.#done);
+      // A later topic with the same name must not inherit these offsets.
+      await this.#backend.refreshTopic(this.#topic);
+      if (this.#topicId !== undefined && this.#backend.topicIdOf(this.#topic) !== this.#topicId) this.#done.clear();
+      const done = new Map([...this.#done].filter(([partition, offset]) => offset >= (this.#held.get(partition) ?? 0)));
+      if (done.size === 0) return;
       const refused = await this.#membership.commit(done);
+      if (refused !== undefined && refused !== "rebalance-in-progress" && this.#held.size > 0)
+        warnOnce(
+          `consumer group ${this.#options.group}: a consumer of ${this.#topic} lost its partitions while it used transactions; if another consumer has taken them over, a record may have had its effect twice`,
+        );
       if (refused !== undefined && isStrict) {
         const reason = `consumer group ${this.#options.group} has reassigned these partitions to another consumer`;
         throw new TopicsError(refused, reason);
@@ -190,6 +225,7 @@ export class GroupReader {
     try {
       if (!this.#backend.isClosed) await this.commitDone();
     } finally {
+      offsetHolders(this.#backend).delete(this.#hold);
       this.#done.clear();
       await this.#membership.leave();
     }

@@ -30,6 +30,7 @@ export function localBackend(broker: Broker, close: () => Promise<void>): Backen
     nowMs: () => broker.nowMs,
     partitionCountOf: (topic) => broker.findTopic(topic)?.partitions.length,
     topicIdOf: (topic) => broker.findTopic(topic)?.uuid,
+    refreshTopic: async () => undefined,
     batchBytesMaxOf: (topic) => (partitionsOf(topic)[0] as Partition).settings.messageBytesMax,
     offsetsNow: (topic) =>
       partitionsOf(topic).map((partition) => ({
@@ -86,11 +87,13 @@ function localFeed(broker: Broker, topic: string): RecordFeed {
       for (const [partition, position] of positions) {
         const source = broker.partition({ topic, partition });
         // Retention may delete records before they are read.
-        const offset = Math.max(position, source.log.startOffset);
+        const { startOffset } = source.log;
+        const offset = Math.max(position, startOffset);
         const { bytes, aborted, stableOffset } = await source.fetch(offset, fetchBytesMax, "committed");
-        if (bytes.length > 0) return { partition, offset, bytes, aborted };
+        if (bytes.length > 0) return { partition, offset, startOffset, bytes, aborted };
         // Compaction or a repair may have removed the last records.
-        if (stableOffset > position) return { partition, offset: Math.max(offset, stableOffset), bytes, aborted };
+        if (stableOffset > position)
+          return { partition, offset: Math.max(offset, stableOffset), startOffset, bytes, aborted };
       }
       return undefined;
     },

@@ -249,6 +249,15 @@ export function checkRecord(caller: string, record: AnyRecord): void {
   checkOptions(caller, record, isConsumed ? consumedNames : recordNames, recordRules);
 }
 
+/** Checks the topic, partition and offset of a record. Numeric strings work as numbers do. */
+export function checkRecordPlace(caller: string, record: Pick<TopicRecord, "topic" | "partition" | "offset">): void {
+  if (typeof record?.topic !== "string")
+    throw invalidOptions(`${caller}: topic of the record must be a topic's name, got ${showValue(record?.topic)}`);
+  for (const name of ["partition", "offset"] as const)
+    if (!/^-?\d+$/.test(String(record[name])))
+      throw invalidOptions(`${caller}: ${name} of the record must be an integer, got ${showValue(record[name])}`);
+}
+
 export function checkRecords(caller: string, records: readonly AnyRecord[]): void {
   if (typeof records?.entries !== "function")
     throw invalidOptions(`${caller} takes an array of records, got ${showValue(records)}`);

@@ -9,7 +9,8 @@ import type {
   Transaction,
   TransactionalProducer,
 } from "./topics.ts";
-import { checkRecord, checkRecords, warnOfGroupName } from "./option-checks.ts";
+import { checkRecord, checkRecordPlace, checkRecords, warnOfGroupName } from "./option-checks.ts";
+import { offsetHolders } from "./transaction-offsets.ts";
 
 /** Opens a producer. Fences an earlier one with the same id. */
 export async function openTransactionalProducer(
@@ -28,9 +29,11 @@ export async function openTransactionalProducer(
     if (isOpen) await abort();
     isOpen = true;
     const transaction = new OpenTransaction(backend, transactionalId, producer);
+    let mayBeCommitted = false;
     try {
       const result = await steps(transaction);
       await transaction.finish();
+      mayBeCommitted = true;
       await producer.commit();
       isOpen = false;
       return result;
@@ -38,6 +41,7 @@ export async function openTransactionalProducer(
       transaction.isOver = true;
       // If this fails, too, the next transaction tries it again.
       await abort().catch(() => undefined);
+      if (!mayBeCommitted) transaction.releaseOffsets();
       throw thrown;
     }
   };
@@ -55,6 +59,7 @@ class OpenTransaction implements Transaction {
   readonly #id: string;
   readonly #producer: ProducerChannel;
   readonly #pending = new Set<Promise<unknown>>();
+  readonly #releases: (() => void)[] = [];
   isOver = false;
 
   constructor(backend: Backend, id: string, producer: ProducerChannel) {
@@ -63,10 +68,15 @@ class OpenTransaction implements Transaction {
     this.#producer = producer;
   }
 
-  async send<Value, Key>(topic: PortableTopic<Value, Key>, record: NewRecord<Value, Key>): Promise<RecordPosition> {
-    checkRecord("transaction.send", record);
-    const [position] = await this.#append(topic, [record]);
-    return position as RecordPosition;
+  send<Value, Key>(topic: PortableTopic<Value, Key>, record: NewRecord<Value, Key>): Promise<RecordPosition> {
+    // An async function would return a further promise, whose rejection is unhandled if the program does not await it.
+    try {
+      checkRecord("transaction.send", record);
+      const handle = this.#handleOf(topic);
+      return this.#track(async () => (await handle.append([record], this.#producer))[0] as RecordPosition);
+    } catch (thrown) {
+      return Promise.reject(thrown);
+    }
   }
 
   sendAll<Value, Key>(
@@ -74,27 +84,32 @@ class OpenTransaction implements Transaction {
     records: readonly NewRecord<Value, Key>[],
   ): Promise<readonly RecordPosition[]> {
     checkRecords("transaction.sendAll", records);
-    return this.#append(topic, records);
+    const handle = this.#handleOf(topic);
+    return this.#track(() => handle.append(records, this.#producer));
   }
 
-  #append<Value, Key>(
-    topic: PortableTopic<Value, Key>,
-    records: readonly NewRecord<Value, Key>[],
-  ): Promise<readonly RecordPosition[]> {
+  #handleOf<Value, Key>(topic: PortableTopic<Value, Key>): TopicHandle<Value, Key> {
     if (!(topic instanceof TopicHandle) || !topic.belongsTo(this.#backend)) {
       const rule = "topic must be an object returned by openTopic, of the same topics as the producer";
       throw new TopicsError("invalid-options", rule);
     }
-    return this.#track(() => topic.append(records, this.#producer));
+    return topic;
   }
 
-  commitRecord(
-    group: string,
-    { topic, partition, offset }: Pick<TopicRecord, "topic" | "partition" | "offset">,
-  ): Promise<void> {
+  commitRecord(group: string, record: Pick<TopicRecord, "topic" | "partition" | "offset">): Promise<void> {
     warnOfGroupName("transaction.commitRecord", group);
-    const next = { group, topic, partition, offset: Number(offset) + 1, metadata: "" };
-    return this.#track(() => this.#producer.addOffset(next));
+    return this.#track(async () => {
+      checkRecordPlace("transaction.commitRecord", record);
+      const { topic, partition, offset } = record;
+      const next = { group, topic, partition: Number(partition), offset: Number(offset) + 1, metadata: "" };
+      const holds = [...offsetHolders(this.#backend)].map(async (hold) => this.#releases.push(await hold(next)));
+      await Promise.all([this.#producer.addOffset(next), ...holds]);
+    });
+  }
+
+  /** Lets consumers commit the records before those of this transaction, after it was aborted. */
+  releaseOffsets(): void {
+    for (const release of this.#releases.toReversed()) release();
   }
 
   #track<Result>(run: () => Promise<Result>): Promise<Result> {

@@ -54,6 +54,8 @@ export const offsetCommitAnswer: Codec<PartitionErrors> = record<PartitionErrors
 /** The offsets that a client wants of one group. */
 export interface WantedOffsets {
   readonly group: string;
+  /** The member that asks, with `group.protocol=consumer`. undefined: a classic member or a tool. */
+  readonly member?: { readonly id: string; readonly epoch: number };
   /** null: all topics of the group. */
   readonly topics: readonly ByTopic<number>[] | null;
 }
@@ -67,12 +69,12 @@ export interface OffsetFetchRequest {
 
 const wantedTopics = optionalList(record<ByTopic<number>>({ topic: fetchedTopic, partitions: list(int32) }));
 
-/** Everyone may read the offsets of a group, so the member is not checked. */
 const wantedOffsets = converted(
   record({ group: text, memberId: since(9, optionalText, null), epoch: since(9, int32, -1), topics: wantedTopics }),
   {
-    from: ({ group, topics }): WantedOffsets => ({ group, topics }),
-    to: (wanted) => ({ ...wanted, memberId: null, epoch: -1 }),
+    from: ({ group, memberId, epoch, topics }): WantedOffsets =>
+      memberId === null && epoch < 0 ? { group, topics } : { group, topics, member: { id: memberId ?? "", epoch } },
+    to: ({ member, ...wanted }) => ({ ...wanted, memberId: member?.id ?? null, epoch: member?.epoch ?? -1 }),
   },
 );
 

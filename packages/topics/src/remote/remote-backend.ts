@@ -50,6 +50,7 @@ function remoteBackend(cluster: Cluster): Backend {
       const id = cluster.knownTopic(topic)?.id;
       return id === noUuid ? undefined : id;
     },
+    refreshTopic: async (topic) => void (await cluster.refresh([topic]).catch(() => undefined)),
     batchBytesMaxOf,
     offsetsNow: () => refuseSynchronous("offsets()", "topic.fetchOffsets()"),
     describeTopics: (names) => admin.describeTopics(names),

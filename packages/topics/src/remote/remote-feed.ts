@@ -106,7 +106,7 @@ export class RemoteFeed implements RecordFeed {
         const isOutside = row.error === errorNumberOf("offset-out-of-range");
         if (!isOutside) checkResponse(row.error);
         const offset = isOutside ? await this.#firstLeft(partition, position) : position;
-        const chunk = { partition, offset, ...(isOutside ? noBatches : batchesOf(row)) };
+        const chunk = { partition, offset, ...(isOutside ? { ...noBatches, startOffset: offset } : batchesOf(row)) };
         if (isOutside || chunk.bytes.length > 0) this.#ready.set(partition, { position, chunk });
       }
     });

@@ -18,7 +18,6 @@ test.each(["in this process", "on a server"])("a consumer %s reads a recreated t
   await using consumer = topic.consume({ group: "g" });
   await consumer.next();
   await recreate(server.topics, "1", "2");
-  // A client that has not seen the new topic yet commits an offset of the old one.
   await consumer.commit();
   await topics.fetchTopics(["t"]);
   expect((await consumer.next()).value).toMatchObject({ value: "1" });
@@ -48,4 +47,17 @@ test("a new partition is read although the leader of the group consumes another 
   await eventually(() => follower.partitions, [0]);
   await topics.alterTopic("growing", { partitions: 2 });
   await eventually(() => follower.partitions, [0, 1]);
+});
+
+test("a consumer that closes before it has seen a recreated topic commits nothing for it", async () => {
+  await using server = await startKafkaServer();
+  await using topics = await connectTopics(server.address);
+  const topic = await topics.openTopic("t");
+  await topic.sendAll(recordsOf("old", "old"));
+  const consumer = topic.consume({ group: "g" });
+  await consumer.next();
+  await recreate(server.topics, "1", "2");
+  await consumer.commit();
+  await consumer.close();
+  expect(await topic.fetchLag("g")).toMatchObject([{ committed: undefined, lag: 2 }]);
 });

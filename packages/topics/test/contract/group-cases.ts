@@ -81,6 +81,16 @@ export const groupCases: ContractCases = {
     assert.deepEqual([await valuesOf(output), await lagOf(input, group)], [["1", "2", "3"], [0]]);
   },
 
+  async "a consumer that closes keeps the offset of its last transaction"({ topics, name: group }) {
+    const [input, producer] = [await topics.openTopic(group), await topics.openProducer(group)];
+    await input.sendAll(recordsOf("1", "2", "3"));
+    for await (const record of input.consume({ group })) {
+      await producer.transact((transaction) => transaction.commitRecord(group, record));
+      if (record.value === "3") break;
+    }
+    assert.deepEqual(await lagOf(input, group), [0]);
+  },
+
   async "a handler is retried, and bad records become dead letters with their origin"({
     topics,
     name: group,

@@ -81,3 +81,15 @@ test("after a restart, each earlier member is fenced, so that it joins again", a
     expect((await beat(server, { memberId })).error).toBe(0);
   }
 });
+
+test("a member reads offsets only with its present epoch, and a tool without one", async () => {
+  await using server = await startTestServer();
+  await server.topics.openTopic("t");
+  await beat(server, {});
+  const errorOf = async (member?: { id: string; epoch: number }): Promise<number | undefined> => {
+    const groups = [{ group: "g", topics: null, ...(member && { member }) }];
+    return (await call(server, "offsetFetch", { groups, isStable: true })).groups[0]?.error;
+  };
+  const members = [undefined, { id: "a", epoch: 1 }, { id: "a", epoch: 2 }, { id: "b", epoch: 1 }];
+  expect(await Promise.all(members.map(errorOf))).toEqual([0, 0, 113, 25]);
+});

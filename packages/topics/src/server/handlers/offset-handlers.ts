@@ -59,7 +59,14 @@ export const offsetCommit: Handler<"offsetCommit"> = (request, { broker, version
     return errorNumberOf(refused) || (await attempt(() => broker.groups.commit(request.group, commits))).error;
   });
 
-function fetchOffsets({ group, topics }: WantedOffsets, isStable: boolean, broker: Broker): OffsetsOfGroup {
+function fetchOffsets({ group, topics, member }: WantedOffsets, isStable: boolean, broker: Broker): OffsetsOfGroup {
+  const refused = member && broker.groups.checkFetch(group, member.id, member.epoch);
+  if (refused !== undefined)
+    return {
+      group,
+      topics: [],
+      error: refused === "stale-epoch" ? errorNumbers.staleMemberEpoch : errorNumberOf(refused),
+    };
   const rows = (topics ?? groupByTopic(broker.groups.offsetsOf(group))).map(({ topic, partitions }) => ({
     topic,
     partitions: partitions.map((partition): FetchedOffset => {
