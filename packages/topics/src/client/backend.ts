@@ -75,6 +75,8 @@ export interface Backend {
   partitionCountOf(topic: string): number | undefined;
   /** As last known. undefined: the topic does not exist, or its server has no ids. */
   topicIdOf(topic: string): string | undefined;
+  /** True if the last lookup did not find a topic. A server that lags may not know it yet. */
+  isTopicMissing(topic: string): boolean;
   /** Updates the id and the partition count of a topic, if a server can be reached. */
   refreshTopic(topic: string): Promise<void>;
   /** `max.message.bytes` of an existing topic, as last known. */

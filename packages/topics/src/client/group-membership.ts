@@ -47,7 +47,9 @@ export class GroupMembership {
   /** True if the member must commit its offsets and join again. */
   mustJoin(): boolean {
     if (this.#generation < 0 || this.#channel.mustJoin(this.#identity)) return true;
-    return this.#assignedCounts.some(({ topic, count }) => this.#backend.partitionCountOf(topic) !== count);
+    return this.#assignedCounts.some(({ topic, count }) =>
+      count === undefined ? !this.#backend.isTopicMissing(topic) : this.#backend.partitionCountOf(topic) !== count,
+    );
   }
 
   /** Joins the group, or joins it again. Resolves with the partitions of this member. */
@@ -87,10 +89,7 @@ export class GroupMembership {
     const names = [...new Set(subscribed.flatMap(({ topics }) => topics))];
     const described = await this.#backend.describeTopics(names);
     const counts = new Map(described.map(({ name, partitionCount }) => [name, partitionCount]));
-    this.#assignedCounts = names.map((topic) => ({
-      topic,
-      count: counts.get(topic) ?? this.#backend.partitionCountOf(topic),
-    }));
+    this.#assignedCounts = names.map((topic) => ({ topic, count: counts.get(topic) }));
     const assigned = assignPartitions(strategy, subscribed, (topic) => counts.get(topic) ?? 0);
     return [...assigned].map(([memberId, topics]) => ({
       memberId,

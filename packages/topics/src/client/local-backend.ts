@@ -30,6 +30,7 @@ export function localBackend(broker: Broker, close: () => Promise<void>): Backen
     nowMs: () => broker.nowMs,
     partitionCountOf: (topic) => broker.findTopic(topic)?.partitions.length,
     topicIdOf: (topic) => broker.findTopic(topic)?.uuid,
+    isTopicMissing: (topic) => broker.findTopic(topic) === undefined,
     refreshTopic: async () => undefined,
     batchBytesMaxOf: (topic) => (partitionsOf(topic)[0] as Partition).settings.messageBytesMax,
     offsetsNow: (topic) =>

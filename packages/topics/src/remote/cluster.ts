@@ -55,6 +55,8 @@ export class Cluster {
   #controllerId = -1;
   /** As last known. A topic stays if a server does not know it, because that server may lag. */
   readonly #topics = new Map<string, TopicMetadata>();
+  /** Topics that their last lookup did not find. */
+  readonly #missing = new Set<string>();
   /** Lookups of topics and coordinators since the last failure. */
   readonly #topicLookups = new Map<string, Promise<TopicMetadata>>();
   readonly #coordinatorLookups = new Map<string, Promise<ServerNode>>();
@@ -148,8 +150,10 @@ export class Cluster {
     if (nodes.length > 0) this.#nodes = new Map(nodes.map((node) => [node.nodeId, node]));
     this.#controllerId = controllerId;
     const found = topics.filter(({ error }) => !["unknown-topic", "invalid-topic"].includes(errorCodeOf(error)));
+    for (const name of names ?? []) if (!found.some((topic) => topic.name === name)) this.#missing.add(name);
     for (const topic of found) {
       checkResponse(topic.error);
+      this.#missing.delete(topic.name ?? "");
       const partitions = topic.partitions.toSorted((left, right) => left.partition - right.partition);
       this.#topics.set(topic.name ?? "", { ...topic, partitions });
     }
@@ -159,6 +163,10 @@ export class Cluster {
   /** Returns a topic as last known. */
   knownTopic(name: string): TopicMetadata | undefined {
     return this.#topics.get(name);
+  }
+
+  isMissing(name: string): boolean {
+    return this.#missing.has(name);
   }
 
   forgetTopic(name: string): void {

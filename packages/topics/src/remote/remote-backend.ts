@@ -50,6 +50,10 @@ function remoteBackend(cluster: Cluster): Backend {
       const id = cluster.knownTopic(topic)?.id;
       return id === noUuid ? undefined : id;
     },
+    isTopicMissing(topic) {
+      used.add(topic);
+      return cluster.isMissing(topic);
+    },
     refreshTopic: async (topic) => void (await cluster.refresh([topic]).catch(() => undefined)),
     batchBytesMaxOf,
     offsetsNow: () => refuseSynchronous("offsets()", "topic.fetchOffsets()"),

@@ -61,3 +61,20 @@ test("a consumer that closes before it has seen a recreated topic commits nothin
   await consumer.close();
   expect(await topic.fetchLag("g")).toMatchObject([{ committed: undefined, lag: 2 }]);
 });
+
+test("a leader that did not find a topic assigns its partitions when it appears", async () => {
+  await using server = await startKafkaServer();
+  await using topics = await connectTopics(server.address);
+  await topics.openTopic("t");
+  const leader = (await topics.openTopic("quiet")).consume({ group: "mixed" }, () => undefined);
+  await eventually(() => leader.partitions, [0]);
+  const topic = await server.topics.openTopic("t");
+  await server.topics.deleteTopic("t");
+  const joined = Promise.withResolvers<unknown>();
+  process.once("warning", joined.resolve);
+  const follower = topic.consume({ group: "mixed" }, () => undefined);
+  expect(String(await joined.promise)).toContain("topic t does not exist");
+  await server.topics.openTopic("t");
+  await topics.fetchTopics(["t"]);
+  await eventually(() => follower.partitions, [0]);
+});
