@@ -1,3 +1,4 @@
+import { showValue } from "@tutti/stdx";
 import { answerCodeOf, CoordError } from "../coord-error.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
 import type { MultiOp } from "../protocol/multi-request.ts";
@@ -88,6 +89,11 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
   guard(...checks: readonly { readonly path: string; readonly version?: number }[]): Transaction<Results> {
     let last = this.#last;
     for (const check of checks) {
+      if (!check)
+        throw new CoordError(
+          "invalid-options",
+          `a guard must be { path }, such as lease.check, got ${showValue(check)}`,
+        );
       const op = { type: "check", path: this.#context.path(check.path, "check"), version: versionOf(check) } as const;
       last = { previous: last, op, isGuard: true };
     }

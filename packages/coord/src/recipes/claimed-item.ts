@@ -23,7 +23,7 @@ export interface ClaimedItem {
   retry(options?: CallOptions & { readonly delayMs?: number }): Promise<void>;
   /**
    * Gives the item back at its place, so that another session can claim it. While no server answers, it resolves when the session is
-   * over, because the claim ends then, too.
+   * over, because the claim ends then, too. Later calls have no effect.
    */
   release(options?: CallOptions): Promise<void>;
 }
@@ -67,13 +67,16 @@ export async function claimItem(
   }
   const removal = session.transaction().delete(lock).delete(entry);
   let isGivenUp = false;
+  let releasing: Promise<void> | undefined;
   const finish = async (transaction: Transaction<readonly unknown[]>): Promise<void> => {
     const lost = new CoordError("lease-lost", `${entry}: the claim was lost`, { path: entry });
     let isFinished = false;
     await whileSessionLasts(session, async (signal) => {
       if (session.id !== sessionId) return;
       try {
-        await transaction.commit({ signal });
+        // After a release, the node of the claim may belong to another session.
+        if (releasing === undefined) await transaction.commit({ signal });
+        else await finishAfterLoss(session, { entry, lock, sessionId, lost, transaction });
       } catch (thrown) {
         if (hasCode(thrown, "session-expired")) throw lost;
         if (!hasCode(thrown, "connection-lost", "no-node")) throw thrown;
@@ -96,7 +99,8 @@ export async function claimItem(
     },
     release: (options = {}) => {
       isGivenUp = true;
-      return waitWithin(deleteOwnNode(session, lock, sessionId), checked("item.release", options), `release ${entry}`);
+      releasing ??= deleteOwnNode(session, lock, sessionId);
+      return waitWithin(releasing, checked("item.release", options), `release ${entry}`);
     },
   };
 }
@@ -116,7 +120,7 @@ interface Finishing {
 }
 
 /**
- * Finishes after the reply to the transaction was lost. Both nodes are deleted together. So if this session's claim
+ * Finishes after a release, or after the reply to the transaction was lost. Both nodes are deleted together. So if this session's claim
  * still exists, the transaction was not applied.
  */
 async function finishAfterLoss(

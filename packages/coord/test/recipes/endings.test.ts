@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import {
   createCounter,
+  createDoubleBarrier,
   createElection,
   createLock,
   createPersistentNode,
@@ -12,7 +13,7 @@ import {
   joinPartitions,
   registerService,
 } from "../../src/recipes/index.ts";
-import { codeOf, World } from "./world.ts";
+import { codeOf, reaches, World } from "./world.ts";
 
 describe("an election that runs a task", () => {
   test("hands over when its signal aborts: the task ends, and the next candidate leads", async () => {
@@ -67,6 +68,19 @@ describe("while no server answers", () => {
     const codes = await Promise.all(early.map(codeOf));
     expect(codes.filter((code) => code === "timeout").length).toBeGreaterThan(6);
     await Promise.all([...held.map((one) => one.release()), ...open.map((one) => one.close())]);
+  });
+
+  test("leaving a double barrier continues in the renewed session, unless it has a limit", async () => {
+    const { session, proxy } = await (await World.open()).link({ renew: true });
+    const barrier = createDoubleBarrier(session, "/round", { count: 1 });
+    await barrier.enter();
+    proxy.refuse(true);
+    await reaches(session, "uncertain");
+    const left = codeOf(barrier.leave());
+    await reaches(session, "expired");
+    expect(await codeOf(barrier.leave({ timeoutMs: 1 }))).toBe("timeout");
+    proxy.refuse(false);
+    expect(await left).toBe("ok");
   });
 
   test("a call with a limit ends in time, and a lock that it gets later is released", async () => {
@@ -155,4 +169,19 @@ test("a registration can be changed field by field", async () => {
   expect(services.pick()).toMatchObject({ id: "1", port: 80, weight: 1, payload: { zone: "b" } });
   expect(registration.instance.weight).toBe(1);
   expect(await codeOf(registration.update({ weight: 0 }))).toBe("invalid-options");
+});
+
+test.each([
+  ["release", "ok"],
+  ["done", "lease-lost"],
+] as const)("%s of a released item leaves the claim of the next consumer alone", async (call, code) => {
+  const world = await World.open();
+  const [mine, other] = [await world.session(), await world.session()];
+  const queue = createQueue(mine, "/queue");
+  await queue.put("job");
+  const item = await queue.take();
+  await item.release();
+  await createQueue(other, "/queue").take();
+  expect(await codeOf(item[call]())).toBe(code);
+  expect(await mine.children("/queue/taken")).toHaveLength(1);
 });

@@ -105,3 +105,8 @@ test("arguments of the wrong kind are rejected with the rule", async () => {
   await expect(start({ servers: new Map([[1, "127.0.0.1:0"]]) })).rejects.toThrow(/must be \{ host, port \}/);
   await expect(start({ servers: new Map([[1, own]]) })).rejects.toThrow(/dataDir must be/);
 });
+
+test.each([undefined, null])("a guard that is %s names its rule", async (check) => {
+  const session = await (await World.open()).session();
+  expect(() => session.transaction().guard(check as never)).toThrow(/a guard must be .*lease\.check/);
+});
