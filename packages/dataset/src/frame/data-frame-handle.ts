@@ -18,6 +18,7 @@ import { createFrameStatistics } from "./frame-statistics-handle.ts";
 import { createFrameWriter } from "./frame-writer-handle.ts";
 import type { FrameSession } from "./frame-host.ts";
 import { planOf } from "./frame-plan.ts";
+import { columnOrConstant } from "./functions/string-arguments.ts";
 import { createGaps } from "./gaps-handle.ts";
 import {
   batchStep,
@@ -95,12 +96,16 @@ class FrameHandle extends FrameActions implements Methods {
 
   withColumn(name: string, column: unknown): FrameHandle {
     checkTexts("withColumn", [name]);
-    const expression = toExpression(callWith(column));
+    const expression = columnOrConstant(callWith(column));
     return this.derive({ kind: "withColumns", input: this.plan, columns: [{ name, expression }] });
   }
 
   withColumns(make: unknown): FrameHandle {
-    return this.derive({ kind: "withColumns", input: this.plan, columns: namedColumns("withColumns", make) });
+    return this.derive({
+      kind: "withColumns",
+      input: this.plan,
+      columns: namedColumns("withColumns", make, columnOrConstant),
+    });
   }
 
   withColumnRenamed(from: string, to: string): FrameHandle {

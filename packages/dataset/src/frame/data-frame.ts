@@ -442,6 +442,7 @@ export interface DataFrame<S extends Shape = Row> extends AnyFrame, AsyncIterabl
   /**
    * Like `collect`, with plain JSON values, for HTTP responses and chart libraries. A 64-bit integer is a number, or a string beyond 2^53.
    * Decimals, dates, timestamps and intervals are strings, bytes are base64, maps are objects, and NaN and infinities are null.
+   * A `timestamp_ntz` has no `Z`, here and in `toJSON`.
    */
   collectJson(options?: CollectOptions): Promise<{ -readonly [K in keyof S]: JsonOf<S[K]> }[]>;
   /** Returns the rows as a JSON array. 64-bit integers keep all digits, and decimals are strings. */

@@ -17,6 +17,7 @@ import type { FrameSession } from "./frame-host.ts";
 import type { FrameSource } from "./frame-source.ts";
 import { registerFrame } from "./frame-plan.ts";
 import { jsonText, jsonValue } from "./rows/json-rows.ts";
+import { localTimestampsAsText } from "./rows/local-timestamps.ts";
 import { signalOf, untilAborted } from "./query-signal.ts";
 import { oneByOne } from "./one-by-one.ts";
 import { readsStream, streamBatches } from "./stream-batches.ts";
@@ -208,7 +209,9 @@ export abstract class FrameActions {
   }
 
   async collectJson(options?: CollectOptions): Promise<unknown[]> {
-    return (await this.collect(checkCollectOptions("collectJson", options))).map(jsonValue);
+    const rows = await this.collect(checkCollectOptions("collectJson", options));
+    const convert = localTimestampsAsText((await this.session.analyze(this.plan)).schema);
+    return rows.map((row) => jsonValue(convert(row)));
   }
 
   async toJSON(given?: QueryOptions): Promise<string> {
@@ -225,8 +228,10 @@ export abstract class FrameActions {
 
   async *#jsonPieces(options: QueryOptions): AsyncGenerator<string> {
     let before = "[";
+    let convert: ((row: unknown) => unknown) | undefined;
     for await (const batch of this.batches(options)) {
-      if (batch.length > 0) yield `${before}${batch.map(jsonText).join(",")}`;
+      convert ??= localTimestampsAsText((await this.session.analyze(this.plan)).schema);
+      if (batch.length > 0) yield `${before}${batch.map(convert).map(jsonText).join(",")}`;
       before = batch.length > 0 ? "," : before;
     }
     yield before === "[" ? "[]" : "]";

@@ -29,7 +29,11 @@ export function itemExpression(item: unknown): Expression {
 }
 
 /** Calls a function with the frame's columns and returns its named expressions. */
-export function namedColumns(operation: string, make: unknown): readonly NamedExpression[] {
+export function namedColumns(
+  operation: string,
+  make: unknown,
+  convert: (column: unknown) => NamedExpression["expression"] = toExpression,
+): readonly NamedExpression[] {
   const made = callWith(make);
   if (typeof made !== "object" || made === null || isColumn(made)) {
     throw new DatasetError(
@@ -37,5 +41,5 @@ export function namedColumns(operation: string, make: unknown): readonly NamedEx
       `${operation}: expected a function that returns an object of named columns, got ${shorten(made)}`,
     );
   }
-  return Object.entries(made).map(([name, column]) => ({ name, expression: toExpression(column) }));
+  return Object.entries(made).map(([name, column]) => ({ name, expression: convert(column) }));
 }

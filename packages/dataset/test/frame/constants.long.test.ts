@@ -41,3 +41,16 @@ test("isIn takes more values than a call has arguments, and names a faster way",
   const { warnings } = await collectWarnings(async () => void col<number>("id").isIn(ids));
   expect(warnings).toEqual([expect.stringContaining("pass them as a frame")]);
 });
+
+test("withColumn and withColumns warn of a constant that is a name", async () => {
+  const pay = tutti.createDataFrame([{ sal: 1, bonus: 2, tax: 3 }]);
+  // The types reject a string here, so this is what untyped JavaScript passes.
+  const untyped = (name: string): Column<string> => name as never;
+  const wider = pay
+    .withColumn("x", untyped("sal"))
+    .withColumns(() => ({ y: untyped("bonus"), z: lit("tax"), w: untyped("other") }));
+  const { warnings } = await collectWarnings(async () => {
+    expect(await wider.collect()).toMatchObject([{ x: "sal", y: "bonus", z: "tax", w: "other" }]);
+  });
+  expect(warnings.map((warning) => /"(.*?)" is a constant/.exec(warning)?.[1])).toEqual(["sal", "bonus"]);
+});

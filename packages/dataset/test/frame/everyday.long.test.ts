@@ -135,3 +135,12 @@ test("a generic function can use the column that it adds", async () => {
     frame.withColumn("k", f.lit(1)).select((c) => c.k);
   expect(await marked(tutti.sql<{ a: number }>`select 1 a`).collect()).toEqual([{ k: 1 }]);
 });
+
+test("a timestamp without a time zone has none in JSON", async () => {
+  const times = tutti.sql`select n, [n, null] a, {n: n, z: z} s, map([n], [n]) m
+    from (select '2024-03-10 01:02:03.000004'::timestamp n, timestamptz '2024-03-10 01:02:03Z' z)`;
+  const n = "2024-03-10T01:02:03.000004";
+  const expected = [{ n, a: [n, null], s: { n, z: "2024-03-10T01:02:03Z" }, m: { [n]: n } }];
+  expect(await times.collectJson()).toEqual(expected);
+  expect(JSON.parse(await times.toJSON())).toEqual(expected);
+});

@@ -35,6 +35,11 @@ export function columnWithName(arg: unknown): unknown {
   return typeof arg === "string" ? createColumn(stringWithRole(arg, "nameOrWarning")) : arg;
 }
 
+/** Converts a column or a constant. A string stays a constant, with a warning if a column has that name. */
+export function columnOrConstant(arg: unknown): Expression {
+  return typeof arg === "string" ? stringWithRole(arg, "value") : toExpression(arg);
+}
+
 function stringWithRole(string: string, role: StringRole): Expression {
   return role === "value" || role === "valueIfString"
     ? { kind: "literal", value: string, role }
