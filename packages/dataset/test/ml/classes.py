@@ -1,4 +1,4 @@
-"""Writes the answers of scikit-learn for classes.test.ts:
+"""Writes the answers of scikit-learn for classes.long.test.ts:
 
 pip install scikit-learn==1.9.1
 python3 classes.py
