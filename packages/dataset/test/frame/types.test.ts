@@ -166,6 +166,6 @@ test("a generic helper can use the columns that it adds, and name its result", (
   const anonymous = <S extends { readonly id: string }>(frame: DataFrame<S>): DataFrame<Omit<S, "id">> =>
     frame.drop("id");
   const people = createContext().createDataFrame([{ id: "a", name: "Ann" }]);
-  expectTypeOf(anonymous(people).collect).returns.resolves.toEqualTypeOf<{ name: string }[]>();
-  expectTypeOf(sorted(people).select("j").collect).returns.resolves.toEqualTypeOf<{ j: number }[]>();
+  expectTypeOf(() => anonymous(people).collect()).returns.resolves.toEqualTypeOf<{ name: string }[]>();
+  expectTypeOf(() => sorted(people).select("j").collect()).returns.resolves.toEqualTypeOf<{ j: number }[]>();
 });

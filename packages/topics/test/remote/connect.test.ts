@@ -32,13 +32,13 @@ test.concurrent("close waits for records that are being sent, and later calls fa
   const topics = await connectTopics(server.address);
   const topic = await topics.openTopic("t");
   const waiting = (await topics.openTopic("empty")).consume({ group: "g" }).next();
-  const refused = expect(waiting).rejects.toMatchObject({ code: "closed" });
+  const refusal = waiting.catch((error: unknown) => error);
   void topic.send({ value: "1" });
   await topics.close();
   expect(await valuesOf(await server.topics.openTopic("t"))).toEqual(["1"]);
   await expect(topic.send({ value: "2" })).rejects.toMatchObject({ code: "closed" });
   await expect(topics.openTopic("u")).rejects.toMatchObject({ code: "closed" });
-  await refused;
+  expect(await refusal).toMatchObject({ code: "closed" });
 });
 
 test.concurrent("a lost server is named after the timeout, and a password is not", async () => {
