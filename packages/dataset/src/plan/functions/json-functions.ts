@@ -106,8 +106,8 @@ function fromJson([text]: readonly SqlArgument[], type: DataType): string {
   const value = type.kind === "struct" ? `coalesce(${parsed}, ${empty})` : parsed;
   const list = `list_transform([${value}], lambda j0: ${converted("j0", type, 1)})`;
   if (type.kind !== "array" || type.element.kind === "struct") return `list_extract(${list}, 1)`;
-  // An element that does not fit makes the whole array NULL.
-  const present = `len(list_filter(json_type(${json}, '$[*]'), lambda t: t <> 'NULL'))`;
+  // An element that does not fit makes the whole array NULL. For a constant NULL, json_type would not return a list.
+  const present = `len(list_filter(json_type(coalesce(${json}, '[]'), '$[*]'), lambda t: t <> 'NULL'))`;
   return `list_filter(${list}, lambda j: len(list_filter(j, lambda e: e IS NOT NULL)) = ${present})[1]`;
 }
 
