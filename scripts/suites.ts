@@ -102,7 +102,6 @@ export const suites: readonly Suite[] = [
     about: "kazoo's own tests with our servers",
     program: "packages/coord/test/kazoo/main.ts",
     tools: ["venv"],
-    sample: "--sample",
     nightly: "",
     short: "--sample",
   },
