@@ -1,10 +1,13 @@
-// npm run bench -- <name> [--rounds N] [--case TEXT] [--json]: runs a benchmark and its reference in alternating rounds.
+// npm run bench -- <name> [--rounds N] [--case TEXT] [--json] [--record]: runs a benchmark and its reference in alternating rounds.
 // If several packages have a benchmark with this name, all of them run. --case leaves out cases without TEXT in their names.
+// --record stores the results in docs/measurements and updates the documents. With --case it keeps the other cases.
 import { globSync } from "node:fs";
 import { cpus } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { measureCase, type Benchmark, type CaseResult } from "@tutti/testkit";
+import { formatCount, writeMeasuredFiles } from "./measured-page.ts";
+import { mergeResults, readResults, writeResults } from "./recorded-results.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const files = globSync("packages/*/bench/*.bench.ts", { cwd: root });
@@ -15,15 +18,18 @@ const { positionals, values } = parseArgs({
   options: {
     rounds: { type: "string", default: "7" },
     case: { type: "string", default: "" },
+    record: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
   },
 });
-const [wanted] = positionals;
+const [wanted = ""] = positionals;
 const roundCount = Number(values.rounds);
 const chosen = files.filter((one) => nameOf(one) === wanted);
 if (chosen.length === 0 || !Number.isSafeInteger(roundCount) || roundCount < 1) {
   const names = [...new Set(files.map(nameOf))].join(", ");
-  console.error(`usage: npm run bench -- <name> [--rounds N] [--case TEXT] [--json], where <name> is one of: ${names}`);
+  console.error(
+    `usage: npm run bench -- <name> [--rounds N] [--case TEXT] [--json] [--record], where <name> is one of: ${names}`,
+  );
   process.exit(2);
 }
 
@@ -35,11 +41,13 @@ for (const file of chosen) {
     const result = await measureCase(one, roundCount, open.processIds);
     results.push(result);
     const target = result.targetRatioMax === undefined ? "" : `, target at most ${result.targetRatioMax.toFixed(2)}x`;
+    const figures = Object.entries(result.figures ?? {}).map(([heading, value]) => `${heading}: ${value.toFixed(2)}`);
+    const remarks = [...figures, ...(result.note === undefined ? [] : [result.note])];
     console.log(`${result.name}
   ${result.ratio.toFixed(2)}x of the ${result.reference} (${result.ratioMin.toFixed(2)} to ${result.ratioMax.toFixed(2)}${target})
   ${result.cpuRatio.toFixed(2)}x its CPU time
-  ${perSecond(result.unitsPerSecond)} ${result.unit}/s, the reference ${perSecond(result.referenceUnitsPerSecond)}
-${result.note === undefined ? "" : `  ${result.note}\n`}`);
+  ${formatCount(result.unitsPerSecond)} ${result.unit}/s, the reference ${formatCount(result.referenceUnitsPerSecond)}
+${remarks.map((line) => `  ${line}\n`).join("")}`);
   }
   for (const note of (await open.notes?.()) ?? []) console.log(note);
   await open.close?.();
@@ -51,9 +59,15 @@ const shares = `${mean(results.map(({ ratio }) => ratio))}x the time, ${mean(res
 if (results.length > 1) console.log(`geometric mean of ${results.length} cases: ${shares}`);
 const machine = `${cpus().length} × ${cpus()[0]?.model ?? "unknown"}, Node ${process.versions.node}`;
 console.log(`medians of ${roundCount} rounds; ${machine}`);
+if (values.record) {
+  const measured = results.map((result) => ({ ...result, machine }));
+  const recorded = readResults(wanted);
+  const kept = values.case === "" ? measured : mergeResults(recorded, measured);
+  for (const { name } of recorded)
+    if (!kept.some((one) => one.name === name)) console.log(`removed the result of: ${name}`);
+  writeResults(wanted, kept);
+  writeMeasuredFiles();
+  console.log(`recorded in docs/measurements/${wanted}.json and docs/guide/measured.md`);
+}
 if (values.json) console.log(JSON.stringify({ benchmark: wanted, machine, roundCount, results }));
 console.log(`${results.length} passed, 0 failed`);
-
-function perSecond(count: number): string {
-  return count < 100 ? count.toPrecision(3) : Math.round(count).toLocaleString("en-US");
-}

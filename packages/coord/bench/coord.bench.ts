@@ -45,10 +45,7 @@ function caseOf({ ours, apache }: Loads, { name, unit, unitCount, run, hasLatenc
   const prepare = (): void => {
     for (const load of [ours, apache]) load.latencies.length = 0;
   };
-  const note = (): string => {
-    const [own, theirs] = [p99(ours), p99(apache)];
-    return `p99 ${own.toFixed(2)} ms, the reference ${theirs.toFixed(2)} ms: ${(own / theirs).toFixed(2)}x`;
-  };
+  const figures = (): Record<string, number> => ({ "p99 ratio": p99(ours) / p99(apache), "p99 in ms": p99(ours) });
   return {
     name,
     unit,
@@ -57,7 +54,7 @@ function caseOf({ ours, apache }: Loads, { name, unit, unitCount, run, hasLatenc
     runOurs: () => run(ours),
     runReference: () => run(apache),
     targetRatioMax: 0.5,
-    ...(hasLatencies ? { prepare, note } : {}),
+    ...(hasLatencies ? { prepare, figures } : {}),
   };
 }
 
@@ -96,7 +93,7 @@ async function casesFor(
   const creates = { name: `create, ${size}, 64 connections x 16`, unit: "operations", unitCount: 10_000 };
   add(64, { ...creates, run: (load) => load.run("create", 16, creates.unitCount), hasLatencies: true });
   const fanOut = {
-    name: `${watchers} watches armed one by one and fanOut by one change, ${size}`,
+    name: `${watchers} watches set and notified, ${size}`,
     unit: "watchers",
     unitCount: watchers,
   };

@@ -34,7 +34,7 @@ interface Work {
 }
 
 const lines = { job: "lines", name: "lines of a text in groups (RDD)", write: writeLines } as const;
-const join = { job: "join", name: "rows of a Parquet file that find others (frame)", write: writeRows } as const;
+const join = { job: "join", name: "rows of a Parquet file in a join (frame)", write: writeRows } as const;
 const works: readonly Work[] = [
   { ...lines, rowCount: 1_000_000 },
   { ...lines, rowCount: 3_000_000 },

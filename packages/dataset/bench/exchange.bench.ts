@@ -22,7 +22,7 @@ const jobs: readonly (readonly [name: string, job: Job])[] = [
         .agg((c) => ({ n: count(), v1: sum(c.v1), v3: max(c.v3) })),
   ],
   [
-    "all rows change places: groups of six keys",
+    "groups of six keys, all rows shuffled",
     (x) =>
       x
         .groupBy("id1", "id2", "id3", "id4", "id5", "id6")
@@ -30,7 +30,7 @@ const jobs: readonly (readonly [name: string, job: Job])[] = [
         .agg((c) => ({ groups: count(), n: sum(c.n) })),
   ],
   [
-    "both sides of a join change places",
+    "a join, both sides shuffled",
     (x) => {
       const right = x
         .filter((c) => c.v1.eq(1))
@@ -59,7 +59,7 @@ const skewed: Job = (x) => {
   return left.join(right, "key").agg((c) => ({ n: count(), w: sum(c.w), v1: sum(c.v1) }));
 };
 
-/** `npm run bench -- exchange`: two worker processes against this process with as many threads, on jobs whose rows change places. */
+/** `npm run bench -- exchange`: two worker processes against this process with as many threads, on jobs that shuffle rows. */
 export const benchmark: Benchmark = {
   name: "exchange",
   async open() {

@@ -74,7 +74,7 @@ export const benchmark: Benchmark = {
     const encrypted = await start({ tls: { cert, key, ca: cert, servername: "localhost" } });
     const clusters = [plain, apart, keyed, encrypted];
     const runReference = (): Promise<number> => sumOfCalls(byHand.call);
-    const base = { unit: "calls", unitCount: callCount, reference: "message for each call by hand", runReference };
+    const base = { unit: "calls", unitCount: callCount, reference: "hand-written thread pool", runReference };
     const items = Array.from({ length: callCount }, (_, index) => index);
     const shuffled = { unit: "bytes", unitCount: shuffledBytes };
     const megabytes = Math.round(shuffledBytes / 1e6);
@@ -101,28 +101,28 @@ export const benchmark: Benchmark = {
         },
         {
           ...shuffled,
-          name: `${megabytes} MB of rows from all tasks to all, between two worker processes`,
+          name: `shuffle of ${megabytes} MB between two worker processes`,
           reference: "same on two threads, which share memory",
           runOurs: () => runShuffle(plain.executor, shuffle),
           runReference: () => runShuffle(executor, shuffle),
         },
         {
           ...shuffled,
-          name: "the same between workers that see no files of each other, as on two machines",
+          name: "shuffle over sockets, as between two machines",
           reference: "same with files",
           runOurs: () => runShuffle(apart.executor, shuffle),
           runReference: () => runShuffle(plain.executor, shuffle),
         },
         {
           ...shuffled,
-          name: "the same between such workers that have a secret",
+          name: "shuffle over sockets with a secret",
           reference: "same without",
           runOurs: () => runShuffle(keyed.executor, shuffle),
           runReference: () => runShuffle(apart.executor, shuffle),
         },
         {
           ...shuffled,
-          name: "the same between such workers that use TLS, with certificates on both sides",
+          name: "shuffle over sockets with mutual TLS",
           reference: "same without",
           runOurs: () => runShuffle(encrypted.executor, shuffle),
           runReference: () => runShuffle(apart.executor, shuffle),

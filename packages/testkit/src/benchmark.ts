@@ -18,6 +18,8 @@ export interface BenchmarkCase {
   readonly targetRatioMax?: number;
   /** Returns a line with other observations from all rounds. */
   readonly note?: () => string;
+  /** Returns more numbers from all rounds, by the heading of their column in the table of results. */
+  readonly figures?: () => Readonly<Record<string, number>>;
 }
 
 /** The export `benchmark` of a `*.bench.ts` file. */
@@ -50,6 +52,7 @@ export interface CaseResult {
   readonly roundCount: number;
   readonly targetRatioMax: number | undefined;
   readonly note: string | undefined;
+  readonly figures: Readonly<Record<string, number>> | undefined;
 }
 
 interface Timing {
@@ -91,6 +94,7 @@ export async function measureCase(
     roundCount,
     targetRatioMax: one.targetRatioMax,
     note: one.note?.(),
+    figures: one.figures?.(),
   };
 }
 

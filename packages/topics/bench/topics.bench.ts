@@ -66,12 +66,14 @@ function caseOf(driver: Driver, servers: ServerPair, load: (typeof loads)[number
     runOurs: async () => void ours.push(await run(servers.ours)),
     runReference: async () => void apache.push(await run(servers.apache)),
     targetRatioMax: 1,
-    note: () => {
+    figures: () => {
       // The first round is not measured.
       const [found, reference] = [p99Of(ours.slice(1)), p99Of(apache.slice(1))];
-      const ratioOf = (name: keyof typeof found): string => `${(found[name] / reference[name]).toFixed(2)}x`;
-      const times = `${found.medianMs.toFixed(2)} ms, Apache Kafka ${reference.medianMs.toFixed(2)} ms`;
-      return `p99 ${times}: ${ratioOf("medianMs")}; over all rounds ${ratioOf("overallMs")}`;
+      return {
+        "p99 ratio": found.medianMs / reference.medianMs,
+        "p99 ratio, all rounds": found.overallMs / reference.overallMs,
+        "p99 in ms": found.medianMs,
+      };
     },
   };
 }
