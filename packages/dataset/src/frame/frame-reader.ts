@@ -145,7 +145,13 @@ export function createFrameReader(session: FrameSession, schema?: Schema, basePa
     csv: (paths, options) => scan("csv", paths, options),
     json: (paths, options) => scan("json", paths, options),
     text: (paths, options) => scan("text", paths, options),
-    from(source) {
+    from(source, ...rest: readonly unknown[]) {
+      // `sources.map(read.from)` passes an index.
+      if (typeof rest[0] === "object")
+        throw new DatasetError(
+          "invalid-argument",
+          "read.from takes no options; pass them to the source, as in deltaTable(path, options)",
+        );
       const input = planOfSource(session, source);
       return createFrame(session, schema === undefined ? input : session.node({ kind: "conform", input, schema }));
     },

@@ -83,6 +83,10 @@ export interface StreamQueue<S extends Shape> {
   end(): void;
 }
 
+function isTable(source: object): source is { readonly name: string } {
+  return "name" in source && "open" in source && !("read" in source) && !(Symbol.asyncIterator in source);
+}
+
 const lines = struct({ value: t.string });
 const ticks = struct({ timestamp: t.timestamp, value: t.long });
 
@@ -226,6 +230,11 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       return frameOf(source, "rate", ticks.schema);
     },
     from(rows: AsyncIterable<object> | StreamSource) {
+      if (isTable(rows))
+        throw new DatasetError(
+          "invalid-argument",
+          `${rows.name} is a table, which is no source for streams; use read.from`,
+        );
       const own = "columns" in rows ? (rows.columns as Struct<unknown> | undefined) : undefined;
       const columns = schema ?? own?.schema ?? declared("from");
       if (Symbol.asyncIterator in rows) return frameOf(iterableSource(rows, copierOf(columns)), "an iterable", columns);

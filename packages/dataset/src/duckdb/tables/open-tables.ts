@@ -147,6 +147,11 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
   if (leaf.schema.length > used.length)
     throw new DatasetError("invalid-plan", `inputFileName requires files, but ${source.name} has none`);
   const { splits } = result as { readonly splits: readonly Split<unknown>[] };
+  if (splits.some((split) => typeof split !== "object" || split === null || !("part" in split)))
+    throw new DatasetError(
+      "invalid-argument",
+      `${source.name}: a split must be an object such as { part }; read gets its part`,
+    );
   const reader = storeCodeOf(source, "read", result.read);
   const store = createSplitStore(reader, columns, tools.spillDirectory);
   tools.closers.push(store.close);

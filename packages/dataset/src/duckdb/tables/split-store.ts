@@ -12,6 +12,7 @@ import type { Schema } from "../../plan/data-type.ts";
 import { sqlType } from "../../plan/functions/sql-type.ts";
 import { connectEngine, lendRows } from "../connection/duckdb.ts";
 import { fromEngine } from "../connection/engine-error.ts";
+import { copySourceRows } from "./copy-source-rows.ts";
 import { csvBatchesSql } from "./csv-batches.ts";
 import { callCode, type StoreCode } from "./store-code.ts";
 
@@ -37,6 +38,7 @@ export interface LoadOptions {
 const insertRowsMin = 4096;
 /** The engine reads files in parallel, so a long split has several. */
 const fileBytesMax = 16 * 1024 * 1024;
+const lineFeed = 0x0a;
 
 export function createSplitStore(reader: StoreCode, columns: Schema, spillDirectory?: string): SplitStore {
   const rows = createRowTables(columns);
@@ -49,7 +51,9 @@ export function createSplitStore(reader: StoreCode, columns: Schema, spillDirect
           for await (const batch of read(part, { ...task, columns })) {
             signal.throwIfAborted();
             const isRows = Array.isArray(batch);
-            await (isRows ? table.append(batch as readonly Row[]) : files.append(checkCsv(batch, reader.name)));
+            await (isRows
+              ? table.append(copySourceRows(batch, columns, reader.name))
+              : files.append(checkCsv(batch, reader.name)));
             if (onRows?.(isRows ? batch.length : (batch as CsvBatch).rowCount) === true) break;
           }
           await table.flush();
@@ -75,8 +79,12 @@ function emptySql(columns: Schema): string {
 
 function checkCsv(batch: unknown, name: string): CsvBatch {
   const { csv, rowCount } = (batch ?? {}) as Partial<CsvBatch>;
-  if (csv instanceof Uint8Array && typeof rowCount === "number") return { csv, rowCount };
-  const rule = "read must yield arrays of rows, or { csv, rowCount }";
+  if (csv instanceof Uint8Array && typeof rowCount === "number") {
+    // Batches are appended to one file, where an open line would merge with the next one.
+    if (csv.length === 0 || csv.at(-1) === lineFeed) return { csv, rowCount };
+    throw new DatasetError("invalid-argument", `${name}: csv must have whole lines, and end with a line feed`);
+  }
+  const rule = "read must yield arrays of rows, or { csv, rowCount } with csv as bytes";
   throw new DatasetError("invalid-argument", `${name}: ${rule}, got ${shorten(batch)}`);
 }
 
