@@ -1,6 +1,7 @@
 import type { Secrets } from "@tutti/dataset";
 import { showValue, type OptionNames } from "@tutti/stdx";
 import { checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
+import { pemText } from "../shared/pem-text.ts";
 import { reconnectMsOf, type ReconnectOptions } from "../shared/with-retries.ts";
 
 /** The number of replicas that must respond. */
@@ -94,7 +95,7 @@ export function checkCassandraOptions(options: CassandraOptions): CheckedOptions
   if (!consistencies.includes(consistency))
     throw reject(`consistency must be one of ${consistencies.join(", ")}, got ${showValue(consistency)}`);
   if (tls !== undefined && tls !== true) checkStoreOptions(`${caller}: tls`, tls, { names: { ca: true } });
-  const ca = tls === undefined || tls === true ? undefined : Buffer.from(tls.ca).toString();
+  const ca = tls === undefined || tls === true ? undefined : pemText(`${caller}: tls.ca`, tls.ca);
   return {
     name: `${keyspace}.${table} at ${contactPoints.join(",")}`,
     keyspace,

@@ -1,3 +1,4 @@
+import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { DatasetError, type TableTask } from "@tutti/dataset";
 import type { Client, QueryOptions, types } from "cassandra-driver";
 import { loadDriver } from "../shared/load-driver.ts";
@@ -36,7 +37,9 @@ export async function openSession(cluster: Cluster, { secret, signal }: SessionA
     contactPoints: [...contactPoints],
     localDataCenter,
     ...(user !== undefined && { credentials: { username: user, password: password ?? "" } }),
-    ...(tls && { sslOptions: { ca: tls.ca, rejectUnauthorized: true } }),
+    ...(tls && {
+      sslOptions: { ca: tls.ca, rejectUnauthorized: true, checkServerIdentity: identityCheck(contactPoints) },
+    }),
     encoding: { useBigIntAsLong: true, useBigIntAsVarint: true, map: Map },
     isMetadataSyncEnabled: false,
     policies: { reconnection: new driver.policies.reconnection.ConstantReconnectionPolicy(500) },
@@ -50,7 +53,10 @@ export async function openSession(cluster: Cluster, { secret, signal }: SessionA
   const close = (): Promise<void> => client.shutdown();
   await retrying(() => client.connect()).catch(async (thrown: unknown) => {
     await close();
-    throw thrown;
+    const cause = causesOf(thrown, driver).find((one) => isPermanent(one, driver));
+    if (cause === undefined) throw thrown;
+    const code = cause instanceof driver.errors.ArgumentError ? "invalid-argument" : "not-authorized";
+    throw new DatasetError(code, `${server}: ${cause.message}`);
   });
   return {
     driver,
@@ -61,12 +67,34 @@ export async function openSession(cluster: Cluster, { secret, signal }: SessionA
   };
 }
 
-function isTransient(thrown: unknown, { errors }: Driver): boolean {
+/** The driver connects to addresses, so Node.js alone would reject a certificate for the name of a contact point. */
+function identityCheck(contactPoints: readonly string[]): typeof checkServerIdentity {
+  const names = contactPoints.map((one) => one.replace(/:\d+$/, ""));
+  return (address: string, certificate: PeerCertificate) =>
+    names.some((name) => checkServerIdentity(name, certificate) === undefined)
+      ? undefined
+      : checkServerIdentity(address, certificate);
+}
+
+/** Returns the error of each node that the driver has tried. */
+function causesOf(thrown: unknown, { errors }: Driver): readonly Error[] {
+  if (!(thrown instanceof errors.NoHostAvailableError)) return [];
+  return Object.values((thrown.innerErrors ?? {}) as Readonly<Record<string, unknown>>).filter(
+    (one) => one instanceof Error,
+  );
+}
+
+/** True for a wrong login, data center or certificate, which no retry changes. */
+function isPermanent(cause: Error & { readonly code?: unknown }, { errors }: Driver): boolean {
+  const isCertificate = typeof cause.code === "string" && /CERT|UNABLE_TO_VERIFY/.test(cause.code);
+  return isCertificate || cause instanceof errors.AuthenticationError || cause instanceof errors.ArgumentError;
+}
+
+function isTransient(thrown: unknown, driver: Driver): boolean {
+  const { errors } = driver;
   if (thrown instanceof errors.ResponseError) return transientCodes.has(thrown.code);
-  if (thrown instanceof errors.NoHostAvailableError) {
-    const causes = Object.values((thrown.innerErrors ?? {}) as Readonly<Record<string, unknown>>);
-    return !causes.some((cause) => cause instanceof errors.AuthenticationError);
-  }
+  if (thrown instanceof errors.NoHostAvailableError)
+    return !causesOf(thrown, driver).some((cause) => isPermanent(cause, driver));
   const { isSocketError } = thrown as { readonly isSocketError?: boolean };
   return (
     isSocketError === true ||

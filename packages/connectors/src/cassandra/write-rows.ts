@@ -103,7 +103,7 @@ export async function writeCassandraRows(
 function writerOf(column: CqlColumn, { driver }: Session): (row: Row) => unknown {
   const { write } = columnConversion(column, driver);
   const { name, hasCells } = column;
-  const place = { column: name, remedy: "change such values first, for example with dateTrunc" };
+  const place = { column: name, remedy: "change such values first (timestamps with dateTrunc)" };
   return (row) => {
     if (hasCells && isEmptyCollection(row[name]))
       warnOnce(

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { DatasetError, type Schema, type WriteJob, type WrittenTableFile } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
 import { createBackoff, warnOnce } from "@tutti/stdx";
+import { isBatchWritten } from "../shared/is-batch-written.ts";
 import { messageOf } from "../shared/with-retries.ts";
 import type { Action, AddFile, Metadata } from "./actions.ts";
 import { writeCheckpoint } from "./checkpoint.ts";
@@ -29,7 +30,7 @@ export function tableExists(root: string): DatasetError {
 }
 
 export function isBatchCommitted({ transactions }: Snapshot, { stream }: WriteJob): boolean {
-  return stream !== undefined && (transactions.get(stream.queryId)?.version ?? -1) >= stream.batch;
+  return stream !== undefined && isBatchWritten(stream.batch, transactions.get(stream.queryId)?.version ?? -1);
 }
 
 /** Each lost race means that another writer has made progress. */

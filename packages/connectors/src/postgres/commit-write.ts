@@ -1,4 +1,5 @@
 import { DatasetError, type Field, type WriteJob } from "@tutti/dataset";
+import { isBatchWritten } from "../shared/is-batch-written.ts";
 import { messageOf } from "../shared/with-retries.ts";
 import { withSession, type Access, type Session } from "./session.ts";
 import { quoted } from "./sql-names.ts";
@@ -38,8 +39,9 @@ async function exists({ query }: Session, table: string): Promise<boolean> {
 
 export async function isBatchCommitted(session: Session, { job, batchTable, target }: PlannedWrite): Promise<boolean> {
   if (job.stream === undefined || !(await exists(session, batchTable))) return false;
-  const sql = `SELECT 1 FROM ${batchTable} WHERE query_id = $1 AND target = $2 AND batch >= $3`;
-  return (await session.query(sql, [job.stream.queryId, target, job.stream.batch])).rowCount === 1;
+  const sql = `SELECT batch FROM ${batchTable} WHERE query_id = $1 AND target = $2`;
+  const { rows } = await session.query<{ readonly batch: string }>(sql, [job.stream.queryId, target]);
+  return isBatchWritten(job.stream.batch, Number(rows[0]?.batch ?? -1));
 }
 
 /**

@@ -1,7 +1,9 @@
 import type { Decimal, Secrets, Timestamp } from "@tutti/dataset";
 import { showValue, type OptionNames } from "@tutti/stdx";
 import { checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
+import { pemText } from "../shared/pem-text.ts";
 import { reconnectMsOf, type ReconnectOptions } from "../shared/with-retries.ts";
+import { checkUrlParameters } from "./url-parameters.ts";
 
 /** The server, and a table or a query on it. */
 export interface PostgresOptions extends ReconnectOptions {
@@ -148,6 +150,7 @@ function parseUrl(given: unknown): { readonly url: URL; readonly passwordOfUrl: 
   const passwordOfUrl = url.searchParams.get("password") ?? (decodeURIComponent(escaped) || undefined);
   url.password = "";
   url.searchParams.delete("password");
+  checkUrlParameters(url);
   return { url, passwordOfUrl };
 }
 
@@ -159,6 +162,6 @@ function checkTls(tls: PostgresOptions["tls"], url: URL): Record<keyof PostgresT
     throw invalidArgument(
       `${caller}: the option tls cannot be combined with ${inUrlToo} in the url; remove one of them`,
     );
-  const text = (pem: string | Uint8Array | undefined): string | undefined => pem && Buffer.from(pem).toString();
-  return { ca: text(given.ca), cert: text(given.cert), key: text(given.key) };
+  const text = (name: keyof PostgresTls): string | undefined => pemText(`${caller}: tls.${name}`, given[name]);
+  return { ca: text("ca"), cert: text("cert"), key: text("key") };
 }

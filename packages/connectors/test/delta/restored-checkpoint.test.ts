@@ -1,0 +1,34 @@
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { createContext, struct, t } from "@tutti/dataset";
+import { stream } from "@tutti/dataset/streaming";
+import { expect, onTestFinished, test } from "vitest";
+import { deltaTable } from "../../src/delta/index.ts";
+
+test("a stream fails if its checkpoint is older than the table, instead of skipping new rows", async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), "tutti-restored-"));
+  const tutti = createContext();
+  onTestFinished(async () => {
+    await tutti.close();
+    rmSync(folder, { recursive: true });
+  });
+  const input = path.join(folder, "input");
+  mkdirSync(input);
+  const addAndRun = async (id: number, checkpoint: string): Promise<void> => {
+    writeFileSync(path.join(input, `${id}.json`), JSON.stringify({ id }));
+    const query = await stream(tutti)
+      .schema(struct({ id: t.int }))
+      .json(input)
+      .writeTo(deltaTable(path.join(folder, "table")), {
+        trigger: "available-now",
+        checkpoint: path.join(folder, checkpoint),
+      });
+    await query.finished;
+  };
+  await addAndRun(0, "checkpoint");
+  cpSync(path.join(folder, "checkpoint"), path.join(folder, "backup"), { recursive: true });
+  await addAndRun(1, "checkpoint");
+  await addAndRun(2, "checkpoint");
+  await expect(addAndRun(3, "backup")).rejects.toThrow("the checkpoint is older than the table");
+});
