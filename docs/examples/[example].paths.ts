@@ -18,6 +18,10 @@ function pageOf(example: string): ExamplePage {
   for (const file of globSync("src/*.ts", { cwd: directory }).toSorted(mainFirst)) {
     parts.push(`## ${path.basename(file)}\n\n${fenced("ts", readFileSync(path.join(directory, file), "utf8"))}`);
   }
+  for (const file of globSync(["Dockerfile", "*.{yaml,cfg}", "kubernetes/*.yaml"], { cwd: directory }).toSorted()) {
+    const language = file.endsWith(".yaml") ? "yaml" : file === "Dockerfile" ? "dockerfile" : "ini";
+    parts.push(`## ${file}\n\n${fenced(language, readFileSync(path.join(directory, file), "utf8"))}`);
+  }
   return { params: { example }, content: parts.join("\n") };
 }
 

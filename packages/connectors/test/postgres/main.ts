@@ -1,6 +1,6 @@
 // Tests @tutti/connectors/postgres on a real server. `psql` is the judge.
 //
-//   --only NAMES   some of: store, types, reads, writes, faults, example
+//   --only NAMES   some of: store, types, reads, writes, faults, guide, example
 import { ok } from "node:assert";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -12,6 +12,7 @@ import { createTally } from "@tutti/testkit";
 import { postgresTable } from "../../src/postgres/index.ts";
 import { checkStore } from "../interop/check-store.ts";
 import { checkFaults } from "./check-faults.ts";
+import { checkGuide } from "./check-guide.ts";
 import { checkReads } from "./check-reads.ts";
 import { checkTypes } from "./check-types.ts";
 import { checkWrites } from "./check-writes.ts";
@@ -48,6 +49,7 @@ const parts: Readonly<Record<string, (trial: PostgresTrial) => Promise<void>>> =
   reads: checkReads,
   writes: checkWrites,
   faults: checkFaults,
+  guide: checkGuide,
   example: () =>
     tally.check("the example prints what its README says", () => {
       const cwd = path.join(import.meta.dirname, "../../../../examples/postgres-and-delta");

@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { hasOpenssl, makeCertificate } from "@tutti/testkit";
 import { afterEach, expect, test } from "vitest";
+import { kMeans } from "../../src/ml/index.ts";
 import { connectSpark } from "../../src/spark/index.ts";
 import { playServer, responsesOf, resultComplete } from "./played-server.ts";
 
@@ -83,4 +84,14 @@ test("a closed connection refuses new frames", async () => {
   await spark.close();
   await spark.close();
   expect(() => spark.rangeFrame(0, 1)).toThrow(/\[executor-closed\]/);
+});
+
+test("RDDs and the fitting of models are rejected, with toLocal as the remedy", async () => {
+  const server = await served({});
+  const spark = await connectSpark(server.address);
+  open.push(spark);
+  const ids = spark.rangeFrame(0, 3);
+  const actions = [async () => await ids.rdd.count(), () => kMeans({ features: ["id"], clusterCount: 1 }).fit(ids)];
+  for (const action of actions) await expect(action()).rejects.toThrow(/cannot-travel.*toLocal/);
+  expect(server.calls).not.toContain("executePlan");
 });

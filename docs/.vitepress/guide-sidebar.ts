@@ -1,0 +1,132 @@
+/** A link, by the name of a page in docs/guide. */
+function page(text: string, name: string): { readonly text: string; readonly link: string } {
+  return { text, link: `/guide/${name}` };
+}
+
+/** In the order of the page that lists them. */
+const recipes = [
+  page("Locks", "recipes/lock"),
+  page("Semaphore", "recipes/semaphore"),
+  page("Election", "recipes/election"),
+  page("Scheduled task", "recipes/schedule"),
+  page("Counter", "recipes/counter"),
+  page("Barriers", "recipes/barrier"),
+  page("Queue", "recipes/queue"),
+  page("Delay queue", "recipes/delay-queue"),
+  page("Group membership", "recipes/group"),
+  page("Caches", "recipes/cache"),
+  page("Persistent ephemeral node", "recipes/persistent-node"),
+  page("Service discovery", "recipes/discovery"),
+  page("Partition assignment", "recipes/partitions"),
+  page("Shared value", "recipes/shared-value"),
+  page("Settings", "recipes/settings"),
+];
+
+export const comingFrom = [
+  page("ZooKeeper, Curator, kazoo", "from-zookeeper"),
+  page("etcd, Consul, Redis locks", "from-etcd"),
+  page("Spark, PySpark", "from-spark"),
+  page("Spark Streaming", "from-spark-streaming"),
+  page("Kafka", "from-kafka"),
+  page("Hadoop MapReduce", "mapreduce"),
+  page("node-zookeeper-client", "from-node-zookeeper-client"),
+];
+
+export const packageGuides = [
+  {
+    text: "@tutti/dataset",
+    items: [
+      page("A report from CSV files", "report"),
+      page("DataFrames", "dataframe"),
+      page("Spark SQL", "sql"),
+      page("Files", "files"),
+      page("Joins", "joins"),
+      page("Windows", "windows"),
+      page("Pivot and unpivot", "pivot"),
+      page("Dates and times", "dates"),
+      page("NULL", "nulls"),
+      page("Functions", "functions"),
+      page("Differences from Spark", "function-differences"),
+      page("UDFs", "udf"),
+      page("Rows as JSON for HTTP", "json"),
+      page("Charts", "charts"),
+      page("Streaming", "streaming"),
+      page("Read and write Kafka", "kafka"),
+      page("RDDs", "rdd"),
+      page("Graphs", "graph"),
+      page("Machine learning", "ml"),
+      page("Run on Apache Spark", "spark"),
+    ],
+  },
+  {
+    text: "@tutti/connectors",
+    items: [page("Tables and databases", "tables"), page("From Kafka to PostgreSQL", "kafka-to-postgres")],
+  },
+  {
+    text: "@tutti/coord",
+    items: [
+      page("Znodes and sessions", "znodes"),
+      page("A service on three instances", "three-instances"),
+      page("Cron jobs", "cron"),
+      page("Client", "client"),
+      { ...page("Recipes", "recipes/"), collapsed: true, items: recipes },
+      page("Shutdown", "shutdown"),
+      page("Testing with faults", "testing"),
+      page("Ensembles", "ensemble"),
+      page("Server", "server"),
+      page("Command line", "command-line"),
+    ],
+  },
+  {
+    text: "@tutti/topics",
+    items: [
+      page("Topics", "topics"),
+      page("Retries and dead letters", "retries"),
+      page("TLS and SASL", "topics-security"),
+    ],
+  },
+  {
+    text: "@tutti/runtime",
+    items: [
+      page("Threads and jobs", "executor"),
+      page("Run a job on a cluster", "cluster-job"),
+      page("Clusters", "cluster"),
+      page("Kubernetes", "kubernetes"),
+      page("Deployment", "deploy"),
+    ],
+  },
+  {
+    text: "@tutti/consensus",
+    items: [page("Replicate a state machine", "replication"), page("Simulator", "simulator")],
+  },
+];
+
+/** A collapsed group opens by itself on its own pages. */
+export const guideSidebar = [
+  {
+    text: "Start",
+    items: [
+      page("Install", "install"),
+      page("First steps", "start"),
+      page("Where each feature runs", "where-it-runs"),
+      page("Beside other libraries", "comparison"),
+      page("In your project", "in-your-project"),
+      { text: "Examples", link: "/examples/" },
+    ],
+  },
+  ...[
+    ...packageGuides,
+    {
+      text: "In production",
+      items: [
+        page("Guarantees", "guarantees"),
+        page("Errors", "errors"),
+        page("Operating", "operating"),
+        page("Backups and migration", "backups"),
+        page("Security", "security"),
+        page("Measurements", "measured"),
+      ],
+    },
+    { text: "Coming from", items: comingFrom },
+  ].map((group) => ({ ...group, collapsed: true })),
+];

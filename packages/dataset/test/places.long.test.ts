@@ -1,0 +1,90 @@
+// The programs of docs/guide/where-it-runs.md: only the options of `createContext` differ between this process and workers.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { startTestCluster } from "../../runtime/test/cluster/worker-processes.ts";
+import { createContext, struct, sum, t, type Context, type DataFrame } from "../src/index.ts";
+import { linearRegression } from "../src/ml/index.ts";
+import { memorySink, stream } from "../src/streaming/index.ts";
+import { packageFolder } from "./rdd/on-workers.ts";
+
+const folder = mkdtempSync(path.join(tmpdir(), "tutti-places-"));
+writeFileSync(path.join(folder, "1.json"), '{"shop":1,"units":2}\n{"shop":2,"units":4}\n');
+writeFileSync(path.join(folder, "2.json"), '{"shop":1,"units":2}\n{"shop":3,"units":6}\n');
+const Sale = struct({ shop: t.int, units: t.int });
+const totals = [4, 4, 6];
+
+const cluster = await startTestCluster({ workerCount: 1, cwd: packageFolder });
+const here = createContext();
+// The files are smaller than the size from which a query is distributed by default.
+const onWorkers = createContext({ executor: cluster.executor, ownsExecutor: false, partitionedBytesMin: 1 });
+let taskCount = 0;
+cluster.executor.events.on("taskFinished", () => (taskCount += 1));
+afterAll(async () => {
+  await Promise.all([here.close(), onWorkers.close()]);
+  await cluster.close();
+  rmSync(folder, { recursive: true });
+});
+
+type Sales = DataFrame<{ shop: number; units: number }>;
+const salesOf = (tutti: Context): Sales => tutti.read.schema(Sale).json(folder);
+const byShop = (sales: Sales): DataFrame<{ shop: number; total: bigint | null }> =>
+  sales
+    .groupBy("shop")
+    .agg((c) => ({ total: sum(c.units) }))
+    .orderBy("shop");
+const totalsIn = (rows: readonly Readonly<Record<string, unknown>>[]): number[] =>
+  rows.map((row) => Number(row["total"]));
+
+const programs: Readonly<Record<string, (tutti: Context) => Promise<readonly number[]>>> = {
+  "typed frames": async (tutti) => totalsIn(await byShop(salesOf(tutti)).collect()),
+  "Spark SQL": async (tutti) =>
+    totalsIn(
+      await tutti.sparkSql`select sum(units) as total from ${salesOf(tutti)} group by shop order by shop`.collect(),
+    ),
+  "a stream": async (tutti) => {
+    const sink = memorySink<{ shop: number; total: bigint | null }>();
+    const sales = stream(tutti).schema(Sale).json(folder);
+    const query = await byShop(sales).writeTo(sink, { mode: "complete", trigger: "available-now" });
+    await query.finished;
+    return totalsIn(sink.rows);
+  },
+  "an RDD": (tutti) =>
+    tutti
+      .textFile(folder)
+      .map((line) => JSON.parse(line) as { shop: number; units: number })
+      .map(({ shop, units }) => [shop, units] as const)
+      .reduceByKey((a, b) => a + b)
+      .sortByKey()
+      .values()
+      .collect(),
+  "a model": async (tutti) => {
+    // Each sale has twice as many units as the number of its shop.
+    const model = await linearRegression({ features: ["shop"], label: "units" }).fit(salesOf(tutti));
+    const predicted = model.transform(salesOf(tutti)).groupBy("shop");
+    const sums = predicted.agg((c) => ({ total: sum(c.prediction) })).orderBy("shop");
+    return totalsIn(await sums.collect()).map(Math.round);
+  },
+};
+
+describe.each(Object.entries(programs))("%s", (_, program) => {
+  test("runs in process", async () => {
+    expect(await program(here)).toEqual(totals);
+  });
+
+  test("runs on workers", async () => {
+    const before = taskCount;
+    expect(await program(onWorkers)).toEqual(totals);
+    expect(taskCount).toBeGreaterThan(before);
+  });
+});
+
+test("DuckDB's dialect runs in the driver, with and without workers", async () => {
+  const before = taskCount;
+  for (const tutti of [here, onWorkers]) {
+    const query = tutti.sql`select sum(units) as total from ${salesOf(tutti)} group by shop order by shop`;
+    expect(totalsIn(await query.collect())).toEqual(totals);
+  }
+  expect(taskCount).toBe(before);
+});

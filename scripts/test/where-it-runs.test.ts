@@ -1,0 +1,111 @@
+// Names the tests behind each cell of the table in docs/guide/where-it-runs.md, and checks that they exist and that CI runs them.
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { suites } from "../suites.ts";
+
+/** A file below packages/, a part of its test's name, and the suite of `test:interop` that runs it. Without a suite, vitest runs it. */
+type Evidence = readonly [file: string, name: string, suite?: string];
+
+const lock = ["coord/test/recipes/lock.test.ts", "has one holder at a time"] as const;
+const places = "dataset/test/places.long.test.ts";
+const inProcess = (feature: string): readonly Evidence[] => [
+  [places, `"${feature}":`],
+  [places, "runs in process"],
+];
+const onWorkers = (feature: string): readonly Evidence[] => [
+  [places, `"${feature}":`],
+  [places, "runs on workers"],
+];
+const machines: Evidence = [
+  "dataset/test/launch/namespaces.ts",
+  "right results while a worker is killed",
+  "namespaces",
+];
+const rejectedOnSpark = "dataset/test/spark/connect-spark.test.ts";
+
+/** For each feature: in process; on Tutti's servers and workers; on ZooKeeper, Kafka or Spark. */
+const evidence: Readonly<Record<string, readonly (readonly Evidence[])[]>> = {
+  locks: [
+    [["coord/test/recipes/places.test.ts", "a session in the server's process and one by its address share a lock"]],
+    [
+      [...lock, "zookeeper"],
+      ["coord/test/interop/target.ts", '"standalone", "ensemble"', "zookeeper"],
+    ],
+    [
+      [...lock, "zookeeper"],
+      ["coord/test/interop/target.ts", '"apache", "apache ensemble"', "zookeeper"],
+    ],
+  ],
+  topics: [
+    [["topics/test/contract/in-process.test.ts", "in this process: $title"]],
+    [
+      ["topics/test/remote/connect.test.ts", "on a server: $title"],
+      ["topics/test/contract/check-contract.ts", '"our ensemble"', "kafka"],
+    ],
+    [["topics/test/contract/check-contract.ts", '"Apache Kafka"', "kafka"]],
+  ],
+  frames: [
+    inProcess("typed frames"),
+    [...onWorkers("typed frames"), machines],
+    [
+      ["dataset/test/spark/answer-checks.ts", "of TPC-H", "spark"],
+      ["dataset/test/spark/relation.test.ts", "a function in JavaScript is"],
+    ],
+  ],
+  SQL: [
+    [...inProcess("Spark SQL"), [places, "DuckDB's dialect runs in the driver"]],
+    [...onWorkers("Spark SQL"), [places, "DuckDB's dialect runs in the driver"]],
+    [
+      ["dataset/test/spark/sql-checks.ts", "Spark SQL: ${name}", "spark"],
+      ["dataset/test/spark/cluster-checks.ts", "frames, views and values stand in SQL", "spark"],
+    ],
+  ],
+  streams: [
+    inProcess("a stream"),
+    [...onWorkers("a stream"), machines],
+    [
+      ["dataset/test/kafka/stream-checks.ts", "a stream reads a topic, counts, and writes to another", "kafka-streams"],
+      ["dataset/test/spark/stream-checks.ts", "streams: from Kafka to Kafka", "spark"],
+      ["dataset/test/spark/stream-checks.ts", "checkpoints do not move between the engines", "spark"],
+      ["dataset/test/spark/stream-rejections.test.ts", "a stream that cannot move to Spark is rejected"],
+    ],
+  ],
+  RDDs: [
+    inProcess("an RDD"),
+    [...onWorkers("an RDD"), machines],
+    [
+      [rejectedOnSpark, "RDDs and the fitting of models are rejected"],
+      ["dataset/test/spark/cluster-checks.ts", "in this process, with functions", "spark"],
+    ],
+  ],
+  ML: [
+    inProcess("a model"),
+    [...onWorkers("a model"), machines],
+    [
+      ["dataset/test/spark/model-checks.ts", "models on Spark", "spark"],
+      [rejectedOnSpark, "RDDs and the fitting of models are rejected"],
+    ],
+  ],
+};
+
+const read = (file: string): string => readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
+
+test("each cell of the table has a test", () => {
+  const rows = [...read("docs/guide/where-it-runs.md").matchAll(/^\| \[(\w+)\]\S+ \|(.*)\|$/gm)];
+  const cellCounts = rows.map(([, feature, cells = ""]) => [feature, cells.split("|").length]);
+  const backedCounts = Object.entries(evidence).map(([feature, cells]) => [
+    feature,
+    cells.filter((tests) => tests.length > 0).length,
+  ]);
+  expect(backedCounts).toEqual(cellCounts);
+});
+
+test.each(Object.entries(evidence))("the tests of %s exist, and CI runs them", (_, cells) => {
+  const nightly = suites.filter((one) => one.kind === "interop" && one.nightly !== undefined).map(({ name }) => name);
+  for (const [file, name, suite] of cells.flat()) {
+    expect(read(`packages/${file}`).includes(name), `${file} has no test "${name}"`).toBe(true);
+    expect(suite === undefined ? file.endsWith(".test.ts") : nightly.includes(suite), `nothing runs ${file}`).toBe(
+      true,
+    );
+  }
+});
