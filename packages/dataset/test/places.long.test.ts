@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { startTestCluster } from "../../runtime/test/cluster/worker-processes.ts";
-import { createContext, struct, sum, t, type Context, type DataFrame } from "../src/index.ts";
+import { createContext, struct, sum, t, type Context, type DataFrame, type ShapeOf } from "../src/index.ts";
 import { linearRegression } from "../src/ml/index.ts";
 import { memorySink, stream } from "../src/streaming/index.ts";
 import { packageFolder } from "./rdd/on-workers.ts";
@@ -15,10 +15,10 @@ writeFileSync(path.join(folder, "2.json"), '{"shop":1,"units":2}\n{"shop":3,"uni
 const Sale = struct({ shop: t.int, units: t.int });
 const totals = [4, 4, 6];
 
-const cluster = await startTestCluster({ workerCount: 1, cwd: packageFolder });
+const cluster = await startTestCluster({ workerCount: 2, cwd: packageFolder });
 const here = createContext();
-// The files are smaller than the size from which a query is distributed by default.
-const onWorkers = createContext({ executor: cluster.executor, ownsExecutor: false, partitionedBytesMin: 1 });
+// By default, small queries and the batches of streams stay in the driver.
+const onWorkers = createContext({ executor: cluster.executor, ownsExecutor: false, partitionedPlans: "always" });
 let taskCount = 0;
 cluster.executor.events.on("taskFinished", () => (taskCount += 1));
 afterAll(async () => {
@@ -27,9 +27,9 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-type Sales = DataFrame<{ shop: number; units: number }>;
+type Sales = DataFrame<ShapeOf<typeof Sale>>;
 const salesOf = (tutti: Context): Sales => tutti.read.schema(Sale).json(folder);
-const byShop = (sales: Sales): DataFrame<{ shop: number; total: bigint | null }> =>
+const byShop = (sales: Sales) =>
   sales
     .groupBy("shop")
     .agg((c) => ({ total: sum(c.units) }))
@@ -44,7 +44,7 @@ const programs: Readonly<Record<string, (tutti: Context) => Promise<readonly num
       await tutti.sparkSql`select sum(units) as total from ${salesOf(tutti)} group by shop order by shop`.collect(),
     ),
   "a stream": async (tutti) => {
-    const sink = memorySink<{ shop: number; total: bigint | null }>();
+    const sink = memorySink();
     const sales = stream(tutti).schema(Sale).json(folder);
     const query = await byShop(sales).writeTo(sink, { mode: "complete", trigger: "available-now" });
     await query.finished;
@@ -80,11 +80,12 @@ describe.each(Object.entries(programs))("%s", (_, program) => {
   });
 });
 
-test("DuckDB's dialect runs in the driver, with and without workers", async () => {
-  const before = taskCount;
+test("DuckDB's dialect runs in the driver, while workers aggregate the same query in Spark SQL", async () => {
+  const text = "select sum(units) as total from sales group by shop order by shop";
   for (const tutti of [here, onWorkers]) {
-    const query = tutti.sql`select sum(units) as total from ${salesOf(tutti)} group by shop order by shop`;
-    expect(totalsIn(await query.collect())).toEqual(totals);
+    salesOf(tutti).createOrReplaceTempView("sales");
+    expect(totalsIn(await tutti.sql(text, {}).collect())).toEqual(totals);
   }
-  expect(taskCount).toBe(before);
+  expect(await onWorkers.sparkSql(text).explain()).toContain("slices by hash of shop");
+  expect(await onWorkers.sql(text, {}).explain()).not.toContain("slices by hash");
 });
