@@ -1,4 +1,4 @@
-// Opens the built site in Chromium, as on a desktop and on a phone, and names pages that are wider than the window:
+// Opens the built site in Chromium, as on a desktop and on a phone, and checks its search and that no page is too wide:
 // `npm run test:stress -- site [guide/rdd.html] [--pictures FOLDER]`. Without names it opens every tenth page of the API and all other
 // pages. `--pictures` stores pictures of the named pages in both themes.
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -6,13 +6,25 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { createTally, openBrowser, type BrowserPage } from "@tutti/testkit";
+import { createTally, openBrowser, type BrowserPage, type Tally } from "@tutti/testkit";
 
 const site = path.resolve(import.meta.dirname, "../docs/.vitepress/dist");
 const sizes = [
   { width: 1280, height: 900 },
   { width: 390, height: 844 },
 ];
+/** Words that people search for, and the guide for each. */
+const searches = {
+  pivot: "pivot",
+  UDF: "udf",
+  "JSON HTTP": "json",
+  chart: "charts",
+  cron: "cron",
+  "dead letter": "retries",
+  kubernetes: "kubernetes",
+  znode: "znodes",
+  BullMQ: "comparison",
+};
 const types: Readonly<Record<string, string>> = {
   ".html": "text/html",
   ".js": "text/javascript",
@@ -39,8 +51,12 @@ const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 const { values, positionals } = parseArgs({ options: { pictures: { type: "string" } }, allowPositionals: true });
 const browser = await openBrowser();
 try {
-  if (values.pictures === undefined) await checkWidths(browser);
-  else await takePictures(browser, values.pictures);
+  if (values.pictures === undefined) {
+    const tally = createTally();
+    await checkSearch(browser, tally);
+    await checkWidths(browser, tally);
+    process.exitCode = tally.finish();
+  } else await takePictures(browser, values.pictures);
 } finally {
   await browser.close();
   server.close();
@@ -59,9 +75,28 @@ function sampledPages(): readonly string[] {
   return [...files.filter((file) => !isOfApi(file)), ...files.filter(isOfApi).filter((_, index) => index % 10 === 0)];
 }
 
-async function checkWidths(page: BrowserPage): Promise<void> {
+async function checkSearch(page: BrowserPage, tally: Tally): Promise<void> {
+  await page.look({ theme: "light", width: 1280, height: 900 });
+  await show(page, "index.html");
+  await page.until(
+    `document.querySelector("#localsearch-input") !== null || (document.querySelector(".DocSearch-Button").click(), false)`,
+  );
+  for (const [words, guide] of Object.entries(searches)) {
+    await tally.check(`a search for "${words}" has guide/${guide} among its first three results`, async () => {
+      await page.evaluate(`(() => {
+        const input = document.querySelector("#localsearch-input");
+        input.value = ${JSON.stringify(words)};
+        input.dispatchEvent(new Event("input"));
+      })()`);
+      await page.until(
+        `[...document.querySelectorAll("a.result")].slice(0, 3).some((one) => one.pathname === "/guide/${guide}.html")`,
+      );
+    });
+  }
+}
+
+async function checkWidths(page: BrowserPage, tally: Tally): Promise<void> {
   const checked = positionals.length > 0 ? positionals : sampledPages();
-  const tally = createTally();
   for (const size of sizes) {
     await page.look({ theme: "light", ...size });
     for (const file of checked) {
@@ -75,7 +110,6 @@ async function checkWidths(page: BrowserPage): Promise<void> {
       tally.record(`${file} fits into ${size.width} pixels`, wide === "" ? undefined : wide);
     }
   }
-  process.exitCode = tally.finish();
 }
 
 async function takePictures(page: BrowserPage, folder: string): Promise<void> {

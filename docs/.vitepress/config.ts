@@ -17,6 +17,17 @@ export default defineConfig({
   description: "Locks, SQL over files, parallel jobs, topics and streams inside a Node.js process",
   head: [["link", { rel: "icon", type: "image/svg+xml", href: "/favicon.svg" }]],
   srcExclude: ["**/node_modules/**"],
+  markdown: {
+    config(markdown) {
+      // Guides link to the README of an example, which works in the repository. The site has a page for each example.
+      markdown.core.ruler.push("examples", ({ tokens }) => {
+        for (const token of tokens.flatMap(({ children }) => children ?? [])) {
+          const link = /^(?:\.\.\/)+examples\/(?:([\w-]+)\/)?README\.md$/.exec(token.attrGet("href") ?? "");
+          if (link !== null) token.attrSet("href", `/examples/${link[1] ?? ""}`);
+        }
+      });
+    },
+  },
   vite: {
     plugins: [llmstxt({ ignoreFiles: ["api/**", "design/**", "contributing/**"] })],
   },
