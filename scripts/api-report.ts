@@ -1,15 +1,17 @@
 // Writes a report of each package's exports, and fails if they differ from the stored report in api/. `--write` updates
-// the stored reports. Commit them together with the change.
+// the stored reports. Commit them together with the change. Also fails for exports, members and
+// error codes without documentation.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import ts from "typescript";
+import { documentationFaults } from "./documentation-faults.ts";
+import { errorCodesOf } from "./error-codes.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const folder = path.join(root, "api");
 const packages = ["consensus", "coord", "topics", "runtime", "dataset", "connectors"];
 const writes = process.argv.includes("--write");
-/** Exports without a doc comment. */
-const undocumented: string[] = [];
+const undocumented = new Set<string>();
 const format = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
 
 interface Manifest {
@@ -60,7 +62,11 @@ function reportOf(name: string): string {
 function describe(checker: ts.TypeChecker, exported: ts.Symbol): string {
   const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
   const [declaration] = symbol.declarations ?? [];
-  if (symbol.getDocumentationComment(checker).length === 0) undocumented.push(exported.name);
+  for (const { name, declaration: at, lacks } of documentationFaults(checker, symbol)) {
+    const source = at.getSourceFile();
+    const line = source.getLineAndCharacterOfPosition(at.getStart()).line + 1;
+    undocumented.add(`${path.relative(root, source.fileName)}:${line}: ${name} lacks ${lacks}`);
+  }
   if (declaration === undefined) return exported.name;
   if (ts.isInterfaceDeclaration(declaration) || ts.isClassDeclaration(declaration)) {
     const kind = ts.isClassDeclaration(declaration) ? "class" : "interface";
@@ -116,6 +122,10 @@ mkdirSync(folder, { recursive: true });
 for (const name of packages) {
   const file = path.join(folder, `${name}.md`);
   const report = reportOf(name);
+  for (const { code, cause, remedy } of errorCodesOf(name)) {
+    if (cause === "" || remedy === "")
+      undocumented.add(`@tutti/${name}: the error code ${code} lacks a cause or a remedy`);
+  }
   const present = existsSync(file) ? readFileSync(file, "utf8") : "";
   if (writes) writeFileSync(file, report);
   if (writes || report === present) continue;
@@ -129,5 +139,5 @@ for (const name of packages) {
 if (changedCount > 0)
   console.log("If that is meant, npm run api -- --write takes it down; it belongs into the changeset.");
 else console.log("each package offers what is written in api/");
-if (undocumented.length > 0) console.log(`without a doc comment: ${undocumented.join(", ")}`);
-process.exitCode = changedCount + undocumented.length === 0 ? 0 : 1;
+for (const fault of undocumented) console.log(fault);
+process.exitCode = changedCount + undocumented.size === 0 ? 0 : 1;

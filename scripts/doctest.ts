@@ -1,10 +1,12 @@
 // Compiles every ```ts block of the README files, the docs and the doc comments, runs each, and compares what it prints
-// with its `// => value` comments. "```ts no-run" is compiled only. Examples of one line run together, as one program. Each
-// program runs in an empty folder. `-- docs/guide/joins.md` tests only these documents.
+// with its `// => value` comments. "```ts no-run" is compiled only. Examples of one line run together, as one program, and so
+// do those of the members of an interface. Each program runs in an empty folder.
+// `-- docs/guide/joins.md` tests only these documents.
 import { execFile, spawnSync } from "node:child_process";
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
+import { memberPrograms } from "./member-examples.ts";
 import { oneLineExamples, programOf } from "./one-line-examples.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
@@ -41,9 +43,19 @@ mkdirSync(generated, { recursive: true });
 const examples = documents
   .flatMap((pattern) => globSync(pattern, { cwd: root, exclude: (name) => name === "node_modules" || name === "api" }))
   .flatMap(extract);
-const oneLine = globSync(chosen.length > 0 ? [] : "packages/dataset/src/**/*.ts", { cwd: root }).flatMap((document) =>
-  oneLineExamples(document, readFileSync(path.join(root, document), "utf8")),
+const sources = globSync(chosen.length > 0 ? chosen : "packages/dataset/src/**/*.ts", { cwd: root });
+const oneLine = sources
+  .filter((document) => document.endsWith(".ts"))
+  .flatMap((document) => oneLineExamples(document, readFileSync(path.join(root, document), "utf8")));
+const members = memberPrograms(root).filter(
+  (program) => chosen.length === 0 || program.documents.some((document) => sources.includes(document)),
 );
+for (const [index, { documents: files, code }] of members.entries()) {
+  const file = path.join(generated, `members-${index}.ts`);
+  writeFileSync(file, code);
+  examples.push({ file, from: `the members in ${files.join(", ")}`, isRun: true, printed: [] });
+}
+const memberCount = members.reduce((total, { exampleCount }) => total + exampleCount, 0);
 const oneLineFile = path.join(generated, "one-line.ts");
 writeFileSync(oneLineFile, programOf(oneLine));
 writeFileSync(
@@ -96,8 +108,8 @@ for (const [index, { from, expression, printed }] of oneLine.entries()) {
   if (stderr !== "") break;
 }
 console.log(
-  `${oneLine.length} examples of one line; ${examples.length} examples compiled, ${examples.filter((one) => one.isRun).length} run, ${failedCount} failed`,
+  `${oneLine.length} examples of one line, ${memberCount} of members; ${examples.length} programs compiled, ${examples.filter((one) => one.isRun).length} run, ${failedCount} failed`,
 );
-if (examples.length === 0 || (oneLine.length === 0 && chosen.length === 0))
+if (examples.length === 0 || ((oneLine.length === 0 || memberCount === 0) && chosen.length === 0))
   throw new Error("no example was found: the pattern or the paths are wrong");
 process.exitCode = failedCount === 0 ? 0 : 1;

@@ -47,7 +47,7 @@ function functionsOf(file: string): FunctionEntry[] {
 function descriptionOf(comment: string): string {
   const text = comment
     .replaceAll(/^\s*\/?\*+\/?|\*\/$/gm, "")
-    .replace(/@example[\s\S]*|```[\s\S]*/, "")
+    .replace(/@(?:example|params|spark)[\s\S]*|```[\s\S]*/, "")
     .replaceAll(/\{@link (\w+)\}/g, "`$1`");
   return text.replaceAll(/\s+/g, " ").trim();
 }

@@ -29,22 +29,12 @@ export function programOf(examples: readonly OneLineExample[]): string {
     ({ expression, columns }) => `await print(${frameOf(columns)}.select((c) => ${expression}));`,
   );
   return `import { createContext, struct, t, ${[...names].join(", ")} } from "@tutti/dataset";
+import { showValue } from "../../../scripts/show-value.ts";
 const tutti = createContext();
 const print = async (frame: { collect(): Promise<readonly object[]> }): Promise<void> => {
   const rows = await frame.collect();
   const isOneColumn = rows.every((row) => Object.keys(row).length === 1);
-  console.log(rows.map((row) => show(isOneColumn ? Object.values(row)[0] : row)).join(", "));
-};
-const show = (value: unknown): string => {
-  if (typeof value === "string") return JSON.stringify(value);
-  if (typeof value === "bigint") return \`\${value}n\`;
-  if (value === null || typeof value !== "object") return String(value);
-  if (value instanceof Date) return value.toISOString().slice(0, 10);
-  if (value instanceof Uint8Array) return \`<\${Buffer.from(value).toString("hex")}>\`;
-  if (Array.isArray(value)) return \`[\${value.map(show).join(", ")}]\`;
-  if (value instanceof Map) return \`{ \${Array.from(value, ([key, one]) => \`\${show(key)} => \${show(one)}\`).join(", ")} }\`;
-  if ("toJSON" in value) return String(value);
-  return \`{ \${Object.entries(value).map(([key, one]) => \`\${key}: \${show(one)}\`).join(", ")} }\`;
+  console.log(rows.map((row) => showValue(isOneColumn ? Object.values(row)[0] : row)).join(", "));
 };
 ${asked.join("\n")}
 await tutti.close();

@@ -1,27 +1,40 @@
 /**
- * Stable reasons of errors. Check `code` in programs; messages may change.
+ * Stable error codes. Programs should use `code`, because messages may change.
  *
- * - `canceled`, `timeout`: the caller's signal or deadline ended the call. `maybeApplied` says if it may have taken
- *   effect.
- * - `closed`: the replica was closed before the call ended.
- * - `proposal-lost`: the proposal was not applied and never will be. You can propose it again.
- * - `proposal-rejected`: the state machine refused the request, and nothing changed. The reason is in `answer`, or in
- *   `cause` if the machine threw.
- * - `proposal-expired`: a retry of a request that is too old, so that its answer is not kept.
- * - `overloaded`: too many proposals or reads are waiting. Nothing was done.
- * - `proposal-too-large`: the payload exceeds the limit.
- * - `invalid-options`: an option is out of range.
- * - `storage-failed`: a write or a sync failed, and the replica has stopped.
- * - `storage-foreign`: the directory belongs to another member, ensemble, protocol or state.
- * - `storage-in-use`: another replica uses the directory. The message names its process. Nothing was read or written.
- * - `storage-damaged`: durable data cannot be read, and no other member has a copy. Nothing was written.
- * - `history-mismatch`: the leader's history contradicts the entries that this replica has applied. The replica has
- *   stopped.
- * - `malformed-message`: a peer sent an invalid message, and its link was closed.
- * - `listen-failed`: the replica cannot listen on its address.
- * - `machine-failed`: the state machine threw or broke one of its rules, and the replica has stopped.
- * - `removed`: this member was removed from the ensemble. Ends calls without `timeoutMs` after five seconds.
- * - `transfer-failed`: the leadership did not pass to the chosen member.
+ * - `canceled`: The caller's signal ended the call. Remedy: Check `maybeApplied` before you propose again.
+ * - `timeout`: The call exceeded `timeoutMs`. Remedy: Check `maybeApplied`, and that a quorum of the members is
+ *   reachable.
+ * - `closed`: The replica was closed before the call ended. Remedy: Await calls before `close`, or open the replica
+ *   again.
+ * - `proposal-lost`: The proposal was not applied and never will be. Remedy: Propose it again.
+ * - `proposal-rejected`: The state machine rejected the request, and nothing changed. Remedy: Read the reason in
+ *   `answer`, or in `cause` if the machine threw.
+ * - `proposal-expired`: The request is a retry that is too old, so its result is not kept. Remedy: Read the state to
+ *   see whether it was applied.
+ * - `overloaded`: Too many proposals or reads are waiting. Nothing was done. Remedy: Limit the calls in flight, and try
+ *   again.
+ * - `proposal-too-large`: The payload exceeds the limit. Remedy: Split the request, or raise `requestBytesMax`.
+ * - `invalid-options`: An option is out of range. Remedy: Correct the option that the message names.
+ * - `storage-failed`: A write or a sync failed, and the replica has stopped. Remedy: Free space or repair the disk, and
+ *   open the replica again.
+ * - `storage-foreign`: The directory belongs to another member, ensemble, protocol or state. Remedy: Use the options
+ *   with which it was created, or an empty directory.
+ * - `storage-in-use`: Another replica uses the directory. Nothing was read or written. Remedy: Stop the process that
+ *   the message names, or use another directory.
+ * - `storage-damaged`: Durable data cannot be read, and no other member has a copy. Nothing was written. Remedy:
+ *   Restore the directory from a backup.
+ * - `history-mismatch`: The leader's history contradicts the entries that this replica has applied. The replica has
+ *   stopped. Remedy: Find out which directory was replaced or restored. Start the wrong member with an empty one.
+ * - `malformed-message`: A peer sent an invalid message, and its link was closed. Remedy: Check that the address
+ *   belongs to a member with a compatible release.
+ * - `listen-failed`: The replica cannot listen on its address. Remedy: Choose a free port and an address of this
+ *   machine.
+ * - `machine-failed`: The state machine threw or broke one of its rules, and the replica has stopped. Remedy: Fix the
+ *   state machine, and open the replica again.
+ * - `removed`: This member was removed from the ensemble. Calls without `timeoutMs` end after five seconds. Remedy:
+ *   Call another member, or add this one again.
+ * - `transfer-failed`: The leadership did not pass to the chosen member. Remedy: Check that it is a connected voter,
+ *   and try again.
  */
 export type ConsensusErrorCode =
   | "canceled"
@@ -46,7 +59,9 @@ export type ConsensusErrorCode =
 
 /** Optional fields of a {@link ConsensusError}. */
 export interface ConsensusErrorOptions extends ErrorOptions {
+  /** True if the proposal may have been applied. Default false. */
   readonly maybeApplied?: boolean;
+  /** The result of `prepare` for a rejected proposal. */
   readonly answer?: Uint8Array;
 }
 
@@ -56,7 +71,9 @@ export interface ConsensusErrorOptions extends ErrorOptions {
 export class ConsensusError extends Error {
   /** Kept for the build, which renames a class that refers to itself. */
   static override readonly name: string = "ConsensusError";
+  /** Always `ConsensusError`. */
   override readonly name: string = "ConsensusError";
+  /** The stable reason of the error. */
   readonly code: ConsensusErrorCode;
   /** True if the call failed but its proposal may have been applied, or may still be. */
   readonly maybeApplied: boolean;

@@ -1,24 +1,36 @@
 /**
- * Documented error codes. They are stable, so callers may switch on them. Messages may change.
+ * Stable error codes. Programs should use `code`, because messages may change.
  *
- * - `invalid-argument`: an argument is wrong
- * - `cannot-travel`: a function or a value cannot be sent to another thread or machine; see {@link Refusal}
- * - `task-failed`: the user's function failed on every attempt; the last error is the `cause`
- * - `worker-lost`: a thread or process ended or stopped answering while it had work
- * - `no-workers`: no worker was available for as long as tasks may wait
- * - `canceled`: a signal was aborted. `@tutti/coord` and `@tutti/topics` call the same `aborted`.
- * - `timeout`: a time limit has passed
- * - `queue-full`: too many calls wait; await some of them, or use `map`
- * - `executor-closed`: the executor was closed before or during the call
- * - `out-of-memory`: the task was ended because its worker was over its memory limit and the task used most of it
- * - `spill-failed`: rows could not be written to a file, or read from it
- * - `block-lost`: rows between stages were lost with their worker or file
- * - `kept-lost`: outputs that an earlier job kept are lost; the `keptLost` event names them
- * - `no-master`: the driver could not reach a master of the cluster in time
- * - `no-job`: the cluster does not know the job, or its result has been deleted
- * - `too-large`: a detached job or its result has more bytes than masters store
- * - `too-many-rows`: a result has more rows than its limit
- * - `corrupt-block`: rows from another thread, or stored data of a job, cannot be decoded
+ * - `invalid-argument`: An argument or an option is wrong. Remedy: Correct the value that the message names.
+ * - `cannot-travel`: A function or value cannot be serialized for another thread or machine; see {@link Refusal}.
+ *   Remedy: Create the value at `refusal.path` inside the function, or pass plain data.
+ * - `task-failed`: The program's function failed on every attempt. Remedy: Fix the error in `cause`. If it is
+ *   transient, raise `retriesMax`.
+ * - `worker-lost`: A thread or process ended or stopped responding while it had work. Remedy: Look for `process.exit`,
+ *   a native crash or lack of memory in its log.
+ * - `no-workers`: No worker was available for as long as tasks may wait. Remedy: Start workers, and check their
+ *   master's address and secret.
+ * - `canceled`: A signal was aborted. `@tutti/coord` and `@tutti/topics` call this `aborted`. Remedy: Ignore the error
+ *   if the program meant to cancel.
+ * - `timeout`: A time limit has passed. Remedy: Raise `timeoutMs`. It includes the time in the queue.
+ * - `queue-full`: Too many calls wait. Remedy: Await some of them, or use `map`.
+ * - `executor-closed`: The executor was closed before or during the call. Remedy: Await all calls before `close`.
+ * - `out-of-memory`: The worker was over its memory limit, and this task used most of it. Remedy: Use more and smaller
+ *   partitions, or raise the limit.
+ * - `spill-failed`: Rows could not be written to a file, or read from it. Remedy: Check free space and permissions of
+ *   the temporary directory.
+ * - `block-lost`: Rows between stages were lost with their worker or file. Remedy: Run the job again.
+ * - `kept-lost`: Outputs that an earlier job kept are lost. The `keptLost` event names them. Remedy: Run that job
+ *   again.
+ * - `no-master`: The driver could not reach a master of the cluster in time. Remedy: Check the address, the secret, and
+ *   that a master runs.
+ * - `no-job`: The cluster does not know the job, or its result has been deleted. Remedy: Check the id with
+ *   `tutti jobs`, or submit the job again.
+ * - `too-large`: A detached job or its result has more bytes than masters store. Remedy: Pass large inputs and results
+ *   as files.
+ * - `too-many-rows`: A result has more rows than its limit. Remedy: Raise `rowsMax`, or write the rows to files.
+ * - `corrupt-block`: Rows from another thread, or stored data of a job, cannot be decoded. Remedy: Run the job again.
+ *   If it repeats, check the disk and that all processes have the same release.
  */
 export type RuntimeErrorCode =
   | "invalid-argument"
@@ -86,6 +98,7 @@ export type RefusalReason =
 
 /** The refused value and its place. */
 export interface Refusal {
+  /** The rule that the function or value breaks. */
   readonly reason: RefusalReason;
   /** Path from the function to the value: `function scale -> options -> .socket`. */
   readonly path: string;
@@ -93,6 +106,7 @@ export interface Refusal {
 
 /** Options of a {@link RuntimeError}. */
 export interface RuntimeErrorOptions extends ErrorOptions {
+  /** For `cannot-travel`: the value that cannot be serialized. */
   readonly refusal?: Refusal;
 }
 
@@ -100,7 +114,9 @@ export interface RuntimeErrorOptions extends ErrorOptions {
 export class RuntimeError extends Error {
   /** Kept for the build, which renames a class that refers to itself. */
   static override readonly name: string = "RuntimeError";
+  /** Always `RuntimeError`. */
   override readonly name: string = "RuntimeError";
+  /** The stable reason of the error. */
   readonly code: RuntimeErrorCode;
   /** Set if and only if `code` is `cannot-travel`. */
   readonly refusal: Refusal | undefined;

@@ -1,68 +1,94 @@
 /**
  * Stable error codes. Programs should use `code`, because messages may change.
  *
- * Calls:
- * - `invalid-options`: an option is wrong. The message names it.
- * - `invalid-topic`: no topic can have this name.
- * - `invalid-partitions`: the number of partitions is not possible.
- * - `invalid-replicas`: the server has fewer nodes than the topic wants.
- * - `invalid-settings`: a setting of a topic is unknown or has a wrong value.
- * - `topic-exists`, `unknown-topic`: the latter also for a partition that the topic does not have.
- * - `offset-out-of-range`: the offset is after the end of the partition, or its records are deleted.
- * - `not-leader`: another member of the ensemble leads. Kafka's clients look for it and try again.
- * - `too-few-replicas`: fewer servers are in sync than `min.insync.replicas` demands. Nothing was appended.
- * - `too-few-copies`: the records are stored, but on fewer servers than `min.insync.replicas` demands.
- * - `closed`: the topics, the consumer or the transaction are closed.
- * - `aborted`: the signal of the call was aborted.
- *
- * Connections:
- * - `client-missing`: `@platformatic/kafka` is not installed, or does not run on this Node.js.
- * - `connection-lost`: no server has responded in time. A write may have been applied.
- * - `not-authorized`: the server has rejected the login, or an ACL of Kafka forbids the call.
- * - `tls-failed`: a certificate was rejected, or only one side uses TLS.
- * - `request-failed`: the server has responded with another of Kafka's errors. The message has its number.
- *
- * Records:
- * - `malformed-record`: a key or a value is not what the codec of the topic expects.
- * - `corrupt-batch`: the checksum or the structure of a batch is wrong. Nothing was appended.
- * - `invalid-record`: the topic does not accept the record, such as one without a key if the topic is compacted.
- * - `invalid-timestamp`: a timestamp is further from the server's time than the topic allows.
- * - `record-too-large`: the batch has more bytes than `max.message.bytes` of the topic, or than 256 MiB when it is
- *   decompressed.
- * - `unsupported-format`: the batch has the format of Kafka before 0.11.
- * - `unsupported-compression`: the compression of the batch is unknown.
- *
- * Producers and transactions:
- * - `out-of-order-sequence`: records of an idempotent producer are missing before these.
- * - `stale-producer`: a batch has an older epoch than the latest producer with this id.
- * - `producer-fenced`: a newer producer has the same transactional id.
- * - `unknown-producer`: the producer id does not belong to the transactional id.
- * - `invalid-transaction-state`: the transaction does not include this partition, or is not open.
- * - `invalid-transaction-timeout`: the timeout is longer than the server allows.
- * - `concurrent-transactions`: the previous transaction of this producer is ending. Try again.
- *
- * Groups:
- * - `invalid-group`: no group can have this name.
- * - `invalid-session-timeout`: the session timeout is outside of the server's limits.
- * - `inconsistent-protocol`: the members of the group have no way of assignment in common.
- * - `unknown-member`: the member left the group, or missed its heartbeats.
- * - `member-id-required`: join again with the id in the answer.
- * - `fenced-member`: another member has the same static id.
- * - `illegal-generation`: the group has been rebalanced since the member joined.
- * - `rebalance-in-progress`: the member must join again.
- * - `group-not-empty`, `unknown-group`: a group can only be deleted if it exists and has no members.
- * - `metadata-too-large`: the text beside a committed offset is too long.
- * - `handler-failed`: the handler of a consumer without `deadLetterTopic` has failed in its last attempt. `cause` has its error.
- * - `unstable-offsets`: a transaction that commits these offsets is open. Try again.
- *
- * Server and storage:
- * - `malformed-request`: a request has the wrong form. The server closes its connection.
- * - `address-in-use`, `listen-failed`: the server cannot open its port.
- * - `storage-in-use`: another process uses the directory.
- * - `storage-damaged`: a file has wrong bytes. The message names it. `tutti-topics repair` removes them.
- * - `storage-format`: the directory was written by a later release.
- * - `storage-foreign`: the directory belongs to a server of an ensemble, or to one that is alone. Start it as before.
- * - `storage-failed`: writing failed, for instance because the disk is full. Nothing of this call was stored.
+ * - `invalid-options`: An option is wrong. Remedy: Correct the option that the message names.
+ * - `invalid-topic`: No topic can have this name. Remedy: Use at most 249 letters, digits, `.`, `_` and `-`.
+ * - `invalid-partitions`: The number of partitions is not possible. Remedy: Use a positive integer. The partitions of a
+ *   topic can only grow.
+ * - `invalid-replicas`: The server has fewer nodes than the topic wants. Remedy: Lower the replication factor.
+ * - `invalid-settings`: A setting of a topic is unknown or has a wrong value. Remedy: Correct the setting that the
+ *   message names.
+ * - `topic-exists`: A topic with this name exists. Remedy: Open it with `openTopic`, or delete it first.
+ * - `unknown-topic`: The topic does not exist, or it does not have this partition. Remedy: Create it with `openTopic`,
+ *   or check `partitionCount`.
+ * - `offset-out-of-range`: The offset is after the end of the partition, or its records are deleted. Remedy: Choose an
+ *   offset in the range of `fetchOffsets`.
+ * - `not-leader`: Another member of the ensemble leads. Remedy: Try again. Kafka's clients find the leader by
+ *   themselves.
+ * - `too-few-replicas`: Fewer servers are in sync than `min.insync.replicas` demands. Nothing was appended. Remedy:
+ *   Start the missing servers, and send again.
+ * - `too-few-copies`: The records are stored, but on fewer servers than `min.insync.replicas` demands. Remedy: Start
+ *   the missing servers. Sending again may store duplicates.
+ * - `closed`: The topics, the consumer or the transaction are closed. Remedy: Await calls before `close`, and inside
+ *   `transact`.
+ * - `aborted`: The signal of the call was aborted. Remedy: Ignore the error if the program meant to cancel.
+ * - `client-missing`: `@platformatic/kafka` is not installed, or does not run on this Node.js. Remedy: Install it, or
+ *   upgrade Node.js.
+ * - `connection-lost`: No server has responded in time. Remedy: Check the addresses and the servers. A write may have
+ *   been applied.
+ * - `not-authorized`: The server has rejected the login, or an ACL of Kafka forbids the call. Remedy: Correct `sasl`,
+ *   or grant the permission.
+ * - `tls-failed`: A certificate was rejected, or only one side uses TLS. Remedy: Check `tls`, the authority, and the
+ *   host names in the certificate.
+ * - `request-failed`: The server has responded with another of Kafka's errors. Remedy: Look up the number of the
+ *   message in Kafka's list of error codes.
+ * - `malformed-record`: A key or a value is not what the codec of the topic expects. Remedy: Use the matching codec. A
+ *   consumer can pass such records to a `deadLetterTopic`.
+ * - `corrupt-batch`: The checksum or the structure of a batch is wrong. Nothing was appended. Remedy: Send it again. If
+ *   it repeats, check the client.
+ * - `invalid-record`: The topic does not accept the record, such as one without a key if the topic is compacted.
+ *   Remedy: Correct the record as the message says.
+ * - `invalid-timestamp`: A timestamp is further from the server's time than the topic allows. Remedy: Check the
+ *   producer's clock, and that timestamps are milliseconds.
+ * - `record-too-large`: The batch has more bytes than `max.message.bytes` of the topic, or than 256 MiB when it is
+ *   decompressed. Remedy: Send smaller records, or raise the setting.
+ * - `unsupported-format`: The batch has the format of Kafka before 0.11. Remedy: Upgrade the client.
+ * - `unsupported-compression`: The compression of the batch is unknown. Remedy: Use gzip, snappy, lz4, zstd or none.
+ * - `out-of-order-sequence`: Records of an idempotent producer are missing before these. Remedy: Create a new producer,
+ *   and send the unacknowledged records again.
+ * - `stale-producer`: A batch has an older epoch than the latest producer with this id. Remedy: Stop the old producer.
+ * - `producer-fenced`: A newer producer has the same transactional id. Remedy: Stop this producer, or give each one its
+ *   own id.
+ * - `unknown-producer`: The producer id does not belong to the transactional id. Remedy: Open the producer again.
+ * - `invalid-transaction-state`: The transaction does not include this partition, or is not open. Remedy: Start a new
+ *   transaction.
+ * - `invalid-transaction-timeout`: The timeout is longer than the server allows. Remedy: Lower the producer's
+ *   `timeoutMs`.
+ * - `concurrent-transactions`: The previous transaction of this producer is ending. Remedy: Try again.
+ * - `invalid-group`: No group can have this name. Remedy: Use a non-empty name.
+ * - `invalid-session-timeout`: The session timeout is outside of the server's limits. Remedy: Choose a
+ *   `sessionTimeoutMs` within them.
+ * - `inconsistent-protocol`: The members of the group have no assignment strategy in common. Remedy: Configure the same
+ *   one in all clients, or use separate groups.
+ * - `unknown-member`: The member left the group, or missed its heartbeats. Remedy: Join again. If it repeats, raise
+ *   `sessionTimeoutMs`.
+ * - `member-id-required`: A new member has joined without an id. Remedy: Join again with the id in the response.
+ *   Kafka's clients do this by themselves.
+ * - `fenced-member`: Another member has the same static id. Remedy: Give each consumer its own `group.instance.id`.
+ * - `illegal-generation`: The group has been rebalanced since the member joined. Remedy: Join again. Uncommitted
+ *   records are delivered again.
+ * - `rebalance-in-progress`: The group is assigning its partitions again. Remedy: Join again. Kafka's clients do this
+ *   by themselves.
+ * - `group-not-empty`: The group has members. Remedy: Close its consumers first.
+ * - `unknown-group`: The group does not exist. Remedy: Correct the name.
+ * - `metadata-too-large`: The string beside a committed offset is too long. Remedy: Shorten it.
+ * - `handler-failed`: The handler of a consumer without `deadLetterTopic` has failed in its last attempt. Remedy: Fix
+ *   the error in `cause`, or set `deadLetterTopic`.
+ * - `unstable-offsets`: A transaction that commits these offsets is open. Remedy: Try again.
+ * - `malformed-request`: A request has the wrong form. The server closes its connection. Remedy: Check that the client
+ *   speaks Kafka's protocol, with the server's TLS settings.
+ * - `address-in-use`: Another process listens on the server's port. Remedy: Stop that process, or choose another port.
+ * - `listen-failed`: The server cannot open its port for another reason. Remedy: Choose an address of this machine, and
+ *   a port that the user may open.
+ * - `storage-in-use`: Another process uses the directory. Remedy: Stop it, or share the topics through a server and
+ *   `connectTopics`.
+ * - `storage-damaged`: A file has wrong bytes. The message names it. Remedy: Restore a backup, or remove the bytes with
+ *   `tutti-topics repair`.
+ * - `storage-format`: The directory was written by a later release. Remedy: Upgrade `@tutti/topics`.
+ * - `storage-foreign`: The directory belongs to a server of an ensemble, or to one that is alone. Remedy: Start the
+ *   server as before, or use an empty directory.
+ * - `storage-failed`: Writing failed, for instance because the disk is full. Nothing of this call was stored. Remedy:
+ *   Free space or repair the disk, and repeat the call.
  */
 export type TopicsErrorCode =
   | "invalid-options"
@@ -123,7 +149,9 @@ export type TopicsErrorCode =
 export class TopicsError extends Error {
   /** Kept for the build, which renames a class that refers to itself. */
   static override readonly name: string = "TopicsError";
+  /** Always `TopicsError`. */
   override readonly name: string = "TopicsError";
+  /** The stable reason of the error. */
   readonly code: TopicsErrorCode;
 
   constructor(code: TopicsErrorCode, message: string, options: ErrorOptions = {}) {

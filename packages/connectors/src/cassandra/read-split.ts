@@ -14,7 +14,10 @@ export interface CassandraSplit {
   readonly queries: readonly Condition[];
 }
 
-/** Reads a split page by page. A page that fails is read again. Tasks call it; programs use `cassandraTable`. */
+/**
+ * Reads a split page by page. A page that fails is read again. Tasks call it; programs use `cassandraTable`.
+ * @internal
+ */
 export async function* readCassandraSplit(
   { cluster, columns, queries }: CassandraSplit,
   task: ReadTask,

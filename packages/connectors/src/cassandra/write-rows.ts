@@ -62,7 +62,10 @@ function warnOfDecimalKey(table: string, column: CqlColumn): void {
   warnOnce(`${what}, and does not replace a row whose equal key has fewer; ${jsonRemedy(column)}`);
 }
 
-/** Inserts the rows of a task. Tasks call it; programs use `cassandraTable`. */
+/**
+ * Inserts the rows of a task. Tasks call it; programs use `cassandraTable`.
+ * @internal
+ */
 export async function writeCassandraRows(
   batches: AsyncIterable<readonly Row[]>,
   { cluster, query, columns }: CassandraInsert,

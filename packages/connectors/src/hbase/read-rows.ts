@@ -35,7 +35,10 @@ export function openTable(table: MappedTable, schema: Schema): OpenTable<HBaseSp
   };
 }
 
-/** Reads a split page by page, from whichever regions have its keys now. Tasks call it; programs use `hbaseTable`. */
+/**
+ * Reads a split page by page, from whichever regions have its keys now. Tasks call it; programs use `hbaseTable`.
+ * @internal
+ */
 export async function* readHBaseSplit(
   { table, ranges }: HBaseSplit,
   { columns, signal }: ReadTask,

@@ -41,7 +41,10 @@ interface RowChange {
 const callRowsMax = 2000;
 const callBytesMax = 4 * 1024 * 1024;
 
-/** Puts the rows of a task. All cells have the time of the job, so that a repeated put changes nothing. Tasks call it; programs use `hbaseTable`. */
+/**
+ * Puts the rows of a task. All cells have the time of the job, so that a repeated put changes nothing. Tasks call it; programs use `hbaseTable`.
+ * @internal
+ */
 export async function writeHBaseRows(
   batches: AsyncIterable<readonly Row[]>,
   table: MappedTable,

@@ -19,6 +19,7 @@ export interface PostgresOptions extends ReconnectOptions {
   readonly table?: string;
   /** A query to read instead of a table. `$1`, `$2` … are the `parameters`. */
   readonly query?: string;
+  /** Values of `$1`, `$2` … in `query`. */
   readonly parameters?: readonly PostgresParameter[];
   /** An integer column whose ranges are the splits. Default: a table is split by its pages, and a view or a query has one split. */
   readonly partitionColumn?: string;
@@ -34,6 +35,7 @@ export interface PostgresOptions extends ReconnectOptions {
 export interface PostgresTls {
   /** The authority of the server's certificate. Default: those of Node.js. */
   readonly ca?: string | Uint8Array;
+  /** The client's certificate, as PEM. */
   readonly cert?: string | Uint8Array;
   /** It is never sent to workers, which take it from the variable `TUTTI_POSTGRES_TLS_KEY`. */
   readonly key?: string | Uint8Array;

@@ -28,7 +28,10 @@ export async function setParameters({ query }: Session, parameters: readonly str
   );
 }
 
-/** Reads a split. Tasks call it; programs use `postgresTable`. */
+/**
+ * Reads a split. Tasks call it; programs use `postgresTable`.
+ * @internal
+ */
 export async function* readPostgresSplit(split: PostgresSplit, task: ReadTask): AsyncGenerator<CsvBatch> {
   const { server, snapshot, query, parameters } = split;
   const session = await openSession({ server, ...task }, async (opened) => {

@@ -19,7 +19,10 @@ export interface StagedAttempt {
   readonly rowCount: number;
 }
 
-/** Copies rows to the staging table. Tasks call it; programs use `postgresTable`. */
+/**
+ * Copies rows to the staging table. Tasks call it; programs use `postgresTable`.
+ * @internal
+ */
 export async function writePostgresRows(
   batches: AsyncIterable<readonly Row[]>,
   { server, staging }: StagingPart,

@@ -6,18 +6,27 @@ export type Operation<Input, Output> = FinishedOperation<Input, Output> | Unknow
 
 /** A call that returned. */
 export interface FinishedOperation<Input, Output> {
+  /** The client that made the call. */
   readonly process: number | string;
+  /** Input of the call. */
   readonly input: Input;
+  /** Result of the call. */
   readonly output: Output;
+  /** Time at which the call started. */
   readonly calledAt: number;
+  /** Time at which the call returned. */
   readonly returnedAt: number;
 }
 
 /** A call with an unknown end. It may have taken effect at any time after its start, or never. */
 export interface UnknownOperation<Input> {
+  /** The client that made the call. */
   readonly process: number | string;
+  /** Input of the call. */
   readonly input: Input;
+  /** Time at which the call started. */
   readonly calledAt: number;
+  /** Absent, because the call never returned. */
   readonly returnedAt?: undefined;
 }
 
@@ -26,7 +35,9 @@ export interface UnknownOperation<Input> {
  * same states.
  */
 export interface Model<State, Input, Output> {
+  /** Name of the model, for reports. */
   readonly name: string;
+  /** The state before the first operation. */
   readonly initial: State;
   /**
    * Returns the state after the call; undefined if the output is impossible in `state`. `output` is undefined if the

@@ -2,6 +2,7 @@ import { isFinished, type Model, type Operation } from "./history.ts";
 
 /** A history for {@link drawHistory}. */
 export interface PictureInput<Input, Output> {
+  /** The history to draw. */
   readonly operations: readonly Operation<Input, Output>[];
   /** Indices into `operations`, in an order that the model allows. All other operations are drawn as impossible. */
   readonly longest: readonly number[];

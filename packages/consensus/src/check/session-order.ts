@@ -5,19 +5,29 @@ import type { Model } from "./history.ts";
  * last position that the server had applied.
  */
 export interface SessionReply<Input, Output> {
+  /** Name of the session. */
   readonly session: string;
+  /** The type of the call. */
   readonly kind: "read" | "write" | "sync";
+  /** The position in the header of the reply. */
   readonly zxid: bigint;
+  /** Time at which the call started. */
   readonly calledAt: number;
+  /** Time at which the call returned. */
   readonly returnedAt: number;
+  /** Input of the call. */
   readonly input: Input;
+  /** Result of the call. */
   readonly output: Output;
 }
 
 /** A reply that violates a rule of sessions. */
 export interface SessionViolation<Input, Output> {
+  /** The violated rule. */
   readonly rule: "output" | "session-monotonic" | "own-writes" | "real-time" | "sync";
+  /** Describes the violation. */
   readonly reason: string;
+  /** The reply that violates the rule. */
   readonly reply: SessionReply<Input, Output>;
 }
 

@@ -2,6 +2,7 @@ import type { FinishedOperation, Model } from "./history.ts";
 
 /** A call with its position in the replicated log. */
 export interface PositionedOperation<Input, Output> extends FinishedOperation<Input, Output> {
+  /** Position of the call in the log. */
   readonly position: bigint;
 }
 

@@ -1,6 +1,9 @@
 import type { Entry } from "./entry.ts";
 
-/** An entry that an acceptor of per-slot Paxos has accepted, and the ballot. The slot is `entry.zxid`. */
+/**
+ * An entry that an acceptor of per-slot Paxos has accepted, and the ballot. The slot is `entry.zxid`.
+ * @internal
+ */
 export interface AcceptedEntry {
   readonly ballot: number;
   readonly entry: Entry;

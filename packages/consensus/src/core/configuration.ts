@@ -4,6 +4,7 @@ import type { Zxid } from "./zxid.ts";
 
 /** Members of the ensemble. */
 export interface Members {
+  /** The members that vote. */
   readonly voters: readonly NodeId[];
   /** Receive every committed entry, but never vote or acknowledge. */
   readonly observers: readonly NodeId[];
@@ -27,6 +28,7 @@ export interface Configuration extends Members {
 
 /** A configuration with the position of its log entry. `0n`: the configuration that the ensemble started with. */
 export interface LoggedConfiguration extends Configuration {
+  /** Position of the log entry with this configuration. */
   readonly position: Zxid;
 }
 

@@ -7,13 +7,17 @@ import type { Zxid } from "./zxid.ts";
  *
  * Tokens belong to one run of the replica. After a restart they begin again, so a driver must not pass on completions
  * of the earlier run.
+ * @internal
  */
 export type Token = number;
 
 /** One connection between two members. A new connection has a new number. */
 export type LinkId = number;
 
-/** Durable state besides log and snapshots. The fields are written together, so that no crash can separate them. */
+/**
+ * Durable state besides log and snapshots. The fields are written together, so that no crash can separate them.
+ * @internal
+ */
 export interface Epochs {
   /** Highest epoch promised to a leader. Never decreases. */
   readonly accepted: number;
@@ -25,7 +29,10 @@ export interface Epochs {
   readonly voting: boolean;
 }
 
-/** A change of the disk. Each is atomic, but after a crash an append may have kept only its first entries. */
+/**
+ * A change of the disk. Each is atomic, but after a crash an append may have kept only its first entries.
+ * @internal
+ */
 export type Write =
   | { readonly kind: "append"; readonly entries: readonly Entry[] }
   | { readonly kind: "truncate"; readonly last: Zxid }
@@ -47,13 +54,19 @@ export type Write =
   /** A snapshot of this replica's own state. Recovery needs no entries up to its position. */
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot };
 
-/** A write for the disk. Writes keep their order, and come before everything that waits for their token. */
+/**
+ * A write for the disk. Writes keep their order, and come before everything that waits for their token.
+ * @internal
+ */
 export interface PendingWrite {
   readonly token: Token;
   readonly write: Write;
 }
 
-/** An outgoing message. */
+/**
+ * An outgoing message.
+ * @internal
+ */
 export interface Send<Message> {
   readonly to: NodeId;
   /** The link that must carry the message; undefined if any link will do and loss is harmless. */
@@ -63,12 +76,18 @@ export interface Send<Message> {
   readonly after: Token;
 }
 
-/** The next action of the state machine, in order. */
+/**
+ * The next action of the state machine, in order.
+ * @internal
+ */
 export type Apply =
   | { readonly kind: "commit"; readonly entry: Entry }
   | { readonly kind: "restore"; readonly snapshot: Snapshot };
 
-/** How a proposal of this replica ended. */
+/**
+ * How a proposal of this replica ended.
+ * @internal
+ */
 export type Outcome =
   | { readonly kind: "lost"; readonly proposal: number; readonly reason: LossReason }
   /** Applied at or before `position`. Once that is applied here, the answer is in the table of recent answers. */
@@ -79,18 +98,27 @@ export type Outcome =
 /** Why a proposal will never be applied. */
 export type LossReason = "superseded" | "overloaded" | "not-taken";
 
-/** Events for logs and metrics. Logic must not depend on them. */
+/**
+ * Events for logs and metrics. Logic must not depend on them.
+ * @internal
+ */
 export type CoreEvent =
   | { readonly kind: "role"; readonly from: string; readonly to: string; readonly reason: string }
   | { readonly kind: "leader"; readonly leader: NodeId | undefined; readonly epoch: number };
 
-/** A reason to stop the replica, because it might break a promise if it went on. */
+/**
+ * A reason to stop the replica, because it might break a promise if it went on.
+ * @internal
+ */
 export interface Fatal {
   readonly reason: "history-mismatch";
   readonly detail: string;
 }
 
-/** Actions after a step. The driver must perform them in this order: persist, send, apply, answer, report. */
+/**
+ * Actions after a step. The driver must perform them in this order: persist, send, apply, answer, report.
+ * @internal
+ */
 export interface Effects<Message> {
   /** 1. Persist, in this order. */
   readonly writes: readonly PendingWrite[];

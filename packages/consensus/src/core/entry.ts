@@ -4,11 +4,16 @@ import type { Zxid } from "./zxid.ts";
 /** Number of a member: a positive safe integer, unique in the ensemble and stable across restarts. */
 export type NodeId = number;
 
-/** A request for the state machine. `client` and `sequence` identify it, so that a retry is recognized. */
+/**
+ * A request for the state machine. `client` and `sequence` identify it, so that a retry is recognized.
+ * @internal
+ */
 export interface ProposalRequest {
   /** `unnamedClient` for an unnamed request. */
   readonly client: bigint;
+  /** Number of the request among those of its proposer. */
   readonly sequence: number;
+  /** The bytes of the request or transaction. */
   readonly payload: Uint8Array;
   /** Requests a change to these members. The state machine does not see such a request. */
   readonly members?: Members;
@@ -22,7 +27,9 @@ export interface ProposalRequest {
  * - `noop` fills a slot in per-slot Paxos, and the state machine does not see it.
  */
 export interface Entry extends Omit<ProposalRequest, "members"> {
+  /** Position in the log. */
   readonly zxid: Zxid;
+  /** The type of the entry. */
   readonly kind: "txn" | "reject" | "config" | "noop";
   /** The members from this entry on. */
   readonly configuration?: Configuration;
@@ -30,7 +37,9 @@ export interface Entry extends Omit<ProposalRequest, "members"> {
 
 /** State of the machine after all entries up to `position`. The core does not look into the chunks. */
 export interface Snapshot {
+  /** Position of the last entry that the snapshot includes. */
   readonly position: Zxid;
+  /** The serialized state. */
   readonly chunks: readonly Uint8Array[];
   /** The members at `position`; undefined if no entry has changed them yet. */
   readonly configuration?: LoggedConfiguration | undefined;

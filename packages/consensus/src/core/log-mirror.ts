@@ -6,7 +6,10 @@ import type { Entry, Snapshot } from "./entry.ts";
 import type { EffectsBuffer, Token } from "./effects.ts";
 import { earlierOf, formatZxid, isSuccessor, type Zxid } from "./zxid.ts";
 
-/** Log and snapshot found on the disk at start. */
+/**
+ * Log and snapshot found on the disk at start.
+ * @internal
+ */
 export interface RecoveredLog {
   readonly snapshot: Snapshot;
   /** Position just before the first entry. At most the position of the snapshot. */

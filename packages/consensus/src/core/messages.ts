@@ -3,10 +3,16 @@ import type { Entry, NodeId, ProposalRequest } from "./entry.ts";
 import type { SlotMessage } from "./slot-paxos/slot-messages.ts";
 import type { Zxid } from "./zxid.ts";
 
-/** Role of a member, as it reports it during elections. */
+/**
+ * Role of a member, as it reports it during elections.
+ * @internal
+ */
 export type MemberState = "looking" | "following" | "observing" | "leading";
 
-/** A vote in fast leader election. Loss, repetition and delay are harmless, so it needs no FIFO link. */
+/**
+ * A vote in fast leader election. Loss, repetition and delay are harmless, so it needs no FIFO link.
+ * @internal
+ */
 export interface Notification {
   readonly kind: "notification";
   readonly state: MemberState;
@@ -53,10 +59,14 @@ export interface Heartbeat {
 /**
  * Number of one attempt of a learner to join a leader. Both sides drop messages of other attempts, so that messages of
  * an earlier role have no effect. Apache ZooKeeper opens a new connection for each attempt instead.
+ * @internal
  */
 export type Session = number;
 
-/** Messages from a learner to its leader. The names follow the Zab paper and Apache's packets. */
+/**
+ * Messages from a learner to its leader. The names follow the Zab paper and Apache's packets.
+ * @internal
+ */
 export type LearnerMessage =
   | {
       readonly kind: "followerInfo";
@@ -96,7 +106,10 @@ export type OfferMessage =
   | { readonly kind: "offerEntry"; readonly session: Session; readonly entry: Entry }
   | { readonly kind: "offerEnd"; readonly session: Session; readonly zxid: Zxid };
 
-/** Messages from a leader to a learner. */
+/**
+ * Messages from a leader to a learner.
+ * @internal
+ */
 export type LeaderMessage =
   | { readonly kind: "leaderInfo"; readonly session: Session; readonly epoch: number }
   | { readonly kind: "diff"; readonly session: Session; readonly zxid: Zxid }
@@ -144,7 +157,10 @@ export type LeaderMessage =
 /** Messages of leader election. */
 export type ElectionMessage = Notification | Heartbeat;
 
-/** Messages of ZAB and log-structured Paxos. */
+/**
+ * Messages of ZAB and log-structured Paxos.
+ * @internal
+ */
 export type ZabMessage = ElectionMessage | LearnerMessage | LeaderMessage;
 
 /** All messages between replicas. */

@@ -3,7 +3,9 @@ import type { Zxid } from "./zxid.ts";
 
 /** The sets of voters that may decide. Any two quorums must share a voter; the safety proof depends on it. */
 export interface QuorumSystem {
+  /** The members whose votes count. */
   readonly voters: readonly NodeId[];
+  /** True if these members form a quorum. */
   isQuorum(nodes: ReadonlySet<NodeId>): boolean;
 }
 

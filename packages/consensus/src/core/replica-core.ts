@@ -4,7 +4,10 @@ import type { NodeId, ProposalRequest, Snapshot } from "./entry.ts";
 import type { RecoveredLog } from "./log-mirror.ts";
 import type { Zxid } from "./zxid.ts";
 
-/** Events that a core handles. Time is a tick, the disk is a token, and the network is links and messages. */
+/**
+ * Events that a core handles. Time is a tick, the disk is a token, and the network is links and messages.
+ * @internal
+ */
 export type Input<Message> =
   | { readonly kind: "tick" }
   | { readonly kind: "linkUp"; readonly peer: NodeId; readonly link: LinkId }
@@ -33,13 +36,19 @@ export type Input<Message> =
   | { readonly kind: "forget"; readonly proposal: number }
   | { readonly kind: "read"; readonly read: number };
 
-/** State found on the disk at start. */
+/**
+ * State found on the disk at start.
+ * @internal
+ */
 export interface RecoveredState {
   readonly log: RecoveredLog;
   readonly epochs: Epochs;
 }
 
-/** The members as the leader sees them while it prepares a request. Checks for changes of members depend on it. */
+/**
+ * The members as the leader sees them while it prepares a request. Checks for changes of members depend on it.
+ * @internal
+ */
 export interface MembershipView {
   /** The newest configuration in the log. While it has `outgoing` voters, no other change is accepted. */
   readonly configuration: LoggedConfiguration;
@@ -53,7 +62,10 @@ export interface MembershipView {
   isInStep?(member: NodeId): boolean;
 }
 
-/** Result of `prepare`. `known`: the request was applied before and must not be applied again. */
+/**
+ * Result of `prepare`. `known`: the request was applied before and must not be applied again.
+ * @internal
+ */
 export type Prepared =
   | {
       readonly kind: "txn" | "config";
@@ -64,7 +76,10 @@ export type Prepared =
   | { readonly kind: "reject"; readonly payload: Uint8Array }
   | { readonly kind: "known" };
 
-/** Synchronous calls from a leading core into the state machine. `prepare` runs when the request gets its position. */
+/**
+ * Synchronous calls from a leading core into the state machine. `prepare` runs when the request gets its position.
+ * @internal
+ */
 export interface LeaderHooks {
   /** `epoch` is the leader's ballot in per-slot Paxos, where the position does not contain it. */
   prepare(request: ProposalRequest, position: Zxid, membership: MembershipView, epoch?: number): Prepared;
@@ -76,23 +91,35 @@ export interface LeaderHooks {
 
 /** Status of a replica, for people, tests and metrics. */
 export interface CoreStatus {
+  /** Number of this member. */
   readonly id: NodeId;
+  /** The role of the replica. It is `looking` during an election. */
   readonly role: "looking" | "following" | "observing" | "leading";
+  /** The phase of the protocol. `broadcast` is normal operation. */
   readonly phase: "election" | "discovery" | "synchronization" | "broadcast";
   /** The leader with which this replica is in step, itself included; undefined if there is none. */
   readonly leader: NodeId | undefined;
+  /** Epoch of the last leader with which this replica synchronized. ZooKeeper: `currentEpoch`. */
   readonly epoch: number;
+  /** The highest epoch that this replica has accepted from a prospective leader. */
   readonly acceptedEpoch: number;
+  /** False while a replica that started with an empty disk has not caught up. Its vote does not count then. */
   readonly voting: boolean;
+  /** Position of the last entry that is known to be committed. */
   readonly committed: Zxid;
+  /** Position of the last entry in the log, durable or not. */
   readonly logged: Zxid;
+  /** Position of the last entry that is synced to the disk. */
   readonly durable: Zxid;
+  /** Position of the last entry that was passed on to be applied. */
   readonly delivered: Zxid;
+  /** Position of the latest snapshot. */
   readonly snapshot: Zxid;
 }
 
 /** The leader's view of another member. */
 export interface FollowerStatus {
+  /** Number of the member. */
   readonly id: NodeId;
   /** False while the member receives the leader's history. */
   readonly isInStep: boolean;
@@ -104,7 +131,10 @@ export interface FollowerStatus {
   readonly silentTicks: number;
 }
 
-/** A consensus protocol for one replica, without clock, randomness, disk or network. */
+/**
+ * A consensus protocol for one replica, without clock, randomness, disk or network.
+ * @internal
+ */
 export interface ReplicaCore<Message> {
   /** Handles one event. Synchronous and deterministic, and the only way in. */
   step(input: Input<Message>): void;

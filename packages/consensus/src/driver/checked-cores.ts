@@ -62,7 +62,10 @@ export function createProposer<Value>(options: ProposerOptions<Value>): Proposer
   return createPureProposer(options);
 }
 
-/** Creates a ZAB core for one replica. It starts to look for a leader at once. */
+/**
+ * Creates a ZAB core for one replica. It starts to look for a leader at once.
+ * @internal
+ */
 export function createZabCore(options: ZabCoreOptions): ReplicaCore<ReplicaMessage> {
   checkOptions("createZabCore", options, zabCoreNames);
   checkOptions("createZabCore: zab", options.zab, zabDefaults);

@@ -7,6 +7,7 @@ import type { Zxid } from "../core/zxid.ts";
 export interface PrepareContext {
   /** Position of the transaction. */
   readonly position: Zxid;
+  /** Epoch of the leader that prepares the request. */
   readonly epoch: number;
   /** The leader's wall clock. This is the only way for time to enter the state machine. */
   readonly nowMs: number;
@@ -119,6 +120,7 @@ export interface AsyncMachine extends Omit<Machine, "apply" | "snapshot" | "rest
   apply(position: Zxid, txn: Uint8Array): Uint8Array | undefined | Promise<Uint8Array | undefined>;
   /** Returns the whole state. `apply` waits until the last chunk is read. */
   snapshot?(): Chunks;
+  /** Replaces the state by a snapshot. The replica waits if it returns a promise. */
   restore?(chunks: readonly Uint8Array[]): unknown;
   /**
    * Replaces `restore` for states that need not fit in memory. Snapshots then stay in their files, and are written, sent

@@ -41,9 +41,13 @@ export interface ReplicaOptions<M extends AsyncMachine = Machine> {
   readonly id: NodeId;
   /** Voters, or voters and observers. Use the same list on all members. */
   readonly members: MemberList;
+  /** The consensus protocol: `zab()`, `paxos()` or `slotPaxos()`. Use the same on all members. */
   readonly protocol: Protocol;
+  /** The state machine to replicate. */
   readonly machine: M;
+  /** Stores the log and the snapshots: `createFileDisk` or `createMemoryDisk`. */
   readonly storage: Disk;
+  /** Connects the members: `createTcpTransport`, or that of `createMemoryNetwork`. */
   readonly transport: Transport;
   /**
    * Lets a replica with an empty disk vote at once. Default false: empty members vote only if all voters are reachable

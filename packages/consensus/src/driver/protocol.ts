@@ -13,15 +13,21 @@ import { ConsensusError } from "../consensus-error.ts";
 
 /** Arguments for a protocol when a replica opens. */
 export interface ProtocolContext {
+  /** Number of this member. */
   readonly id: NodeId;
+  /** The members that the ensemble started with. */
   readonly members: Members;
+  /** The log and the epochs that were read from the disk. */
   readonly recovered: RecoveredState;
+  /** Callbacks with which a leader prepares requests. */
   readonly hooks: LeaderHooks;
 }
 
 /** A consensus protocol and its capabilities. */
 export interface Protocol {
+  /** Name of the protocol. */
   readonly name: string;
+  /** Guarantees and limits of the protocol. */
   readonly capabilities: {
     /**
      * True if transactions of one leader are applied in the order in which it prepared them, without gaps.
@@ -33,6 +39,7 @@ export interface Protocol {
     /** The largest member number. */
     readonly memberMax: number;
   };
+  /** Creates the protocol's state for one replica. `openReplica` calls it. */
   create(context: ProtocolContext): ReplicaCore<ReplicaMessage>;
 }
 

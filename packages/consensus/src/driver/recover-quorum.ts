@@ -19,6 +19,7 @@ const optionNames: OptionNames<RecoverQuorumOptions> = { id: true, storage: true
 export interface RecoverQuorumOptions {
   /** The surviving member. */
   readonly id: NodeId;
+  /** The data directory of the surviving member. */
   readonly storage: Disk;
   /** The protocol of the ensemble. */
   readonly protocol: Protocol;

@@ -9,6 +9,7 @@ import type { MemberList } from "./change-members.ts";
 
 /** Limits how long a call may wait. */
 export interface CallOptions {
+  /** Aborting the signal ends the call. */
   readonly signal?: AbortSignal;
   /** Default: no limit. */
   readonly timeoutMs?: number;
@@ -42,14 +43,18 @@ export interface ProposeResult {
 
 /** Events of a running replica. */
 export interface ReplicaEvents {
+  /** The role of this replica changed. */
   role: [change: { readonly from: string; readonly to: string; readonly reason: string }];
+  /** The leader changed. undefined: there is none. */
   leader: [change: { readonly leader: number | undefined; readonly epoch: number }];
+  /** Entries up to this position are committed and applied. */
   commit: [commit: { readonly position: Zxid }];
   /**
    * The members changed at this position. A change of voters emits two events; the first still includes the outgoing
    * voters.
    */
   members: [configuration: LoggedConfiguration];
+  /** The replica took a snapshot. */
   snapshot: [snapshot: { readonly position: Zxid; readonly bytes: number }];
   /** The state machine threw in `apply`. The replica continues, because the machine sets `throwsUnchanged`. */
   applyThrew: [failure: { readonly position: Zxid; readonly cause: unknown }];
@@ -57,6 +62,7 @@ export interface ReplicaEvents {
   slowDisk: [wait: { readonly waitedMs: number }];
   /** This member learned that it was removed. It serves no calls unless it is added again. */
   removed: [configuration: LoggedConfiguration];
+  /** An error stopped the replica. */
   stopped: [stop: { readonly error: ConsensusError }];
 }
 
@@ -65,6 +71,7 @@ export type EventSource<Events extends object> = Pick<EventEmitter<Events>, "on"
 
 /** Status of a replica, for people and metrics. */
 export interface ReplicaStatus extends CoreStatus {
+  /** Position of the last entry that the state machine has applied. */
   readonly applied: Zxid;
   /** On the leader: the progress of each member that is in contact with it. Empty on other replicas. */
   readonly followers: readonly FollowerStatus[];
@@ -115,6 +122,7 @@ export interface Replica extends AsyncDisposable {
    * query must not wait for another call of this replica.
    */
   read<Result>(query: () => Result, options?: CallOptions): Promise<Result>;
+  /** Returns the current role, positions and counts. */
   status(): ReplicaStatus;
   /** Returns the newest configuration in this replica's log, committed or not. */
   config(): LoggedConfiguration;

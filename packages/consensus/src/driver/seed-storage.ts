@@ -11,7 +11,9 @@ const optionNames: OptionNames<SeedOptions> = { id: true, storage: true, chunks:
 
 /** Options of {@link seedStorage}. */
 export interface SeedOptions {
+  /** Number of the member that will use the directory. */
   readonly id: NodeId;
+  /** The data directory to fill. */
   readonly storage: Disk;
   /** Chunks for the machine's `restore`. */
   readonly chunks: Iterable<Uint8Array>;

@@ -4,6 +4,7 @@ import type { Transport, TransportListener } from "../ports/transport.ts";
 
 /** Links between replicas in one process. Each pair can be cut. */
 export interface MemoryNetwork {
+  /** The transport for the replicas of this network. */
   readonly transport: Transport;
   /** Breaks the link between two members and keeps it broken. */
   cut(left: NodeId, right: NodeId): void;

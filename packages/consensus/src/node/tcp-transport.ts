@@ -21,14 +21,19 @@ import { streamOver } from "./link-stream.ts";
 
 /** Address on which a member listens for links from the others. */
 export interface MemberAddress {
+  /** Host name or IP address. */
   readonly host: string;
+  /** TCP port. */
   readonly port: number;
 }
 
 /** PEM texts: certificate and key of this member, and the authorities that signed the certificates of the others. */
 export interface TransportTls {
+  /** The own certificate, as PEM. */
   readonly cert: string | Uint8Array;
+  /** The private key of `cert`, as PEM. */
   readonly key: string | Uint8Array;
+  /** The authority that signs the certificates of the peers, as PEM. */
   readonly ca: string | Uint8Array;
 }
 
@@ -38,6 +43,7 @@ export interface LinkProblem {
   readonly peer: NodeId | undefined;
   /** `wrong-secret`, `wrong-cluster`, `connect-failed`, `silent`, `overflow` … */
   readonly code: string;
+  /** Describes the problem, for logs. */
   readonly message: string;
 }
 
@@ -56,6 +62,7 @@ export interface TcpTransportOptions {
   readonly cluster?: string;
   /** Shared secret of all members. At least 16 bytes. */
   readonly secret?: Uint8Array;
+  /** Certificates for mutual TLS between the members. Default: no encryption. */
   readonly tls?: TransportTls;
   /** Allows listening beyond loopback without secret and TLS. Default false. */
   readonly isNetworkTrusted?: boolean;
@@ -68,6 +75,7 @@ export interface TcpTransportOptions {
   readonly messageBytesMax?: number;
   /** Time without traffic after which a link counts as dead. Default 4 000. Raise it with `silenceTicks`. */
   readonly silenceMs?: number;
+  /** Called when a link has a problem, for logs. */
   readonly onProblem?: (problem: LinkProblem) => void;
   /** Receives the streams that other members open with `openChannel`. Default: they are refused. */
   readonly onChannel?: (peer: NodeId, stream: Duplex) => void;

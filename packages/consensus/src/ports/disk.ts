@@ -7,6 +7,7 @@
  * have dropped the pages that it could not write.
  */
 export interface Disk {
+  /** Returns the names of all files. */
   list(): Promise<readonly string[]>;
   /** Returns the whole file; undefined if it does not exist. */
   read(name: string): Promise<Uint8Array | undefined>;
@@ -19,7 +20,9 @@ export interface Disk {
   open(name: string): Promise<DiskFile>;
   /** Replaces `target` atomically. */
   rename(source: string, target: string): Promise<void>;
+  /** Deletes a file. */
   remove(name: string): Promise<void>;
+  /** Makes new and renamed files durable. */
   syncDirectory(): Promise<void>;
   /**
    * Locks the directory for one replica, before anything in it is read. Rejects with `storage-in-use` if another
@@ -33,7 +36,9 @@ export interface Disk {
 export interface DiskReader {
   /** Returns `length` bytes from `offset`, or fewer at the end of the file. */
   read(offset: number, length: number): Promise<Uint8Array>;
+  /** Size of the file. */
   readonly bytes: number;
+  /** Closes the file. */
   close(): Promise<void>;
 }
 
@@ -45,10 +50,12 @@ export interface DiskLock {
 
 /** An open file of a {@link Disk}. */
 export interface DiskFile {
+  /** Writes bytes at an offset. They are durable after `sync`. */
   write(bytes: Uint8Array, offset: number): Promise<void>;
   /** Makes everything written to this file so far durable. */
   sync(): Promise<void>;
   /** Writes these bytes durably in one call, if the system can do that. Earlier writes do not become durable by it. */
   writeDurably?(bytes: Uint8Array, offset: number): Promise<void>;
+  /** Closes the file. */
   close(): Promise<void>;
 }

@@ -4,8 +4,11 @@ import type { ReplicaMessage } from "../core/messages.ts";
 
 /** Callbacks of a transport. They run one at a time, and never during `send`. */
 export interface TransportListener {
+  /** A link to a peer has opened. */
   linkUp(peer: NodeId, link: LinkId): void;
+  /** A link has closed. Messages in flight on it may be lost. */
   linkDown(peer: NodeId, link: LinkId): void;
+  /** A message has arrived on a link. */
   message(peer: NodeId, link: LinkId, message: ReplicaMessage): void;
   /** A part of a message has arrived. Report it on slow links, so that the peer does not count as silent. */
   receiving?(peer: NodeId, link: LinkId): void;
@@ -41,5 +44,6 @@ export interface TransportPort {
   setPaused?(peer: NodeId, isPaused: boolean): void;
   /** Sets the members to keep links to. Links to others are closed, with `linkDown` for the listener. */
   setPeers(peers: readonly NodeId[]): void;
+  /** Closes all links. */
   close(): Promise<void>;
 }

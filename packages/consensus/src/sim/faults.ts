@@ -13,7 +13,9 @@ import type { DiskImage } from "./record-disk.ts";
 
 /** Information about the sender, for faults that change a message. */
 export interface SendContext {
+  /** The sender. */
   readonly id: NodeId;
+  /** Status of the sender. */
   readonly status: CoreStatus;
   /** Last position that the state machine has applied. */
   readonly applied: Zxid;
@@ -24,6 +26,7 @@ export interface SendContext {
  * of the protocol, or a wrong use of the core.
  */
 export interface PlantedFault {
+  /** Name of the fault. */
   readonly name: string;
   /** The ZOOKEEPER tickets or the rule, and the mistake. */
   readonly source: string;
@@ -47,6 +50,7 @@ export interface PlantedFault {
   readonly protocols?: readonly SimProtocol[];
   /** Changes a write before it reaches the disk. */
   readonly write?: (write: Write, image: DiskImage) => Write | undefined;
+  /** Replaces the quorums of the voters. */
   readonly quorum?: (voters: readonly number[]) => QuorumSystem;
   /** The driver reports a write as durable as soon as it is submitted. */
   readonly durableAtSubmit?: boolean;

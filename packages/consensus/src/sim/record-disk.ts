@@ -7,15 +7,20 @@ import { isSuccessor, type Zxid } from "../core/zxid.ts";
 
 /** The durable content of one simulated disk. */
 export interface DiskImage {
+  /** The latest snapshot. */
   snapshot: Snapshot;
+  /** The position that precedes the first of the `entries`. */
   base: Zxid;
+  /** The entries of the log. */
   entries: Entry[];
+  /** The stored epochs. */
   epochs: Epochs;
   /**
    * Accepted entries of per-slot Paxos, in the order in which the slots were first written, and the end of the chosen
    * ones.
    */
   slots: Map<Zxid, AcceptedEntry>;
+  /** Per-slot Paxos: the end of the chosen slots. */
   chosen: Zxid;
 }
 

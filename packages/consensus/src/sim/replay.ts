@@ -11,7 +11,9 @@ const shrinkNames: OptionNames<ShrinkOptions> = { run: true, runsMax: true };
 
 /** Result of {@link replayScenario}. */
 export interface Replay {
+  /** The violation. undefined: there is none. */
   readonly violation: string | undefined;
+  /** Hash of all traced events. */
   readonly traceHash: number;
   /** The last lines of the trace if it was asked for. */
   readonly trace: readonly string[];

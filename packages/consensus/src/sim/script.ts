@@ -8,6 +8,7 @@ import type { SimLinks } from "./sim-world.ts";
  * An external event of a run: an action of the nemesis or of a client. `id` stays the same if other events are removed.
  */
 export interface ScriptedEvent {
+  /** Number of the event in the original run. */
   readonly id: number;
   /** Virtual time. */
   readonly atMs: number;
@@ -16,7 +17,9 @@ export interface ScriptedEvent {
    * `reconfigure`, or the kind of a fault that the scenario adds.
    */
   readonly act: string;
+  /** The node that the event affects. */
   readonly node: NodeId;
+  /** The second node, for events of a link. */
   readonly other?: NodeId;
   /** Milliseconds of a pause, number of a request, or seed of a fault. */
   readonly value?: number;

@@ -4,14 +4,21 @@ import type { ScriptedEvent } from "./script.ts";
 
 /** A recorded run: the seed for network and disks, and all external events. */
 export interface Scenario {
+  /** `A`: a run of `simulate`. `B`: a run of `simulateStack`. */
   readonly level: "A" | "B";
+  /** The simulated protocol. */
   readonly protocol: SimProtocol;
+  /** Seed of the run. */
   readonly seed: number;
+  /** Number of voters. */
   readonly voters: number;
+  /** Number of observers. */
   readonly observers: number;
+  /** Duration of the run in virtual time. */
   readonly durationMs: number;
   /** The nodes that are healed at the end. Empty if the run failed earlier. */
   readonly core: readonly NodeId[];
+  /** The faults and calls, in order. */
   readonly events: readonly ScriptedEvent[];
   /** True if the members change. There may then be more nodes than initial members. */
   readonly reconfigures?: boolean;

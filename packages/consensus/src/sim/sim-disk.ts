@@ -31,13 +31,17 @@ export interface SimDisk extends Disk {
 
 /** Effect of a power failure on unsynced sectors. */
 export interface PowerCut {
+  /** Number of sectors whose writes were lost. */
   readonly lostSectors: number;
+  /** Number of sectors that were written in part. */
   readonly tornSectors: number;
 }
 
 /** The durable state of a file. */
 export interface DurableFile {
+  /** Name of the file. */
   readonly name: string;
+  /** Size of its durable content. */
   readonly bytes: number;
   /** The bytes before this offset were durable before the last sync started. */
   readonly settledBytes: number;

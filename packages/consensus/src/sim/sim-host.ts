@@ -52,8 +52,11 @@ interface Running {
 
 /** A machine with a disk and a clock that persist, and at most one running process. */
 export class SimHost {
+  /** Number of the machine. */
   readonly id: NodeId;
+  /** The disk, which survives the processes. */
   readonly disk: SimDisk;
+  /** Offset and speed of the machine's clock. */
   readonly wall: WallClock;
   /** Total effect of power failures on unsynced sectors. */
   readonly cuts: { lostSectors: number; tornSectors: number } = { lostSectors: 0, tornSectors: 0 };
@@ -82,10 +85,12 @@ export class SimHost {
     this.disk = createSimDisk({ during: (operation) => this.#during(operation) });
   }
 
+  /** The running process. undefined: the machine is down. */
   get process(): SimProcess | undefined {
     return this.#running?.process;
   }
 
+  /** True if a process runs. */
   get isUp(): boolean {
     return this.#running !== undefined;
   }
@@ -95,6 +100,7 @@ export class SimHost {
     return this.#calls;
   }
 
+  /** Starts a process, unless one runs. */
   start(main: (process: SimProcess) => void): void {
     if (this.#running !== undefined) return;
     this.#life += 1;
@@ -119,6 +125,7 @@ export class SimHost {
     turns.turn("input", () => main(process));
   }
 
+  /** Ends the process in the given way. */
   end(kind: EndKind): void {
     const running = this.#running;
     if (running === undefined) return;
@@ -151,6 +158,7 @@ export class SimHost {
     this.#options.onFact(`${timersFirst ? "stalls" : "is stopped"} for ${durationMs} ms`);
   }
 
+  /** Erases the disk. */
   wipe(): void {
     this.end("power");
     this.disk.wipe();

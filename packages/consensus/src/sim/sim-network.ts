@@ -5,14 +5,18 @@ import type { EventQueue } from "./event-queue.ts";
 
 /** Network conditions of a run. Times are virtual milliseconds, probabilities are from 0 to 1. */
 export interface NetworkWeather {
+  /** Minimum delay of a message. */
   readonly delayMinMs: number;
+  /** Mean of the random delay of a message. */
   readonly delayMeanMs: number;
   /**
    * Probability that a vote is lost, repeated, or delayed by a detour. Links are FIFO and lose messages only when they
    * break.
    */
   readonly lossChance: number;
+  /** Probability that a vote arrives twice. */
   readonly repeatChance: number;
+  /** Probability that a vote is delayed, so that later messages arrive first. */
   readonly detourChance: number;
   /** Probability that a piece of bytes arrives with one flipped bit. */
   readonly damageChance?: number;

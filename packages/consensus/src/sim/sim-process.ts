@@ -10,12 +10,17 @@ import type { EventQueue } from "./event-queue.ts";
  * no effect.
  */
 export interface SimProcess {
+  /** Number of the machine. */
   readonly id: NodeId;
   /** Number of the run, from 1. */
   readonly life: number;
+  /** True until the process ends. */
   readonly isAlive: boolean;
+  /** The simulated disk, for `openReplica`. */
   readonly storage: Disk;
+  /** The simulated network, for `openReplica`. */
   readonly transport: Transport;
+  /** The virtual clock, for `openReplica`. */
   readonly clock: Clock;
   /**
    * Runs an external input, such as bytes from a client. Waits while the process is paused, and does nothing after its

@@ -86,11 +86,15 @@ export interface SimWorldOptions {
  * ```
  */
 export interface SimWorld {
+  /** Numbers of the machines. */
   readonly ids: readonly NodeId[];
   /** Virtual milliseconds since the start. */
   readonly nowMs: number;
+  /** Number of events that have run. */
   readonly eventCount: number;
+  /** Schedules events in virtual time. */
   readonly queue: EventQueue;
+  /** Blocks and breaks the links between the machines. */
   readonly network: SimLinks;
   /** Returns a machine: its disk, its clock, and its process if one runs. */
   host(id: NodeId): SimHost;

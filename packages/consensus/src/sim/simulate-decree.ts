@@ -12,6 +12,7 @@ import { majority } from "../core/quorum.ts";
 
 /** A mistake in single-decree Paxos that is planted between the parts. */
 export interface DecreeFault {
+  /** Name of the fault. */
   readonly name: string;
   /** Description of the mistake. */
   readonly source: string;
@@ -23,8 +24,11 @@ export interface DecreeFault {
   readonly hear?: (message: AcceptorMessage<string>, arrival: number, current: Ballot) => AcceptorMessage<string>;
   /** Returns the apparent sender of a message. */
   readonly sender?: (from: number, arrival: number) => number;
+  /** True if a proposer forgets its round when it restarts. */
   readonly forgetsRound?: boolean;
+  /** Replaces the size of a majority. */
   readonly quorumSize?: number;
+  /** True if all proposers put the same node into their ballots. */
   readonly sharedNode?: boolean;
 }
 

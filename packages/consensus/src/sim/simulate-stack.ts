@@ -95,17 +95,23 @@ export interface StackOptions<M extends Machine> {
 
 /** Result of a simulated run. */
 export interface StackReport {
+  /** Seed of the run. */
   readonly seed: number;
+  /** Number of voters. */
   readonly voters: number;
+  /** Number of observers. */
   readonly observers: number;
   /** The violation; undefined if there is none. */
   readonly violation: string | undefined;
   /** True if more disks were damaged than the ensemble must survive. Then only safety is checked. */
   readonly isBeyondBudget: boolean;
+  /** Number of simulated events. */
   readonly events: number;
   /** Number of applied entries, each counted once. */
   readonly commits: number;
+  /** Results of the clients' calls. */
   readonly calls: Readonly<CallCounts>;
+  /** Number of faults by kind. */
   readonly faults: FaultCounts;
   /** Number of faults by state of the node and kind, such as `leading synchronization × crash`. */
   readonly marks: FaultCounts;

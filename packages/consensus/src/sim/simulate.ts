@@ -69,6 +69,7 @@ export interface SimulationOptions {
   readonly zab?: Partial<ZabOptions>;
   /** Also makes unnamed requests, in half of the runs. Default true. */
   readonly submits?: boolean;
+  /** A fault to plant, to see whether the checkers find it. Default: none. */
   readonly plant?: PlantedFault;
   /** Keeps the last lines of the trace. Default: only its hash, which is much faster. */
   readonly trace?: boolean;
@@ -78,22 +79,31 @@ export interface SimulationOptions {
 
 /** Result of a simulated run. */
 export interface SimulationReport {
+  /** Seed of the run. */
   readonly seed: number;
+  /** Number of voters. */
   readonly voters: number;
+  /** Number of observers. */
   readonly observers: number;
   /** The violation; undefined if there is none. */
   readonly violation: string | undefined;
+  /** Number of simulated events. */
   readonly events: number;
+  /** Number of inputs that the replicas have handled. */
   readonly steps: number;
   /** Number of applied entries, each counted once. */
   readonly commits: number;
+  /** Number of proposals that were committed. */
   readonly committedProposals: number;
+  /** Number of proposals that were reported as lost. */
   readonly lostProposals: number;
+  /** Number of completed reads. */
   readonly reads: number;
   /** Number of unnamed requests that a replica accepted. */
   readonly submitted: number;
   /** Number of entries that changed the members. */
   readonly configurations: number;
+  /** Number of faults by kind. */
   readonly faults: FaultCounts;
   /** Number of faults by state of the node and kind, such as `leading synchronization × crash`. */
   readonly marks: FaultCounts;

@@ -36,11 +36,17 @@ export interface ClientsOptions<M extends Machine> {
 
 /** Results of the calls of a run, as the clients saw them. */
 export interface CallCounts {
+  /** Proposals that succeeded. */
   acknowledged: number;
+  /** Proposals that the state machine rejected. */
   refused: number;
+  /** Proposals that failed and were certainly not applied. */
   lost: number;
+  /** Proposals that may or may not have been applied. */
   unknown: number;
+  /** Reads that succeeded. */
   reads: number;
+  /** Requests that were submitted without waiting for a result. */
   submitted: number;
   /** Changes of members that completed in time. */
   reconfigured: number;

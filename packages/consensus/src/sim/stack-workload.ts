@@ -29,7 +29,9 @@ export interface StackWorkload<M extends Machine> {
 
 /** Input of a simulated client's call: a proposal or a read. */
 export interface CallInput {
+  /** The type of the call. */
   readonly kind: "propose" | "read";
+  /** The request or the query. */
   readonly bytes: Uint8Array;
 }
 

@@ -19,6 +19,7 @@ const optionNames: OptionNames<TormentOptions> = {
 
 /** Options of {@link createTorment}. */
 export interface TormentOptions {
+  /** The world that gets the faults. */
   readonly world: SimWorld;
   /** Members of the ensemble. They must not change during the run. */
   readonly members: Members;
@@ -36,6 +37,7 @@ export interface Torment {
   readonly counts: FaultCounts;
   /** Number of faults by state of the replica and kind, such as `leading synchronization × crash`. */
   readonly marks: FaultCounts;
+  /** Starts to inject faults. */
   start(): void;
   /** Ends a process and starts it again. Call it when a disk error has stopped its replica. */
   restartSoon(process: SimProcess): void;

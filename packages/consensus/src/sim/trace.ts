@@ -2,7 +2,9 @@ import type { NodeId } from "../core/entry.ts";
 
 /** The events of a run. Always kept as a hash, and as lines if requested. */
 export interface Trace {
+  /** Hash of all recorded events. */
   readonly hash: number;
+  /** The kept lines. */
   readonly lines: string[];
   /** Records an event. `detail` is only called if lines are kept. `salt` is the part of it that goes into the hash. */
   readonly record: (node: NodeId, kind: string, detail: () => string, salt: number) => void;

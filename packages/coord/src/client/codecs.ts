@@ -3,6 +3,7 @@ import { CoordError } from "../coord-error.ts";
 
 /** Converts values to the data of a node, and back. */
 export interface DataCodec<Value> {
+  /** Converts a value to the data of a node. */
   encode(value: Value): Uint8Array;
   /** Throws if the data is not valid. */
   decode(bytes: Uint8Array): Value;

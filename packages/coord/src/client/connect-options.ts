@@ -47,6 +47,7 @@ export interface ConnectOptions {
   readonly replyBytesMax?: number;
   /** First pause after all hosts have failed, default 50. It doubles up to `backoffMsMax`, default 1000. */
   readonly backoffMs?: number;
+  /** Maximum pause between two rounds of connection attempts, default 1000. */
   readonly backoffMsMax?: number;
   /** Seed for the order of the hosts and the length of the pauses. Default: random. */
   readonly seed?: number;

@@ -11,6 +11,7 @@ import { callNames, checkCall, checkedVersion, createNames } from "./call-option
 
 /** The result of a create in a transaction. */
 export interface TransactionCreated {
+  /** Path of the node, with its number if it is sequential. */
   readonly path: string;
   /** undefined for servers before 3.8.2, which return only the path. */
   readonly stat: Stat | undefined;
@@ -58,11 +59,13 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
     this.#last = last;
   }
 
+  /** Adds the creation of a node. */
   create(path: string, data: Data = null, options: CreateOptions = {}): Transaction<[...Results, TransactionCreated]> {
     checkCall("transaction.create", options, createNames);
     return this.#with(this.#context.createOp(path, data, options ?? {}));
   }
 
+  /** Adds a write of the data of a node. */
   set(path: string, data: Data, options: VersionOptions = {}): Transaction<[...Results, Stat]> {
     const version = versionOf(checkedVersion("transaction.set", options));
     const bytes = this.#context.bytes(data, path, "set");
@@ -74,6 +77,7 @@ export class Transaction<Results extends readonly unknown[] = readonly []> {
     });
   }
 
+  /** Adds the deletion of a node. */
   delete(path: string, options: VersionOptions = {}): Transaction<[...Results, undefined]> {
     const version = versionOf(checkedVersion("transaction.delete", options));
     return this.#with({ type: "delete", path: this.#context.path(path, "delete"), version });

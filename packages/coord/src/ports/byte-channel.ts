@@ -2,6 +2,7 @@
 export interface ByteChannelListener {
   /** The channel is connected. */
   opened(): void;
+  /** Bytes have arrived. A chunk need not be a whole message. */
   bytes(chunk: Uint8Array): void;
   /** The channel is closed. Called once, and last. */
   closed(cause: Error | undefined): void;
@@ -11,6 +12,7 @@ export interface ByteChannelListener {
 export interface ByteChannel {
   /** Connects the channel. The listener receives everything that happens. Call it once. */
   open(listener: ByteChannelListener): void;
+  /** Sends bytes to the other end, in order. */
   send(bytes: Uint8Array): void;
   /** Closes the channel after all data is sent. */
   close(): void;
@@ -20,6 +22,7 @@ export interface ByteChannel {
 
 /** A server that a client can connect to without an address, because it runs in the same process. */
 export interface Dialable {
+  /** Opens a connection to the server without a socket. */
   dial(): ByteChannel;
   /** Says for people why the server accepts no sessions; undefined if it does, or the reason is unknown. */
   explainWait?(): string | undefined;

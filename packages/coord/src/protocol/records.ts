@@ -2,8 +2,11 @@ import { bool, buffer, type Codec, int, long, looseText, record, text } from "./
 
 /** One entry of an ACL. */
 export interface Acl {
+  /** Sum of the permissions: 1 read, 2 write, 4 create, 8 delete, 16 admin. */
   readonly perms: number;
+  /** The scheme of `id`, such as `world`, `digest` or `ip`. */
   readonly scheme: string;
+  /** The identity that has the permissions, such as `anyone`. */
   readonly id: string;
 }
 
@@ -18,18 +21,27 @@ export interface Id {
 
 /** Metadata of a node, as clients see it. It takes 68 bytes. */
 export interface Stat {
+  /** The zxid of the write that created the node. */
   readonly czxid: bigint;
+  /** The zxid of the last write of the data. */
   readonly mzxid: bigint;
+  /** Time of the creation, in milliseconds since 1970. */
   readonly ctime: bigint;
+  /** Time of the last write of the data, in milliseconds since 1970. */
   readonly mtime: bigint;
+  /** Number of writes of the data since the creation. */
   readonly version: number;
   /** Number of creates and deletes of children. It is not the counter of sequential names. */
   readonly cversion: number;
+  /** Number of changes of the ACL. */
   readonly aversion: number;
   /** Session id of the owner of an ephemeral node; 0n for all other nodes, including containers and TTL nodes. */
   readonly ephemeralOwner: bigint;
+  /** Size of the data in bytes. */
   readonly dataLength: number;
+  /** Number of children. */
   readonly numChildren: number;
+  /** The zxid of the last create or delete of a child. */
   readonly pzxid: bigint;
 }
 

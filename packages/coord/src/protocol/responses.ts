@@ -56,7 +56,9 @@ export interface ChildrenNumberResponse {
 
 /** One identity in the reply to whoAmI, without its secret part. */
 export interface ClientInfo {
+  /** The scheme of the identity, such as `digest` or `ip`. */
   readonly authScheme: string;
+  /** The user name or the address. */
   readonly user: string | null;
 }
 

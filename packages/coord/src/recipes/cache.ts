@@ -14,6 +14,7 @@ export type CacheChange =
 
 /** Events of a cache. `nodes` already includes the change. */
 export interface CacheEvents {
+  /** A node in the cache was added, changed or removed. */
   change: [change: CacheChange];
 }
 
@@ -37,11 +38,13 @@ export interface CacheOptions {
  * these states never go back in time. After a reconnect, the cache reads all nodes again.
  */
 export interface NodeCache extends AsyncDisposable {
+  /** Subscribes to events with `on`, `once` and `off`. */
   readonly events: EventSource<CacheEvents>;
   /** Resolves when all nodes have been read once. Rejects if that fails. */
   readonly ready: Promise<void>;
   /** Resolves when the cache is no longer updated: with the error, or undefined after `close`. */
   readonly stopped: Promise<CoordError | undefined>;
+  /** Returns the cached node. undefined: the cache has no node at this path. */
   get(path: string): NodeData | undefined;
   /** All cached nodes by path. */
   readonly nodes: ReadonlyMap<string, NodeData>;

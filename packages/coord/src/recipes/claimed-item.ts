@@ -8,6 +8,7 @@ import { callNames, checked } from "../client/call-options.ts";
 
 /** An item of a queue that this session has claimed. No other session can claim it. */
 export interface ClaimedItem {
+  /** The data that was put into the queue. */
   readonly data: Uint8Array;
   /** 1, and one more for each `retry`. `release` and lost consumers do not count. */
   readonly attempt: number;

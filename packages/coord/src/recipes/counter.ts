@@ -8,6 +8,7 @@ import { checked } from "../client/call-options.ts";
 
 /** A number to which many clients can add. */
 export interface Counter {
+  /** Returns the current value. */
   get(options?: CallOptions): Promise<bigint>;
   /** Adds exactly once, even if connections break. Returns the new value. */
   add(delta: bigint | number, options?: CallOptions): Promise<bigint>;

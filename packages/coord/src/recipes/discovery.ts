@@ -15,16 +15,21 @@ const discoveryNames: OptionNames<DiscoveryOptions> = { strategy: true, seed: tr
 
 /** An instance of a service. The field names are those in the JSON of Curator's service discovery. */
 export interface ServiceInstance {
+  /** Name of the service. */
   readonly name: string;
   /** Unique among the instances of the service. */
   readonly id: string;
+  /** Host name or IP address of the instance. */
   readonly address: string;
+  /** Port of the instance. */
   readonly port: number;
+  /** Port for TLS. */
   readonly sslPort?: number;
   /** Relative share of the requests, default 1. Curator ignores it. */
   readonly weight?: number;
   /** False keeps the instance in lists, but `pick` and Curator's providers leave it out. Default true. */
   readonly enabled?: boolean;
+  /** Any JSON value that describes the instance. */
   readonly payload?: unknown;
 }
 

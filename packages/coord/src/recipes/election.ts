@@ -21,6 +21,7 @@ export interface ElectionOptions {
 
 /** The leader in one term. */
 export interface Leader {
+  /** The id with which the leader joined the election. */
   readonly id: string;
   /** The fencing token of its leadership. */
   readonly fencingToken: bigint;

@@ -98,7 +98,9 @@ function isWriter({ kind }: Contender): boolean {
 
 /** A pair of locks. Several clients can hold `read` at the same time. `write` excludes all others. */
 export interface ReadWriteLock {
+  /** The shared lock. Several readers can hold it while no writer does. */
   readonly read: Lock;
+  /** The exclusive lock. */
   readonly write: Lock;
 }
 

@@ -7,6 +7,7 @@ import { checked } from "../client/call-options.ts";
 
 /** Several locks that are held together. */
 export interface MultiLease extends AsyncDisposable {
+  /** The lease of each lock. */
   readonly leases: readonly Lease[];
   /** Aborts when one of the locks may be lost. */
   readonly signal: AbortSignal;

@@ -32,6 +32,7 @@ export interface PartitionsEvents {
 
 /** The partitions that this member owns. */
 export interface Partitions extends AsyncDisposable {
+  /** Subscribes to events with `on`, `once` and `off`. */
   readonly events: EventSource<PartitionsEvents>;
   /** Partitions that this member owns, with their leases. */
   owned(): ReadonlyMap<string, Lease>;

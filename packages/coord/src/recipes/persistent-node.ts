@@ -9,6 +9,7 @@ import { checked } from "../client/call-options.ts";
 
 /** An ephemeral node that is created again whenever it is deleted. */
 export interface PersistentNode extends AsyncDisposable {
+  /** Path of the node. */
   readonly path: string;
   /** Resolves when the node exists for the first time. Rejects if it cannot be created. */
   readonly ready: Promise<void>;

@@ -11,6 +11,7 @@ const putNames = { priority: true, ...callNames };
 
 /** An item that this client has claimed. No other client gets it while the session is alive. */
 export interface QueueItem extends ClaimedItem {
+  /** The priority with which the item was put into the queue. */
   readonly priority: number;
 }
 

@@ -12,6 +12,7 @@ import { checked } from "../client/call-options.ts";
 export interface Setting<Value> {
   /** Use `json(parse)` with a `parse` that throws for invalid values, to get typed and checked values. */
   readonly codec: DataCodec<Value>;
+  /** The value while the setting is not stored. */
   readonly default: Value;
 }
 
@@ -28,6 +29,7 @@ export interface SettingsEvents<Values> {
 
 /** Shared settings that follow changes. */
 export interface Settings<Values> extends AsyncDisposable {
+  /** Subscribes to events with `on`, `once` and `off`. */
   readonly events: EventSource<SettingsEvents<Values>>;
   /** The latest known values. */
   readonly values: Readonly<Values>;

@@ -12,7 +12,9 @@ import { SocketHost } from "./socket-host.ts";
 
 /** Address at which a server listens. */
 export interface ServerAddress {
+  /** Host name or IP address. */
   readonly host: string;
+  /** TCP port. */
   readonly port: number;
 }
 

@@ -57,8 +57,11 @@ export interface ImportOptions {
 
 /** Summary of an import. */
 export interface Imported {
+  /** The zxid of the last imported write. */
   readonly lastZxid: bigint;
+  /** Number of imported nodes. */
   readonly nodeCount: number;
+  /** Number of imported sessions. */
   readonly sessionCount: number;
 }
 

@@ -22,18 +22,23 @@ export interface EnsembleOptions extends Omit<ServerOptions, "port" | "dataDir">
 export interface EnsembleServer {
   /** Starts at 1. Observers come last. */
   readonly id: number;
+  /** Address of this server alone, for `connect`. */
   readonly connectString: string;
   /** undefined while the server is stopped. */
   readonly server: CoordServer | undefined;
+  /** Stops the server and keeps its data. */
   stop(): Promise<void>;
+  /** Starts the server again, with its port and its data. */
   restart(): Promise<void>;
 }
 
 /** An ensemble whose servers run in this process. */
 export interface Ensemble extends AsyncDisposable {
+  /** The servers, in the order of their ids. */
   readonly servers: readonly EnsembleServer[];
   /** Addresses of all servers, for `connect`. */
   readonly connectString: string;
+  /** Stops all servers. */
   close(): Promise<void>;
 }
 

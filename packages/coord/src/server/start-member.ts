@@ -18,10 +18,13 @@ import { WaitReport } from "./wait-report.ts";
 
 /** The address of a server for links from other servers, and its properties in `/zookeeper/config`. */
 export interface MemberServer extends MemberAddress {
+  /** True if the server does not vote. Default false. */
   readonly isObserver?: boolean;
   /** ZooKeeper's second port. It is shown in the configuration, but not opened. */
   readonly electionPort?: number;
+  /** Host of the client port, as the configuration shows it. */
   readonly clientHost?: string | undefined;
+  /** The client port, as the configuration shows it. */
   readonly clientPort?: number | undefined;
 }
 

@@ -28,9 +28,11 @@ import type { ServerCertificates } from "./server-tls.ts";
 
 /** A running server. `connect` accepts it in place of an address. */
 export interface CoordServer extends AsyncDisposable, Dialable {
+  /** The address of the client port. */
   readonly address: ServerAddress;
   /** `host:port`, for `connect`. */
   readonly connectString: string;
+  /** The current role of the server. */
   readonly mode: ServerMode;
   /** Connections, sessions, roles and failed authentication. */
   readonly events: EventSource<CoordServerEvents>;

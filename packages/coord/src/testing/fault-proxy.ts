@@ -10,6 +10,7 @@ import { DelayedPipe } from "./delayed-pipe.ts";
 
 /** A proxy between clients and a server that simulates network faults. */
 export interface FaultProxy extends AsyncDisposable {
+  /** The address on which the proxy listens. */
   readonly address: ServerAddress;
   /** Address for clients, instead of the server's. */
   readonly connectString: string;
@@ -40,6 +41,7 @@ export interface FaultProxy extends AsyncDisposable {
    * this proxy.
    */
   expire(sessionId: bigint): Promise<void>;
+  /** Stops the proxy and closes its connections. */
   close(): Promise<void>;
 }
 

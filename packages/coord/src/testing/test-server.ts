@@ -5,10 +5,13 @@ import { type FaultProxy, startFaultProxy } from "./fault-proxy.ts";
 
 /** A server behind a fault proxy. */
 export interface TestServer extends AsyncDisposable {
+  /** The server behind the proxy. */
   readonly server: CoordServer;
+  /** Injects faults between the clients and the server. */
   readonly faults: FaultProxy;
   /** Address of the fault proxy. */
   readonly connectString: string;
+  /** Stops the server and the proxy. */
   close(): Promise<void>;
 }
 

@@ -2,34 +2,64 @@ import { RuntimeError } from "@tutti/runtime";
 import { hideSecrets } from "./hide-secrets.ts";
 
 /**
- * Stable, documented reasons. Callers switch on `code`; messages may change.
+ * Stable error codes. Programs should use `code`, because messages may change.
  *
- * - `invalid-argument`: a call was wrong by itself, whatever the data
- * - `not-found`: a file or directory to read does not exist
- * - `unreadable`: a file exists and cannot be read as what it should be
- * - `unsupported-type`: a column's type, or a value in it, has no JavaScript value that would keep it whole
- * - `unsupported-key`: a value was used as a key that is no key: see {@link Key}
- * - `not-a-pair`: an operation on pairs met an element that is not `[key, value]`
- * - `unknown-column`, `ambiguous-column`, `duplicate-column`: a name means no column, or more than one
- * - `unknown-function`, `unknown-table`: a name means none of the functions, or none of the views
- * - `type-mismatch`: a value has another type than what it is used for
- * - `schema-mismatch`: data, or another frame, has other columns than it must have
- * - `invalid-plan`: steps that mean nothing together: a column that is neither grouped nor aggregated, two generators
- * - `division-by-zero`, `overflow`, `invalid-cast`, `invalid-value`: a value for which an expression has no answer
- * - `query-failed`: the engine could not run a query; the message is the engine's
- * - `out-of-memory`: a query needs more than the engine's memory limit and cannot spill
- * - `too-many-rows`: a result is larger than the caller's bound
- * - `empty-collection`: there is no element to answer with
- * - `output-exists`: the directory or table to write exists already
- * - `write-failed`: output, or rows over the memory budget, could not be written; nothing of it remains
- * - `cannot-travel`: a function or value cannot be sent to another thread or machine; the cause names the variable
- * - `task-failed`: a function of the caller's threw; the cause is what it threw
- * - `worker-lost`: threads or processes ended with the work in hand, more often than retries allow
- * - `canceled`, `timeout`: the signal was aborted, or the stated time ran out. `@tutti/coord` and `@tutti/topics` call the
- *   first one `aborted`.
- * - `executor-closed`: the context or its executor was closed
- * - `connection-lost`: a cluster of Spark cannot be reached, or it no longer has the session
- * - `not-authorized`: a cluster of Spark refused the token, or the user has no right to do this
+ * - `invalid-argument`: An argument or an option is wrong, whatever the data. Remedy: Correct the value that the
+ *   message names.
+ * - `not-found`: A file or directory to read does not exist. Remedy: Check the path. On a cluster, every worker must be
+ *   able to read it.
+ * - `unreadable`: A file exists, but cannot be read in the expected format. Remedy: Check its permissions, format and
+ *   options. For malformed CSV or JSON rows, set `mode`.
+ * - `unsupported-type`: A column's type, or a value in it, has no JavaScript value that keeps it whole. Remedy: Cast
+ *   the column to a supported type, or drop it.
+ * - `unsupported-key`: A value that is not a {@link Key} was used as a key. Remedy: Map it to a string, a number or an
+ *   array of them.
+ * - `not-a-pair`: An operation on pairs met an element that is not `[key, value]`. Remedy: Create pairs with `map` or
+ *   `keyBy` first.
+ * - `unknown-column`: The frame has no column with this name. Remedy: Correct the name. `printSchema` lists the
+ *   columns.
+ * - `ambiguous-column`: A name matches several columns. Remedy: Give the frames of the join an `alias`, or pass
+ *   `suffixes`.
+ * - `duplicate-column`: A result would have two columns with one name. Remedy: Rename one of them, or pass `suffixes`
+ *   to the join.
+ * - `unknown-function`: No function has this name. Remedy: Correct the name, or write the function with `udf`.
+ * - `unknown-table`: No view or table has this name. Remedy: Correct the name, or call `createOrReplaceTempView` first.
+ * - `type-mismatch`: A value has another type than its use requires. Remedy: Convert it with `cast`.
+ * - `schema-mismatch`: Data or another frame has other columns than required. Remedy: Align them with `select`, `as` or
+ *   `unionByName`, or correct the declared schema.
+ * - `invalid-plan`: The operators do not fit together, such as a column that is neither grouped nor aggregated, or two
+ *   generators. Remedy: Group or aggregate the column, or split the `select`.
+ * - `division-by-zero`: A divisor is 0. Remedy: Use `tryDivide` or `tryMod`, which return NULL.
+ * - `overflow`: A result does not fit its type. Remedy: Cast to a wider type, or use `tryAdd`, `tryMultiply` or
+ *   `trySum`.
+ * - `invalid-cast`: A value cannot be converted to the target type. Remedy: Use `tryCast`, which returns NULL, or clean
+ *   the value first.
+ * - `invalid-value`: A function has no result for a value. Remedy: Filter such rows, or use the function's `try…` form
+ *   if it has one.
+ * - `query-failed`: The engine could not run a query. Remedy: Read the engine's message. `explain({ sql: true })` shows
+ *   the SQL.
+ * - `out-of-memory`: A query needs more than the engine's memory limit and cannot spill. Remedy: Raise the context's
+ *   memory limit, or select fewer columns and rows.
+ * - `too-many-rows`: A result is larger than the caller's limit. Remedy: Raise `rowsMax`, stream the rows with
+ *   `toLocalIterator`, or write them to files.
+ * - `empty-collection`: The action needs at least one element. Remedy: Test with `isEmpty`, or use `take` or `fold`.
+ * - `output-exists`: The directory or table to write exists. Remedy: Choose another one, or the save mode `overwrite`
+ *   or `append` of a frame.
+ * - `write-failed`: Output, or rows over the memory budget, could not be written. Nothing of it remains. Remedy: Check
+ *   free space and permissions, and run the job again.
+ * - `cannot-travel`: A function or value cannot be serialized for another thread or machine. Remedy: Create the value
+ *   that `cause` names inside the function, or pass plain data.
+ * - `task-failed`: A function of the program threw. Remedy: Fix the error in `cause`.
+ * - `worker-lost`: Threads or processes ended during the work, more often than retries allow. Remedy: Read the workers'
+ *   logs. Use more partitions if they ran out of memory.
+ * - `canceled`: The signal was aborted. `@tutti/coord` and `@tutti/topics` call this `aborted`. Remedy: Ignore the
+ *   error if the program meant to cancel.
+ * - `timeout`: The call exceeded `timeoutMs`. Remedy: Raise the limit, or reduce the work.
+ * - `executor-closed`: The context or its executor was closed. Remedy: Await all actions before `close`.
+ * - `connection-lost`: A server cannot be reached, or a Spark cluster has lost the session. Remedy: Check the address
+ *   and the server, and connect again.
+ * - `not-authorized`: A server rejected the credentials, or the user lacks a permission. Remedy: Correct the
+ *   credentials, or grant the permission.
  */
 export type DatasetErrorCode =
   | "invalid-argument"
@@ -69,7 +99,9 @@ export type DatasetErrorCode =
 export class DatasetError extends Error {
   /** Kept for the build, which renames a class that refers to itself. */
   static override readonly name: string = "DatasetError";
+  /** Always `DatasetError`. */
   override readonly name: string = "DatasetError";
+  /** The stable reason of the error. */
   readonly code: DatasetErrorCode;
 
   constructor(code: DatasetErrorCode, message: string, options: ErrorOptions = {}) {

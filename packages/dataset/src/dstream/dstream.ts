@@ -60,18 +60,22 @@ export class DStream<T> {
     return this.#derive(async (batch) => fn(await this.rddOf(batch)));
   }
 
+  /** Converts each element. */
   map<U>(fn: (element: T) => U): DStream<U> {
     return this.transform((rdd) => rdd.map(fn));
   }
 
+  /** Converts each element to a list, and returns the elements of all lists. */
   flatMap<U>(fn: (element: T) => Iterable<U>): DStream<U> {
     return this.transform((rdd) => rdd.flatMap(fn));
   }
 
+  /** Keeps the elements for which `fn` returns true. */
   filter(fn: (element: T) => boolean): DStream<T> {
     return this.transform((rdd) => rdd.filter(fn));
   }
 
+  /** Returns the elements of both streams in each batch. */
   union(other: DStream<T>): DStream<T> {
     return this.#derive(async (batch) => (await this.rddOf(batch)).union(await other.rddOf(batch)) as Rdd<T>);
   }

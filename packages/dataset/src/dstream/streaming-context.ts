@@ -146,6 +146,7 @@ export class StreamingContext {
     return new DStream(this.#graph, read, () => this.#keptCount);
   }
 
+  /** Starts to process batches. */
   start(): void {
     if (this.#outputs.length === 0)
       throw new DatasetError(

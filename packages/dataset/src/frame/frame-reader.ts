@@ -69,6 +69,7 @@ export interface CsvReadOptions extends TextReadOptions {
   readonly dateFormat?: string;
   /** Form of timestamps, as for `dateFormat`. */
   readonly timestampFormat?: string;
+  /** The handling of malformed rows and values. Spark: `mode`. */
   readonly mode?: MalformedMode;
 }
 
@@ -80,6 +81,7 @@ export interface JsonReadOptions extends TextReadOptions {
   readonly dateFormat?: string;
   /** Form of timestamps, as for CSV. */
   readonly timestampFormat?: string;
+  /** The handling of malformed rows and values. Spark: `mode`. */
   readonly mode?: MalformedMode;
 }
 
@@ -101,7 +103,9 @@ type Paths = string | readonly string[] | Uint8Array | AsyncIterable<Uint8Array 
 export interface FrameReader<S extends Shape = Row> {
   /** Declares the columns. Their types are then known to the compiler, and every value is checked while it is read. */
   schema<R extends Shape>(struct: Struct<R>): FrameReader<R>;
+  /** Reads Parquet files: a path, a directory, a glob, or a list of them. */
   parquet(paths: Paths, options?: ParquetReadOptions): DataFrame<S>;
+  /** Reads CSV files: a path, a directory, a glob, or a list of them. */
   csv(paths: Paths, options?: CsvReadOptions): DataFrame<S>;
   /** Reads one JSON object a line, or an array of objects. */
   json(paths: Paths, options?: JsonReadOptions): DataFrame<S>;

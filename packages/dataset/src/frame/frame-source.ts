@@ -21,7 +21,9 @@ import { planOfSource } from "./tables/source-scan.ts";
 
 /** The views of a context. */
 export interface Catalog {
+  /** Returns the names of the views. */
   listTables(): readonly string[];
+  /** True if a view has this name. */
   tableExists(name: string): boolean;
   /** Removes a view. Returns false if it does not exist. */
   dropTempView(name: string): boolean;
@@ -35,7 +37,9 @@ type SqlValue = Literal | readonly SqlValue[];
 
 /** Creates frames. */
 export interface FrameSource {
+  /** Creates frames from files and tables. */
   readonly read: FrameReader;
+  /** Lists and drops views. */
   readonly catalog: Catalog;
   /**
    * Creates a frame of rows of the program. With a struct, the rows are checked against it. Without one, their values

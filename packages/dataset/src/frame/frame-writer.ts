@@ -7,12 +7,15 @@ import type { TableSink } from "./tables/table-sink.ts";
 export interface WrittenFrame {
   /** The directory, or the file with `singleFile`. */
   readonly directory: string;
+  /** Number of written rows. */
   readonly rowCount: number;
 }
 
 /** A written table. */
 export interface WrittenTable {
+  /** Name of the table. */
   readonly table: string;
+  /** Number of written rows. */
   readonly rowCount: number;
 }
 
@@ -66,7 +69,9 @@ export interface FrameWriter {
   mode(mode: SaveMode): FrameWriter;
   /** Writes a directory `name=value` for each value of these columns. NULL and the empty text are the same there, as in Spark. */
   partitionBy(...names: readonly string[]): FrameWriter;
+  /** Runs the query and writes its rows as Parquet. */
   parquet(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
+  /** Runs the query and writes its rows as CSV. */
   csv(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
   /** Writes one JSON object a line. `NaN` is a text, because JSON has no number for it. */
   json(directory: string, options?: WriteOptions): Promise<WrittenFrame>;

@@ -13,8 +13,11 @@ export interface GroupedFrame<S extends Shape, K> {
   count(): DataFrame<Flat<K & { readonly count: bigint }>>;
   /** `sum`, `avg`, `min` and `max` aggregate columns under names such as `sum(price)`. */
   sum(...names: readonly NumericName<S>[]): DataFrame;
+  /** Returns the average of each named column, as `avg(name)`. */
   avg(...names: readonly NumericName<S>[]): DataFrame;
+  /** Returns the minimum of each named column, as `min(name)`. */
   min(...names: readonly (keyof S & string)[]): DataFrame;
+  /** Returns the maximum of each named column, as `max(name)`. */
   max(...names: readonly (keyof S & string)[]): DataFrame;
   /**
    * Calls a function for each group, which can keep a state for its key. On a stream, it is called for the keys of each batch, and for

@@ -4,6 +4,7 @@ import type { Timestamp } from "./rows/values.ts";
 
 /** The rows of one key, and what the program keeps about it. */
 export interface StateGroup<S extends Shape, K, T extends Shape> {
+  /** The values of the grouping columns. */
   readonly key: RowOf<K>;
   /** The new rows of the key, in no order. Empty after a timeout. */
   readonly rows: readonly RowOf<S>[];
@@ -19,6 +20,7 @@ export interface StateGroup<S extends Shape, K, T extends Shape> {
 export interface StateUpdate<T extends Shape, R extends Shape> {
   /** The new state of the key. undefined: the key is forgotten. */
   readonly state?: RowOf<T> | undefined;
+  /** Rows to add to the result. Default: none. */
   readonly rows?: readonly RowOf<R>[];
   /**
    * Calls the function again at this time if the key has no new rows until then. It is event time if the stream has a watermark,
@@ -29,7 +31,9 @@ export interface StateUpdate<T extends Shape, R extends Shape> {
 
 /** The columns of `mapWithState`. */
 export interface StateColumns<T extends Shape, R extends Shape> {
+  /** The columns of the state of a key. */
   readonly state: Struct<T>;
+  /** The columns of the result. */
   readonly rows: Struct<R>;
 }
 

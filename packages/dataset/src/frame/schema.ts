@@ -36,7 +36,9 @@ export type Int = number & { readonly [intBrand]: true };
 /** The type of a column. `V`: the type of its values in JavaScript. */
 export interface Type<V> {
   readonly [typeValue]: V;
+  /** The type as plain data. */
   readonly dataType: DataType;
+  /** True if values can be NULL. */
   readonly isNullable: boolean;
   /** The same type, but values can be NULL. */
   nullable(): Type<V | null>;
@@ -51,6 +53,7 @@ export interface LongType extends Type<bigint> {
 /** The columns of a frame. */
 export interface Struct<S> {
   readonly [structShape]: S;
+  /** The columns as plain data. */
   readonly schema: Schema;
 }
 
@@ -95,15 +98,23 @@ function typeOf<V>(dataType: DataType): Type<V> {
 }
 
 export interface Types {
+  /** True or false. Spark: `BOOLEAN`. */
   readonly boolean: Type<boolean>;
   /** `byte`, `short` and `int` have 8, 16 and 32 bits. */
   readonly byte: Type<Int>;
+  /** A 16-bit integer. Spark: `SMALLINT`. */
   readonly short: Type<Int>;
+  /** A 32-bit integer. Spark: `INT`. */
   readonly int: Type<Int>;
+  /** A 64-bit integer, as a `bigint`. Spark: `BIGINT`. */
   readonly long: LongType;
+  /** A 32-bit floating-point number. Spark: `FLOAT`. */
   readonly float: Type<number>;
+  /** A 64-bit floating-point number. Spark: `DOUBLE`. */
   readonly double: Type<number>;
+  /** A string. Spark: `STRING`. */
   readonly string: Type<string>;
+  /** Bytes, as a `Uint8Array`. Spark: `BINARY`. */
   readonly binary: Type<Uint8Array>;
   /** A day, as a `Date` at midnight UTC. */
   readonly date: Type<Date>;
@@ -113,11 +124,15 @@ export interface Types {
   readonly timestamp: Type<Timestamp>;
   /** A date and time of day without a time zone. */
   readonly timestampNtz: Type<Timestamp>;
+  /** An {@link Interval} of months, days and microseconds. */
   readonly interval: Type<Interval>;
   /** Exact decimals with at most 38 digits. */
   decimal(precision: number, scale: number): Type<Decimal>;
+  /** Returns the type of arrays with these elements. */
   array<V>(element: Type<V>): Type<readonly V[]>;
+  /** Returns the type of maps with these keys and values. */
   map<K, V>(key: Type<K>, value: Type<V>): Type<ReadonlyMap<K, V>>;
+  /** Returns the type of nested objects with these fields. */
   struct<const F extends FieldTypes>(fields: F): Type<ShapeOfFields<F>>;
 }
 

@@ -9,6 +9,7 @@ import { isInterval, type Interval } from "./rows/values.ts";
 
 /** The rows that a window function uses for each row. */
 export interface Window {
+  /** The partitioning, order and frame, as plain data. */
   readonly spec: WindowSpec;
   /** Uses only rows with equal values in these columns. */
   partitionBy(...columns: readonly (Valued<unknown> | string)[]): Window;

@@ -31,6 +31,7 @@ export interface Convergence {
 export interface MessageFunctions<K extends VertexId, V, E, M> {
   /** Called for each edge. */
   readonly send: SendFunction<K, V, E, M>;
+  /** Combines two messages to the same vertex. */
   readonly merge: MergeFunction<M>;
 }
 
@@ -40,6 +41,7 @@ export interface PregelOptions<K extends VertexId, V, E, S, M> extends GraphRunO
   readonly start: (id: K, value: V) => S;
   /** Called in each round for the edges of the vertices that the last round has reached, and in the first round for all edges. */
   readonly send: SendFunction<K, S, E, M>;
+  /** Combines two messages to the same vertex. */
   readonly merge: MergeFunction<M>;
   /** Returns the next state of a vertex that has received a message. */
   readonly update: (state: S, message: M) => S;
@@ -58,7 +60,9 @@ export interface LabelPropagationOptions extends GraphRunOptions {
  * round, so a long iteration has no long lineage.
  */
 export interface Graph<K extends VertexId, V, E> extends AsyncDisposable {
+  /** Returns the number of vertices. */
   vertexCount(options?: GraphRunOptions): Promise<number>;
+  /** Returns the number of edges. */
   edgeCount(options?: GraphRunOptions): Promise<number>;
   /** Returns the number of edges of each vertex. Default: `both`, where an edge from a vertex to itself counts twice. */
   degrees(direction?: Direction, options?: GraphRunOptions): Promise<VertexResult<K, number>>;

@@ -21,7 +21,10 @@ export interface GraphTask {
 /** Name of the notes with the summaries of a round. */
 export const summaryNote = "graph-summary";
 
-/** Runs a task of a round. `run-round.ts` defines the inputs. */
+/**
+ * Runs a task of a round. `run-round.ts` defines the inputs.
+ * @internal
+ */
 export async function runGraphTask(context: TaskContext): Promise<TaskOutput> {
   const { summary, notes, ...output } = await withAccumulators(async () => runStep(context));
   return { ...output, notes: summary === undefined ? notes : [...notes, [summaryNote, summary]] };

@@ -22,6 +22,7 @@ export interface KafkaOptions {
    * Or the result of `openTopics` or `connectTopics` of `@tutti/topics`, which needs no other option.
    */
   readonly servers: string | readonly string[] | PortableTopics | EmbeddedTopics;
+  /** The SASL login. Default: none. */
   readonly sasl?: KafkaSignOn;
   /** Encrypts connections. `true` trusts the authorities that Node.js trusts. Default: false. */
   readonly tls?: boolean | ConnectionOptions;

@@ -27,8 +27,11 @@ export interface KafkaSinkOptions extends KafkaOptions, TopicSinkOptions {}
 export interface KafkaSink {
   /** Only with the option `topic`. */
   readonly location?: string;
+  /** Prepares the sink. The query calls it before the first batch. */
   open(queryId: string): Promise<void>;
+  /** Sends the rows of a batch as records. */
   write(output: { readonly batch: number; readonly rows: AnyFrame }): Promise<void>;
+  /** Closes the connections. The query calls it when it ends. */
   close(): Promise<void>;
 }
 

@@ -39,6 +39,7 @@ export interface KafkaSourceOptions<K = "text", V = "text"> extends KafkaOptions
 
 /** A source for `stream(tutti).from(…)`. */
 export interface KafkaSource<K, V> extends StreamSource {
+  /** The columns of the records. */
   readonly columns: Struct<RecordShape<K, V>>;
 }
 

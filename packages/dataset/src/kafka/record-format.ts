@@ -28,10 +28,15 @@ export type RecordShape<K = "text", V = "text"> = {
   readonly key: FormValue<K> | null;
   /** NULL: a deletion of the key, in topics that keep only the last record of each key. */
   readonly value: FormValue<V> | null;
+  /** Name of the topic. */
   readonly topic: string;
+  /** Number of the partition, from 0. */
   readonly partition: Int;
+  /** Position of the record in its partition. */
   readonly offset: bigint;
+  /** Time of the record. */
   readonly timestamp: Timestamp;
+  /** The headers, in their order. */
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[];
 };
 

@@ -10,6 +10,7 @@ import type { Emit, OpenReducer } from "./operators.ts";
 
 /** Methods for a {@link Mapper} and a {@link Reducer} in a task. */
 export interface TaskAttemptContext<K, V> {
+  /** Emits a key and a value. */
   readonly write: Emit<K, V>;
   /** Adds to a counter of the job. Default: 1. */
   readonly increment: (counter: string, by?: number) => void;
@@ -17,28 +18,39 @@ export interface TaskAttemptContext<K, V> {
 
 /** Maps the records of a {@link Job}. Each task has its own instance. */
 export interface Mapper<T, K, V> {
+  /** Called once in each task, before the first record. */
   setup?(context: TaskAttemptContext<K, V>): void;
+  /** Handles a record, and writes any number of pairs to the context. */
   map(record: T, context: TaskAttemptContext<K, V>): void;
+  /** Called once in each task, after the last record. */
   cleanup?(context: TaskAttemptContext<K, V>): void;
 }
 
 /** Reduces the values of each key of a {@link Job}. Each task has its own instance. */
 export interface Reducer<K, V, K2, V2> {
+  /** Called once in each task, before the first key. */
   setup?(context: TaskAttemptContext<K2, V2>): void;
+  /** Handles the values of a key, and writes any number of pairs to the context. */
   reduce(key: K, values: readonly V[], context: TaskAttemptContext<K2, V2>): void;
+  /** Called once in each task, after the last key. */
   cleanup?(context: TaskAttemptContext<K2, V2>): void;
 }
 
 /** Options of a {@link Job}. They mean the same as those of `mapReduce`. */
 export interface JobOptions<T, K extends Key & SortKey, V, K2, V2> extends ActionOptions {
+  /** The records to process. */
   readonly input: Rdd<T>;
+  /** The class whose `map` is called for each record. */
   readonly mapper: new () => Mapper<T, K, V>;
+  /** The class that combines the values of a key before the shuffle. Default: none. */
   readonly combiner?: new () => Reducer<K, V, K, V>;
   /** Required unless `reducers` is 0. */
   readonly reducer?: new () => Reducer<K, V, K2, V2>;
   /** Number of output files. Default: 1. */
   readonly reducers?: number;
+  /** Returns the part of a key by which values are grouped, for secondary sorts. Default: the whole key. */
   readonly group?: (key: K) => Key;
+  /** The directory to write. */
   readonly output: string;
 }
 

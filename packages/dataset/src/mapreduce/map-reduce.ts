@@ -54,7 +54,9 @@ export interface MapReduceOptions<T, K extends Key & SortKey, V, K2, V2> extends
 
 /** The result of a successful job. */
 export interface MapReduceResult {
+  /** The totals of the job's counters. */
   readonly counters: Counters;
+  /** The written directory. */
   readonly output: string;
 }
 

@@ -10,6 +10,7 @@ import type { Step } from "./steps/step.ts";
 
 /** Plain data of all models. */
 export interface ModelData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: string;
   /** Version of the format, in the result of `toJSON`. Data without it has version 1. */
   readonly version?: number;

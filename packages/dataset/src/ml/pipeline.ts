@@ -18,6 +18,7 @@ type ModelsOf<T extends readonly unknown[]> = { readonly [I in keyof T]: ModelOf
 
 /** Plain data of a {@link PipelineModel}. */
 export interface PipelineModelData extends ModelData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "pipeline";
   /** Data of each stage. `null`: the stage is a transformer without data. */
   readonly stages: readonly unknown[];
@@ -30,6 +31,7 @@ export interface PipelineModel<T extends readonly unknown[]> extends Model<
   PipelineModelData,
   T extends readonly [...unknown[], infer Last] ? AddedBy<ModelOf<Last>> : unknown
 > {
+  /** The fitted stages, in order. */
   readonly stages: ModelsOf<T>;
 }
 

@@ -91,6 +91,7 @@ export interface Model<N = Shape, A = Shape, D = unknown, P = A> extends Transfo
 export interface Estimator<N = Shape, M = unknown> {
   readonly [neededType]: N;
   readonly [modelType]: M;
+  /** Trains a model on the rows of a frame. */
   fit<S extends Shape>(frame: DataFrame<S> & HasColumns<S, N>, options?: FitOptions): Promise<M>;
   /** Returns the model of plain data that `toJSON` of such a model has returned. */
   load(data: unknown): M;

@@ -43,8 +43,11 @@ export type TypeKind = DataType["kind"];
 
 /** A column of a schema. */
 export interface Field {
+  /** Name of the column or field. */
   readonly name: string;
+  /** Type of its values. */
   readonly type: DataType;
+  /** True if it can be NULL. */
   readonly nullable: boolean;
   /** The alias of the column's frame, and the column's name there. Only the analyzer sets it. @internal */
   readonly origin?: { readonly alias: string; readonly name: string };

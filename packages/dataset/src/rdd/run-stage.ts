@@ -7,7 +7,10 @@ import { openPipeline } from "./pipeline.ts";
 import type { StageProgram } from "./program.ts";
 import { batchesOf } from "./read-source.ts";
 
-/** Runs a task of an RDD stage: source → steps → sink, batch by batch. */
+/**
+ * Runs a task of an RDD stage: source → steps → sink, batch by batch.
+ * @internal
+ */
 export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
   const { sink, branches } = context.args as StageProgram;
   const hasFiles =

@@ -1,14 +1,20 @@
 /** Result of `stats()`. Without elements, `count` and `sum` are 0, and all other values are NaN. */
 export interface Statistics {
+  /** Number of elements. */
   readonly count: number;
+  /** Sum of the elements. */
   readonly sum: number;
+  /** The arithmetic mean. */
   readonly mean: number;
   /** Variance of the population, as Spark's `variance`. */
   readonly variance: number;
   /** Variance of a sample: the divisor is `count - 1`. */
   readonly sampleVariance: number;
+  /** Standard deviation of the population. */
   readonly stdev: number;
+  /** The smallest element. */
   readonly min: number;
+  /** The largest element. */
   readonly max: number;
 }
 

@@ -15,6 +15,7 @@ export interface SparkTls {
   readonly ca?: string | Uint8Array;
   /** The client's own certificate and key, if the server asks for them. */
   readonly cert?: string | Uint8Array;
+  /** The private key of `cert`, as PEM. */
   readonly key?: string | Uint8Array;
 }
 

@@ -1,5 +1,6 @@
 /** A report about one batch. */
 export interface StreamProgress {
+  /** Number of the batch. */
   readonly batch: number;
   /** Number of new rows from the sources. */
   readonly inputRows: number;
@@ -18,7 +19,9 @@ export interface StreamProgress {
    * because changed and closed rows are removed only from time to time.
    */
   readonly stateRows: Readonly<Record<string, number>>;
+  /** Duration of the batch. */
   readonly durationMs: number;
+  /** Duration of each phase of the batch. */
   readonly phasesMs: StreamPhases;
 }
 
@@ -26,9 +29,11 @@ export interface StreamProgress {
 export interface SourceProgress {
   /** Describes the source, such as `json files of /data/in`. */
   readonly name: string;
+  /** Number of new rows from this source. */
   readonly inputRows: number;
   /** The position of the source before and after the batch. null: before its first row. */
   readonly startOffset: unknown;
+  /** The position of the source after the batch. */
   readonly endOffset: unknown;
   /**
    * The amount that was left when the batch was read: records of topics, files of a directory, bytes of a log, or rows in memory.

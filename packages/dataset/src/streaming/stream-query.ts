@@ -17,6 +17,7 @@ export interface TriggerFunction {
   (signal: AbortSignal): Promise<void>;
   /** Called before the first batch, so that no change during it is missed. */
   readonly open?: () => Promise<void>;
+  /** Called when the query ends. */
   readonly close?: () => Promise<void>;
 }
 
@@ -35,6 +36,7 @@ export interface CloseWindows {
 export interface StreamOptions {
   /** Default: `append`. Spark: `outputMode`. */
   readonly mode?: OutputMode;
+  /** Decides when a batch starts. Default: as soon as there are new rows. */
   readonly trigger?: StreamTrigger;
   /**
    * Directory for the progress and the state of the query. If the program starts again, the query continues where it
@@ -73,6 +75,7 @@ export interface StreamOptions {
 export interface StreamQuery extends AsyncDisposable {
   /** Stays the same when the query continues from its checkpoint. */
   readonly id: string;
+  /** The report of the latest batch. undefined: none has finished. */
   readonly lastProgress: StreamProgress | undefined;
   /** The reports about all batches from now on. A slow reader gets the last 100. Ends with the query, and throws its error. */
   readonly progress: AsyncIterable<StreamProgress>;

@@ -56,8 +56,11 @@ export interface StreamReader<S extends Shape = Row> {
   schema<R extends Shape>(columns: Struct<R>): StreamReader<R>;
   /** Reads new files of a directory or glob. Files must be complete when they appear. */
   json(directory: string, options?: JsonReadOptions & FileStreamOptions): DataFrame<S>;
+  /** Reads the CSV files that appear in a directory. */
   csv(directory: string, options?: CsvReadOptions & FileStreamOptions): DataFrame<S>;
+  /** Reads the Parquet files that appear in a directory. */
   parquet(directory: string, options?: ParquetReadOptions & FileStreamOptions): DataFrame<S>;
+  /** Reads the text files that appear in a directory, one row for each line. */
   text(directory: string, options?: FileStreamOptions): DataFrame<{ readonly value: string }>;
   /** Follows a local log file, or those that match a glob, line by line and across rotations. */
   tail(file: string, options?: TailOptions): DataFrame<{ readonly value: string }>;
@@ -77,7 +80,9 @@ export interface StreamReader<S extends Shape = Row> {
 
 /** A stream whose rows the program adds. */
 export interface StreamQueue<S extends Shape> {
+  /** The stream of the added rows. */
   readonly frame: DataFrame<S>;
+  /** Adds rows to the stream. */
   add(...rows: readonly RowOf<S>[]): void;
   /** Declares that no more rows will follow, so that the query ends. */
   end(): void;

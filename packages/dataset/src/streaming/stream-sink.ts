@@ -14,6 +14,7 @@ export type OutputMode = "append" | "update" | "complete";
 export interface StreamBatch<S extends Shape> {
   /** Consecutive number of the batch. If a batch is repeated after a failure, it has the same number and rows. */
   readonly batch: number;
+  /** The output of the batch. */
   readonly rows: DataFrame<S>;
   /** Aborts when a stopping query gives the batch up. See `stopTimeoutMs`. */
   readonly signal?: AbortSignal;
@@ -39,5 +40,6 @@ export interface StreamSink<S extends Shape = Shape> {
   open?(queryId: string, query?: SinkQuery): Promise<void>;
   /** Writes a batch. To write it exactly once, ignore a number that has already been written. */
   write(output: StreamBatch<S>): Promise<void>;
+  /** Releases the resources of the sink. Called when the query ends. */
   close?(): Promise<void>;
 }

@@ -38,6 +38,7 @@ export interface StreamSource<Offset = unknown> {
   drain?(): void;
   /** Called when rows up to this offset will never be read again. */
   forget?(upTo: Offset): Promise<void>;
+  /** Releases the resources of the source. Called when the query ends. */
   close?(): Promise<void>;
 }
 
@@ -81,5 +82,6 @@ export interface BadRecord {
   readonly place: string;
   /** The record as the source has it. null: it is not available, or too large. */
   readonly content: string | Uint8Array | null;
+  /** The reason why the record cannot be read. */
   readonly error: Error;
 }

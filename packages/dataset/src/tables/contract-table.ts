@@ -7,8 +7,11 @@ import type { AnyTableSource } from "../frame/tables/table-source.ts";
 
 /** A row of the table that the contract uses. `id` is unique. */
 export type ContractRow = {
+  /** The unique key. */
   readonly id: bigint;
+  /** A string column. */
   readonly name: string | null;
+  /** A numeric column. */
   readonly amount: number | null;
 };
 
@@ -21,6 +24,7 @@ export const contractColumns: Struct<ContractRow> = struct({
 
 /** A table under test. */
 export interface ContractTable {
+  /** Reads the table. */
   readonly source: AnyTableSource;
   /** Only `sinkContract` needs it. */
   readonly sink?: AnyTableSink;
@@ -34,6 +38,7 @@ export interface ContractStore {
 
 /** A test for any runner: `test(check.name, check.run)`. */
 export interface ContractCheck {
+  /** The behaviour that is checked, for the name of a test. */
   readonly name: string;
   /** Rejects with an assertion error if the store breaks the contract. */
   readonly run: () => Promise<void>;

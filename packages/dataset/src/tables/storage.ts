@@ -23,12 +23,15 @@ export interface StorageReadOptions extends StorageOptions {
 export interface StorageEntry {
   /** The name within the directory. */
   readonly name: string;
+  /** The type of the entry. */
   readonly kind: "file" | "directory" | "other";
 }
 
 /** The status of a file or a directory. */
 export interface StorageStatus {
+  /** The type of the entry. */
   readonly kind: StorageEntry["kind"];
+  /** Size of the file. */
   readonly bytes: number;
   /** Milliseconds since 1970. 0: the store does not report it. */
   readonly modifiedMs: number;

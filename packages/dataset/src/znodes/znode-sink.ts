@@ -18,8 +18,11 @@ export interface ZnodeSinkOptions<R> {
 
 /** Writes rows to the children of a node. */
 export interface ZnodeSink {
+  /** Identifies the parent node. */
   readonly location: string;
+  /** Prepares the sink. The query calls it before the first batch. */
   open(queryId: string): Promise<void>;
+  /** Writes the rows of a batch. */
   write(output: { readonly batch: number; readonly rows: AnyFrame }): Promise<void>;
 }
 

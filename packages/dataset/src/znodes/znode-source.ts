@@ -10,9 +10,13 @@ import { hasCode, markerName, repeated, type ZnodeClient, type ZnodeData } from 
 
 /** The columns of {@link znodeSource}. `value` is the data of a child as text. */
 export type ZnodeShape = {
+  /** Name of the child. */
   readonly name: string;
+  /** Its data as UTF-8. */
   readonly value: string;
+  /** Version of its data. */
   readonly version: Int;
+  /** Time of the last write of its data. */
   readonly changedAt: Timestamp;
 };
 

@@ -22,12 +22,15 @@ export interface Broadcast<T> {
 
 /** The data of a broadcast, sent to each thread once. */
 export interface BroadcastShipment {
+  /** Identifies the broadcast value on the workers. */
   readonly id: string;
+  /** The serialized value. */
   readonly payload: BroadcastPayload;
 }
 
 /** A broadcast that a captured function uses. */
 export interface CapturedBroadcast {
+  /** The data that a worker needs to read the value. */
   readonly shipment: BroadcastShipment;
   /** Calls `listener` when the copies must be freed. Returns a function that removes the listener. */
   readonly onRelease: (listener: () => void) => () => void;

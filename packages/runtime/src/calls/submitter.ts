@@ -38,7 +38,9 @@ export interface MapOptions extends CallOptions {
 
 /** Progress of a map. */
 export interface MapProgress {
+  /** Number of finished items. */
   readonly doneCount: number;
+  /** The length of an array. For other iterables, the number of items taken so far. */
   readonly totalCount: number;
 }
 
@@ -54,20 +56,35 @@ export interface Submitter {
    *
    * The function is captured now, with the variables that it uses. A function that uses none is captured once, and is
    * cheap to submit often. Arguments and results are copied, or moved with `move`.
-   *
-   * Rejects with `task-failed` and the function's own error as the cause, or with `cannot-travel`, `worker-lost`,
-   * `canceled`, `timeout`, `queue-full` or `executor-closed`.
+   * @param fn The function. It may be asynchronous.
+   * @param args Its arguments, or promises of them.
+   * @throws `task-failed` with the function's own error as the cause; `cannot-travel`, `worker-lost`, `canceled`,
+   *   `timeout`, `queue-full` or `executor-closed`.
+   * @example
+   * await executor.submit((a: number, b: number) => a + b, 1, 2); // => 3
    */
   submit<A extends readonly unknown[], R>(fn: (...args: A) => R, ...args: Awaitable<A>): Promise<Awaited<R>>;
   /**
    * Calls a function with each item and its index, and returns the results in the order of the items. The first failure
    * ends the map. Items are taken from the iterable when workers become free.
+   * @param items An array, or any iterable or async iterable.
+   * @param fn The function. It may be asynchronous.
+   * @param options Concurrency, progress, retries and limits.
+   * @throws `task-failed` with the first error as the cause, and the other errors of `submit`.
+   * @example
+   * await executor.map([1, 2, 3], (n) => n * n); // => [1, 4, 9]
    */
   map<T, R>(
     items: Iterable<T> | AsyncIterable<T>,
     fn: (item: T, index: number) => R,
     options?: MapOptions,
   ): Promise<Awaited<R>[]>;
-  /** Returns the same executor with options for its calls. */
+  /**
+   * Returns the same executor with options for its calls.
+   * @param options Signal, time limit, retries and progress of each call.
+   * @example
+   * await executor.withOptions({ timeoutMs: 20_000, retriesMax: 2 }).submit(() => "done");
+   * // => "done"
+   */
   withOptions(options: CallOptions): Submitter;
 }

@@ -24,6 +24,7 @@ export type Property = readonly [key: string | readonly [NodeId], value: Slot, f
 
 /** A module that must be imported before revival. */
 export interface ModuleReference {
+  /** The string in the `import` or `require`. */
   readonly specifier: string;
   /** URL of the file that imports it; relative and bare specifiers are resolved from there. */
   readonly importer: string;

@@ -48,6 +48,7 @@ const columnDepthMax = 8;
  * const bytes = encodeRows([{ id: 1, name: "Ada" }, { id: 2, name: "Ben" }]);
  * console.log(decodeRows(bytes)[1]); // => { id: 2, name: 'Ben' }
  * ```
+ * @internal
  */
 export function encodeRows(rows: readonly unknown[]): Uint8Array {
   return withWriter((writer) => {
@@ -70,6 +71,7 @@ export function writeRows(writer: ByteWriter, rows: readonly unknown[]): void {
  *
  * console.log(decodeRows(encodeRows([1n, 2n]))); // => [ 1n, 2n ]
  * ```
+ * @internal
  */
 export function decodeRows(bytes: Uint8Array): unknown[] {
   const reader = createByteReader(bytes);

@@ -2,7 +2,9 @@ import type { StageReport, TaskAttempt } from "./job.ts";
 
 /** A stage in the plan of a job. */
 export interface StageOutline {
+  /** Id of the stage. */
   readonly stage: number;
+  /** Name of the stage. */
   readonly name: string;
   /** As planned. `stageStarted` reports a larger number if skewed slices are divided (`Stage.division`). */
   readonly taskCount: number;
@@ -30,6 +32,7 @@ export interface TaskMeasures {
 
 /** The error of a job, for people. Long strings are cut. */
 export interface JobFailure {
+  /** The message of the error. */
   readonly message: string;
   /** Stack of the error that the task threw. undefined: no task threw one. */
   readonly stack?: string;
@@ -40,6 +43,7 @@ export interface JobFailure {
  * promise that `run` returns.
  */
 export interface JobEvents {
+  /** A job has started. */
   jobStarted: [
     event: {
       readonly jobId: number;
@@ -51,6 +55,7 @@ export interface JobEvents {
       readonly atMs: number;
     },
   ];
+  /** A stage has started. */
   stageStarted: [
     event: {
       readonly jobId: number;
@@ -73,6 +78,7 @@ export interface JobEvents {
   ];
   /** The attempt was stopped because another one was faster. */
   taskStopped: [event: TaskAttempt & { readonly jobId: number; readonly atMs: number }];
+  /** An attempt at a task has succeeded. */
   taskFinished: [
     event: TaskAttempt &
       TaskMeasures & {
@@ -83,6 +89,7 @@ export interface JobEvents {
         readonly atMs: number;
       },
   ];
+  /** An attempt at a task has failed. `willRetry` is true if another one follows. */
   taskFailed: [
     event: TaskAttempt & {
       readonly jobId: number;
@@ -93,6 +100,7 @@ export interface JobEvents {
       readonly atMs: number;
     },
   ];
+  /** All tasks of a stage have succeeded. */
   stageFinished: [event: StageReport & { readonly jobId: number }];
   /** Cluster only. */
   workerJoined: [
@@ -106,6 +114,7 @@ export interface JobEvents {
       readonly atMs: number;
     },
   ];
+  /** A worker has ended or stopped responding. */
   workerLost: [event: { readonly worker: string; readonly reason: string; readonly atMs: number }];
   /**
    * The worker gets no tasks of a stage (`j7.2`), or of any stage, for `forMs`, because too many tasks failed there.
@@ -143,6 +152,7 @@ export interface JobEvents {
   keptLost: [event: { readonly key: string; readonly atMs: number }];
   /** A `submit`, or an item of a `map`, has its result. */
   callFinished: [event: { readonly callId: number; readonly attempt: number; readonly atMs: number }];
+  /** An attempt at a call of `submit` or `map` has failed. */
   callFailed: [
     event: {
       readonly callId: number;
@@ -152,6 +162,7 @@ export interface JobEvents {
       readonly atMs: number;
     },
   ];
+  /** A job has ended, with or without success. */
   jobFinished: [
     event: {
       readonly jobId: number;

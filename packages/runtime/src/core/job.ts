@@ -8,7 +8,9 @@ export type AnyFunction = (...args: never[]) => unknown;
  * driver's machine means nothing there.
  */
 export interface TaskModule {
+  /** The name by which other machines import the module. */
   readonly specifier: string;
+  /** URL of the module on this machine. */
   readonly url: string;
 }
 
@@ -66,8 +68,11 @@ export interface Stage {
   readonly id: number;
   /** Shown in progress, reports and errors. */
   readonly name: string;
+  /** Number of tasks. */
   readonly partitionCount: number;
+  /** The sources of the tasks' rows. */
   readonly inputs: readonly StageInput[];
+  /** The module with the code of the tasks. */
   readonly module: TaskModule;
   /** Name of the {@link TaskFunction} that the module exports. */
   readonly exportName: string;
@@ -117,18 +122,22 @@ export type KeepPlace = "memory-and-disk" | "memory" | "disk";
 
 /** A complete job. The last stage is the result stage: the first slice of each of its tasks goes to the driver. */
 export interface JobGraph {
+  /** Name of the job, for events and errors. */
   readonly name: string;
   /**
    * Shown instead of `name` on the master's page and by `tutti jobs`, such as `count at report.ts:12`. Unlike `name`, it may differ
    * when a detached job is resumed.
    */
   readonly label?: string;
+  /** The stages, in the order of their ids. */
   readonly stages: readonly Stage[];
 }
 
 /** One attempt to run one task. */
 export interface TaskAttempt {
+  /** Id of the stage. */
   readonly stage: number;
+  /** Index of the task in its stage. */
   readonly partition: number;
   /** 0 for the first attempt. */
   readonly attempt: number;
@@ -136,12 +145,18 @@ export interface TaskAttempt {
 
 /** Summary of a finished stage. */
 export interface StageReport {
+  /** Id of the stage. */
   readonly stage: number;
+  /** Name of the stage. */
   readonly name: string;
+  /** Number of tasks. */
   readonly taskCount: number;
+  /** Number of attempts that failed. */
   readonly failedAttemptCount: number;
   /** Rows that its tasks wrote or returned. */
   readonly rowCount: number;
+  /** Start of the stage, on a monotonic clock. */
   readonly startedAtMs: number;
+  /** End of the stage, on the same clock. */
   readonly endedAtMs: number;
 }

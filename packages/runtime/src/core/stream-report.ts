@@ -4,7 +4,9 @@ export interface StreamReport {
   readonly stream: string;
   /** `lost`: the process of the query cannot be reached. */
   readonly state: "running" | "finished" | "failed" | "lost";
+  /** Number of finished batches. */
   readonly batchCount: number;
+  /** Number of input rows. */
   readonly rowCount: number;
   /** Rows that came too late and were ignored. */
   readonly lateRowCount: number;

@@ -2,8 +2,11 @@ import type { AnyFunction } from "./job.ts";
 
 /** Input of one attempt at a task. */
 export interface TaskContext {
+  /** Name of the stage. */
   readonly stageName: string;
+  /** Index of the task in its stage. */
   readonly partition: number;
+  /** 0 for the first attempt. */
   readonly attempt: number;
   /** {@link Stage.args} of the stage. */
   readonly args: unknown;
@@ -56,6 +59,7 @@ export interface TaskMemory {
 
 /** Output of a task: rows in slices, one for each task that reads them, or one for the driver. */
 export interface TaskOutput {
+  /** The rows, one array for each reader. */
   readonly slices: readonly (readonly unknown[])[];
   /** The number of rows to report, including emitted ones. `rowsWanted` counts these. */
   readonly rowCount: number;

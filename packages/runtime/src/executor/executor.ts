@@ -31,25 +31,76 @@ export interface JobResult {
   readonly stages: readonly StageReport[];
 }
 
-/** Runs jobs and single calls: in this process, on threads, or (`@tutti/runtime/cluster`) on other machines. */
+/**
+ * Runs jobs and single calls: in this process, on threads, or (`@tutti/runtime/cluster`) on other machines.
+ *
+ * Errors are `RuntimeError`s. The examples of the members start with:
+ *
+ * ```ts setup
+ * import { createExecutor, type RuntimeError } from "@tutti/runtime";
+ *
+ * const executor = createExecutor({ threads: 2 });
+ * // Each example continues here.
+ * await executor.close();
+ * ```
+ */
 export interface Executor extends Submitter, AsyncDisposable {
-  /** Number of tasks that run at once. */
+  /**
+   * Number of tasks that run at once.
+   * @example
+   * executor.slotCount; // => 2
+   */
   readonly slotCount: number;
-  /** True if tasks run in other processes, with memory and cores of their own. */
+  /**
+   * True if tasks run in other processes, with memory and cores of their own.
+   * @example
+   * executor.isRemote; // => false
+   */
   readonly isRemote: boolean;
-  /** Events of jobs and calls, for progress and logs. */
+  /**
+   * Events of jobs and calls, for progress and logs.
+   * @example
+   * const failures: string[] = [];
+   * executor.events.on("callFailed", ({ message }) => failures.push(message));
+   * await executor.submit(() => JSON.parse("{")).catch(() => {});
+   * failures.length; // => 1
+   */
   readonly events: EventSource<JobEvents>;
   /**
    * Runs a job. When the promise settles, no task of the job is running.
    *
-   * All functions of the job are checked before it starts. A function that could not travel is refused with
-   * `cannot-travel` on every executor, so that a program gives the same answer on another one.
+   * All functions of the job are checked before it starts. Every executor rejects a function that cannot be serialized,
+   * so that a program gives the same result on another one.
+   * @param job The stages. Each names a module and the {@link TaskFunction} that it exports.
+   * @param options `signal` and `timeoutMs`.
+   * @throws `task-failed`, `cannot-travel`, `worker-lost`, `canceled`, `timeout` or `executor-closed`.
+   * @example
+   * const code = "export const task = ({ partition }) => ({ slices: [[partition]], rowCount: 1 });";
+   * const url = `data:text/javascript,${code}`;
+   * const stage = { id: 0, name: "index", partitionCount: 2, inputs: [], args: null, closures: [] };
+   * const stages = [{ ...stage, module: { specifier: url, url }, exportName: "task" }];
+   * (await executor.run({ name: "indices", stages })).partitions; // => [[0], [1]]
    */
   run(job: JobGraph, options?: RunOptions): Promise<JobResult>;
-  /** Deletes the outputs that a job kept under this key ({@link Stage.keepAs}). Does nothing if there are none. */
+  /**
+   * Deletes the outputs that a job kept under this key ({@link Stage.keepAs}). Does nothing if there are none.
+   * @param key The `keepAs` of a stage.
+   * @example
+   * executor.release("squares"); // => undefined
+   */
   release(key: string): void;
-  /** Shows the progress of a query on a stream to those who watch the cluster. undefined: the executor is no cluster. */
+  /**
+   * Shows the progress of a query on a stream to those who watch the cluster. undefined: the executor is no cluster.
+   * @example
+   * executor.reportStream; // => undefined
+   */
   readonly reportStream?: (report: StreamReport) => void;
-  /** Ends running jobs and calls with `executor-closed`, and frees everything. Further calls do nothing. */
+  /**
+   * Ends running jobs and calls with `executor-closed`, and frees everything. Further calls do nothing.
+   * @example
+   * await executor.close();
+   * await executor.submit(() => 1).catch((error: RuntimeError) => error.code);
+   * // => "executor-closed"
+   */
   close(): Promise<void>;
 }

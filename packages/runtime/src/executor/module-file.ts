@@ -5,6 +5,7 @@ import { RuntimeError } from "../runtime-error.ts";
 /**
  * Returns the URL of the file `name` beside a module, in the sources and in the build. `moduleUrl` is undefined in a bundle
  * in CommonJS, which does not know its place.
+ * @internal
  */
 export function urlBeside(moduleUrl: string | undefined, name: string): string {
   if (moduleUrl === undefined) return `bundled:${name}.js`;

@@ -5,7 +5,10 @@ import { beatWord, callbackWord, callsWord, createThreadWords, endingWord, ownTh
 
 const callNames: OptionNames<NativeCall> = { interrupt: true, callsBack: true };
 
-/** How a thread that must end treats a call into a native addon. */
+/**
+ * How a thread that must end treats a call into a native addon.
+ * @internal
+ */
 export interface NativeCall {
   /** Asks the call to end early. Called repeatedly, because a call that waits in the thread pool misses it. */
   readonly interrupt?: () => void;
@@ -31,6 +34,7 @@ let isInProcessEnd = false;
  * Node.js aborts the whole process if an addon made with `node-addon-api` settles a promise, or returns, in a thread
  * that is being ended. So every use of such an addon belongs into `run`, synchronous calls included. Rejects with
  * `canceled` if the thread must end.
+ * @internal
  */
 export async function runNative<T>(run: () => Promise<T>, call: NativeCall = {}): Promise<T> {
   checkOptions("runNative", call, callNames);
@@ -46,6 +50,7 @@ export async function runNative<T>(run: () => Promise<T>, call: NativeCall = {})
 /**
  * Like {@link runNative} for a synchronous function. If the thread must end, `run` is not called and the result is
  * undefined.
+ * @internal
  */
 export function runNativeSync<T>(run: () => T): T | undefined {
   const leave = enter({});
@@ -59,6 +64,7 @@ export function runNativeSync<T>(run: () => T): T | undefined {
 
 /**
  * Runs a function of the user for a native call that waits for it. If the thread must end, the function may be stopped.
+ * @internal
  */
 export function runCallback<T>(run: () => T): T {
   Atomics.store(counter, callbackWord, 1);

@@ -12,7 +12,10 @@ export interface MemoryFacts {
   readonly readText: (path: string) => string | undefined;
 }
 
-/** Returns how much memory this process may use: that of the machine, or less in a container. */
+/**
+ * Returns how much memory this process may use: that of the machine, or less in a container.
+ * @internal
+ */
 export function processMemoryBytes(): number {
   return memoryBytesOf({
     machineBytes: totalmem(),

@@ -3,8 +3,11 @@ import type { EventSource } from "../executor/executor.ts";
 
 /** A stream for progress, such as `process.stderr`. */
 export interface ProgressStream {
+  /** True if the stream is a terminal. */
   readonly isTTY?: boolean;
+  /** Width of the terminal in characters. */
   readonly columns?: number;
+  /** Writes a string. */
   write(text: string): unknown;
 }
 

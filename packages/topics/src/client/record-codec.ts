@@ -4,6 +4,7 @@ import { TopicsError } from "../topics-error.ts";
 
 /** Converts keys or values to bytes, and back. */
 export interface RecordCodec<Value> {
+  /** Converts a key or a value to bytes. */
   encode(value: Value): Uint8Array;
   /** Throws if the bytes are not valid. */
   decode(bytes: Uint8Array): Value;

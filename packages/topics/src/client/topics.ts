@@ -4,7 +4,9 @@ import type { RecordCodec } from "./record-codec.ts";
 
 /** A header of a record. Several headers may have one name. */
 export interface Header<Value extends string | Uint8Array = Uint8Array> {
+  /** Name of the header. */
   readonly key: string;
+  /** Value of the header. */
   readonly value: Value | null;
 }
 
@@ -14,6 +16,7 @@ export interface NewRecord<Value = string, Key = string> {
   readonly key?: Key | null;
   /** null deletes the key when the topic is compacted. */
   readonly value: Value | null;
+  /** Headers by name, or as a list if names repeat. Default: none. */
   readonly headers?: Readonly<Record<string, string | Uint8Array>> | readonly Header<string | Uint8Array>[];
   /** Milliseconds since 1970. Default: now. */
   readonly timestampMs?: number;
@@ -23,24 +26,31 @@ export interface NewRecord<Value = string, Key = string> {
 
 /** The place of a record. */
 export interface RecordPosition {
+  /** Number of the partition, from 0. */
   readonly partition: number;
+  /** Position of the record in its partition. */
   readonly offset: bigint;
 }
 
 /** A record of a topic. */
 export interface TopicRecord<Value = string, Key = string> extends RecordPosition {
+  /** Name of the topic. */
   readonly topic: string;
+  /** The decoded key. null: the record has none. */
   readonly key: Key | null;
+  /** The decoded value. null: a tombstone. */
   readonly value: Value | null;
   /** By name, the last value that is not null. They are bytes, because programs in other languages may have written them. */
   readonly headers: Readonly<Record<string, Uint8Array>>;
   /** All headers in their order. */
   readonly headerList: readonly Header[];
+  /** Time of the record, in milliseconds since 1970. */
   readonly timestampMs: number;
 }
 
 /** First and last position of a partition. */
 export interface PartitionOffsets {
+  /** Number of the partition, from 0. */
   readonly partition: number;
   /** Offset of the first record that is still stored. */
   readonly start: bigint;
@@ -56,6 +66,7 @@ export interface OffsetOptions {
 
 /** The progress of a group in a partition. */
 export interface PartitionLag {
+  /** Number of the partition, from 0. */
   readonly partition: number;
   /** Offset at which the group continues. undefined: it has not committed one. */
   readonly committed: bigint | undefined;
@@ -73,6 +84,7 @@ export interface ReadOptions {
   readonly from?: "start" | bigint | Date;
   /** Offset at which to stop, or the time of the first record to leave out. Default: the end at the time of the call. */
   readonly to?: bigint | Date;
+  /** Aborting the signal ends the iteration. */
   readonly signal?: AbortSignal;
 }
 
@@ -123,7 +135,9 @@ export interface RetryOptions {
 
 /** A failed attempt to decode or handle a record. */
 export interface RecordFailure extends RecordPosition {
+  /** The error that the codec or the handler threw. */
   readonly error: unknown;
+  /** Name of the topic. */
   readonly topic: string;
   /** Starts at 1. */
   readonly attempt: number;
@@ -135,6 +149,7 @@ export interface RecordFailure extends RecordPosition {
 export interface HandlerOptions extends ConsumeOptions {
   /** Partitions that are handled at the same time, default 1. The records of a partition are handled in order. */
   readonly concurrency?: number;
+  /** Retries of a record whose handler has thrown. Default: three attempts. */
   readonly retry?: RetryOptions;
   /**
    * Topic for records that cannot be decoded, or whose last attempt has failed. It is created if it does not exist. Default: such a
@@ -168,28 +183,109 @@ export interface HandlerConsumer extends AsyncDisposable {
 
 /** A topic with types for its keys and values, in this process or on servers. */
 export interface PortableTopic<Value = string, Key = string> {
+  /**
+   * Name of the topic.
+   * @example
+   * topic.name; // => "orders"
+   */
   readonly name: string;
-  /** If another client of a server adds partitions, this follows within five seconds. */
+  /**
+   * Number of partitions. If another client of a server adds partitions, this follows within five seconds.
+   * @example
+   * topic.partitionCount; // => 1
+   */
   readonly partitionCount: number;
-  /** Stores a record. Resolves when it is stored. */
+  /**
+   * Stores a record. Resolves when it is stored.
+   * @param record The value, and optionally key, headers, timestamp and partition.
+   * @throws `record-too-large`, `invalid-options` if a value does not fit the codec, `closed`, or `connection-lost` with a
+   *   server.
+   * @example
+   * await topic.send({ key: "ada", value: "cake" }); // => { partition: 0, offset: 2n }
+   */
   send(record: NewRecord<Value, Key>): Promise<RecordPosition>;
-  /** Stores records, and returns their places in the same order. After an error, some may be stored: use `transact`. */
+  /**
+   * Stores records, and returns their positions in the same order. After an error, some may be stored: use `transact`.
+   * @param records The records, as for `send`.
+   * @throws `record-too-large`, `invalid-options` if a value does not fit the codec, `closed`, or `connection-lost` with a
+   *   server.
+   * @example
+   * await topic.sendAll([{ value: "cake" }, { value: "milk" }]);
+   * // => [{ partition: 0, offset: 2n }, { partition: 0, offset: 3n }]
+   */
   sendAll(records: readonly NewRecord<Value, Key>[]): Promise<readonly RecordPosition[]>;
-  /** Reads the records that are stored, without a group. Skips those of open and aborted transactions. */
+  /**
+   * Reads the records that are stored, without a group. Skips those of open and aborted transactions.
+   * @param options The partition and the range to read. Default: all stored records.
+   * @throws `malformed-record` if the codec rejects a record.
+   * @example
+   * const values = [];
+   * for await (const record of topic.read({ from: 1n })) values.push(record.value);
+   * values; // => ["bread"]
+   */
   read(options?: ReadOptions): AsyncIterableIterator<TopicRecord<Value, Key>>;
-  /** Joins a group. */
+  /**
+   * Joins a group, and returns its records for a `for await` loop. Each record is delivered at least once.
+   * @param options The name of the group, the start of a new group, and timeouts.
+   * @throws `malformed-record`, from the loop, if the codec rejects a record.
+   * @example
+   * const consumer = topic.consume({ group: "billing" });
+   * (await consumer.next()).value?.value; // => "tea"
+   * await consumer.close();
+   */
   consume(options: ConsumeOptions): Consumer<Value, Key>;
-  /** Joins a group, and calls a handler for each record, with retries and a dead-letter topic. */
+  /**
+   * Joins a group, and calls a handler for each record, with retries and a dead-letter topic.
+   * @param options The group, and concurrency, retries and the dead-letter topic.
+   * @param handler Handles one record. The record is retried if it throws.
+   * @throws `handler-failed`, through `stopped`, if the last attempt fails and there is no `deadLetterTopic`.
+   * @example
+   * const { promise, resolve } = Promise.withResolvers();
+   * const consumer = topic.consume({ group: "mail" }, (record) => resolve(record.value));
+   * await promise; // => "tea"
+   * await consumer.close();
+   */
   consume(options: HandlerOptions, handler: RecordHandler<Value, Key>): HandlerConsumer;
-  /** Returns the first and the last position of each partition. */
+  /**
+   * Returns the first and the last position of each partition.
+   * @param options `isolation` decides whether open transactions count.
+   * @throws `unknown-topic` if the topic was deleted, `closed`, or `connection-lost` with a server.
+   * @example
+   * await topic.fetchOffsets(); // => [{ partition: 0, start: 0n, end: 2n }]
+   */
   fetchOffsets(options?: OffsetOptions): Promise<readonly PartitionOffsets[]>;
-  /** Returns how far a group is behind in each partition. */
+  /**
+   * Returns how far a group is behind in each partition.
+   * @param group Name of the consumer group.
+   * @throws `unknown-topic` if the topic was deleted, `closed`, or `connection-lost` with a server.
+   * @example
+   * await topic.fetchLag("billing");
+   * // => [{ partition: 0, committed: undefined, end: 2n, lag: 2 }]
+   */
   fetchLag(group: string): Promise<readonly PartitionLag[]>;
 }
 
-/** A topic in this process. */
+/**
+ * A topic in this process.
+ *
+ * Errors are `TopicsError`s. The examples of the members start with:
+ *
+ * ```ts setup
+ * import { openTopics } from "@tutti/topics";
+ *
+ * const topics = await openTopics();
+ * const topic = await topics.openTopic("orders");
+ * await topic.sendAll([{ value: "tea" }, { value: "bread" }]);
+ * // Each example continues here.
+ * await topics.close();
+ * ```
+ */
 export interface Topic<Value = string, Key = string> extends PortableTopic<Value, Key> {
-  /** The synchronous form of `fetchOffsets`. */
+  /**
+   * Returns the first and the last position of each partition: the synchronous form of `fetchOffsets`.
+   * @example
+   * topic.offsets(); // => [{ partition: 0, start: 0n, end: 2n }]
+   */
   offsets(): readonly PartitionOffsets[];
 }
 
@@ -212,7 +308,9 @@ export interface TopicOptions<Value, Key> {
 
 /** A transaction that is open. Readers see all of it at once, or nothing. */
 export interface Transaction {
+  /** Stores a record as part of the transaction. */
   send<Value, Key>(topic: PortableTopic<Value, Key>, record: NewRecord<Value, Key>): Promise<RecordPosition>;
+  /** Stores records as part of the transaction, and returns their positions in the same order. */
   sendAll<Value, Key>(
     topic: PortableTopic<Value, Key>,
     records: readonly NewRecord<Value, Key>[],
@@ -239,9 +337,11 @@ export interface ProducerOptions {
 
 /** A topic, as `fetchTopics` and `listTopics` return it. */
 export interface TopicDescription {
+  /** Name of the topic. */
   readonly name: string;
   /** Kafka's topic id: 16 bytes in base64url, as its tools print them. A topic that is created again has another id. */
   readonly id: string;
+  /** Number of partitions. */
   readonly partitionCount: number;
   /** Settings that differ from the defaults. */
   readonly settings: Readonly<Record<string, string>>;
@@ -262,6 +362,7 @@ export interface PortableTopics extends AsyncDisposable {
       readonly settings?: Readonly<Record<string, string | number | boolean | null>>;
     },
   ): Promise<void>;
+  /** Deletes a topic with its records. */
   deleteTopic(name: string): Promise<void>;
   /** Describes all topics, or those of the given names that exist. */
   fetchTopics(names?: readonly string[]): Promise<readonly TopicDescription[]>;

@@ -28,6 +28,7 @@ export type SaslLogin =
 export interface ConnectOptions {
   /** Encrypts connections. `true` trusts the authorities that Node.js trusts. An object has the options of `tls.connect`. */
   readonly tls?: boolean | ConnectionOptions | undefined;
+  /** The SASL login. Default: none. */
   readonly sasl?: SaslLogin | undefined;
   /** Name of this program in the logs of servers. Default `tutti`. */
   readonly clientId?: string;

@@ -25,6 +25,7 @@ export interface Monitoring {
   readonly metricsAddress: string | undefined;
   /** Returns the content of `/metrics`, for an HTTP server of your own. */
   readMetrics(): string;
+  /** Returns the content of `/health`, for an HTTP server of your own. */
   checkHealth(): ServerHealth;
 }
 

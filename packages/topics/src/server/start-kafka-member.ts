@@ -53,6 +53,7 @@ export interface KafkaMemberOptions extends EnsembleTiming, SecurityOptions {
 
 /** A server of an ensemble. */
 export interface KafkaMember extends Monitoring, AsyncDisposable {
+  /** Number of this server in the ensemble. */
   readonly id: number;
   /** Address of this server for clients. Name several servers in their `brokers` or `bootstrap.servers`. */
   readonly address: string;

@@ -42,6 +42,7 @@ export interface KafkaServerOptions extends TopicsOptions, SecurityOptions {
 export interface KafkaServer extends Monitoring, AsyncDisposable {
   /** For the `brokers` or `bootstrap.servers` of a client, such as `127.0.0.1:9092`. */
   readonly address: string;
+  /** The port on which the server listens. */
   readonly port: number;
   /** The same topics, in this process. */
   readonly topics: Topics;

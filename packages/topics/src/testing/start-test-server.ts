@@ -33,6 +33,7 @@ export interface Faults {
 
 /** A server in memory, with faults. */
 export interface TestServer extends KafkaServer {
+  /** Injects faults between the clients and the server. */
   readonly faults: Faults;
 }
 

@@ -7,7 +7,9 @@ export type ProposerMessage<Value> =
 
 /** A value that an acceptor has accepted, with its ballot. */
 export interface Acceptance<Value> {
+  /** The ballot in which the value was accepted. */
   readonly ballot: Ballot;
+  /** The accepted value. */
   readonly value: Value;
 }
 
@@ -19,7 +21,9 @@ export type AcceptorMessage<Value> =
 
 /** Durable state of an acceptor. It must survive a crash. */
 export interface AcceptorState<Value> {
+  /** The highest ballot that the acceptor has promised. It rejects lower ones. */
   readonly promised: Ballot;
+  /** The latest acceptance. undefined: there is none. */
   readonly accepted: Acceptance<Value> | undefined;
 }
 

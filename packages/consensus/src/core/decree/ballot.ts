@@ -2,7 +2,9 @@ import type { NodeId } from "../entry.ts";
 
 /** Identifies one attempt of one proposer. The node number keeps ballots of different proposers different. */
 export interface Ballot {
+  /** Number of the attempt. Ballots are ordered by it first. */
   readonly round: number;
+  /** The proposer. It orders ballots of the same round. */
   readonly node: NodeId;
 }
 

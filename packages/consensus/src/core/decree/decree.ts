@@ -18,6 +18,7 @@ export type DecreeTrace<Value> = DecreeEvent<Value> & { readonly proposer: NodeI
 export interface DecreeOptions<Value> {
   /** The acceptors. Each of them is also a proposer. */
   readonly members: readonly NodeId[];
+  /** Called for each step of the protocol, for traces. */
   readonly onEvent?: (event: DecreeTrace<Value>) => void;
 }
 
@@ -36,12 +37,15 @@ export interface DecreeProposer<Value> {
 
 /** A single decree among members in memory, with links that can be cut. For lessons and for tests without a network. */
 export interface Decree<Value> {
+  /** Returns the proposer of a member. */
   proposer(id: NodeId): DecreeProposer<Value>;
   /** Drops all messages from and to this member until `mend`. */
   cut(id: NodeId): void;
+  /** Restores the links of a member after `cut`. */
   mend(id: NodeId): void;
   /** Restarts a member. It loses its current attempt, and keeps its promises and acceptances. */
   restart(id: NodeId): void;
+  /** Returns the promise and the acceptance of a member. */
   acceptor(id: NodeId): AcceptorState<Value>;
 }
 

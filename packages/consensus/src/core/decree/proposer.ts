@@ -12,10 +12,13 @@ export type DecreeEvent<Value> =
 
 /** Identity of a proposer, and the quorums that it needs. */
 export interface ProposerOptions<Value> {
+  /** Number of the proposer. It is part of its ballots, so it must be unique. */
   readonly id: NodeId;
+  /** The acceptors and their quorums. */
   readonly quorum: QuorumSystem;
   /** Highest round that this proposer has started, before restarts too. Default 0. */
   readonly round?: number;
+  /** Called for each step of the proposer, for traces. */
   readonly onEvent?: (event: DecreeEvent<Value>) => void;
 }
 
@@ -39,6 +42,7 @@ export interface Proposer<Value> {
    * `value`.
    */
   propose(value: Value): (ProposerMessage<Value> & { readonly kind: "accept" }) | undefined;
+  /** Handles the reply of an acceptor. */
   receive(from: NodeId, message: AcceptorMessage<Value>): void;
 }
 

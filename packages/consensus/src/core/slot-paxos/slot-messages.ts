@@ -9,6 +9,7 @@ import type { Zxid } from "../zxid.ts";
  *
  * Ballots protect phase 2 and the leader's rounds from loss, repetition and delay, so these messages need no FIFO link.
  * Messages that transfer a history or requests do.
+ * @internal
  */
 export type SlotMessage =
   /** Phase 1a, for all slots from `from` on. */

@@ -71,7 +71,10 @@ import {
 import { followersOf, roleName, statusOf } from "./zab-status.ts";
 import { zabDefaults, type ZabOptions } from "./zab-options.ts";
 
-/** Options of one replica's core. */
+/**
+ * Options of one replica's core.
+ * @internal
+ */
 export interface ZabCoreOptions {
   readonly id: NodeId;
   /** The members until the log names others. */

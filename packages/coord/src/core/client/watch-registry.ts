@@ -6,7 +6,9 @@ export type WatchEventType = "created" | "deleted" | "dataChanged" | "childrenCh
 
 /** A change of a node, with ZooKeeper's event types. */
 export interface WatchEvent {
+  /** The type of the change. */
   readonly type: WatchEventType;
+  /** Path of the node that changed. */
   readonly path: string;
 }
 

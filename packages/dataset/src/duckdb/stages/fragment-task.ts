@@ -1,6 +1,9 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 
-/** Runs a fragment. Loads the engine for the first one, so that workers that run only RDDs do not need it. */
+/**
+ * Runs a fragment. Loads the engine for the first one, so that workers that run only RDDs do not need it.
+ * @internal
+ */
 export async function runFragment(context: TaskContext): Promise<TaskOutput> {
   const { runSqlFragment } = await import("./run-fragment.ts");
   return await runSqlFragment(context);

@@ -7,6 +7,7 @@ import { columnOf, type ColumnOrName } from "./signature.ts";
 /**
  * The number of rows. With columns, the number of rows in which none of them is NULL.
  * @example count(c.x) // x = 1, null, 3 => 2n
+ * @spark count
  */
 export function count(...columns: readonly ColumnOrName<unknown>[]): Column<bigint> {
   return call("count", ...columns.filter((column) => column !== "*").map(columnOf));
@@ -15,6 +16,7 @@ export function count(...columns: readonly ColumnOrName<unknown>[]): Column<bigi
 /**
  * The number of distinct values. NULLs do not count.
  * @example countDistinct(c.x) // x = 1, 1, 3 => 2n
+ * @spark count_distinct
  */
 export function countDistinct(
   ...columns: readonly [ColumnOrName<unknown>, ...ColumnOrName<unknown>[]]
@@ -25,6 +27,7 @@ export function countDistinct(
 /**
  * The sum; NULL if there are no values. Integers have a sum with 64 bits; a larger one is an error (`overflow`).
  * @example sum(c.x) // x = 1, 2, 3 => 6n
+ * @spark sum
  */
 export function sum<V extends Numeric | null>(column: ColumnOrName<V>): Column<SumOf<V> | null> {
   return call("sum", columnOf(column));
@@ -33,6 +36,7 @@ export function sum<V extends Numeric | null>(column: ColumnOrName<V>): Column<S
 /**
  * The sum of the distinct values; NULL if there are none.
  * @example sumDistinct(c.x) // x = 1, 1, 3 => 4n
+ * @spark sum_distinct
  */
 export function sumDistinct<V extends Numeric | null>(column: ColumnOrName<V>): Column<SumOf<V> | null> {
   return createColumn({
@@ -46,6 +50,7 @@ export function sumDistinct<V extends Numeric | null>(column: ColumnOrName<V>): 
 /**
  * The average. It is a double, or for decimals a decimal with four more digits.
  * @example avg(c.x) // x = 1, 2, 6 => 3
+ * @spark avg
  */
 export function avg<V extends Numeric | null>(column: ColumnOrName<V>): Column<AverageOf<V> | null> {
   return call("avg", columnOf(column));
@@ -54,6 +59,7 @@ export function avg<V extends Numeric | null>(column: ColumnOrName<V>): Column<A
 /**
  * The smallest value; NULL if there is none.
  * @example min(c.x) // x = 3, 1, 2 => 1
+ * @spark min
  */
 export function min<V>(column: ColumnOrName<V>): Column<V | null> {
   return call("min", columnOf(column));
@@ -62,6 +68,7 @@ export function min<V>(column: ColumnOrName<V>): Column<V | null> {
 /**
  * The largest value; NULL if there is none.
  * @example max(c.x) // x = "a", "c", "b" => "c"
+ * @spark max
  */
 export function max<V>(column: ColumnOrName<V>): Column<V | null> {
   return call("max", columnOf(column));

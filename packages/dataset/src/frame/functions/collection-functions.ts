@@ -22,12 +22,16 @@ type ElementOf<H> =
 /**
  * The number of elements or keys.
  * @example size(array(1, 2, 3)) // => 3
+ * @spark size
+ * @function
  */
 export const size: Unary<readonly unknown[] | ReadonlyMap<unknown, unknown>, Int> = define("size");
 /**
  * An element by its position from 1, or from -1 backwards, or the value of a key. A position outside of the array is an
  * error.
  * @example elementAt(array("a", "b", "c"), -1) // => "c"
+ * @spark element_at
+ * @function
  */
 export const elementAt: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
   holder: ColumnOrName<H>,
@@ -36,6 +40,8 @@ export const elementAt: <H extends readonly unknown[] | ReadonlyMap<unknown, unk
 /**
  * Like `elementAt`, with NULL instead of an error.
  * @example tryElementAt(array("a", "b"), 3) // => null
+ * @spark try_element_at
+ * @function
  */
 export const tryElementAt: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
   holder: ColumnOrName<H>,
@@ -44,12 +50,16 @@ export const tryElementAt: <H extends readonly unknown[] | ReadonlyMap<unknown, 
 /**
  * An element of an array, from 0; NULL outside.
  * @example get(array("a", "b"), 0) // => "a"
+ * @spark get
+ * @function
  */
 export const get: <E = never>(array: ColumnOrName<readonly E[] | null>, index: Arg<Whole>) => Column<E | null> =
   define("get");
 /**
  * True if the array has the element. NULL if it does not, but contains a NULL.
  * @example arrayContains(array(1, 2), 2) // => true
+ * @spark array_contains
+ * @function
  */
 export const arrayContains: <E = never>(
   array: ColumnOrName<readonly E[] | null>,
@@ -58,6 +68,8 @@ export const arrayContains: <E = never>(
 /**
  * The first position of an element, from 1; 0 if it does not occur.
  * @example arrayPosition(array("a", "b"), "b") // => 2n
+ * @spark array_position
+ * @function
  */
 export const arrayPosition: <E = never>(
   array: ColumnOrName<readonly E[] | null>,
@@ -66,30 +78,40 @@ export const arrayPosition: <E = never>(
 /**
  * The array without duplicates.
  * @example arrayDistinct(array(1, 2, 1)) // => [1, 2]
+ * @spark array_distinct
+ * @function
  */
 export const arrayDistinct: <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>) => Column<V> =
   define("array_distinct");
 /**
  * The array without NULLs.
  * @example arrayCompact(array(lit(1), nullIf(lit(2), 2))) // => [1]
+ * @spark array_compact
+ * @function
  */
 export const arrayCompact: <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>) => Column<V> =
   define("array_compact");
 /**
  * The sorted array, NULLs last.
  * @example arraySort(array(3, 1, 2)) // => [1, 2, 3]
+ * @spark array_sort
+ * @function
  */
 export const arraySort: <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>) => Column<V> =
   define("array_sort");
 /**
  * The array or the text in reverse order.
  * @example reverse(array(1, 2, 3)) // => [3, 2, 1]
+ * @spark reverse
+ * @function
  */
 export const reverse: <V extends readonly unknown[] | string | null = never>(value: ColumnOrName<V>) => Column<V> =
   define("reverse");
 /**
  * The distinct elements of both arrays.
  * @example arraySort(arrayUnion(array(1, 2), array(2, 3))) // => [1, 2, 3]
+ * @spark array_union
+ * @function
  */
 export const arrayUnion: <V extends readonly unknown[] | null = never>(
   a: ColumnOrName<V>,
@@ -98,6 +120,8 @@ export const arrayUnion: <V extends readonly unknown[] | null = never>(
 /**
  * The distinct elements that are in both arrays.
  * @example arrayIntersect(array(1, 2), array(2, 3)) // => [2]
+ * @spark array_intersect
+ * @function
  */
 export const arrayIntersect: <V extends readonly unknown[] | null = never>(
   a: ColumnOrName<V>,
@@ -106,6 +130,8 @@ export const arrayIntersect: <V extends readonly unknown[] | null = never>(
 /**
  * The distinct elements of the first array that are not in the second one.
  * @example arrayExcept(array(1, 2), array(2, 3)) // => [1]
+ * @spark array_except
+ * @function
  */
 export const arrayExcept: <V extends readonly unknown[] | null = never>(
   a: ColumnOrName<V>,
@@ -114,6 +140,8 @@ export const arrayExcept: <V extends readonly unknown[] | null = never>(
 /**
  * The sorted array, NULLs first; or in descending order, NULLs last.
  * @example sortArray(array(3, 1, 2), false) // => [3, 2, 1]
+ * @spark sort_array
+ * @function
  */
 export const sortArray: <V extends readonly unknown[] | null = never>(
   array: ColumnOrName<V>,
@@ -122,21 +150,30 @@ export const sortArray: <V extends readonly unknown[] | null = never>(
 /**
  * Joins the elements with a separator. NULLs are omitted, or replaced by the third argument.
  * @example arrayJoin(array("a", "b"), "-") // => "a-b"
+ * @params array, delimiter, nullReplacement
+ * @spark array_join
+ * @function
  */
 export const arrayJoin: BinaryOr<readonly string[], string, string, string> = define("array_join");
 /**
  * The largest element.
  * @example arrayMax(array(3, 1, 2)) // => 3
+ * @spark array_max
+ * @function
  */
 export const arrayMax: <E = never>(array: ColumnOrName<readonly E[] | null>) => Column<E | null> = define("array_max");
 /**
  * The smallest element.
  * @example arrayMin(array(3, 1, 2)) // => 1
+ * @spark array_min
+ * @function
  */
 export const arrayMin: <E = never>(array: ColumnOrName<readonly E[] | null>) => Column<E | null> = define("array_min");
 /**
  * The array without an element.
  * @example arrayRemove(array(1, 2, 1), 1) // => [2]
+ * @spark array_remove
+ * @function
  */
 export const arrayRemove: <E = never>(
   array: ColumnOrName<readonly E[] | null>,
@@ -145,6 +182,8 @@ export const arrayRemove: <E = never>(
 /**
  * Adds an element at the end.
  * @example arrayAppend(array(1, 2), 3) // => [1, 2, 3]
+ * @spark array_append
+ * @function
  */
 export const arrayAppend: <E = never>(
   array: ColumnOrName<readonly E[] | null>,
@@ -153,6 +192,8 @@ export const arrayAppend: <E = never>(
 /**
  * Adds an element at the beginning.
  * @example arrayPrepend(array(1, 2), 0) // => [0, 1, 2]
+ * @spark array_prepend
+ * @function
  */
 export const arrayPrepend: <E = never>(
   array: ColumnOrName<readonly E[] | null>,
@@ -161,6 +202,8 @@ export const arrayPrepend: <E = never>(
 /**
  * Adds an element at a position, from 1, or from -1 backwards.
  * @example arrayInsert(array("a", "c"), 2, "b") // => ["a", "b", "c"]
+ * @spark array_insert
+ * @function
  */
 export const arrayInsert: <E = never>(
   array: ColumnOrName<readonly E[] | null>,
@@ -170,12 +213,17 @@ export const arrayInsert: <E = never>(
 /**
  * An array that repeats a value.
  * @example arrayRepeat(lit("x"), 3) // => ["x", "x", "x"]
+ * @spark array_repeat
+ * @function
  */
 export const arrayRepeat: <V = never>(value: ColumnOrName<V>, count: Arg<Whole>) => Column<readonly V[]> =
   define("array_repeat");
 /**
  * True if the arrays have a common element.
  * @example arraysOverlap(array(1, 2), array(2, 3)) // => true
+ * @params left, right
+ * @spark arrays_overlap
+ * @function
  */
 export const arraysOverlap: Binary<readonly unknown[], readonly unknown[], Nullable<boolean>> = define(
   "arrays_overlap",
@@ -183,6 +231,8 @@ export const arraysOverlap: Binary<readonly unknown[], readonly unknown[], Nulla
 /**
  * Joins arrays of an array.
  * @example flatten(array(array(1, 2), array(3))) // => [1, 2, 3]
+ * @spark flatten
+ * @function
  */
 export const flatten: <E = never>(
   array: ColumnOrName<readonly (readonly E[] | null)[] | null>,
@@ -190,6 +240,8 @@ export const flatten: <E = never>(
 /**
  * A part of an array from a position, which counts from 1, or from -1 backwards.
  * @example slice(array(1, 2, 3, 4), 2, 2) // => [2, 3]
+ * @spark slice
+ * @function
  */
 export const slice: <V extends readonly unknown[] | null = never>(
   array: ColumnOrName<V>,
@@ -199,6 +251,8 @@ export const slice: <V extends readonly unknown[] | null = never>(
 /**
  * The values from the first to the last one, with an optional step.
  * @example sequence(lit(1), lit(7), 2) // => [1, 3, 5, 7]
+ * @spark sequence
+ * @function
  */
 export const sequence: <V extends Whole | Moment | null = never>(
   start: ColumnOrName<V>,
@@ -208,18 +262,24 @@ export const sequence: <V extends Whole | Moment | null = never>(
 /**
  * The keys of a map.
  * @example mapKeys(strToMap("a:1,b:2")) // => ["a", "b"]
+ * @spark map_keys
+ * @function
  */
 export const mapKeys: <K = never, V = never>(map: ColumnOrName<ReadonlyMap<K, V> | null>) => Column<readonly K[]> =
   define("map_keys");
 /**
  * The values of a map.
  * @example mapValues(strToMap("a:1,b:2")) // => ["1", "2"]
+ * @spark map_values
+ * @function
  */
 export const mapValues: <K = never, V = never>(map: ColumnOrName<ReadonlyMap<K, V> | null>) => Column<readonly V[]> =
   define("map_values");
 /**
  * The entries of a map as structs.
  * @example mapEntries(strToMap("a:1")) // => [{ key: "a", value: "1" }]
+ * @spark map_entries
+ * @function
  */
 export const mapEntries: <K = never, V = never>(
   map: ColumnOrName<ReadonlyMap<K, V> | null>,
@@ -227,6 +287,8 @@ export const mapEntries: <K = never, V = never>(
 /**
  * True if a map has a key.
  * @example mapContainsKey(strToMap("a:1,b:2"), "b") // => true
+ * @spark map_contains_key
+ * @function
  */
 export const mapContainsKey: <K = never, V = never>(
   map: ColumnOrName<ReadonlyMap<K, V> | null>,
@@ -235,6 +297,8 @@ export const mapContainsKey: <K = never, V = never>(
 /**
  * Merges maps. A duplicate key is an error.
  * @example mapConcat(strToMap("a:1"), strToMap("b:2")) // => { "a" => "1", "b" => "2" }
+ * @spark map_concat
+ * @function
  */
 export const mapConcat: <K = never, V = never>(
   ...maps: readonly ColumnOrName<ReadonlyMap<K, V> | null>[]
@@ -242,6 +306,8 @@ export const mapConcat: <K = never, V = never>(
 /**
  * Creates a map from an array of keys and one of values.
  * @example mapFromArrays(array("a", "b"), array(1, 2)) // => { "a" => 1, "b" => 2 }
+ * @spark map_from_arrays
+ * @function
  */
 export const mapFromArrays: <K = never, V = never>(
   keys: ColumnOrName<readonly K[]>,
@@ -250,6 +316,8 @@ export const mapFromArrays: <K = never, V = never>(
 /**
  * Creates a map from structs of a key and a value.
  * @example mapFromEntries(array(namedStruct({ key: lit("a"), value: lit(1) }))) // => { "a" => 1 }
+ * @spark map_from_entries
+ * @function
  */
 export const mapFromEntries: <K = never, V = never>(
   entries: ColumnOrName<readonly { readonly key: K; readonly value: V }[]>,
@@ -257,6 +325,8 @@ export const mapFromEntries: <K = never, V = never>(
 /**
  * Reads a map from a text such as `a:1,b:2`.
  * @example strToMap("a:1,b:2") // => { "a" => "1", "b" => "2" }
+ * @spark str_to_map
+ * @function
  */
 export const strToMap: (
   text: Arg<string>,
@@ -266,6 +336,8 @@ export const strToMap: (
 /**
  * In a select: creates a row for each element, as `col`, or for each entry of a map, as `key` and `value`.
  * @example explode(array(1, 2, 3)) // => 1, 2, 3
+ * @spark explode
+ * @function
  */
 export const explode: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
   holder: ColumnOrName<H>,
@@ -273,6 +345,8 @@ export const explode: <H extends readonly unknown[] | ReadonlyMap<unknown, unkno
 /**
  * Like `explode`, with a row of NULL for an empty array.
  * @example explodeOuter(filterArray(array(1), (one) => one.gt(1))) // => null
+ * @spark explode_outer
+ * @function
  */
 export const explodeOuter: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
   holder: ColumnOrName<H>,
@@ -280,6 +354,8 @@ export const explodeOuter: <H extends readonly unknown[] | ReadonlyMap<unknown, 
 /**
  * Like `explode`, with the position from 0 as `pos`.
  * @example posExplode(array("a", "b")) // => { pos: 0, col: "a" }, { pos: 1, col: "b" }
+ * @spark posexplode
+ * @function
  */
 export const posExplode: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
   holder: ColumnOrName<H>,
@@ -287,6 +363,8 @@ export const posExplode: <H extends readonly unknown[] | ReadonlyMap<unknown, un
 /**
  * Like `posExplode`, with a row of NULLs for an empty array.
  * @example posExplodeOuter(array("a", "b")) // => { pos: 0, col: "a" }, { pos: 1, col: "b" }
+ * @spark posexplode_outer
+ * @function
  */
 export const posExplodeOuter: <H extends readonly unknown[] | ReadonlyMap<unknown, unknown> | null = never>(
   holder: ColumnOrName<H>,
@@ -294,10 +372,14 @@ export const posExplodeOuter: <H extends readonly unknown[] | ReadonlyMap<unknow
 /**
  * In a select: creates a row for each struct of an array, with its fields as columns.
  * @example inline(array(namedStruct({ a: lit(1), b: lit("x") }))) // => { a: 1, b: "x" }
+ * @spark inline
+ * @function
  */
 export const inline: (array: ColumnOrName<readonly object[] | null>) => Column<never> = define("inline");
 /**
  * Like `inline`, with a row of NULLs for an empty array.
  * @example inlineOuter(array(namedStruct({ a: lit(1), b: lit("x") }))) // => { a: 1, b: "x" }
+ * @spark inline_outer
+ * @function
  */
 export const inlineOuter: (array: ColumnOrName<readonly object[] | null>) => Column<never> = define("inline_outer");

@@ -11,6 +11,7 @@ import { callWithNames } from "./string-arguments.ts";
 /**
  * A column by its name, for frames without declared columns. The analyzer checks that the frame has it.
  * @example col<number>("x").plus(1) // x = 1, 2 => 2, 3
+ * @spark col
  */
 export function col<V = never>(name: string): Column<V> {
   return createColumn({ kind: "column", path: [name] });
@@ -27,6 +28,7 @@ export function col<V = never>(name: string): Column<V> {
  * console.log(await numbers.first()); // => { id: 0n, kind: 'even' }
  * await tutti.close();
  * ```
+ * @spark expr
  */
 export function expr<V = never>(sql: string): Column<V> {
   if (typeof sql !== "string")
@@ -37,6 +39,7 @@ export function expr<V = never>(sql: string): Column<V> {
 /**
  * A constant value. Integers with up to 32 bits are `int`, other numbers are doubles.
  * @example lit("a value") // => "a value"
+ * @spark lit
  */
 export function lit<const V extends Literal>(value: V): Column<LiteralValue<V>> {
   return createColumn(toExpression(value));
@@ -45,6 +48,7 @@ export function lit<const V extends Literal>(value: V): Column<LiteralValue<V>> 
 /**
  * A value for rows that satisfy a condition. Continue with `.when(…)` and `.otherwise(…)`.
  * @example when(c.x.gt(1), "many").otherwise("one") // x = 1, 2 => "one", "many"
+ * @spark when
  */
 export function when<B extends Literal | Valued<unknown>>(
   condition: Valued<boolean | null>,
@@ -53,7 +57,10 @@ export function when<B extends Literal | Valued<unknown>>(
   return createColumn({ kind: "case", branches: [{ when: toExpression(condition), value: toExpression(value) }] });
 }
 
-/** True if a frame has any row. With `outer()` in it, the answer depends on the row of the outer query. */
+/**
+ * True if a frame has any row. With `outer()` in it, the answer depends on the row of the outer query.
+ * @spark Dataset.exists
+ */
 export function exists(frame: AnyFrame): Column<boolean> {
   return createColumn({ kind: "subquery", mode: "exists", plan: planOf("exists", frame) });
 }
@@ -61,6 +68,7 @@ export function exists(frame: AnyFrame): Column<boolean> {
 /**
  * Negates a condition.
  * @example not(c.x.gt(1)) // x = 1, 2 => true, false
+ * @spark not
  */
 export function not<V extends boolean | null = never>(condition: Valued<V> | string): Column<boolean | NullIn<V>> {
   return callWithNames("not", condition);
@@ -69,6 +77,7 @@ export function not<V extends boolean | null = never>(condition: Valued<V> | str
 /**
  * Calls a function by its name in Spark.
  * @example call<string>("upper", "Spark") // => "SPARK"
+ * @spark call_function
  */
 export function call<V>(name: string, ...args: readonly unknown[]): Column<V> {
   return createColumn({ kind: "call", name, args: args.map((arg): Expression => toExpression(arg)) });

@@ -15,6 +15,7 @@ export interface JsAggregator<P extends readonly AnyType[], A, R> {
   readonly zero: () => A;
   /** Adds a row to the value of its group. Rows with NULL arguments are skipped. */
   readonly add: (sum: A, ...values: Values<P>) => A;
+  /** Converts the accumulator of a group to its result. */
   readonly finish: (sum: A) => Plain<R> | null;
 }
 
@@ -35,6 +36,7 @@ export interface JsAggregator<P extends readonly AnyType[], A, R> {
  * console.log(await words.agg((c) => ({ longest: longest(c.word) })).collect()); // => [ { longest: 'time' } ]
  * await tutti.close();
  * ```
+ * @spark udaf
  */
 export function udaf<const P extends readonly AnyType[], A, R>(
   params: P,
@@ -82,6 +84,7 @@ export function udaf<const P extends readonly AnyType[], A, R>(
  * console.log(await words.select((c) => letters(c.word)).first()); // => { letter: 'o', place: 0 }
  * await tutti.close();
  * ```
+ * @spark udtf
  */
 export function udtf<const P extends readonly AnyType[], const F extends Readonly<Record<string, AnyType>>>(
   params: P,

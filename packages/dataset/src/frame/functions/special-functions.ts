@@ -14,6 +14,7 @@ type ValueOf<A extends Operands> = OperandValue<A[number]>;
 /**
  * The first value that is not NULL.
  * @example coalesce(c.x, 0) // x = 1, null => 1, 0
+ * @spark coalesce
  */
 export function coalesce<const A extends Operands>(...values: A): Column<NonNullable<ValueOf<A>> | AllNull<A>> {
   return callWithNames("coalesce", ...values);
@@ -28,6 +29,7 @@ type AllNull<A extends Operands> = A extends readonly [...Operands, infer L]
 /**
  * Replaces NULL by another value.
  * @example ifNull(c.x, 0) // x = 1, null => 1, 0
+ * @spark ifnull
  */
 export function ifNull<V = never, const B extends Literal | Valued<unknown> = never>(
   value: ColumnOrName<V>,
@@ -39,6 +41,7 @@ export function ifNull<V = never, const B extends Literal | Valued<unknown> = ne
 /**
  * NULL if both values are equal, otherwise the first one.
  * @example nullIf(c.x, 0) // x = 0, 1 => null, 1
+ * @spark nullif
  */
 export function nullIf<V = never>(value: ColumnOrName<V>, other: Valued<unknown> | Literal): Column<V | null> {
   return callWithNames("nullif", value, other);
@@ -47,6 +50,7 @@ export function nullIf<V = never>(value: ColumnOrName<V>, other: Valued<unknown>
 /**
  * The largest of some values, without NULLs. NaN is larger than any number.
  * @example greatest(lit(1), 3, 2) // => 3
+ * @spark greatest
  */
 export function greatest<V = never>(
   first: ColumnOrName<V>,
@@ -58,6 +62,7 @@ export function greatest<V = never>(
 /**
  * The smallest of some values, without NULLs.
  * @example least(lit(1), 3, 2) // => 1
+ * @spark least
  */
 export function least<V = never>(
   first: ColumnOrName<V>,
@@ -69,6 +74,7 @@ export function least<V = never>(
 /**
  * Joins texts, bytes or arrays. The result is NULL if one of them is NULL.
  * @example concat("con", "cert") // => "concert"
+ * @spark concat
  */
 export function concat<V extends string | Uint8Array | readonly unknown[] | null>(
   ...values: readonly (Valued<V> | string)[]
@@ -79,6 +85,7 @@ export function concat<V extends string | Uint8Array | readonly unknown[] | null
 /**
  * An array of values.
  * @example array(1, 2, 3) // => [1, 2, 3]
+ * @spark array
  */
 export function array<const A extends readonly (Valued<unknown> | Literal)[]>(
   ...values: A
@@ -89,6 +96,7 @@ export function array<const A extends readonly (Valued<unknown> | Literal)[]>(
 /**
  * Creates a struct from columns by name.
  * @example namedStruct({ a: lit(1), b: lit("x") }) // => { a: 1, b: "x" }
+ * @spark named_struct
  */
 export function namedStruct<const R extends { readonly [name: string]: Valued<unknown> }>(
   fields: R,
@@ -99,6 +107,7 @@ export function namedStruct<const R extends { readonly [name: string]: Valued<un
 /**
  * Creates a map from alternating keys and values.
  * @example createMap("a", 1, "b", 2) // => { "a" => 1, "b" => 2 }
+ * @spark create_map
  */
 export function createMap<K, V>(...entries: readonly (Valued<K> | Valued<V> | Literal)[]): Column<ReadonlyMap<K, V>> {
   return call("create_map", ...entries);
@@ -107,6 +116,7 @@ export function createMap<K, V>(...entries: readonly (Valued<K> | Valued<V> | Li
 /**
  * Fails with `invalid-value` for each row that needs the value.
  * @example when(lit(false), raiseError("never")).otherwise("fine") // => "fine"
+ * @spark raise_error
  */
 export function raiseError(message: string | Valued<string>): Column<never> {
   return call("raise_error", message);
@@ -127,6 +137,7 @@ export function raiseError(message: string | Valued<string>): Column<never> {
  * console.log(String(days[0]?.["file"]).endsWith("monday.csv")); // => true
  * await tutti.close();
  * ```
+ * @spark input_file_name
  */
 export function inputFileName(): Column<string> {
   return call("input_file_name");
@@ -135,6 +146,7 @@ export function inputFileName(): Column<string> {
 /**
  * A JSON text as a value of a type. A value of another type is NULL, and so are the fields of a text that is no JSON.
  * @example fromJson('{"a": 7, "b": ["x"]}', t.struct({ a: t.int, b: t.array(t.string) })) // => { a: 7, b: ["x"] }
+ * @spark from_json
  */
 export function fromJson<V>(json: string | Valued<string | null>, type: Type<V>): Column<V | null>;
 export function fromJson<S>(json: string | Valued<string | null>, struct: Struct<S>): Column<S | null>;
@@ -186,6 +198,7 @@ type MapColumn<K, V> = ColumnOrName<ReadonlyMap<K, V> | null>;
 /**
  * Converts each element with a function of the element and its index from 0.
  * @example transform(array(1, 2, 3), (one) => one.plus(10)) // => [11, 12, 13]
+ * @spark transform
  */
 export function transform<E = never, R = never>(
   elements: ArrayColumn<E>,
@@ -197,6 +210,7 @@ export function transform<E = never, R = never>(
 /**
  * The elements that satisfy a condition. The function also gets the index, from 0.
  * @example filterArray(array(1, 2, 3), (one) => one.gt(1)) // => [2, 3]
+ * @spark filter
  */
 export function filterArray<E = never>(
   elements: ArrayColumn<E>,
@@ -208,6 +222,7 @@ export function filterArray<E = never>(
 /**
  * True if at least one element satisfies a condition.
  * @example existsIn(array(1, 2, 3), (one) => one.gt(2)) // => true
+ * @spark exists
  */
 export function existsIn<E = never>(
   elements: ArrayColumn<E>,
@@ -219,6 +234,7 @@ export function existsIn<E = never>(
 /**
  * True if all elements satisfy a condition.
  * @example forAll(array(1, 2, 3), (one) => one.gt(2)) // => false
+ * @spark forall
  */
 export function forAll<E = never>(
   elements: ArrayColumn<E>,
@@ -230,6 +246,7 @@ export function forAll<E = never>(
 /**
  * Combines the elements into one value, starting with an initial one. Spark: `aggregate`.
  * @example reduce(array(1, 2, 3), lit(0), (sum, one) => sum.plus(one)) // => 6
+ * @spark reduce
  */
 export function reduce<E = never, A = never>(
   elements: ArrayColumn<E>,
@@ -242,6 +259,7 @@ export function reduce<E = never, A = never>(
 /**
  * Combines the elements of two arrays at the same positions. The shorter array is extended with NULLs.
  * @example zipWith(array(1, 2), array(10, 20), (a, b) => a.plus(b)) // => [11, 22]
+ * @spark zip_with
  */
 export function zipWith<A = never, B = never, R = never>(
   left: ArrayColumn<A>,
@@ -254,6 +272,7 @@ export function zipWith<A = never, B = never, R = never>(
 /**
  * The entries of a map that satisfy a condition.
  * @example mapFilter(strToMap("a:1,b:2"), (key) => key.gt("a")) // => { "b" => "2" }
+ * @spark map_filter
  */
 export function mapFilter<K = never, V = never>(
   map: MapColumn<K, V>,
@@ -265,6 +284,7 @@ export function mapFilter<K = never, V = never>(
 /**
  * Converts the keys of a map with a function.
  * @example transformKeys(strToMap("a:1"), (key) => upper(key)) // => { "A" => "1" }
+ * @spark transform_keys
  */
 export function transformKeys<K = never, V = never, R = never>(
   map: MapColumn<K, V>,
@@ -276,6 +296,7 @@ export function transformKeys<K = never, V = never, R = never>(
 /**
  * Converts the values of a map with a function.
  * @example transformValues(strToMap("a:1"), (key, value) => concat(key, value)) // => { "a" => "a1" }
+ * @spark transform_values
  */
 export function transformValues<K = never, V = never, R = never>(
   map: MapColumn<K, V>,

@@ -24,6 +24,7 @@ import { array, filterArray, namedStruct } from "./special-functions.ts";
  * // => 2024-05-17T08:05:00Z
  * await tutti.close();
  * ```
+ * @spark window
  */
 export function timeWindows(
   time: ColumnOrName<Moment | null>,
@@ -69,6 +70,7 @@ const windowsMax = 100;
  * // => 2024-05-17T09:05:00Z 1n
  * await tutti.close();
  * ```
+ * @spark session_window
  */
 export function sessionWindow<const X extends Arg<Moment>>(
   time: X,

@@ -34,6 +34,7 @@ export type Args<P extends readonly AnyType[]> = {
  * console.log(await titles.select((c) => slug(c.title).as("slug")).collect()); // => [ { slug: 'on-time' } ]
  * await tutti.close();
  * ```
+ * @spark udf
  */
 export function udf<const P extends readonly AnyType[], R>(
   params: P,

@@ -5,6 +5,7 @@ import { optionChecker, type OptionChecker } from "../../base/option-checker.ts"
 
 /** An exact decimal number: `unscaled` / 10^`scale`. */
 export interface Decimal {
+  /** The digits without the point: `1234n` for 12.34. */
   readonly unscaled: bigint;
   /** Number of digits after the decimal point. */
   readonly scale: number;
@@ -20,18 +21,25 @@ export interface Decimal {
 export interface Timestamp {
   /** Microseconds since 1970-01-01 UTC. A time without a zone counts as UTC. */
   readonly epochMicros: bigint;
+  /** Converts to a `Date`, which drops the microseconds. */
   toDate(): Date;
   /** ISO 8601 in UTC with as many digits as necessary: `2001-02-03T04:05:06.789Z`. */
   toString(): string;
+  /** Returns the same as `toString`, for `JSON.stringify`. */
   toJSON(): string;
 }
 
 /** A calendar interval of months, days and microseconds. They are separate because months and days differ in length. */
 export interface Interval {
+  /** Whole months. A year is 12. */
   readonly months: number;
+  /** Whole days. */
   readonly days: number;
+  /** The time part in microseconds. */
   readonly micros: bigint;
+  /** Returns the interval as a string. */
   toString(): string;
+  /** Returns the interval as a string, for `JSON.stringify`. */
   toJSON(): string;
 }
 

@@ -12,6 +12,7 @@ import type { Secrets, TableTask, TaskCode } from "./task-code.ts";
 export interface TableSink<Part = unknown, Result = WrittenTableFile> {
   /** Names the table in errors, so it must not contain a password. */
   readonly name: string;
+  /** Passwords and tokens that the tasks need. */
   readonly secrets?: Secrets;
   /** True if a row replaces the one with the same key. Only then does the sink accept a stream in `update` mode. */
   readonly isUpsert?: boolean;
@@ -43,6 +44,7 @@ export interface WriteJob {
   readonly timestampMicros: bigint;
   /** Set for a batch of a stream. A repeated batch has the same values: commit them with the rows to write it exactly once. */
   readonly stream: { readonly queryId: string; readonly batch: number } | undefined;
+  /** Aborts when the write is canceled. */
   readonly signal: AbortSignal | undefined;
 }
 
@@ -66,7 +68,9 @@ export interface PendingWrite<Result> {
 export interface RowWrite<Part = unknown, Result = unknown> extends PendingWrite<Result> {
   /** Plain data without passwords. It is sent to every task. */
   readonly part: Part;
+  /** The function that writes the rows of one task. */
   readonly write: TaskCode<WriteRows<Part, Result>>;
+  /** Absent. It distinguishes this type from {@link FileWrite}. */
   readonly directory?: undefined;
 }
 
@@ -91,7 +95,9 @@ export interface WriteTask extends TableTask {
 
 /** A write whose tasks add Parquet files with new names to a directory. Readers of the table must ignore them until the commit. */
 export interface FileWrite<Result = WrittenTableFile> extends PendingWrite<Result> {
+  /** The directory that receives the files. */
   readonly directory: string;
+  /** Absent. It distinguishes this type from {@link RowWrite}. */
   readonly write?: undefined;
   /** Columns whose values name the directories of the files. The files do not store them. Default: none. */
   readonly partitionBy?: readonly string[];
@@ -101,7 +107,9 @@ export interface FileWrite<Result = WrittenTableFile> extends PendingWrite<Resul
 export interface WrittenTableFile {
   /** Relative to the directory, with `/`. */
   readonly path: string;
+  /** Size of the file. */
   readonly bytes: number;
+  /** Number of rows in the file. */
   readonly rowCount: number;
   /** The values of the partition columns, as strings. Timestamps are in UTC. An empty string fails the write. */
   readonly constants: Readonly<Record<string, string | null>>;
@@ -111,8 +119,10 @@ export interface WrittenTableFile {
 
 /** Statistics of a column in a file. */
 export interface ColumnStatistics {
+  /** Number of NULLs. */
   readonly nullCount: number;
   /** Bounds of the values, as SQL spells them. undefined: unknown, or the column has NaN. */
   readonly min: string | undefined;
+  /** The upper bound, in the form of `min`. */
   readonly max: string | undefined;
 }

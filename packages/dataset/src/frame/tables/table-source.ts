@@ -12,6 +12,7 @@ import type { Secrets, TableTask, TaskCode } from "./task-code.ts";
 export interface TableSource<Part = unknown> {
   /** Names the table in plans and errors, so it must not contain a password. */
   readonly name: string;
+  /** Passwords and tokens that the tasks need. */
   readonly secrets?: Secrets;
   /** Runs on the driver: once for the columns of a frame, and once for each query. All scans of the result must see one version. */
   open(options: OpenTableOptions): OpenTable<Part> | Promise<OpenTable<Part>>;
@@ -19,6 +20,7 @@ export interface TableSource<Part = unknown> {
 
 /** The argument of {@link TableSource.open}. */
 export interface OpenTableOptions {
+  /** Aborts when the query is canceled. */
   readonly signal: AbortSignal | undefined;
 }
 
@@ -42,6 +44,7 @@ export interface ScanRequest {
   readonly limit: number | undefined;
   /** The number of splits that can be read at once. */
   readonly splitCount: number;
+  /** Aborts when the query is canceled. */
   readonly signal: AbortSignal | undefined;
 }
 
@@ -60,7 +63,9 @@ export interface Pushdown {
 
 /** Splits that together have each row once. */
 export interface RowScan<Part = unknown> extends Pushdown {
+  /** The parts of the table. Tasks read them in parallel. */
   readonly splits: readonly Split<Part>[];
+  /** The function that reads one split in a task. */
   readonly read: TaskCode<ReadSplit<Part>>;
 }
 
@@ -103,12 +108,15 @@ export type SplitBatch = readonly Row[] | readonly object[] | CsvBatch;
  * Maps and structs require rows.
  */
 export interface CsvBatch {
+  /** The rows as CSV. */
   readonly csv: Uint8Array;
+  /** Number of rows. */
   readonly rowCount: number;
 }
 
 /** Files that together have each row once. Tasks must be able to read them by their paths. */
 export interface FileScan extends Pushdown {
+  /** The files to read. */
   readonly files: readonly TableFile[];
   /**
    * Returns how Parquet files name a column or a nested field. The path has the names of the table's schema, with `element`, `key` and
@@ -119,7 +127,9 @@ export interface FileScan extends Pushdown {
 
 /** The identity of a field in Parquet files. The id wins in files that have ids. */
 export interface StoredName {
+  /** Name of the field in the files. */
   readonly name: string;
+  /** Parquet's field id. undefined: the name decides. */
   readonly fieldId?: number | undefined;
 }
 
@@ -139,6 +149,7 @@ export interface TableFile {
 export interface DelimitedFormat {
   /** The columns of the table that the fields are, in order. */
   readonly columns: readonly string[];
+  /** The delimiter between fields. */
   readonly separator: string;
   /** Default: none. */
   readonly quote?: string;

@@ -12,6 +12,7 @@ export interface ModuleFunction {
   readonly specifier: string;
   /** The `file:` URL of the module on the driver, such as `import.meta.url`. A worker uses it if the specifier does not resolve. */
   readonly url: string;
+  /** The name under which the module exports the function. */
   readonly exportName: string;
 }
 

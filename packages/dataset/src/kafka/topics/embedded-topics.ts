@@ -2,8 +2,11 @@ import type { RecordHeader } from "../topic-log.ts";
 
 /** Topics in this process. `openTopics` of `@tutti/topics` returns them. These are the calls that this module requires of a stand-in. */
 export interface EmbeddedTopics {
+  /** Opens a topic, as in `@tutti/topics`. */
   openTopic(name: string, options: EmbeddedTopicOptions): Promise<EmbeddedTopic>;
+  /** Returns the existing topics. */
   listTopics(): readonly { readonly name: string }[];
+  /** Opens a producer for transactions. */
   openProducer(transactionalId: string, options: { readonly timeoutMs: number }): Promise<EmbeddedProducer>;
 }
 

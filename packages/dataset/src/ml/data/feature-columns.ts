@@ -14,6 +14,7 @@ export type VectorSizes = Readonly<Record<string, number>>;
 
 /** The features of a model. Each vector counts as many numbers as it has entries. */
 export interface FeatureList {
+  /** Names of the feature columns, in order. */
   readonly features: readonly string[];
   /** Missing: no feature is a vector. */
   readonly vectorSizes?: VectorSizes;

@@ -27,7 +27,9 @@ export interface ImputerOptions<F extends string> {
 
 /** Plain data of an {@link ImputerModel}. */
 export interface ImputerModelData extends ModelData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "imputer";
+  /** Names of the feature columns, in order. */
   readonly features: readonly string[];
   /** The replacement for each feature. Spark: `surrogateDF`. scikit-learn: `statistics_`. */
   readonly values: readonly number[];

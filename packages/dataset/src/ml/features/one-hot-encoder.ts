@@ -14,8 +14,11 @@ import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Plain data of a {@link OneHotModel}. */
 export interface OneHotModelData extends ModelData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "one-hot";
+  /** Name of the input column. */
   readonly column: string;
+  /** Name of the added column. */
   readonly output: string;
   /** Labels as texts. Those with an entry come first, in the order of the entries. */
   readonly labels: readonly string[];

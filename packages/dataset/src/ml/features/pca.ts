@@ -31,8 +31,11 @@ export interface PcaOptions<F extends string, O extends string> {
 
 /** Plain data of a {@link PcaModel}. */
 export interface PcaModelData extends FeatureData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "pca";
+  /** Name of the added column. */
   readonly output: string;
+  /** The mean of each feature in the training data. */
   readonly means: readonly number[];
   /** Directions of length 1, by descending variance. The largest entry of each is positive. Spark: `pc`. scikit-learn: `components_`. */
   readonly components: readonly (readonly number[])[];

@@ -20,6 +20,7 @@ import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Plain data of a {@link ScalerModel}. */
 export interface ScalerModelData extends FeatureData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "standard-scaler";
   /** In the order of the features. A vector has one for each entry. */
   readonly means: readonly number[];

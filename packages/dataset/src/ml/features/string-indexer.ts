@@ -26,8 +26,11 @@ export type NullOf<U extends Unseen> = "null" extends U ? null : never;
 
 /** Plain data of a {@link StringIndexerModel}. */
 export interface StringIndexerModelData extends ModelData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "string-indexer";
+  /** Name of the input column. */
   readonly column: string;
+  /** Name of the added column. */
   readonly output: string;
   /** Labels as texts. The index of a label is its position. */
   readonly labels: readonly string[];

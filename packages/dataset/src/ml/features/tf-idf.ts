@@ -26,8 +26,11 @@ export interface TfIdfOptions<C extends string, O extends string, S extends bool
 
 /** Plain data of a {@link TfIdfModel}. */
 export interface TfIdfModelData extends ModelData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "tf-idf";
+  /** Name of the input column. */
   readonly column: string;
+  /** Name of the added column. */
   readonly output: string;
   /** The words, in the order of the entries. */
   readonly words: readonly string[];

@@ -6,13 +6,19 @@ import type { RatingId } from "./read-ratings.ts";
 
 /** Plain data of an {@link AlsModel}. */
 export interface AlsModelData extends ModelData, ConvergenceData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "als";
+  /** Name of the column with the users. */
   readonly user: string;
+  /** Name of the column with the items. */
   readonly item: string;
+  /** Ids of the users in the training data. */
   readonly users: readonly RatingId[];
+  /** Ids of the items in the training data. */
   readonly items: readonly RatingId[];
   /** In the order of the users and the items. The rating of a pair is the sum of the products of its factors. */
   readonly userFactors: readonly (readonly number[])[];
+  /** The factors of each item, in the order of `items`. */
   readonly itemFactors: readonly (readonly number[])[];
   /** Squared errors and penalties after each round. They never rise. */
   readonly costs: readonly number[];

@@ -19,6 +19,7 @@ import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 export interface AlsOptions<U extends string, I extends string, R extends string> {
   /** Columns with the ids of users and items: texts or numbers. */
   readonly user: U;
+  /** The column with the ids of the items. Spark: `itemCol`. */
   readonly item: I;
   /** Column with the rating; with `alpha`, a count. */
   readonly rating: R;

@@ -37,6 +37,7 @@ import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Options of {@link kMeans}. */
 export interface KMeansOptions<F extends string> {
+  /** Names of the feature columns, in order. */
   readonly features: readonly F[];
   /** Number of clusters. Spark: `k`. scikit-learn: `n_clusters`. */
   readonly clusterCount: number;
@@ -50,6 +51,7 @@ export interface KMeansOptions<F extends string> {
 
 /** Plain data of a {@link KMeansModel}. */
 export interface KMeansModelData extends FeatureData, ConvergenceData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "k-means";
   /** A list for each cluster, in the order of the features. */
   readonly centers: readonly (readonly number[])[];

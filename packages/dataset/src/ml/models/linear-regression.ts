@@ -34,9 +34,11 @@ export interface LinearRegressionOptions<F extends string, L extends string> ext
 
 /** Plain data of a {@link LinearModel}. */
 export interface LinearModelData extends FeatureData, ConvergenceData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "linear-regression";
   /** In the order of the features. A vector has one for each entry. */
   readonly coefficients: readonly number[];
+  /** The prediction if all features are 0. */
   readonly intercept: number;
 }
 

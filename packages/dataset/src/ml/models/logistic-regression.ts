@@ -49,9 +49,11 @@ export interface LogisticRegressionOptions<F extends string, L extends string, M
 
 /** Plain data of a {@link LogisticModel}. */
 export interface LogisticModelData extends FeatureData, ConvergenceData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "logistic-regression";
   /** In the order of the features. A vector has one for each entry. In a multinomial model: those of the last class. */
   readonly coefficients: readonly number[];
+  /** The log-odds if all features are 0. */
   readonly intercept: number;
   /** Values of the label, in ascending order. Only multinomial models have this field and the next two. */
   readonly classes?: readonly number[];

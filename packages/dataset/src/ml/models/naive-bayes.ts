@@ -40,6 +40,7 @@ export type BayesFeatures = "counts" | "normal";
 
 /** Options of {@link naiveBayes}. */
 export interface NaiveBayesOptions<F extends string, L extends string> extends ClassWeightOptions {
+  /** Names of the feature columns, in order. */
   readonly features: readonly F[];
   /** Column with the class, which is a boolean or a number. */
   readonly label: L;
@@ -54,7 +55,9 @@ export interface NaiveBayesOptions<F extends string, L extends string> extends C
 
 /** Plain data of a {@link NaiveBayesModel}. */
 export interface NaiveBayesModelData extends FeatureData {
+  /** Identifies the type of the model in stored data. */
   readonly kind: "naive-bayes";
+  /** The assumed distribution of the features. */
   readonly distribution: BayesFeatures;
   /** Values of the label, in ascending order. */
   readonly classes: readonly number[];

@@ -7,6 +7,7 @@ export interface SparseVector {
   readonly size: number;
   /** Positions of the `values`, in ascending order. */
   readonly indices: readonly number[];
+  /** The entries at the `indices`. */
   readonly values: readonly number[];
 }
 

@@ -15,7 +15,9 @@ export interface TreeSplit {
   readonly feature: number;
   /** Rows whose feature is at most this continue at `below`, the others at `above`. */
   readonly threshold: number;
+  /** The subtree for values up to the threshold. */
   readonly below: TreeNode;
+  /** The subtree for larger values. */
   readonly above: TreeNode;
 }
 

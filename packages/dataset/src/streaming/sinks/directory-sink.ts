@@ -14,6 +14,7 @@ import { checkWriteValues, writeOptionValues } from "../../frame/frame-writer-ha
 
 /** A directory for the output of a stream. Each batch is a directory `batch=N` in it. */
 export interface DirectoryTarget extends Pick<WriteOptions, "compression" | "header" | "separator"> {
+  /** The directory that receives the files. */
   readonly directory: string;
   /** Default: `parquet`. */
   readonly format?: "parquet" | "csv" | "json" | "text";

@@ -7,6 +7,7 @@ export interface MemorySink<R> {
   readonly rows: readonly R[];
   /** The rows of the last batch. With the mode `complete`, they are the whole result. */
   readonly lastRows: readonly R[];
+  /** Stores the rows of a batch. The query calls it. */
   write(output: { readonly rows: AnyFrame }): Promise<void>;
 }
 

@@ -15,6 +15,7 @@ import { directorySink, type DirectoryTarget } from "./directory-sink.ts";
 export interface RowWriter<S extends Shape> {
   /** Called before the rows of a batch. Return false to skip the batch. */
   open?(batch: number): boolean | void | Promise<boolean | void>;
+  /** Handles one row. */
   process(row: RowOf<S>): void | Promise<void>;
   /** Called after the rows of a batch, also if it failed. */
   close?(error: unknown): void | Promise<void>;

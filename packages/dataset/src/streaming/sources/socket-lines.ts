@@ -5,7 +5,9 @@ import { RowQueue } from "./queue-source.ts";
 
 /** The address of a TCP server. */
 export interface SocketAddress {
+  /** Host name or IP address. */
   readonly host: string;
+  /** TCP port. */
   readonly port: number;
 }
 

@@ -11,6 +11,7 @@ export interface KubernetesAccess {
   readonly token?: string;
   /** The authority of the server's certificate, as PEM. */
   readonly ca?: string | Uint8Array;
+  /** The namespace of the workers' pods. */
   readonly namespace?: string;
 }
 

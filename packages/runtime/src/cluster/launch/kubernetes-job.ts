@@ -4,17 +4,24 @@ import { noMasterStatus, type LaunchRequest } from "./launcher.ts";
 
 /** A container of a pod, as in Kubernetes' API. */
 export interface PodContainer {
+  /** Name of the container. */
   readonly name?: string;
+  /** The container image. */
   readonly image: string;
+  /** The program to run. */
   readonly command?: readonly string[];
+  /** Arguments of the program. */
   readonly args?: readonly string[];
+  /** Environment variables, as `{ name, value }` or `{ name, valueFrom }`. */
   readonly env?: readonly object[];
   readonly [field: string]: unknown;
 }
 
 /** A `PodTemplateSpec` of Kubernetes' API. Its first container is the worker. */
 export interface PodTemplate {
+  /** Labels and annotations of the pods. */
   readonly metadata?: object;
+  /** A `PodSpec`. */
   readonly spec: { readonly containers: readonly PodContainer[]; readonly [field: string]: unknown };
 }
 

@@ -2,14 +2,17 @@ import type { ClusterAddress } from "../wire/cluster-link.ts";
 
 /** The data with which workers register. */
 export interface LaunchRequest {
+  /** Address of the master. */
   readonly master: ClusterAddress;
   /** The cluster's secret, for the variable `TUTTI_SECRET`. It must not appear in a command line. */
   readonly secret: string;
+  /** Number of workers to start. */
   readonly count: number;
 }
 
 /** Why workers are missing. */
 export interface LaunchProblem {
+  /** Describes the problem, for people. */
   readonly reason: string;
   /** True if waiting does not help. */
   readonly isFinal: boolean;

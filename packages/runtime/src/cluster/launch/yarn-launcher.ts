@@ -16,6 +16,7 @@ export interface YarnOptions {
   readonly archive: string;
   /** Default: `HADOOP_USER_NAME`, or else the user of this process. */
   readonly user?: string;
+  /** The YARN queue of the application. */
   readonly queue?: string;
   /** Slots and virtual cores of each worker. Default: 1. */
   readonly slotCount?: number;

@@ -100,6 +100,7 @@ export interface MasterOptions extends ClusterSecurity, CoordOptions {
 
 /** A process that leads the cluster or is a standby. */
 export interface ClusterMaster extends AsyncDisposable {
+  /** The address to which workers and drivers connect. */
   readonly address: ClusterAddress;
   /** Address of the web page. undefined: none was requested. */
   readonly webAddress: ClusterAddress | undefined;

@@ -8,7 +8,9 @@ const defaultSilenceMs = 4000;
 
 /** Address on which a process listens. */
 export interface ClusterAddress {
+  /** Host name or IP address. */
   readonly host: string;
+  /** TCP port. */
   readonly port: number;
 }
 
@@ -17,8 +19,11 @@ export const defaultListen: ClusterAddress = { host: "127.0.0.1", port: 0 };
 
 /** Certificate and key of this process, and the certificate authorities that it trusts, as PEM. */
 export interface ClusterTls {
+  /** The own certificate, as PEM. */
   readonly cert: string | Uint8Array;
+  /** The private key of `cert`, as PEM. */
   readonly key: string | Uint8Array;
+  /** The authority that signs the certificates of the peers, as PEM. */
   readonly ca: string | Uint8Array;
   /** Name that the certificate of the other side must have. Default: the host of its address. */
   readonly servername?: string;
