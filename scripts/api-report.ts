@@ -87,13 +87,31 @@ function membersOf(checker: ts.TypeChecker, type: ts.Type, at: ts.Node): string 
     .toSorted((left, right) => (left.name < right.name ? -1 : 1))
     .map((member) => {
       const mark = member.flags & ts.SymbolFlags.Optional ? "?" : "";
-      const text = checker.typeToString(checker.getTypeOfSymbolAtLocation(member, at), at, format);
+      const text = checker.typeToString(typeOfMember(checker, member, at), at, format);
       const isReadonly = member.declarations?.some(
         (one) => ts.getCombinedModifierFlags(one) & ts.ModifierFlags.Readonly,
       );
       return `  ${isReadonly === true ? "readonly " : ""}${member.name.replace(/^__@(\w+)@\d+$/, "[Symbol.$1]")}${mark}: ${text};\n`;
     })
     .join("");
+}
+
+/** A base that gets the same type parameters keeps its members as they are written. Instantiation would expand their aliases. */
+function typeOfMember(checker: ts.TypeChecker, member: ts.Symbol, at: ts.Node): ts.Type {
+  const [declaration] = member.declarations ?? [];
+  const base = declaration?.parent;
+  if (
+    declaration !== undefined &&
+    base !== undefined &&
+    ts.isInterfaceDeclaration(base) &&
+    ts.isInterfaceDeclaration(at)
+  ) {
+    const written = `${base.name.text}<${base.typeParameters?.map(({ name }) => name.text).join(", ")}>`;
+    const own = checker.getSymbolAtLocation(ts.getNameOfDeclaration(declaration) ?? declaration);
+    if (own !== undefined && at.heritageClauses?.[0]?.types.some((one) => one.getText() === written) === true)
+      return checker.getTypeOfSymbolAtLocation(own, at);
+  }
+  return checker.getTypeOfSymbolAtLocation(member, at);
 }
 
 function parametersOf({

@@ -2,24 +2,12 @@
 // updates it. The examples are those that `npm run doctest` runs.
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { functionCategories } from "./function-categories.ts";
 import { oneLineExamples } from "./one-line-examples.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const page = path.join(root, "docs/guide/functions.md");
 const sources = path.join(root, "packages/dataset/src/frame/functions");
-
-/** Titles of the page's sections, each with the files whose functions it has. */
-const sections: readonly (readonly [title: string, ...files: readonly string[]])[] = [
-  ["Columns and values", "core-functions"],
-  ["NULL, conditions and lambdas", "special-functions"],
-  ["Texts", "string-functions"],
-  ["Numbers", "math-functions"],
-  ["Dates and times", "date-functions", "time-windows"],
-  ["Arrays, maps and structs", "collection-functions"],
-  ["Groups", "aggregate-functions"],
-  ["Statistics and windows", "group-functions"],
-  ["Functions in JavaScript", "udf", "js-aggregate"],
-];
 
 const introduction = `# Functions
 
@@ -63,7 +51,7 @@ function code(text: string): string {
 }
 
 function pageText(): string {
-  const tables = sections.map(([title, ...files]) => {
+  const tables = functionCategories.map(({ title, files }) => {
     const rows = files
       .flatMap(functionsOf)
       .toSorted((left, right) => left.name.localeCompare(right.name, "en"))

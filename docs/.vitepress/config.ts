@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { defineConfig } from "vitepress";
 import llmstxt from "vitepress-plugin-llms";
 import { repositoryUrl } from "../../scripts/pack-packages.ts";
+import { apiSidebars } from "./api-sidebar.ts";
 import { comingFrom, guideSidebar, packageGuides } from "./guide-sidebar.ts";
 
 /** undefined: a checkout without a remote does not know the address of the repository, so pages have no links to it. */
@@ -72,6 +73,6 @@ export default defineConfig({
           socialLinks: [{ icon: "git", link: repository, ariaLabel: "Repository" }],
           editLink: { pattern: `${repository}/edit/main/docs/:path`, text: "Edit this page" },
         }),
-    sidebar: { "/guide/": guideSidebar, "/examples/": guideSidebar, "/contributing/": guideSidebar },
+    sidebar: { "/guide/": guideSidebar, "/examples/": guideSidebar, "/contributing/": guideSidebar, ...apiSidebars },
   },
 });

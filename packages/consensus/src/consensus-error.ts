@@ -80,6 +80,7 @@ export class ConsensusError extends Error {
   /** For `proposal-rejected`: the answer of `prepare`. */
   readonly answer: Uint8Array | undefined;
 
+  /** Creates an error whose message starts with the code in brackets. */
   constructor(code: ConsensusErrorCode, message: string, options: ConsensusErrorOptions = {}) {
     super(`[${code}] ${message}`, options);
     this.code = code;

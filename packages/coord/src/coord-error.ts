@@ -151,6 +151,7 @@ export class CoordError extends Error {
   /** Index of the failed operation of a transaction, starting at 0. */
   readonly index: number | undefined;
 
+  /** Creates an error whose message starts with the code in brackets. */
   constructor(code: CoordErrorCode, message: string, options: CoordErrorOptions = {}) {
     super(`[${code}] ${message}`, options);
     this.code = code;

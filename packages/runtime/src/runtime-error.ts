@@ -121,6 +121,7 @@ export class RuntimeError extends Error {
   /** Set if and only if `code` is `cannot-travel`. */
   readonly refusal: Refusal | undefined;
 
+  /** Creates an error whose message starts with the code in brackets. */
   constructor(code: RuntimeErrorCode, message: string, options: RuntimeErrorOptions = {}) {
     super(`[${code}] ${message}`, options);
     this.code = code;

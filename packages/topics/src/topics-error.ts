@@ -154,6 +154,7 @@ export class TopicsError extends Error {
   /** The stable reason of the error. */
   readonly code: TopicsErrorCode;
 
+  /** Creates an error whose message starts with the code in brackets. */
   constructor(code: TopicsErrorCode, message: string, options: ErrorOptions = {}) {
     super(`[${code}] ${message}`, options);
     this.code = code;

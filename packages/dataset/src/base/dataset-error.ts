@@ -104,6 +104,7 @@ export class DatasetError extends Error {
   /** The stable reason of the error. */
   readonly code: DatasetErrorCode;
 
+  /** Creates an error whose message starts with the code in brackets. */
   constructor(code: DatasetErrorCode, message: string, options: ErrorOptions = {}) {
     super(`[${code}] ${hideSecrets(message)}`, options);
     this.code = code;

@@ -1,0 +1,215 @@
+// The contents of the API reference: one page for each task of each package. The sidebar and the landing pages follow this list.
+import { functionCategories } from "../../scripts/function-categories.ts";
+
+/** A page of the reference. An export is on the first page of its entry point that accepts it. */
+export interface Topic {
+  readonly title: string;
+  /** File name of the page. */
+  readonly page: string;
+  /** The entry point after the package's name, such as `/recipes`. Default: the main one. */
+  readonly entry?: string;
+  /** Accepts exports by name. Without `names` and `files`, the page has all that no other page accepts. */
+  readonly names?: RegExp;
+  /** Accepts the column functions of these files. */
+  readonly files?: readonly string[];
+}
+
+/** Pages under one heading of the sidebar. */
+export interface TopicGroup {
+  readonly title: string;
+  readonly topics: readonly Topic[];
+}
+
+/** The reference of one package. */
+export interface PackageTopics {
+  readonly name: string;
+  readonly summary: string;
+  /** The guide to read first. */
+  readonly guide: string;
+  readonly groups: readonly TopicGroup[];
+}
+
+type Row = readonly [title: string, page: string, names?: RegExp];
+
+function group(title: string, entry: string, ...rows: readonly Row[]): TopicGroup {
+  return { title, topics: rows.map(([text, page, names]) => ({ title: text, page, entry, ...(names && { names }) })) };
+}
+
+/** Returns a group in which each page is a whole entry point with the same name. */
+function entries(title: string, ...rows: readonly Row[]): TopicGroup {
+  return { title, topics: rows.map(([text, page]) => ({ title: text, page, entry: `/${page}` })) };
+}
+
+const coord: readonly TopicGroup[] = [
+  group(
+    "Client",
+    "",
+    ["Connect", "connect", /^(connect|ConnectOptions|ClientTls|Logger|ByteChannel\w*|Dialable)$/],
+    ["Session", "session", /^Session(Events|State)?$/],
+    ["Read and write nodes", "nodes"],
+    ["Watch for changes", "watches", /Watch/],
+    ["Transactions", "transactions", /^Transaction/],
+    ["Handle errors", "errors", /Error|AnswerCode/],
+  ),
+  group(
+    "Recipes",
+    "/recipes",
+    ["Locks and semaphores", "locks"],
+    ["Elect a leader, schedule tasks", "election", /Election|Leader|Schedule|Tick/],
+    ["Queues", "queues", /Queue|Claim/],
+    ["Counters and barriers", "counters", /Counter|Barrier/],
+    ["Share values and settings", "values", /Setting|Shared|Cache|PersistentNode/],
+    ["Groups and discovery", "groups", /Group|Service|Discovery|Registration|Partitions/],
+  ),
+  entries("Servers", ["Run a server or an ensemble", "server"], ["Test with faults", "testing"]),
+];
+
+const topics: readonly TopicGroup[] = [
+  group(
+    "Client",
+    "",
+    ["Open or connect", "open"],
+    ["Topic", "topic", /^(Portable)?Topic$/],
+    ["Records and offsets", "records", /^(bytes|json|text|Header|ReadOptions)$|Record$|Codec|Position|Offset|Lag/],
+    ["Consume in a group", "consumers", /Consume|Handler|Retry|Failure/],
+    ["Transactions", "transactions", /Transaction|Producer/],
+    ["Handle errors", "errors", /Error/],
+  ),
+  entries("Servers", ["Serve Kafka's clients", "server"], ["Test with faults", "testing"]),
+];
+
+const runtime: readonly TopicGroup[] = [
+  group(
+    "Threads",
+    "",
+    ["Create an executor", "create", /^create|ExecutorOptions|^nativeMemory/],
+    ["Executor", "executor", /^(Executor|Submitter)$/],
+    ["Options of calls", "calls", /^(Call|Map|Run)Options|MapProgress|Awaitable|^reportProgress|ProgressSource/],
+    ["Share and move values", "values", /broadcast|closures|^mov|Bindings|ModuleReference/i],
+    ["Observe jobs", "events", /Progress|trace|Event|Failure|Outline|Measures|Report/i],
+    ["Define stages and tasks", "jobs"],
+    ["Handle errors", "errors", /Error|Refusal/],
+  ),
+  group(
+    "Clusters",
+    "/cluster",
+    ["Run a cluster", "cluster"],
+    ["Launch on Kubernetes or YARN", "launchers", /Launch|Kubernetes|Pod|Yarn/],
+  ),
+];
+
+const dataset: readonly TopicGroup[] = [
+  group("Start", "", ["Create a context, run SQL", "context"], ["Handle errors", "errors", /Error/]),
+  group(
+    "DataFrames",
+    "",
+    ["DataFrame", "data-frame", /^DataFrame$/],
+    ["Column", "column", /^Column$/],
+    ["Read and write files", "files", /^Frame(Reader|Writer)|(Read|^Write|^Table)Options|Mode$|^Written(Frame|Table)$/],
+    ["Group, pivot and window", "groups", /^(Grouped|(Open)?Pivoted)Frame|^window$|^Window$|OrderKey|State/],
+    ["NULLs and statistics", "statistics", /^(Gaps|FrameStatistics)$/],
+    ["Options of queries", "queries", /^(Collect|Arrow|Explain|Join|Query|Show)|Async/],
+    [
+      "Schemas and values",
+      "schemas",
+      /^(t|struct|int|decimal|interval|timestamp|(long|data)?type|field|schema|literal|columns|(row|shape)(of)?)$/i,
+    ],
+  ),
+  {
+    title: "Column functions",
+    topics: functionCategories.map(({ title, page, files }) => ({ title, page: `functions-${page}`, files })),
+  },
+  group(
+    "RDDs",
+    "",
+    ["Rdd", "rdd", /^(Rdd|(Pair)?Transformations|Actions)$/],
+    [
+      "Options, keys and results",
+      "rdd-types",
+      /^(Action|RddCollect|Partition(er)?|Sample|Sort)Options|Key$|^(Accumulator|Broadcast|Aggregator|Histogram|SavedFiles|Statistics|StorageLevel|Widen)$/,
+    ],
+  ),
+  entries(
+    "Streams",
+    ["Query a stream", "streaming"],
+    ["Read and write Kafka", "kafka"],
+    ["Read and write znodes", "znodes"],
+    ["DStreams", "dstream"],
+  ),
+  group(
+    "Machine learning",
+    "/ml",
+    [
+      "Prepare features",
+      "ml-features",
+      /hashing|imputer|ngram|onehot|pca|word|scaler|indexer|^label|tfidf|token|vector|sparse|unseen/i,
+    ],
+    ["Linear models and Bayes", "ml-linear", /linear|logistic|bayes/i],
+    ["Trees and ensembles", "ml-trees", /tree|forest|boosting/i],
+    ["Cluster and recommend", "ml-clusters", /kmeans|^als/i],
+    ["Evaluate and tune", "ml-evaluation", /evaluate|scores|confusion|crossvalidat|split|classes|classcolumns/i],
+    ["Pipelines and models", "ml-pipelines"],
+  ),
+  entries("Other engines", ["Graphs", "graph"], ["MapReduce", "mapreduce"], ["Run on Spark", "spark"]),
+  {
+    title: "Write a connector",
+    topics: [
+      {
+        title: "Sources and sinks",
+        page: "table-sources",
+        names:
+          /Table|Scan|Split|Write|Task|^Filter|Pushdown|CsvBatch|Delimited|StoredName|ColumnStatistics|ModuleFunction|Secrets/,
+      },
+      { title: "Storage and contract tests", page: "tables", entry: "/tables" },
+    ],
+  },
+];
+
+const connectors: readonly TopicGroup[] = [
+  entries("Databases", ["PostgreSQL", "postgres"], ["Cassandra", "cassandra"], ["HBase", "hbase"]),
+  entries("Tables in files", ["Delta Lake", "delta"], ["Hive", "hive"]),
+];
+
+const consensus: readonly TopicGroup[] = [
+  group(
+    "Replication",
+    "",
+    ["Open and use a replica", "replica"],
+    ["Write a state machine", "machine", /Machine|^Prepare|Chunks/],
+    ["Choose a protocol", "protocols", /paxos|zab|protocol|timing|ticks/i],
+    ["Disks, networks and clocks", "ports", /Disk|Transport|Network|Clock|^Link|MemberAddress/],
+    ["Seed and recover", "recovery", /seed|recover/i],
+    ["Single-decree Paxos", "decree", /Accept|Ballot|Decree|Proposer|Quorum|majority/],
+    ["Handle errors", "errors", /Error/],
+  ),
+  entries("Testing", ["Simulate faults", "sim"], ["Check histories", "check"]),
+];
+
+export const packageTopics: readonly PackageTopics[] = [
+  {
+    name: "coord",
+    summary: "Locks, elections and ZooKeeper's nodes, sessions and watches.",
+    guide: "client",
+    groups: coord,
+  },
+  {
+    name: "topics",
+    summary: "A durable log with Kafka's topics, groups and transactions.",
+    guide: "topics",
+    groups: topics,
+  },
+  {
+    name: "dataset",
+    summary: "DataFrames, SQL, RDDs, streams, graphs and machine learning.",
+    guide: "dataframe",
+    groups: dataset,
+  },
+  { name: "connectors", summary: "Databases and table formats as DataFrames.", guide: "tables", groups: connectors },
+  { name: "runtime", summary: "Functions and jobs on threads and on clusters.", guide: "executor", groups: runtime },
+  {
+    name: "consensus",
+    summary: "Replicated state machines with ZAB or Paxos, and their simulator.",
+    guide: "replication",
+    groups: consensus,
+  },
+];
