@@ -35,6 +35,7 @@ export class DStream<T> {
   readonly #computed: Map<BatchNumber, Promise<Rdd<T>>> = new Map();
   readonly #keptCount: () => number;
 
+  /** @internal */
   constructor(graph: StreamGraph, compute: Compute<T>, keptCount: () => number) {
     this.#graph = graph;
     this.#compute = compute;

@@ -65,6 +65,7 @@ export class StreamingContext {
   #keptCount = 1;
   #running: Promise<void> | undefined;
 
+  /** Creates a context for DStreams. No batch runs before `start`. */
   constructor(tutti: Context, options: StreamingContextOptions) {
     const { everyMs } = checkContextOptions("StreamingContext", options);
     if (!Number.isFinite(everyMs) || everyMs <= 0)

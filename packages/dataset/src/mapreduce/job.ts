@@ -75,6 +75,7 @@ const checkJobOptions: OptionChecker<AnyOptions> = optionChecker<AnyOptions>(
 export class Job<T, K extends Key & SortKey, V, K2, V2> {
   readonly #options: JobOptions<T, K, V, K2, V2>;
 
+  /** Checks the options and creates the job, without running it. */
   constructor(options: JobOptions<T, K, V, K2, V2>) {
     checkJobOptions("Job", options);
     this.#options = options;
