@@ -15,7 +15,7 @@ export interface BarChart {
 }
 
 /** The characters that fit into a line on a phone. */
-const lineLengthMax = 52;
+const lineLengthMax = 50;
 const lineHeight = 15;
 const barHeight = 11;
 
@@ -42,7 +42,7 @@ export function drawBarChart({ title, bars, scale }: BarChart): string {
       `<rect x="${percent(origin)}" y="${y + 3}" width="1" height="${barHeight + 2}"/>`,
       `<text x="${percent(end)}" y="${y + 14}" ${anchor} font-weight="600">${text}</text>`,
     );
-    y += barHeight + 7;
+    y += barHeight + 13;
   }
   return `<svg xmlns="http://www.w3.org/2000/svg" width="100%" height="${y + 10}" font-family="system-ui, sans-serif" font-size="12" fill="#26262b">
 <rect width="100%" height="100%" rx="8" fill="#f6f6f7"/>

@@ -94,10 +94,15 @@ function tableOf(results: readonly RecordedResult[]): string {
   const perSecond = unit === undefined || unit === "runs" || unit === "bytes" ? "" : `, ${unit}/s`;
   const ratio = (value: number | undefined): string | undefined => (value === undefined ? value : formatRatio(value));
   const figures = new Set(results.flatMap((one) => Object.keys(one.figures ?? {})));
+  const { numbered } = notesOn(results);
+  const marksOf = (one: RecordedResult): string => {
+    const marks = numbered.flatMap((note, index) => (notesOf(one).includes(note) ? index + 1 : []));
+    return marks.length === 0 ? "" : ` <sup>${marks.join(", ")}</sup>`;
+  };
   const labels: readonly Column[] = [
     reference === undefined
-      ? ["case", (one) => one.name.replace(/, beside .*/, "")]
-      : [`beside ${reference}`, (one) => one.name],
+      ? ["case", (one) => one.name.replace(/, beside .*/, "") + marksOf(one)]
+      : [`beside ${reference}`, (one) => one.name + marksOf(one)],
     ...(reference === undefined ? [["beside", (one) => one.reference] satisfies Column] : []),
   ];
   const numbers: readonly Column[] = [
@@ -121,21 +126,25 @@ function remarksOn(results: readonly RecordedResult[]): readonly string[] {
   const ratios = results.flatMap(({ ratio }) => ratio ?? []);
   const mean = Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
   const hasMean = ratios.length >= meanCountMin && shared(results.map((one) => one.reference)) !== undefined;
-  const conditionsOf = ({ roundCount, machine }: RecordedResult): string => {
-    const rounds = roundCount === undefined ? [] : [roundCount === 1 ? "one round" : `median of ${roundCount} rounds`];
-    return [...rounds, ...(machine === undefined ? [] : [`on ${machine}`])].join(" ");
-  };
-  const notes = [conditionsOf, (one: RecordedResult): string => one.note ?? ""].flatMap((noteOf) =>
-    [...Map.groupBy(results, noteOf)].flatMap(([note, cases]) => {
-      const names =
-        cases.length === results.length ? "All cases" : [...new Set(cases.map(({ name }) => name))].join("; ");
-      return note === "" ? [] : [`- *${names}*: ${note.replace(/\.$/, "")}.`];
-    }),
-  );
+  const { common, numbered } = notesOn(results);
   return [
     ...(hasMean ? [`The geometric mean of these ${ratios.length} time ratios is ${formatRatio(mean)}.`] : []),
-    ...(notes.length > 0 ? [notes.join("\n")] : []),
+    ...common.map((note) => `All cases: ${note}.`),
+    ...(numbered.length > 0 ? [numbered.map((note, index) => `<sup>${index + 1}</sup> ${note}.`).join("<br>\n")] : []),
   ];
+}
+
+/** Returns the notes that all results have, and the others, which become footnotes. */
+function notesOn(results: readonly RecordedResult[]): Record<"common" | "numbered", readonly string[]> {
+  const notes = [...new Set(results.flatMap(notesOf))];
+  const isCommon = (note: string): boolean => results.every((one) => notesOf(one).includes(note));
+  return { common: notes.filter(isCommon), numbered: notes.filter((note) => !isCommon(note)) };
+}
+
+function notesOf({ roundCount, machine, note }: RecordedResult): readonly string[] {
+  const rounds = roundCount === undefined ? [] : [roundCount === 1 ? "one round" : `median of ${roundCount} rounds`];
+  const conditions = [...rounds, ...(machine === undefined ? [] : [`on ${machine}`])].join(" ");
+  return [conditions, note?.replace(/\.$/, "") ?? ""].filter((one) => one !== "");
 }
 
 /** Returns the value that all have. undefined: they differ. */
