@@ -1,6 +1,6 @@
 // Opens the built site in Chromium, as on a desktop and on a phone, and checks its search and that no page is too wide:
 // `npm run test:stress -- site [guide/rdd.html] [--pictures FOLDER]`. Without names it opens every tenth page of the API and all other
-// pages. `--pictures` stores pictures of the named pages in both themes.
+// pages. `--pictures` stores pictures of the named pages in both themes, of a section if the name has an anchor.
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -64,9 +64,10 @@ try {
 }
 
 async function show(page: BrowserPage, name: string): Promise<void> {
-  if (!existsSync(path.join(site, name))) throw new Error(`the site has no page ${name}`);
+  if (!existsSync(path.join(site, name.replace(/#.*/, "")))) throw new Error(`the site has no page ${name}`);
   await page.open(`${origin}/${name}`);
   await page.until(`location.href === "${origin}/${name}" && document.readyState === "complete"`);
+  if (name.includes("#")) await page.until("scrollY > 0");
 }
 
 function sampledPages(): readonly string[] {
