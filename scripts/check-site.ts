@@ -1,6 +1,6 @@
 // Opens the built site in Chromium, as on a desktop and on a phone, and checks its search and that no page is too wide:
-// `npm run test:stress -- site [guide/rdd.html] [--pictures FOLDER]`. Without names it opens every tenth page of the API and all other
-// pages. `--pictures` stores pictures of the named pages in both themes, of a section if the name has an anchor.
+// `npm run test:stress -- site [guide/rdd.html] [--pictures FOLDER]`. Without names it opens all pages.
+// `--pictures` stores pictures of the named pages in both themes, of a section if the name has an anchor.
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -70,12 +70,6 @@ async function show(page: BrowserPage, name: string): Promise<void> {
   if (name.includes("#")) await page.until("scrollY > 0");
 }
 
-function sampledPages(): readonly string[] {
-  const files = globSync("**/*.html", { cwd: site }).toSorted();
-  const isOfApi = (file: string): boolean => file.startsWith("api/");
-  return [...files.filter((file) => !isOfApi(file)), ...files.filter(isOfApi).filter((_, index) => index % 10 === 0)];
-}
-
 async function checkSearch(page: BrowserPage, tally: Tally): Promise<void> {
   await page.look({ theme: "light", width: 1280, height: 900 });
   await show(page, "index.html");
@@ -97,7 +91,7 @@ async function checkSearch(page: BrowserPage, tally: Tally): Promise<void> {
 }
 
 async function checkWidths(page: BrowserPage, tally: Tally): Promise<void> {
-  const checked = positionals.length > 0 ? positionals : sampledPages();
+  const checked = positionals.length > 0 ? positionals : globSync("**/*.html", { cwd: site }).toSorted();
   for (const size of sizes) {
     await page.look({ theme: "light", ...size });
     for (const file of checked) {

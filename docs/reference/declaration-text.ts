@@ -30,7 +30,9 @@ export function ownerOf(base: DeclarationReflection): DeclarationReflection {
 export function membersOf(declaration: DeclarationReflection): DeclarationReflection[] {
   if (ownerOf(declaration) !== declaration) return [];
   const { children, type } = declaration;
-  const all = children ?? (type?.type === "reflection" ? type.declaration.children : undefined) ?? [];
+  const parts = type?.type === "intersection" ? type.types : [type];
+  const all =
+    children ?? parts.flatMap((part) => (part?.type === "reflection" ? (part.declaration.children ?? []) : []));
   const linked = new Set(linkedBases(declaration).flatMap((base) => base.children?.map(({ name }) => name) ?? []));
   // Brands such as `[valueType]` exist only for the compiler, and the static `name` of a class only for the build.
   const isHidden = ({ name, flags }: Reflection): boolean =>
@@ -177,6 +179,7 @@ function headCode(declaration: DeclarationReflection, used: Set<Reflection>): st
     .filter((base) => base.type === "reference" && (base.reflection ?? /^(Async|Error$)/.exec(base.name)) !== null)
     .map((base) => typeText(base, scope));
   const kind = declaration.kindOf(ReflectionKind.Class) ? "class" : "interface";
+  if (kind === "interface" && generic === name && bases.length === 0) return undefined;
   return `${kind} ${generic}${bases.length === 0 ? "" : ` extends ${bases.join(", ")}`}`;
 }
 

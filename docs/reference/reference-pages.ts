@@ -61,15 +61,17 @@ function topicPages(project: ProjectReflection, { name, groups }: PackageTopics)
   }
   for (const { topic, exports } of pages) {
     if (exports.length === 0) throw new Error(`the page ${name}/${topic.page} has no export`);
-    exports.sort((left, right) => rankOf(left) - rankOf(right) || byName(left, right));
+    const hasFunctions = exports.some((one) => one.kindOf(ReflectionKind.Function));
+    exports.sort((left, right) => rankOf(left, hasFunctions) - rankOf(right, hasFunctions) || byName(left, right));
   }
   return pages;
 }
 
-/** Functions come first, then the types with methods, then options and other data. */
-function rankOf(declaration: DeclarationReflection): number {
+/** Functions come first, then their options, the types with methods, and other data. */
+function rankOf(declaration: DeclarationReflection, hasFunctions: boolean): number {
   if (declaration.kindOf(values)) return 0;
-  return membersOf(declaration).some(hasHeading) ? 1 : 2;
+  if (declaration.name.endsWith("Options")) return hasFunctions ? 1 : 3;
+  return membersOf(declaration).some(hasHeading) ? 2 : 3;
 }
 
 function linksOf(pages: readonly TopicPage[]): LinkOf {
@@ -90,8 +92,8 @@ function linksOf(pages: readonly TopicPage[]): LinkOf {
 }
 
 /** Generated pages have no source that a reader could edit. */
-function pageText(blocks: readonly string[], outline: string = "[2, 3]"): string {
-  const head = `---\neditLink: false\npageClass: api-page\noutline: ${outline}\n---`;
+function pageText(blocks: readonly string[]): string {
+  const head = "---\neditLink: false\n---";
   return `${[head, ...blocks.filter((block) => block !== "")].join("\n\n")}\n`;
 }
 
@@ -103,19 +105,33 @@ function topicText({ topic, packageName, exports }: TopicPage, linkOf: LinkOf): 
     `# ${topic.title} {#top}`,
     `Import from \`${specifier}\`.${isSimplified ? " `…` in a signature is [a computed type](../index.md#signatures)." : ""}`,
     ...(topic.files === undefined ? [] : [functionNote, functionTable(exports, linkOf)]),
-    ...sections,
+    withErrorLinks(sections.join("\n\n"), packageName),
   ]);
+}
+
+function firstSentence(declaration: DeclarationReflection, linkOf: LinkOf): string {
+  const [sentence = ""] = partsText(commentOf(declaration)?.summary ?? [], linkOf).split(/(?<=\.)\s/);
+  return sentence.replaceAll("\n", " ");
+}
+
+/** Links the codes in the "Errors" paragraphs to their causes and remedies. */
+function withErrorLinks(text: string, packageName: string): string {
+  const codes = new Set(errorCodesOf(packageName).map(({ code }) => code));
+  return text.replaceAll(/^\*\*Errors:\*\*(?:.+\n?)+/gm, (paragraph) =>
+    paragraph.replaceAll(/`([a-z-]+)`/g, (span, code: string) =>
+      codes.has(code) ? `[${span}](../errors.md#${packageName}-${code})` : span,
+    ),
+  );
 }
 
 function functionTable(exports: readonly DeclarationReflection[], linkOf: LinkOf): string {
   const rows = exports
     .filter((one) => sparkNameOf(one) !== undefined)
     .map((one) => {
-      const [sentence] = partsText(commentOf(one)?.summary ?? [], linkOf).split(/(?<=\.)\s/);
-      const cell = sentence?.replaceAll("\n", " ").replaceAll("|", "\\|");
-      return `| [\`${one.name}\`](#${one.name}) | \`${sparkNameOf(one)}\` | ${cell} |`;
+      const cell = firstSentence(one, linkOf).replaceAll("|", "\\|");
+      return `| [\`${one.name}\`](#${one.name}) | ${cell} Spark: \`${sparkNameOf(one)}\`. |`;
     });
-  return `| Function | In Spark | Result |\n|---|---|---|\n${rows.join("\n")}`;
+  return `| Function | Result |\n|---|---|\n${rows.join("\n")}`;
 }
 
 function landingText(
@@ -125,11 +141,11 @@ function landingText(
 ): string {
   const itemOf = (topic: Topic): string => {
     const exports = pages.find((page) => page.topic === topic)?.exports ?? [];
-    const main = exports.some((one) => rankOf(one) < 2) ? exports.filter((one) => rankOf(one) < 2) : exports;
-    const links = main.slice(0, 8).map((one) => `[\`${one.name}\`](${linkOf(one)})`);
+    const links = exports.slice(0, 8).map((one) => `[\`${one.name}\`](${linkOf(one)})`);
+    const main = exports.find(({ name: exported }) => exported === topic.title);
     const more = exports.length > links.length ? ` and ${exports.length - links.length} more` : "";
     const entry = (topic.entry ?? "") === "" ? "" : ` in \`@tutti/${name}${topic.entry}\``;
-    return `- [**${topic.title}**](./${topic.page}.md)${entry}\\\n  ${links.join(", ")}${more}`;
+    return `- [**${topic.title}**](./${topic.page}.md)${entry}\\\n  ${main === undefined ? `${links.join(", ")}${more}` : firstSentence(main, linkOf)}`;
   };
   const errors = errorCodesOf(name).length > 0 ? name : "dataset";
   return pageText([
@@ -158,17 +174,13 @@ function errorsText(): string {
     const items = errorCodesOf(name).map(({ code, cause, remedy }) =>
       `### \`${code}\` {#${name}-${code}}\n\n${cause}\\\n**Remedy:** ${remedy}`.replaceAll(/\{@link (\w+)\}/g, "`$1`"),
     );
-    const links = errorCodesOf(name).map(({ code }) => `[\`${code}\`](#${name}-${code})`);
     const errorClass = `${name.charAt(0).toUpperCase()}${name.slice(1)}Error`;
-    const introduction = `Codes of [\`${errorClass}\`](./${name}/errors.md): ${links.join(", ")}.`;
+    const introduction = `Codes of [\`${errorClass}\`](./${name}/errors.md):`;
     return items.length === 0 ? [] : [`## @tutti/${name} {#${name}}`, introduction, ...items];
   });
-  return pageText(
-    [
-      "# Error codes",
-      "Each package throws one class of errors. Its `code` is stable, and its message starts with the code in brackets. `@tutti/connectors` throws the errors of `@tutti/dataset`. [The guide](../guide/errors.md) shows how to handle them.",
-      ...sections,
-    ],
-    "2",
-  );
+  return pageText([
+    "# Error codes",
+    "Each package throws one class of errors. Its `code` is stable, and its message starts with the code in brackets. `@tutti/connectors` throws the errors of `@tutti/dataset`. [The guide](../guide/errors.md) shows how to handle them.",
+    ...sections,
+  ]);
 }

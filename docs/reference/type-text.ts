@@ -181,6 +181,8 @@ function referenceText(type: Extract<SomeType, { type: "reference" }>, scope: Ty
   }
   const isHelper = type.reflection === undefined && type.package?.startsWith("@tutti/") === true;
   if (scope.isComputed && args.length > 0 && (isHelper || /^(Pick|Omit|Exclude)$/.test(type.name))) return computed;
+  const isReplaced = (one: SomeType): boolean => one.type === "reference" && scope.constraints.has(one.name);
+  if (type.name.endsWith("Options") && type.typeArguments?.every(isReplaced) === true) return type.name;
   if (args.length === 0 || args.join() === "ArrayBufferLike") return type.name;
   return `${type.name}<${args.every((text) => text === computed) ? computed : args.join(", ")}>`;
 }

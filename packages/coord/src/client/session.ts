@@ -86,7 +86,7 @@ export type EventSource<Events extends object> = Pick<EventEmitter<Events>, "on"
  * Calls are processed in order. While there is no connection, they wait for the next one. If the connection breaks,
  * reads in flight are repeated. Writes in flight reject with `connection-lost`, because they may have been applied.
  *
- * Errors are `CoordError`s. Every call to the server can reject with `session-expired`, `closed`, `timeout` or
+ * Each error is a `CoordError`. Every call to the server can reject with `session-expired`, `closed`, `timeout` or
  * `aborted`, and with `invalid-path` if it has a path. The examples of the members start with:
  *
  * ```ts setup

@@ -25,7 +25,7 @@ import type { Window } from "./window.ts";
  *
  * A string that is passed to a method is a value. Columns are `c.name` and `col("name")`.
  *
- * Errors are `DatasetError`s. An example such as `c.x.eq(2) // x = 1, 2 => false, true` shows an expression in
+ * Each error is a `DatasetError`. An example such as `c.x.eq(2) // x = 1, 2 => false, true` shows an expression in
  * `select`, the values of the column `x`, and the result for each row. The longer examples start with:
  *
  * ```ts setup

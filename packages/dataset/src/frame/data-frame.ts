@@ -203,7 +203,7 @@ export type SortItem<S> = (keyof S & string) | OrderKey | Named<unknown, string>
  * If the columns are declared, mistakes are compile errors, and errors when the frame is built. Otherwise they are
  * errors before the query runs. Expressions have the meaning of Spark 4 in ANSI mode.
  *
- * Errors are `DatasetError`s. The examples of the members start with:
+ * Each error is a `DatasetError`. The examples of the members start with:
  *
  * ```ts setup
  * import { col, createContext, max, struct, sum, t } from "@tutti/dataset";

@@ -6,7 +6,7 @@ import type { Transformations } from "./transformations.ts";
  * A lazy, partitioned collection. Transformations return a new RDD and run nothing. Actions run a job.
  * Functions must not change captured variables, because they may run on other threads, and more than once.
  *
- * Errors are `DatasetError`s. Those that depend on the elements are thrown by the action that computes them. The
+ * Each error is a `DatasetError`. Those that depend on the elements are thrown by the action that computes them. The
  * examples of the members start with:
  *
  * ```ts setup

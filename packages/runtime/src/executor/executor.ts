@@ -34,7 +34,7 @@ export interface JobResult {
 /**
  * Runs jobs and single calls: in this process, on threads, or (`@tutti/runtime/cluster`) on other machines.
  *
- * Errors are `RuntimeError`s. The examples of the members start with:
+ * Each error is a `RuntimeError`. The examples of the members start with:
  *
  * ```ts setup
  * import { createExecutor, type RuntimeError } from "@tutti/runtime";

@@ -268,7 +268,7 @@ export interface PortableTopic<Value = string, Key = string> {
 /**
  * A topic in this process.
  *
- * Errors are `TopicsError`s. The examples of the members start with:
+ * Each error is a `TopicsError`. The examples of the members start with:
  *
  * ```ts setup
  * import { openTopics } from "@tutti/topics";
