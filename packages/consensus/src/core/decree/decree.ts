@@ -12,7 +12,10 @@ import { type Ballot } from "./ballot.ts";
 import { createProposer, type DecreeEvent, type Proposer } from "./proposer.ts";
 
 /** An event with the proposer that saw it. */
-export type DecreeTrace<Value> = DecreeEvent<Value> & { readonly proposer: NodeId };
+export type DecreeTrace<Value> = DecreeEvent<Value> & {
+  /** The member whose proposer has the event. */
+  readonly proposer: NodeId;
+};
 
 /** Options of {@link createDecree}. */
 export interface DecreeOptions<Value> {
