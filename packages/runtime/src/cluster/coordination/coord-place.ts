@@ -64,6 +64,11 @@ export function workerNameOf(node: string): string {
   return `w${Number(node.slice(-10))}`;
 }
 
+/** True if a name has the form of {@link workerNameOf}. */
+export function isMemberName(worker: string): boolean {
+  return /^w\d+$/.test(worker);
+}
+
 const finalStates: ReadonlySet<Session["state"]> = new Set(["expired", "refused", "closed"]);
 
 /** Returns a signal that aborts when the session has ended, and its ephemeral nodes with it. */

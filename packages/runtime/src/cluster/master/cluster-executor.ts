@@ -103,7 +103,8 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   const speculation = speculationOf(options.speculation);
   checkBind(listen.host, options);
   const emitter = guardListeners(new EventEmitter<JobEvents>());
-  const pool = createWorkerPool({ emitter, workerWaitMs, workerGraceMs });
+  // Every program counts its jobs from 1, so the outputs of an earlier program would pass for results of this one.
+  const pool = createWorkerPool({ emitter, workerWaitMs, workerGraceMs, inheritsFrom: () => false });
   const warnings: string[] = [];
   const admission = createAdmission(options, (line) => {
     warnings.push(line);

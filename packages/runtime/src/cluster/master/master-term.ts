@@ -11,6 +11,7 @@ import { describeFailure } from "../../executor/job-errors.ts";
 import { portError } from "../../executor/portable-error.ts";
 import type { JobOutputs } from "../../executor/run-job.ts";
 import { RuntimeError } from "../../runtime-error.ts";
+import { isMemberName } from "../coordination/coord-place.ts";
 import type { BlobStore } from "./blob-store.ts";
 import { openChannel } from "../wire/channel.ts";
 import { createDetachedJobs, type DetachedJobs, type DetachedOptions } from "./detached-jobs.ts";
@@ -123,6 +124,9 @@ class Term implements MasterTerm {
       workerWaitMs,
       workerGraceMs,
       clock,
+      // Workers that come by address have no name from the coordination service. Theirs must differ from those, and hold for one term.
+      namePrefix: `t${log.state.termCount}w`,
+      inheritsFrom: isMemberName,
       exclusions: exclusionsIn(log.state, clock),
       // A master that cannot write has lost its leadership, so its exclusions do not count.
       onExcluded: (exclusion) => void log.append(loggedExclusion(exclusion, clock)).catch(() => undefined),

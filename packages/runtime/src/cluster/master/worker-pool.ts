@@ -83,6 +83,13 @@ export interface WorkerPoolOptions {
   readonly workerWaitMs: number;
   /** How long a disconnected worker may take to reconnect before it counts as lost. */
   readonly workerGraceMs: number;
+  /** Prefix of the names for workers that register without one. Default: `w`. */
+  readonly namePrefix?: string;
+  /**
+   * True if an unknown worker with this name may keep its tasks and outputs. Otherwise it starts again without them, because the ids
+   * of its tasks may mean other jobs here. Default: all may.
+   */
+  readonly inheritsFrom?: (worker: string) => boolean;
   /** Exclusions that earlier masters decided. */
   readonly exclusions?: readonly KnownExclusion[];
   /** Called for each new exclusion, so that later masters can inherit it. */
@@ -122,8 +129,14 @@ function hasRoom(worker: PoolWorker): boolean {
   return worker.freeSlotCountWith(aheadMax) > 0;
 }
 
+/** True if two links come from the same worker. A name does not prove it, because another master may have given the same name. */
+function isSameWorker({ link: one }: Channel, { link: other }: Channel): boolean {
+  return ["machine", "pid", "host", "port"].every((field) => one.peer.about?.[field] === other.peer.about?.[field]);
+}
+
 export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
   const { emitter, workerWaitMs, workerGraceMs, exclusions = [], onExcluded, clock = processClock } = options;
+  const { namePrefix = "w", inheritsFrom = () => true } = options;
   const workers = new Map<string, PoolWorker>();
   const graceTimers = new Map<string, () => void>();
   const lostNames = new Set<string>();
@@ -243,8 +256,22 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     if (stageKeys.size > 0) channel.send({ kind: "dropStages", stageKeys: [...stageKeys] });
   };
 
+  /** Returns why a worker must give up its name, its tasks and its outputs. undefined: it may keep them. */
+  const reasonToReset = (name: string, channel: Channel): string | undefined => {
+    if (lostNames.has(name)) return "it was declared lost, and its tasks were given to other workers";
+    const known = workers.get(name);
+    const mayStay = known === undefined ? inheritsFrom(name) : isSameWorker(known.channel, channel);
+    return mayStay ? undefined : "its name and its outputs belong to an earlier master";
+  };
+
   const admit = (channel: Channel, registration: Registration): PoolWorker | undefined => {
-    const id = registration.worker ?? `w${(workerCount += 1)}`;
+    const reason = registration.worker === undefined ? undefined : reasonToReset(registration.worker, channel);
+    if (reason !== undefined) {
+      channel.send({ kind: "reset", reason });
+      channel.link.close();
+      return undefined;
+    }
+    const id = registration.worker ?? `${namePrefix}${(workerCount += 1)}`;
     const known = workers.get(id);
     if (known !== undefined && registration.linkNumber < known.linkNumber) {
       channel.link.destroy();
@@ -252,11 +279,6 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     }
     graceTimers.get(id)?.();
     graceTimers.delete(id);
-    if (known === undefined && lostNames.has(id)) {
-      channel.send({ kind: "reset", reason: "it was declared lost, and its tasks were given to other workers" });
-      channel.link.close();
-      return undefined;
-    }
     channel.send({ kind: "registered", worker: id });
     if (known !== undefined) {
       known.attach(channel, registration);
