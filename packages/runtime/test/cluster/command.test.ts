@@ -129,6 +129,13 @@ describe("a cluster of commands", () => {
     expect(await ask("job", "j77")).toMatchObject({ status: 2, said: "[invalid-argument] job j77 not found\n" });
   });
 
+  test("stops looking for a master at a signal", async () => {
+    const said: string[] = [];
+    const io = { write: () => undefined, say: (line: string) => said.push(line), signal: AbortSignal.timeout(50) };
+    expect(await runCommand(["jobs"], { ...io, environment: { TUTTI_COORD: `${coord}-without-master` } })).toBe(1);
+    expect(said).toEqual(["[canceled] stopped before a master responded"]);
+  });
+
   test("does not answer without the secret", async () => {
     const { status, said } = await run(["jobs", "--coord", coord]);
     expect(status).toBe(1);
@@ -146,6 +153,7 @@ describe("a command line", () => {
     [["master", "--listen", "0.0.0.0:7077"], /requires a secret or tls, .* or listen on 127.0.0.1/],
     [["worker", "--tls-cert", "cert.pem"], /--tls-cert, --tls-key and --tls-ca must be used together/],
     [["jobs", "--colour"], /--colour/],
+    [["worker", "--master", "spark://127.0.0.1:7077"], /--master must be host:port without a scheme/],
   ])("%j is refused with what is wrong", async (args, message) => {
     const { status, said } = await run(args);
     expect(said).toMatch(message);

@@ -101,6 +101,26 @@ describe("an executor with a launcher", () => {
     expect(counts).toEqual([5]);
   });
 
+  test("reads addresses that are strings", async () => {
+    const addresses = { listen: "127.0.0.1:0", advertise: "127.0.0.1:0" } as object;
+    await using executor = await startClusterExecutor({ launch: launchHere(), ...addresses, workerWaitMs: 3_000 });
+    expect(executor.address.host).toBe("127.0.0.1");
+  });
+
+  test("reports the string that a synchronous explain returns", async () => {
+    const launch = { start: () => ({ explain: () => "over quota", close: () => undefined }) } as unknown as Launcher;
+    await expect(startClusterExecutor({ launch, listen, workerWaitMs: 1_500 })).rejects.toThrow(/1500 ms; over quota/);
+  });
+
+  test.for([
+    [undefined, /start must return \{ scale, explain, close \}/],
+    [{ close: () => Promise.reject(new Error("denied")) }, /workers may be left behind.*denied/],
+  ] as const)("warns if it cannot end the workers of %j", async ([launched, warning]) => {
+    const launch = { start: () => launched } as unknown as Launcher;
+    const fail = (): Promise<unknown> => startClusterExecutor({ launch, listen, workerWaitMs: 1 }).catch(String);
+    expect(await collectWarnings(fail)).toEqual([expect.stringMatching(warning)]);
+  });
+
   test("advertises the port on which it listens", async () => {
     const launch = launchHere();
     await using anyPort = await startClusterExecutor({ launch, listen, advertise: listen, workerWaitMs: 3_000 });
@@ -211,9 +231,15 @@ describe("the launcher for Kubernetes", () => {
     [{ ...podTemplate, labels: {} }, /labels/],
     [{ spec: { ...podTemplate.spec, restartPolicy: "Always" } }, /restartPolicy/],
     [{ spec: { containers: [{ image: "program" }, { image: "proxy" }] } }, /initContainers/],
+    [{ spec: { containers: [{ image: "program", env: [{ name: "TUTTI_SECRET_FILE" }] }] } }, /overrides/],
   ] as const)("warns about the template %j", async ([template, warning]) => {
     const create = (): Launcher => kubernetesLauncher({ podTemplate: template, server: "https://127.0.0.1" });
     expect(await collectWarnings(create)).toEqual([expect.stringMatching(warning)]);
+  });
+
+  test.for([{ args: "--slots 2" }, { env: { TZ: "UTC" } }] as object[])("rejects the container fields %j", (fields) => {
+    const options = { podTemplate: { spec: { containers: [{ image: "program", ...fields }] } } };
+    expect(() => kubernetesLauncher({ ...options, server: "https://127.0.0.1" })).toThrow(/must be an array/);
   });
 
   test("rejects a masterWaitMs that its workers would reject", () => {

@@ -5,6 +5,7 @@ import {
   type ClusterSecurity,
   type WorkerSettings,
 } from "../../src/cluster/index.ts";
+import { limitsOf } from "../../src/cluster/worker/worker-options.ts";
 import type { Executor, JobGraph } from "../../src/index.ts";
 import { hasOpenssl, makeCertificate } from "@tutti/testkit";
 
@@ -39,6 +40,11 @@ test("a task that uses all memory fails with a message, and the worker goes on",
   const executor = await start({ heapBytesMax: 64 * 1024 * 1024 });
   await expect(executor.run(jobOf("hoard"))).rejects.toThrow(/exceeded the memory limit of its thread/);
   expect(await executor.submit((x: number) => x + 1, 1)).toBe(2);
+});
+
+test("the default heap of a task is not larger than the memory of its worker", () => {
+  const memoryBytesMax = 256 * 1024 * 1024;
+  expect(limitsOf({ memoryBytesMax, slotCount: 1 }).heapBytesMax).toBe(memoryBytesMax);
 });
 
 describe("a worker that takes no functions", () => {

@@ -43,7 +43,7 @@ Options:
               PEM files for mutual TLS on every connection.
   --advertise host:port
               The address at which others reach this process, if it differs from
-              the address that it listens on.
+              the address that it listens on. Port 0: the port it listens on.
   --blob-directory DIR
               Master only: a directory that all masters share. It stores large
               jobs and the results of detached jobs.

@@ -75,6 +75,11 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
   const master = values.master ?? (values.coord === undefined ? environment["TUTTI_MASTER"] : undefined);
   if (values.master !== undefined && values.coord !== undefined)
     throw new RuntimeError("invalid-argument", "--master and --coord must not be used together");
+  if (master?.includes("://") === true)
+    throw new RuntimeError(
+      "invalid-argument",
+      `--master must be host:port without a scheme, got ${JSON.stringify(master)}`,
+    );
   const secretText = environment["TUTTI_SECRET"];
   return {
     master: master === undefined ? undefined : addressOf("--master", master),

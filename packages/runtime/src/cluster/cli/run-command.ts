@@ -93,7 +93,7 @@ async function run(command: string, given: Arguments, io: CommandIo): Promise<nu
     case "kill": {
       const asks = command === "kill" || command === "forget";
       const question: MasterQuestion = asks ? { kind: command, job: id ?? "" } : { kind: "report" };
-      return answer(command, id, await askMaster(defined(given), question), { given, io });
+      return answer(command, id, await askMaster({ ...defined(given), signal: io.signal }, question), { given, io });
     }
     default:
       throw new RuntimeError(

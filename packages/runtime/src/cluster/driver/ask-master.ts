@@ -11,6 +11,7 @@ import type { MasterReport } from "../wire/master-report.ts";
 export interface AskOptions extends CoordOptions, ClusterSecurity {
   /** How long to look for a master. Default: 10,000. */
   readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
 }
 
 const askAgainAfterMs = 100;
@@ -21,7 +22,8 @@ const passing: ReadonlySet<LinkErrorCode> = new Set(["refused", "connect-failed"
 /** Asks the elected master for its report, or to end a job. Repeating a question has no further effect. */
 export async function askMaster(options: AskOptions, question: MasterQuestion): Promise<MasterReport> {
   const { timeoutMs = 10_000 } = options;
-  const signal = AbortSignal.timeout(timeoutMs);
+  const timeout = AbortSignal.timeout(timeoutMs);
+  const signal = AbortSignal.any([timeout, options.signal ?? timeout]);
   let last: unknown;
   try {
     const place = await openCoord(options, signal);
@@ -41,7 +43,9 @@ export async function askMaster(options: AskOptions, question: MasterQuestion): 
       await place.session.close();
     }
   } catch (cause) {
-    if (!signal.aborted) throw cause;
+    if (options.signal?.aborted === true)
+      throw new RuntimeError("canceled", "stopped before a master responded", { cause });
+    if (!timeout.aborted) throw cause;
     const what = `no master of ${options.coord} responded within ${timeoutMs} ms`;
     throw new RuntimeError("no-master", what, { cause: last ?? cause });
   }

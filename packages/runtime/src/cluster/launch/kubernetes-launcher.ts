@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { checkOptions, showValue, warnOnce, type OptionNames } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { openKubernetesApi, type KubernetesAccess, type KubernetesApi } from "./kubernetes-api.ts";
-import { backoffLimitOf, jobOf, type OwnerReference, type PodTemplate } from "./kubernetes-job.ts";
+import { backoffLimitOf, jobOf, type OwnerReference, type PodContainer, type PodTemplate } from "./kubernetes-job.ts";
 import { problemOfJob } from "./kubernetes-problems.ts";
 import type { Launcher } from "./launcher.ts";
 
@@ -55,6 +55,7 @@ export function kubernetesLauncher(options: KubernetesOptions): Launcher {
     const what = `masterWaitMs must be a positive integer, got ${showValue(masterWaitMs)}`;
     throw new RuntimeError("invalid-argument", `kubernetesLauncher: ${what}`);
   }
+  checkLists(podTemplate.spec.containers[0]);
   warnAboutTemplate(podTemplate);
   const api = openKubernetesApi(options);
   return {
@@ -86,12 +87,26 @@ export function kubernetesLauncher(options: KubernetesOptions): Launcher {
   };
 }
 
+/** Checks the fields that the launcher extends. The API server checks all others. */
+function checkLists(worker: PodContainer): void {
+  const examples = { args: '["--slots", "2"]', env: "[{ name, value }]" };
+  for (const [field, example] of Object.entries(examples)) {
+    if (Array.isArray(worker[field] ?? [])) continue;
+    const what = `${field} must be an array such as ${example}, got ${showValue(worker[field])}`;
+    throw new RuntimeError("invalid-argument", `kubernetesLauncher: podTemplate: ${what}`);
+  }
+}
+
 function warnAboutTemplate(podTemplate: PodTemplate): void {
   const where = "kubernetesLauncher: podTemplate";
   checkOptions<PodTemplate>(where, podTemplate, { metadata: true, spec: true });
   const { restartPolicy = "Never", containers } = podTemplate.spec;
   if (restartPolicy !== "Never")
     warnOnce(`${where}: restartPolicy ${showValue(restartPolicy)} has no effect, because the Job replaces failed pods`);
+  if (containers[0]?.env?.some((variable) => Reflect.get(variable, "name") === "TUTTI_SECRET_FILE") === true)
+    warnOnce(
+      `${where}: TUTTI_SECRET_FILE overrides the launcher's secret; remove it, unless the file has the option secret`,
+    );
   if (containers.length > 1) {
     const remedy = 'move them to initContainers, with restartPolicy "Always"';
     warnOnce(`${where}: further containers keep a pod running after its worker has ended; ${remedy}`);

@@ -1,3 +1,4 @@
+import { showValue, warnOnce } from "@tutti/stdx";
 import type { ClusterAddress } from "../wire/cluster-link.ts";
 
 /** The data with which workers register. */
@@ -32,6 +33,24 @@ export interface LaunchedWorkers {
 export interface Launcher {
   /** Leaves nothing behind if it rejects. */
   start(request: LaunchRequest): Promise<LaunchedWorkers>;
+}
+
+/** Starts workers. Accepts what untyped launchers return: methods that are not async, no `explain`, or a string as the problem. */
+export async function startLauncher(launcher: Launcher, request: LaunchRequest): Promise<LaunchedWorkers | undefined> {
+  const launched = await launcher.start(request);
+  if (typeof launched?.close !== "function") {
+    const what = `start must return { scale, explain, close }, got ${showValue(launched)}`;
+    warnOnce(`startClusterExecutor: launch: ${what}; without close, the workers outlive the executor`);
+  }
+  if (!launched) return undefined;
+  return {
+    scale: async (count) => await launched.scale(count),
+    async explain() {
+      const problem: LaunchProblem | string | undefined = await launched.explain?.();
+      return typeof problem === "string" ? { reason: problem, isFinal: false } : problem;
+    },
+    close: async () => await launched.close?.(),
+  };
 }
 
 /** Exit status of `tutti worker` after `--master-wait-ms`. A launcher must not start such a worker again. */

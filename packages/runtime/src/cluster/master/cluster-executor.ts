@@ -20,8 +20,9 @@ import {
 } from "../wire/cluster-link.ts";
 import type { ClusterBlock } from "../wire/messages.ts";
 import { awaitWorkers } from "../launch/await-workers.ts";
-import type { LaunchedWorkers, Launcher } from "../launch/launcher.ts";
+import { startLauncher, type LaunchedWorkers, type Launcher } from "../launch/launcher.ts";
 import { createWorkerScaler, type WorkerScaler } from "../launch/worker-scaler.ts";
+import { withBoundPort, withParsedAddresses } from "../wire/address-options.ts";
 import { addressToAdvertise } from "../wire/own-address.ts";
 import { createAdmission } from "./admission.ts";
 import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
@@ -97,7 +98,7 @@ export interface ClusterExecutor extends Executor {
 export async function startClusterExecutor(options: ClusterExecutorOptions = {}): Promise<ClusterExecutor> {
   checkOptions("startClusterExecutor", options, optionNames);
   checkSpeculationNames("startClusterExecutor", options.speculation);
-  options = withLaunchDefaults(options);
+  options = withLaunchDefaults(withParsedAddresses("startClusterExecutor", options));
   const { listen = defaultListen, workersMin = 1, workerWaitMs = 30_000, launch } = options;
   const { workerGraceMs = defaultWorkerGraceMs } = options;
   const speculation = speculationOf(options.speculation);
@@ -141,16 +142,20 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   };
   try {
     options.onListening?.(server.address);
-    const { host, port } = options.advertise ?? (await addressToAdvertise(server.address));
-    launched = await launch?.start({
-      master: { host, port: port || server.address.port },
-      secret: Buffer.from(options.secret ?? []).toString(),
-      count: workersMin,
-    });
+    const advertised = options.advertise ?? (await addressToAdvertise(server.address));
+    launched =
+      launch &&
+      (await startLauncher(launch, {
+        master: withBoundPort(advertised, server.address),
+        secret: Buffer.from(options.secret ?? []).toString(),
+        count: workersMin,
+      }));
     scaler = launched && createWorkerScaler(launched, untilWorkers);
     await untilWorkers(workersMin);
   } catch (thrown) {
-    await stop().catch(() => undefined);
+    await stop().catch((cause: unknown) =>
+      warnOnce(`startClusterExecutor: workers may be left behind: ${String(cause)}`),
+    );
     throw thrown;
   }
   const executor = createExecutorFrom<ClusterBlock, SentFunction>({

@@ -28,6 +28,7 @@ import { openMasterTerm, type MasterTerm } from "./master-term.ts";
 import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
 import { startWebServer, type WebServer, type WebSource } from "../web/web-server.ts";
 import { startMetricsServer } from "../web/metrics-server.ts";
+import { withBoundPort, withParsedAddresses } from "../wire/address-options.ts";
 import { addressToAdvertise, defaultHostToward } from "../wire/own-address.ts";
 import { createAdmission } from "./admission.ts";
 
@@ -63,7 +64,7 @@ export interface MasterOptions extends ClusterSecurity, CoordOptions {
    * Default: a free port on 127.0.0.1; with a secret, on the address that reaches the coordination service.
    */
   readonly listen?: ClusterAddress;
-  /** Address under which others reach this master, if it differs from `listen`, for example in a container. */
+  /** Address under which others reach this master, if it differs from `listen`, for example in a container. Port 0: the port on which it listens. */
   readonly advertise?: ClusterAddress;
   /** How long tasks wait while no worker is available. Default: 30,000. */
   readonly workerWaitMs?: number;
@@ -126,7 +127,7 @@ export interface ClusterMaster extends AsyncDisposable {
  */
 export async function startMaster(options: MasterOptions): Promise<ClusterMaster> {
   checkOptions("startMaster", options, masterOptionNames);
-  options = withValidCallback("startMaster", options, "onEvent");
+  options = withParsedAddresses("startMaster", withValidCallback("startMaster", options, "onEvent"));
   checkSpeculationNames("startMaster", options.speculation);
   const { onEvent = () => undefined } = options;
   const peer = firstServerOf(options);
@@ -177,7 +178,7 @@ export async function startMaster(options: MasterOptions): Promise<ClusterMaster
     options,
     eventLog,
     address:
-      options.advertise ??
+      (options.advertise && withBoundPort(options.advertise, server.address)) ??
       (await addressToAdvertise(server.address, peer).catch(() => addressToAdvertise(server.address))),
     setStanding: (value: boolean) => (isStanding = value),
     setTerm: (one: MasterTerm | undefined) => (term = one),

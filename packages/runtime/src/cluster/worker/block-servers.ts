@@ -1,4 +1,5 @@
 import { listenForLinks, type LinkServer, type ListenOptions } from "@tutti/link";
+import { withBoundPort } from "../wire/address-options.ts";
 import type { ClusterAddress } from "../wire/cluster-link.ts";
 import { addressToAdvertise, defaultHostToward } from "../wire/own-address.ts";
 import type { WorkerSettings } from "./worker-options.ts";
@@ -19,11 +20,12 @@ export async function startBlockServers(settings: WorkerSettings, options: Liste
   let current = fixed;
   return {
     async addressFor(master) {
-      if (fixed !== undefined) return advertise ?? (await addressToAdvertise(fixed.address, master));
+      if (fixed !== undefined)
+        return withBoundPort(advertise ?? (await addressToAdvertise(fixed.address, master)), fixed.address);
       const host = await defaultHostToward(master, settings);
       current = byHost.get(host) ?? (await listenForLinks({ host, port: 0 }, options));
       byHost.set(host, current);
-      return advertise ?? current.address;
+      return withBoundPort(advertise ?? current.address, current.address);
     },
     get host() {
       return current?.address.host;

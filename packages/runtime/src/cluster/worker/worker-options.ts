@@ -14,6 +14,7 @@ import {
   defaultListen,
   securityNames,
 } from "../wire/cluster-link.ts";
+import { withParsedAddresses } from "../wire/address-options.ts";
 import { type CoordOptions, sessionNames } from "../coordination/coord-place.ts";
 import { processMemoryBytes } from "../../executor/process-memory.ts";
 import type { BlockCodec } from "../../executor/stored-block.ts";
@@ -72,7 +73,7 @@ export interface WorkerSettings extends ClusterSecurity {
    * address that reaches the master.
    */
   readonly listen?: ClusterAddress;
-  /** Address under which others reach this worker, if it differs from `listen`, for example in a container. */
+  /** Address under which others reach this worker, if it differs from `listen`, for example in a container. Port 0: the port on which it listens. */
   readonly advertise?: ClusterAddress;
   /**
    * Folder in which the worker creates its directory for blocks. `close()` removes it. Default: the system's for
@@ -93,7 +94,7 @@ export interface WorkerSettings extends ClusterSecurity {
   readonly workBytesMax?: number;
   /**
    * Heap limit of one task. A task that needs more fails, and the worker goes on. Default: four fifths of the memory,
-   * divided by the slots, at most 4 GiB.
+   * divided by the slots, at most 4 GiB and at most `memoryBytesMax`.
    */
   readonly heapBytesMax?: number;
   /**
@@ -118,12 +119,13 @@ export interface WorkerSettings extends ClusterSecurity {
 /** Options of {@link startWorker}. */
 export type WorkerOptions = WorkerSettings & WorkerPlace;
 
-/** Returns the options without an invalid callback. Throws if one is invalid. */
+/** Returns the options with parsed addresses, and without an invalid callback. Throws if one is invalid. */
 export function checkWorkerOptions(options: WorkerOptions): WorkerOptions {
   checkOptions<WorkerSettings>("startWorker", options, workerOptionNames, {
     ...optionRules,
     flags: ["allowClosures", "readsNeighborFiles"],
   });
+  options = withParsedAddresses("startWorker", options);
   checkBind((options.listen ?? defaultListen).host, options);
   codecOf(options.compression);
   const { masterWaitMs = Infinity } = options;
@@ -138,8 +140,6 @@ export function limitsOf(options: WorkerSettings): WorkerLimits {
   const slotCount = options.slotCount ?? availableParallelism();
   const processBytes = processMemoryBytes();
   const workBytesMax = options.workBytesMax ?? Math.floor(processBytes / 8 / slotCount);
-  const heapBytesMax =
-    options.heapBytesMax ?? Math.min(heapBytesLargest, Math.floor((processBytes * 4) / 5 / slotCount));
   const memoryBytesMax = options.memoryBytesMax ?? Math.floor((processBytes * 4) / 5);
   if (!(memoryBytesMax >= memoryBytesMin)) {
     throw new RuntimeError(
@@ -147,5 +147,8 @@ export function limitsOf(options: WorkerSettings): WorkerLimits {
       `memoryBytesMax must be at least ${memoryBytesMin}, got ${showValue(memoryBytesMax)}`,
     );
   }
+  // V8 collects garbage later in a larger heap, so a heap above the limit of the process ends tasks that would fit.
+  const heapBytesMax =
+    options.heapBytesMax ?? Math.min(heapBytesLargest, Math.floor((processBytes * 4) / 5 / slotCount), memoryBytesMax);
   return { slotCount, workBytesMax, heapBytesMax, memoryBytesMax };
 }

@@ -55,3 +55,12 @@ test("a worker that has the address of an elected master does not take the name 
     expect(workers.map(({ worker }) => worker).toSorted()).toEqual(["t1w1", "w0", "w1"]);
   });
 });
+
+test("members that advertise port 0 are reached on the port on which they listen", async () => {
+  const advertise = { host: "127.0.0.1", port: 0 };
+  const cluster = await startLocalCluster({ master: { advertise }, worker: { advertise }, workerCount: 1 });
+  onTestFinished(() => cluster.close());
+  await eventually(async () =>
+    expect((await cluster.report()).workers).toMatchObject([{ address: expect.stringMatching(/:[1-9]/) as string }]),
+  );
+});
