@@ -34,7 +34,7 @@ export const plants: readonly Plant[] = [
     "`${log.state.termCount}-`",
     '""',
   ]),
-  planted(146, "a worker that was given up may come back", pool, ["lostNames.has(name)", "false"]),
+  planted(146, "a worker that was given up may come back", pool, ["isForeign || lostNames.has(id)", "isForeign"]),
   planted(3, "a slot of an inherited task is never free", handle, [
     "worker.busySlotCount -= 1;\n      if (answer.kind",
     "if (answer.kind",

@@ -136,7 +136,6 @@ function isSameWorker({ link: one }: Channel, { link: other }: Channel): boolean
 
 export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
   const { emitter, workerWaitMs, workerGraceMs, exclusions = [], onExcluded, clock = processClock } = options;
-  const { namePrefix = "w", inheritsFrom = () => true } = options;
   const workers = new Map<string, PoolWorker>();
   const graceTimers = new Map<string, () => void>();
   const lostNames = new Set<string>();
@@ -256,23 +255,22 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     if (stageKeys.size > 0) channel.send({ kind: "dropStages", stageKeys: [...stageKeys] });
   };
 
-  /** Returns why a worker must give up its name, its tasks and its outputs. undefined: it may keep them. */
-  const reasonToReset = (name: string, channel: Channel): string | undefined => {
-    if (lostNames.has(name)) return "it was declared lost, and its tasks were given to other workers";
-    const known = workers.get(name);
-    const mayStay = known === undefined ? inheritsFrom(name) : isSameWorker(known.channel, channel);
-    return mayStay ? undefined : "its name and its outputs belong to an earlier master";
-  };
-
   const admit = (channel: Channel, registration: Registration): PoolWorker | undefined => {
-    const reason = registration.worker === undefined ? undefined : reasonToReset(registration.worker, channel);
-    if (reason !== undefined) {
+    const { namePrefix = "w", inheritsFrom = () => true } = options;
+    const id = registration.worker ?? `${namePrefix}${(workerCount += 1)}`;
+    const known = workers.get(id);
+    const isForeign =
+      known === undefined
+        ? registration.worker !== undefined && !inheritsFrom(id)
+        : !isSameWorker(known.channel, channel);
+    if (isForeign || lostNames.has(id)) {
+      const reason = lostNames.has(id)
+        ? "it was declared lost, and its tasks were given to other workers"
+        : "its name and its outputs belong to an earlier master";
       channel.send({ kind: "reset", reason });
       channel.link.close();
       return undefined;
     }
-    const id = registration.worker ?? `${namePrefix}${(workerCount += 1)}`;
-    const known = workers.get(id);
     if (known !== undefined && registration.linkNumber < known.linkNumber) {
       channel.link.destroy();
       return undefined;
