@@ -41,7 +41,7 @@ test("a worker of an earlier program and a new worker get different names", asyn
   await using second = await startClusterExecutor({ listen, workersMin: 2, workerWaitMs: 10_000 });
   expect(second.slotCount).toBe(2);
   await eventually(() =>
-    expect(logs.map((lines) => lines.at(-1)).toSorted()).toEqual(["registered as w1", "registered as w2"]),
+    expect(logs.map((lines) => lines.at(-1) ?? "").toSorted()).toEqual(["registered as w1", "registered as w2"]),
   );
 });
 
