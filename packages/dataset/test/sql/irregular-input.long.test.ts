@@ -67,3 +67,17 @@ test("format_number in expr() takes a pattern, and also a number of digits as a 
     .collect();
   expect(Object.values(row)).toEqual(["012", "12.00", "12.0", "12.00"]);
 });
+
+test("from_json takes the last value of a repeated key at every depth", async () => {
+  const texts = [
+    '{"k":1,"k":2}',
+    '{"k":1,"\\u006b":null}',
+    '{"s":{"k":1,"k":2},"l":[{"k":3},{"k":4,"k":5}]}',
+    '{"k":1,"s":7}',
+  ];
+  const parse = (type: string) =>
+    tutti.sparkSql`select to_json(from_json(text, ${type})) as json from (select explode(${texts}) as text)`.collect();
+  const expected = ['{"k":2}', "{}", '{"s":{"k":2},"l":[{"k":3},{"k":5}]}', '{"k":1}'].map((json) => ({ json }));
+  expect(await parse("k int, s struct<k:int>, l array<struct<k:int>>")).toEqual(expected);
+  expect(await parse("k int, s map<string,int>, l array<map<string,int>>")).toEqual(expected);
+});

@@ -5,6 +5,7 @@ import { compileCast } from "./compile-cast.ts";
 import { formatDate } from "./format-date.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
 import { jsonAtPath, validJson } from "./json-path.ts";
+import { withoutRepeatedKeys } from "./repeated-json-keys.ts";
 import { sqlName, sqlText } from "./sql-type.ts";
 
 export const jsonFunctions: readonly FunctionRow[] = [
@@ -125,25 +126,13 @@ function fromJson([text]: readonly SqlArgument[], type: DataType): string {
     json = `list_transform([${json}], lambda j: CASE json_type(j) WHEN 'OBJECT' THEN '[' || j || ']' WHEN 'ARRAY' THEN CASE WHEN list_has_all(['OBJECT', 'NULL'], json_type(j, '$[*]')) THEN j END END)[1]`;
   const structure = sqlText(JSON.stringify(jsonType(type)));
   const empty = `CASE WHEN trim(${text?.sql}) <> '' THEN json_transform('{}', ${structure}) END`;
-  const parsed = `json_transform(${json}, ${structure})`;
-  // The engine returns NULL for a map with a repeated key, so only such rows pay for the second attempt.
-  const retried = `json_transform(${withLastValues(json)}, ${structure})`;
-  const fallback = type.kind === "struct" ? empty : type.kind === "map" ? retried : undefined;
-  const value = fallback === undefined ? parsed : `coalesce(${parsed}, ${fallback})`;
+  const parsed = `json_transform(${withoutRepeatedKeys(json, type)}, ${structure})`;
+  const value = type.kind === "struct" ? `coalesce(${parsed}, ${empty})` : parsed;
   const list = `list_transform([${value}], lambda j0: ${converted("j0", type, 1)})`;
   if (type.kind !== "array" || type.element.kind === "struct") return `list_extract(${list}, 1)`;
   // An element that does not fit makes the whole array NULL. For a constant NULL, json_type would not return a list.
   const present = `len(list_filter(json_type(coalesce(${json}, '[]'), '$[*]'), lambda t: t <> 'NULL'))`;
   return `list_filter(${list}, lambda j: len(list_filter(j, lambda e: e IS NOT NULL)) = ${present})[1]`;
-}
-
-/** Returns the object with only the last value of each repeated key. NULL: the JSON is no object. */
-function withLastValues(json: string): string {
-  const members = "struct_pack(names := list_reverse(json_keys(j)), texts := list_reverse(json_extract(j, '$.*')))";
-  const member = "to_json(k)::VARCHAR || ':' || coalesce(o.texts[i]::VARCHAR, 'null')";
-  const kept = `list_transform(o.names, lambda k, i: CASE WHEN list_position(o.names, k) = i THEN ${member} END)`;
-  const object = `list_transform([${members}], lambda o: '{' || array_to_string(list_reverse(${kept}), ',') || '}')[1]`;
-  return `list_transform([${json}], lambda j: CASE WHEN json_type(j) = 'OBJECT' THEN ${object} END)[1]`;
 }
 
 /** The engine's name of a type whose values are JSON. */

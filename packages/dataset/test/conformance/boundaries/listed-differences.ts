@@ -15,7 +15,6 @@ const otherValues: readonly RegExp[] = [
   /^a(cos|sin)h\(1e-?300D\)/,
   /^(substr|substring|overlay)\(.*214748364[78]/s,
   /^(element_at\(array|array).*cast\(null as int\)[\])]$/,
-  /^from_json\('\{"k":1.50,"k":2\}', '(?!map)/,
   /^(min_by|max_by|try_sum)\(/,
   /^percentile_approx\(a, 1\).*9{28}/,
 ];
