@@ -192,6 +192,7 @@ class Planner {
 
   /** Collects all rows of an RDD without changing their partitions. */
   #materialize(node: Lineage): Closed {
+    if (node.kind === "persist") return this.#persisted(node);
     return this.#closeOnce(node, "collect", () => this.close(node, "collect", () => ({ kind: "collect" })));
   }
 
@@ -283,12 +284,14 @@ class Planner {
     return branchOf({ first, partitionCount, source: { kind: "rows", input }, label: "coalesce" });
   }
 
-  #openPersisted(node: Extract<NarrowNode, { kind: "persist" }>, { stage, first }: Place): OpenBranch {
+  #persisted(node: Extract<NarrowNode, { kind: "persist" }>): Closed {
     const keptCount = this.#options.kept.get(node.key);
-    const { from, partitionCount } =
-      keptCount === undefined
-        ? this.#closeOnce(node, "persist", () => this.#closeKept(node))
-        : { from: { kept: node.key }, partitionCount: keptCount };
+    if (keptCount !== undefined) return { from: { kept: node.key }, partitionCount: keptCount };
+    return this.#closeOnce(node, "persist", () => this.#closeKept(node));
+  }
+
+  #openPersisted(node: Extract<NarrowNode, { kind: "persist" }>, { stage, first }: Place): OpenBranch {
+    const { from, partitionCount } = this.#persisted(node);
     const input = stage.input({ kind: "listed", from, lists: identityLists(partitionCount), first });
     return branchOf({ first, partitionCount, source: { kind: "rows", input }, label: "persisted" });
   }

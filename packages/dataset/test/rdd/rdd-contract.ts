@@ -99,6 +99,14 @@ export function testRddContract({ open, runs, isTight }: ContractSubject): void 
     expect(await rdd.collect()).toEqual([10, 20]);
   });
 
+  test("zip, cartesian and coalesce read a persisted RDD, which stays usable", async () => {
+    const kept = tutti.parallelize([1, 2, 3, 4], 2).persist();
+    expect(await kept.zip(kept).collect()).toEqual([1, 2, 3, 4].map((x) => [x, x]));
+    expect(await kept.cartesian(kept).count()).toBe(16);
+    expect(await kept.coalesce(1).collect()).toEqual(await kept.collect());
+    kept.unpersist();
+  });
+
   test("a persisted RDD is computed once for all jobs", async () => {
     let stagesRun = 0;
     tutti.events.on("stageFinished", () => (stagesRun += 1));
