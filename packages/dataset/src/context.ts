@@ -244,6 +244,7 @@ export function createContext(options: ContextOptions = {}): Context {
     newKey: () => `tutti_${randomUUID().replaceAll("-", "")}`,
     createRdd: (lineage) => createRdd(host, lineage),
     slotCount: () => executor.slotCount,
+    isRemote: () => executor.isRemote,
     timeZone: settings.timeZone,
     sqlDialect: options.sqlDialect,
     sqlAccess: { readsFiles: settings.sqlReadsFiles, hasCatalog: false, catalog: checkCatalog(options.catalog) },

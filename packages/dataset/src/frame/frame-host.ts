@@ -64,6 +64,8 @@ export interface FrameHost {
   readonly createRdd: (lineage: Lineage) => Rdd<unknown>;
   /** Number of tasks that run at once. */
   readonly slotCount: () => number;
+  /** True if tasks run in other processes. */
+  readonly isRemote: () => boolean;
   /** The zone of dates and local times. undefined: the engine has its own setting. */
   readonly timeZone?: string;
   /** True if the engine cannot call JavaScript functions. */

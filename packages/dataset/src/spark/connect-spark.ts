@@ -151,6 +151,7 @@ function createSpark(session: SparkSession, version: string, { sqlDialect }: Spa
     toRdd: refuse(noRdds),
     createRdd: refuse(noRdds),
     slotCount: () => 1,
+    isRemote: () => true,
     lacksJsFunctions: true,
     sqlDialect,
     sqlAccess: { readsFiles: true, hasCatalog: true },

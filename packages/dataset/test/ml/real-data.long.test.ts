@@ -10,6 +10,17 @@ const frameOf = (length: number, rowOf: (i: number) => object): DataFrame =>
   tutti.createDataFrame(Array.from({ length }, (_, i) => rowOf(i)) as never) as unknown as DataFrame;
 const options = { features: ["x"], label: "y" } as const;
 
+test("boosted trees are the same whether their state changes in place or is read from files", async () => {
+  const fit = async (memoryBytesMax: number) => {
+    await using own = createContext({ threads: 1, memoryBytesMax });
+    const frame = own
+      .rangeFrame(3000)
+      .selectExpr("id % 97 as x", "id % 13 as z", "(id % 97 + id % 13 + id % 7) % 3 as y");
+    return (await ml.gradientBoostingClassifier({ features: ["x", "z"], label: "y", treeCount: 4 }).fit(frame)).trees;
+  };
+  expect(await fit(0)).toEqual(await fit(2 ** 26));
+});
+
 describe("skewed, rare and constant columns", () => {
   test.each([
     ["a frequent largest value", "case when i < 200 then i % 100 else 999 end", "i < 200"],

@@ -13,7 +13,8 @@ import { refuseWhatWouldChange } from "./serialized-values.ts";
  * rows does not, because rows are values. A null prototype becomes that of plain objects. Instances of user classes are
  * refused, because they would lose their methods.
  *
- * A `Float64Array` on a `SharedArrayBuffer` is not copied for its readers: they get the memory of the block, and must not write to it.
+ * A `Float64Array` on a `SharedArrayBuffer` is not copied for its readers: they get the memory of the block.
+ * On a cluster they must not write to it, because another worker may be fetching the block.
  *
  * A column is a tag (u8) and the data that the writer for this tag defines. Integers are little-endian. Typed arrays
  * are aligned to 8 bytes from the start of the block.

@@ -27,6 +27,8 @@ export interface FeatureBlocks extends Blocks {
   readonly isWeighted: boolean;
   /** Number of tasks that run at once. */
   readonly partCount: number;
+  /** True if tasks run in other processes. */
+  readonly isRemote: boolean;
 }
 
 /** The columns to read. */
@@ -73,9 +75,10 @@ export async function withBlocks<R>(
       : await readNumbers(frame, names, signal);
   const read = blocksOf(rdd, signal);
   const kept = (typeof isKept === "boolean" ? isKept : isKept(widthOf(list))) ? read.keep() : undefined;
-  const partCount = sessionOf(frame).host.slotCount();
+  const { host } = sessionOf(frame);
+  const tasks = { partCount: host.slotCount(), isRemote: host.isRemote() };
   try {
-    return await use({ ...(kept ?? read), names, list, isSparse, isWeighted: weight !== undefined, partCount });
+    return await use({ ...(kept ?? read), names, list, isSparse, isWeighted: weight !== undefined, ...tasks });
   } finally {
     kept?.release();
   }

@@ -1,14 +1,20 @@
+import { assert } from "@tutti/stdx";
 import type { BinnedBlock } from "./bins.ts";
 import { toShares, type Loss } from "./gradient.ts";
 import { blockRowsMax } from "./feature-block.ts";
-import { nodeFinder, type GrowingTree } from "./grow-trees.ts";
-import { floatsIn, sharedDoubles, shortsIn } from "./shared-arrays.ts";
+import { nodeFinder, stepDown, stepTable, type GrowingTree } from "./grow-trees.ts";
+import { floatsIn, intsIn, sharedDoubles, shortsIn } from "./shared-arrays.ts";
+import { openSlopeHistograms } from "./slope-histograms.ts";
 
 /** The state of boosting for the rows of a block. The value for a score and a row is at `score * rowCount + row`. */
 export interface BoostedBlock {
   readonly scores: Float64Array;
   /** Packed pairs of floats: the first and second derivative of the loss, times the weight of the row. */
   readonly slopes: Float64Array;
+  /** Packed integers, for a state that changes in place: the node of the growing tree that each row has reached. */
+  readonly nodes: Float64Array;
+  /** One number: the round that the state belongs to. -1 while it changes. */
+  readonly round: Float64Array;
 }
 
 /** A finished tree. */
@@ -23,6 +29,10 @@ export interface BoostArgs {
   readonly baselines: readonly number[];
   /** Trees to add to the scores in turn. */
   readonly trees: readonly BoostTree[];
+  /** The round that begins. */
+  readonly round: number;
+  /** True if tasks change the state instead of copying it. */
+  readonly isInPlace: boolean;
 }
 
 type Boosted = readonly [BinnedBlock, BoostedBlock];
@@ -43,8 +53,45 @@ export function boostKernel(blocks: readonly (BinnedBlock | Boosted)[], args: Bo
       const first = (index % baselines.length) * rowCount;
       addLeaves(scores.subarray(first, first + rowCount), nodes, tree.values);
     }
-    return { scores, slopes: slopesOf(block, scores, args.loss) };
+    const made: BoostedBlock = {
+      scores,
+      slopes: sharedDoubles(scores.length),
+      nodes: sharedDoubles(args.isInPlace ? Math.ceil(scores.length / 2) : 0),
+      round: sharedDoubles(1).fill(args.round),
+    };
+    writeSlopes([block, made], args.loss);
+    return made;
   });
+}
+
+/**
+ * Does the work of `boostKernel` in the memory of the state, because new memory for each round costs as much as the round. Returns
+ * false if the state must be computed again: it is a copy from a file, or an earlier attempt has changed it.
+ */
+export function boostInPlaceKernel(blocks: readonly Boosted[], { loss, trees, round }: BoostArgs): boolean {
+  if (!blocks.every(([, state]) => isShared(state) && state.round[0] === round - 1)) return false;
+  const tables = trees.map(stepTable);
+  for (const [block, state] of blocks) {
+    const rowCount = block.labels.length;
+    state.round[0] = -1;
+    for (const [score, { values }] of trees.entries()) {
+      const nodes = nodesOf([block, state], score);
+      stepDown(tables[score] as Int32Array, block, nodes);
+      addLeaves(state.scores.subarray(score * rowCount, (score + 1) * rowCount), nodes, values);
+      nodes.fill(0);
+    }
+    writeSlopes([block, state], loss);
+    state.round[0] = round;
+  }
+  return true;
+}
+
+function isShared({ round }: BoostedBlock): boolean {
+  return round.buffer instanceof SharedArrayBuffer;
+}
+
+function nodesOf([{ labels }, { nodes }]: Boosted, score: number): Int32Array {
+  return intsIn(nodes).subarray(score * labels.length, (score + 1) * labels.length);
 }
 
 function addLeaves(scores: Float64Array, nodes: Int32Array, values: Float64Array): void {
@@ -52,8 +99,7 @@ function addLeaves(scores: Float64Array, nodes: Int32Array, values: Float64Array
     scores[row] = (scores[row] as number) + (values[nodes[row] as number] as number);
 }
 
-function slopesOf({ labels, weights }: BinnedBlock, scores: Float64Array, loss: Loss): Float64Array {
-  const packed = sharedDoubles(scores.length);
+function writeSlopes([{ labels, weights }, { scores, slopes: packed }]: Boosted, loss: Loss): void {
   const slopes = floatsIn(packed);
   const rowCount = labels.length;
   const shares = new Float64Array(scores.length / rowCount);
@@ -75,10 +121,9 @@ function slopesOf({ labels, weights }: BinnedBlock, scores: Float64Array, loss: 
       slopes[2 * (k * rowCount + row) + 1] = weight * share * (1 - share);
     }
   }
-  return packed;
 }
 
-export interface SlopeArgs {
+export interface SlopeArgs extends Pick<BoostArgs, "round" | "isInPlace"> {
   /** A tree for each score. */
   readonly trees: readonly GrowingTree[];
   readonly slotCount: number;
@@ -87,72 +132,27 @@ export interface SlopeArgs {
 }
 
 /** Sums the rows of the growing nodes. Both derivatives and the number of rows of a bin are at `3 * (slot * binCount + bin)`. */
-export function slopeSumsKernel(blocks: readonly Boosted[], { trees, slotCount, firstBins }: SlopeArgs): Float64Array {
-  const size = 3 * (firstBins.at(-1) as number);
-  const sums = new Float64Array(slotCount * size);
-  const offsets = firstBins.map((bin) => 3 * bin);
-  const [nodes, rows] = [new Int32Array(blockRowsMax), new Int32Array(blockRowsMax)];
+export function slopeSumsKernel(blocks: readonly Boosted[], args: SlopeArgs): Float64Array {
+  const { trees, slotCount, firstBins } = args;
+  assert(
+    blocks.every(([, { round }]) => round[0] === args.round),
+    "the state belongs to the round",
+  );
+  const histograms = openSlopeHistograms(firstBins, slotCount);
+  const found = new Int32Array(blockRowsMax);
   for (const [score, tree] of trees.entries()) {
     if (!tree.slots.some((slot) => slot >= 0)) continue;
-    const findNodes = nodeFinder(tree);
-    const firsts = tree.slots.map((slot) => slot * size);
+    const [findNodes, table] = [nodeFinder(tree), stepTable(tree)];
     for (const [block, state] of blocks) {
       const rowCount = block.labels.length;
-      findNodes(block, nodes);
-      const count = chooseRows(nodes.subarray(0, rowCount), firsts, rows);
-      const slopes = floatsIn(state.slopes).subarray(2 * score * rowCount);
-      addRows(
-        sums,
-        { rows: rows.subarray(0, count), firsts: nodes, offsets },
-        { bins: shortsIn(block.bins), width: block.width, slopes },
-      );
+      const isInPlace = args.isInPlace && isShared(state);
+      const nodes = isInPlace ? nodesOf([block, state], score) : found.subarray(0, rowCount);
+      // A tree gains at most one level between the jobs that read it. A repeated step changes nothing.
+      if (!isInPlace) findNodes(block, nodes);
+      else if (tree.features.length > 1) stepDown(table, block, nodes);
+      const slopes = floatsIn(state.slopes).subarray(2 * score * rowCount, 2 * (score + 1) * rowCount);
+      histograms.add({ bins: shortsIn(block.bins), slopes, nodes }, tree.slots);
     }
   }
-  return sums;
-}
-
-/** Lists the rows of growing nodes, and replaces `nodes` by the positions of their histograms. Returns the number of these rows. */
-function chooseRows(nodes: Int32Array, firsts: Int32Array, rows: Int32Array): number {
-  let count = 0;
-  for (let row = 0; row < nodes.length; row += 1) {
-    const first = firsts[nodes[row] as number] as number;
-    rows[count] = row;
-    nodes[count] = first;
-    count += 1 + (first >> 31);
-  }
-  return count;
-}
-
-/** Adds two rows at a time, because the additions of one row wait for its bins. Integer operations spare the checks for overflow. */
-function addRows(
-  sums: Float64Array,
-  { rows, firsts, offsets }: { readonly rows: Int32Array; readonly firsts: Int32Array; readonly offsets: Int32Array },
-  { bins, width, slopes }: { readonly bins: Uint16Array; readonly width: number; readonly slopes: Float32Array },
-): void {
-  for (let index = 0; index < rows.length; index += 2) {
-    // A last single row is paired with itself, with the factor 0.
-    const other = Math.min(index + 1, rows.length - 1);
-    const factor = other - index;
-    const rowA = rows[index] as number;
-    const rowB = rows[other] as number;
-    const firstA = firsts[index] as number;
-    const firstB = firsts[other] as number;
-    const slopeA = slopes[2 * rowA] as number;
-    const slopeB = factor * (slopes[2 * rowB] as number);
-    const curvatureA = slopes[2 * rowA + 1] as number;
-    const curvatureB = factor * (slopes[2 * rowB + 1] as number);
-    const startA = Math.imul(rowA, width);
-    const startB = Math.imul(rowB, width);
-    for (let feature = 0; feature < width; feature += 1) {
-      const offset = offsets[feature] as number;
-      const a = (firstA + offset + Math.imul(3, bins[(startA + feature) | 0] as number)) | 0;
-      const b = (firstB + offset + Math.imul(3, bins[(startB + feature) | 0] as number)) | 0;
-      sums[a] = (sums[a] as number) + slopeA;
-      sums[(a + 1) | 0] = (sums[(a + 1) | 0] as number) + curvatureA;
-      sums[(a + 2) | 0] = (sums[(a + 2) | 0] as number) + 1;
-      sums[b] = (sums[b] as number) + slopeB;
-      sums[(b + 1) | 0] = (sums[(b + 1) | 0] as number) + curvatureB;
-      sums[(b + 2) | 0] = (sums[(b + 2) | 0] as number) + factor;
-    }
-  }
+  return histograms.sums();
 }

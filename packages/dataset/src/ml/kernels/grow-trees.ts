@@ -78,41 +78,34 @@ export function growKernel(blocks: readonly BinnedBlock[], args: GrowArgs, parti
  * Returns the function that writes for each row of a block the node without children that it reaches. Each row takes the same number of
  * steps without a branch, because the processor cannot predict its path.
  */
-export function nodeFinder({
-  features,
-  bins: limits,
-  children,
-}: GrowingTree): (block: BinnedBlock, nodes: Int32Array) => void {
-  const depths = new Int32Array(features.length);
-  const table = new Int32Array(4 * features.length);
-  for (const [node, feature] of features.entries()) {
-    const child = children[node] as number;
-    // A node without children leads to itself.
-    table.set(feature < 0 ? [0, 0xffff, node] : [feature, limits[node] as number, child], 4 * node);
-    if (feature >= 0) depths.fill((depths[node] as number) + 1, child, child + 2);
-  }
+export function nodeFinder(tree: GrowingTree): (block: BinnedBlock, nodes: Int32Array) => void {
+  const depths = new Int32Array(tree.features.length);
+  for (const [node, child] of tree.children.entries())
+    if (tree.features[node] !== -1) depths.fill((depths[node] as number) + 1, child, child + 2);
   const depth = depths.reduce((most, own) => Math.max(most, own));
-  return ({ bins: packed, width, labels }, nodes) =>
-    descend({ table, depth }, shortsIn(packed), width, nodes.subarray(0, labels.length));
+  const table = stepTable(tree);
+  return (block, nodes) => {
+    const own = nodes.subarray(0, block.labels.length).fill(0);
+    // Level by level, so that no step waits for the one before it.
+    for (let level = 0; level < depth; level += 1) stepDown(table, block, own);
+  };
 }
 
-function descend(
-  { table, depth }: { readonly table: Int32Array; readonly depth: number },
-  bins: Uint16Array,
-  width: number,
-  nodes: Int32Array,
-): void {
-  const [feature = 0, limit = 0, child = 0] = table;
-  const rowCount = nodes.length;
-  for (let row = 0, at = feature; row < rowCount; row += 1, at = (at + width) | 0)
-    nodes[row] = (child - ((limit - (bins[at] as number)) >> 31)) | 0;
-  // Level by level, so that no step waits for the one before it.
-  for (let level = 1; level < depth; level += 1) {
-    for (let row = 0, start = 0; row < rowCount; row += 1, start = (start + width) | 0) {
-      const at = (nodes[row] as number) << 2;
-      const bin = bins[(start + (table[at] as number)) | 0] as number;
-      nodes[row] = ((table[at | 2] as number) - (((table[at | 1] as number) - bin) >> 31)) | 0;
-    }
+/** Returns the feature, the last bin of the first child and that child for each node, at `4 * node`. A leaf leads to itself. */
+export function stepTable({ features, bins, children }: GrowingTree): Int32Array {
+  const table = new Int32Array(4 * features.length);
+  for (const [node, feature] of features.entries())
+    table.set(feature < 0 ? [0, 0xffff, node] : [feature, bins[node] as number, children[node] as number], 4 * node);
+  return table;
+}
+
+/** Moves each row from its node to a child. */
+export function stepDown(table: Int32Array, block: BinnedBlock, nodes: Int32Array): void {
+  const [bins, { width }] = [shortsIn(block.bins), block];
+  for (let row = 0, start = 0; row < nodes.length; row += 1, start = (start + width) | 0) {
+    const at = (nodes[row] as number) << 2;
+    const bin = bins[(start + (table[at] as number)) | 0] as number;
+    nodes[row] = ((table[at | 2] as number) - (((table[at | 1] as number) - bin) >> 31)) | 0;
   }
 }
 

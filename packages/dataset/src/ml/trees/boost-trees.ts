@@ -1,7 +1,7 @@
 import type { Blocks, KeptBlocks } from "../data/blocks.ts";
 import type { FeatureBlocks } from "../data/feature-blocks.ts";
 import type { ClassTotals } from "../data/read-classes.ts";
-import type { BoostTree } from "../kernels/boost.ts";
+import type { BoostArgs, BoostTree } from "../kernels/boost.ts";
 import type { Loss } from "../kernels/gradient.ts";
 import { addArrays, addTimes } from "../kernels/vector-math.ts";
 import { findBinLimits } from "./find-bin-limits.ts";
@@ -31,7 +31,7 @@ interface BoostNode extends SplitNode {
   sums: Sums;
 }
 
-interface Growth extends BoostSettings {
+interface Growth extends BoostSettings, Pick<BoostArgs, "round" | "isInPlace"> {
   readonly firstBins: Int32Array;
   /** Pairs of binned rows and their derivatives. */
   readonly rows: Blocks;
@@ -73,13 +73,19 @@ export async function boostTrees(blocks: FeatureBlocks & ClassTotals, settings: 
   const grown: BoostNode[][] = [];
   const packed: BoostTree[] = [];
   try {
+    let isInPlace = !blocks.isRemote;
     for (let round = 0, rows: Blocks = binned; round < settings.treeCount; round += 1) {
-      const isFresh = round % lineageMax === 0;
-      const trees = packed.slice(isFresh ? 0 : -baselines.length);
-      const state = (isFresh ? binned : rows).map("boost", { loss, baselines, trees }).keep();
-      states.push(state);
-      rows = binned.zip(state);
-      for (const nodes of await growTrees(baselines.length, { ...settings, firstBins, rows })) {
+      const args = { loss, baselines, round, isInPlace, trees: packed.slice(-baselines.length) };
+      const isTried: boolean = isInPlace && round > 0;
+      if (isTried) isInPlace = (await rows.run("boostInPlace", args)).every(Boolean);
+      if (!isInPlace || round === 0) {
+        const isFresh = isTried || round % lineageMax === 0;
+        const trees = isFresh ? [...packed] : args.trees;
+        const state = (isFresh ? binned : rows).map("boost", { ...args, isInPlace, trees }).keep();
+        states.push(state);
+        rows = binned.zip(state);
+      }
+      for (const nodes of await growTrees(baselines.length, { ...settings, firstBins, rows, round, isInPlace })) {
         grown.push(nodes);
         packed.push({ ...packTree(nodes, new Int32Array(0)), values: Float64Array.from(nodes, valueOf) });
       }
@@ -135,7 +141,7 @@ async function growTrees(scoreCount: number, growth: Growth): Promise<BoostNode[
 async function sumNodes(
   trees: readonly BoostNode[][],
   wanted: readonly Omit<OpenNode, "histogram">[],
-  { rows, firstBins }: Growth,
+  { rows, firstBins, round, isInPlace }: Growth,
 ): Promise<OpenNode[]> {
   const size = 3 * (firstBins.at(-1) as number);
   const nodesMax = Math.max(1, Math.floor(histogramBytesMax / 8 / size));
@@ -144,7 +150,8 @@ async function sumNodes(
     const own = wanted.slice(from, from + nodesMax);
     const growing = trees.map((nodes) => packTree(nodes, new Int32Array(nodes.length).fill(-1)));
     for (const [slot, { score, index }] of own.entries()) growing[score]?.slots.fill(slot, index, index + 1);
-    const sums = addArrays(await rows.run("slopeSums", { trees: growing, slotCount: own.length, firstBins }));
+    const args = { trees: growing, slotCount: own.length, firstBins, round, isInPlace };
+    const sums = addArrays(await rows.run("slopeSums", args));
     for (const [slot, { score, index }] of own.entries())
       summed.push({ score, index, histogram: sums.subarray(slot * size, (slot + 1) * size) });
   }
