@@ -285,6 +285,8 @@ export function createFrameEngine({
     partsOf: (text) => withConnection((connection) => stableParts(text, connection)),
     flowOf: (text, streams) => withConnection((connection) => flowOfText(text, streams, connection)),
     async *run(whole, options) {
+      throwIfAborted(options.signal);
+      if (whole.kind === "local" && options.local.get(whole.attachment.id)?.rowCount === 0) return;
       const { plan, close } = await open(whole, options);
       try {
         yield* (await rowsFromStart(plan, options, host)) ?? run(plan, options);
@@ -298,9 +300,9 @@ export function createFrameEngine({
         const sql = (query: string): string => `CREATE TABLE ${sqlName(id)} AS ${query}`;
         await reading(plan, () => execute(plan, (query, connection) => connection.run(sql(query)), options));
       }),
-    drop: (id) =>
+    drop: (ids) =>
       withConnection(async (connection) => {
-        await connection.run(`DROP TABLE IF EXISTS ${sqlName(id)}`);
+        await connection.run(ids.map((id) => `DROP TABLE IF EXISTS ${sqlName(id)}`).join(";"));
       }),
     save: (whole, target, options) => withQuery(whole, options, ({ plan }) => save(plan, target, options)),
     async stage(whole, target, options) {
@@ -345,7 +347,8 @@ async function lendAll(run: Pick<QueryRun, "local">): Promise<() => void> {
 async function* runPlan(plan: ResolvedPlan, run: QueryRun, { connect, compile }: Access): AsyncGenerator<ColumnBatch> {
   const connection = await connect();
   const query = (isWide: boolean): Promise<string> => compile(plan, connection, { isWide, run });
-  const isShort = rowsMaxOf(plan) < streamedRowsMin || (run.keepsAllRows === true && isBlocking(plan));
+  const rowsMax = rowsMaxOf(plan, (id) => run.local.get(id)?.rowCount);
+  const isShort = rowsMax < streamedRowsMin || (run.keepsAllRows === true && isBlocking(plan));
   yield* streamRows(query, plan.schema, { run, connection, isShort });
 }
 

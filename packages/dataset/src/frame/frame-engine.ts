@@ -86,8 +86,8 @@ export interface FrameEngine {
   readonly run: (plan: ResolvedPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;
   /** Computes a result once and keeps it. Nodes of the kind `kept` read it by this id. */
   readonly keep: (plan: ResolvedPlan, id: string, run: QueryRun) => Promise<void>;
-  /** Releases a kept result. Does nothing if the id is unknown. */
-  readonly drop: (id: string) => Promise<void>;
+  /** Releases kept results. Ignores unknown ids. */
+  readonly drop: (ids: readonly string[]) => Promise<void>;
   /** Writes a result and returns its number of rows. */
   readonly save: (plan: ResolvedPlan, target: SaveTarget, run: QueryRun) => Promise<number>;
   /** Writes a result to a table and returns its number of rows. undefined: the engine has no catalog. */

@@ -98,7 +98,7 @@ export interface FrameSession {
   readonly later: (schema: Schema, compute: (signal: AbortSignal | undefined) => Promise<RowsInMemory>) => PlanNode;
   /** Computes the cached frames and deferred rows that the plan reads and that do not exist yet. */
   readonly keep: (plan: ResolvedPlan, signal: AbortSignal | undefined) => Promise<void>;
-  readonly release: (attachment: string) => Promise<void>;
+  readonly release: (...attachments: readonly string[]) => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
@@ -136,7 +136,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
 
   const node = (shape: PlanShape): PlanNode => {
     host.checkOpen();
-    const site = callSite();
+    const site = shape.kind === "analyzed" ? undefined : callSite();
     const state = { schemas, conditions };
     const plan = withWholeScans(
       withOwnScan(Object.freeze(site === undefined ? shape : { ...shape, site }), state),
@@ -276,10 +276,9 @@ export function createFrameSession(host: FrameHost): FrameSession {
     }
   };
 
-  const release = async (attachment: string): Promise<void> => {
-    if (!kept.delete(attachment)) return;
-    const engine = await host.loadedEngine();
-    await engine?.drop(attachment);
+  const release = async (...attachments: readonly string[]): Promise<void> => {
+    const ids = attachments.filter((attachment) => kept.delete(attachment));
+    if (ids.length > 0) await (await host.loadedEngine())?.drop(ids);
   };
 
   return {
@@ -311,7 +310,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
     local: (held) => hold({ rows: held }, held),
     later: (schema, compute) => hold({ rows: undefined, compute }, { schema, rowCount: 0 }),
     close: async () => {
-      for (const attachment of [...kept.keys()]) await release(attachment);
+      await release(...kept.keys());
       await (await host.loadedEngine())?.close?.();
       await spools.close();
     },

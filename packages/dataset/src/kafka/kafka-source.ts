@@ -46,7 +46,7 @@ export interface KafkaSource<K, V> extends StreamSource {
 /** The options of each source, from which another engine builds its own. */
 export const kafkaSourceOptions: WeakMap<object, KafkaSourceOptions<unknown, unknown>> = new WeakMap();
 
-/** How often the source asks for new records. */
+/** How often the source asks for new records if none have woken it, which finds new partitions and errors. */
 const lookMs = 100;
 
 const checkNames: OptionChecker<Partial<KafkaSourceOptions>> = optionChecker<Partial<KafkaSourceOptions>>(
@@ -194,7 +194,11 @@ function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: S
       return { lag, offset, order: ranges.length === 1 ? "in-order" : hasAll ? "by-partition" : "unknown" };
     },
     async changed(signal) {
-      await delay(lookMs, undefined, { signal }).catch(() => undefined);
+      const pause = delay(lookMs, undefined, { signal }).catch(() => undefined);
+      const source = await opened();
+      // The next look reports an error of the wait.
+      const arrivals = [...(ends ?? [])].map(([name, { offsets }]) => source.arrived(name, offsets, signal).catch(() => pause));
+      await Promise.race([pause, ...arrivals]);
     },
     freeze: async () => void (frozen = await findEnds()),
     async close() {

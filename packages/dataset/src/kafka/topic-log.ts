@@ -59,6 +59,8 @@ export interface RecordReader {
   topicId(topic: string): Promise<string | undefined>;
   /** Reads ranges to their ends. The records of a partition are in order. Waits for transactions that are still open. */
   read(ranges: readonly RecordRange[]): AsyncIterable<readonly StoredRecord[]>;
+  /** Resolves when a partition may have records at its offset. It can miss them, so the caller must also poll. */
+  arrived(topic: string, offsets: readonly number[], signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 }
 

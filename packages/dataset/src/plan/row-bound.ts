@@ -1,18 +1,21 @@
 import type { ResolvedPlan } from "./resolved-plan.ts";
 
-/** Returns the maximum number of rows of a plan. Infinity: it depends on the data. */
-export function rowsMaxOf(plan: ResolvedPlan): number {
+/** Returns the maximum number of rows of a plan. Infinity: it depends on the data. `countOf` knows the rows in memory. */
+export function rowsMaxOf(plan: ResolvedPlan, countOf?: (attachment: string) => number | undefined): number {
+  const of = (input: ResolvedPlan): number => rowsMaxOf(input, countOf);
   switch (plan.kind) {
+    case "local":
+      return countOf?.(plan.attachment.id) ?? Infinity;
     case "aggregate":
-      return plan.keys.length === 0 ? 1 : rowsMaxOf(plan.input) * Math.max(1, plan.groupingSets.length);
+      return plan.keys.length === 0 ? 1 : of(plan.input) * Math.max(1, plan.groupingSets.length);
     case "limit":
-      return Math.min(plan.count ?? Infinity, rowsMaxOf(plan.input));
+      return Math.min(plan.count ?? Infinity, of(plan.input));
     case "project":
     case "filter":
     case "sort":
     case "distinct":
     case "sample":
-      return rowsMaxOf(plan.input);
+      return of(plan.input);
     default:
       return Infinity;
   }

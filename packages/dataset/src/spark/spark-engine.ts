@@ -142,12 +142,14 @@ export function createSparkEngine(session: SparkSession): SparkEngine {
           kept.set(id, responseType.value.relation?.relationId ?? "");
       }
     },
-    async drop(id) {
-      const relationId = kept.get(id);
-      if (!kept.delete(id) || relationId === undefined) return;
-      const value = { relation: { relationId } };
-      const command = { commandType: { case: "removeCachedRemoteRelationCommand", value } } as const;
-      for await (const _ of respond({ opType: { case: "command", value: command } }, { local: new Map() }));
+    async drop(ids) {
+      for (const id of ids) {
+        const relationId = kept.get(id);
+        if (!kept.delete(id) || relationId === undefined) continue;
+        const value = { relation: { relationId } };
+        const command = { commandType: { case: "removeCachedRemoteRelationCommand", value } } as const;
+        for await (const _ of respond({ opType: { case: "command", value: command } }, { local: new Map() }));
+      }
     },
     save: (plan: ResolvedPlan, target: SaveTarget, options) =>
       write(plan, options, (input) => fileWrite(input, target)),

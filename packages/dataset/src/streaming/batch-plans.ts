@@ -8,8 +8,12 @@ import type { Schema } from "../plan/data-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import { walkPlan } from "../plan/walk-plan.ts";
+import { knownRowCount, type RowsOfLeaf } from "./known-rows.ts";
 
 export type KeptPlan = Extract<ResolvedPlan, { kind: "kept" }>;
+
+/** Reading this many rows from memory a few times takes less than creating and dropping a table. */
+const rereadRowsMax = 256;
 
 /** Creates and runs the plans of a query, and keeps results in the engine: for one batch, or until they are released. */
 export class BatchPlans {
@@ -30,8 +34,22 @@ export class BatchPlans {
     return this.#session.node({ kind: "analyzed", plan });
   }
 
+  readonly rowsOf: RowsOfLeaf = (leaf) => this.#session.presentRowsOf(leaf).get(leaf.attachment.id);
+
+  /** Returns a plan without steps if it is known to have no rows. */
+  simplified(plan: ResolvedPlan): ResolvedPlan {
+    return plan.kind !== "local" && knownRowCount(plan, this.rowsOf) === 0 ? this.inMemory([], plan.schema) : plan;
+  }
+
   /** Makes a plan whose rows are computed at most once in this batch. */
-  once(input: ResolvedPlan): KeptPlan {
+  once(given: ResolvedPlan): ResolvedPlan {
+    const input = this.simplified(given);
+    if (input.kind === "local" && (this.rowsOf(input)?.rowCount ?? Infinity) <= rereadRowsMax) return input;
+    return this.kept(input);
+  }
+
+  /** Like `once`, but always in the engine. */
+  kept(input: ResolvedPlan): KeptPlan {
     const plan = this.lasting(input);
     this.#kept.add(plan.attachment);
     return plan;
@@ -65,7 +83,7 @@ export class BatchPlans {
   }
 
   async endBatch(): Promise<void> {
-    for (const id of this.#kept) await this.#session.release(id);
+    await this.#session.release(...this.#kept);
     this.#kept.clear();
     if (this.#files.size > 0) await (await this.#session.host.loadedEngine())?.releaseFiles?.([...this.#files]);
     this.#files.clear();

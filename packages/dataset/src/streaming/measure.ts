@@ -1,21 +1,36 @@
-import type { Shape } from "../frame/column-types.ts";
-import type { DataFrame } from "../frame/data-frame.ts";
-import type { Timestamp } from "../frame/rows/values.ts";
+import { epochMicrosOf, type Timestamp } from "../frame/rows/values.ts";
 import { longType, timestampType } from "../plan/data-type.ts";
 import type { Resolved, ResolvedPlan } from "../plan/resolved-plan.ts";
 import { columnAt } from "../plan/analyze/scope.ts";
+import type { BatchPlans } from "./batch-plans.ts";
+import { knownRowCount, knownValues, type RowsOfLeaf } from "./known-rows.ts";
 
 /** A number about the rows of a plan: how many there are, or the first or last time in a column. */
 export type Measure =
   | { readonly kind: "count"; readonly rows: ResolvedPlan }
   | { readonly kind: "earliest" | "latest"; readonly rows: ResolvedPlan; readonly column: number };
 
-/** Computes all measures with one query. Times are in milliseconds; undefined: there is no time. */
-export async function measure(
-  measures: readonly Measure[],
-  frameOf: (plan: ResolvedPlan) => DataFrame<Shape>,
-): Promise<(number | undefined)[]> {
-  const plans = measures.map(planOf);
+/** Computes all measures with at most one query. Times are in milliseconds; undefined: there is no time. */
+export async function measure(measures: readonly Measure[], plans: BatchPlans): Promise<(number | undefined)[]> {
+  const known = measures.map((one) => knownMeasure(one, plans.rowsOf));
+  const queried = await query(measures.filter((_, index) => known[index] === undefined).map(planOf), plans);
+  return known.map((one) => (one === undefined ? queried.shift() : one.value));
+}
+
+/** undefined: the measure needs a query. */
+function knownMeasure(one: Measure, rowsOf: RowsOfLeaf): { readonly value: number | undefined } | undefined {
+  if (one.kind === "count") {
+    const value = knownRowCount(one.rows, rowsOf);
+    return value === undefined ? undefined : { value };
+  }
+  const values = knownValues(one.rows, one.column, rowsOf);
+  if (values === undefined || (values.length > 0 && one.rows.schema[one.column]?.type.kind !== "timestamp")) return undefined;
+  const choose = one.kind === "latest" ? Math.max : Math.min;
+  const times = values.flatMap((time) => numberOf(time) ?? []);
+  return { value: times.length === 0 ? undefined : times.reduce((a, b) => choose(a, b)) };
+}
+
+async function query(plans: readonly ResolvedPlan[], batch: BatchPlans): Promise<(number | undefined)[]> {
   const [first, ...others] = plans;
   if (first === undefined) return [];
   const all = others.reduce(
@@ -30,8 +45,10 @@ export async function measure(
   );
   const schema = all.schema.map((field, index) => ({ ...field, name: String(index) }));
   const columns = schema.map((_, index) => columnAt(all.schema, index));
-  const [row = {}] = await frameOf({ kind: "project", input: all, columns, schema }).collect();
-  return plans.map((_, index) => numberOf((row as Record<string, unknown>)[String(index)]));
+  const row: ResolvedPlan = { kind: "project", input: all, columns, schema };
+  // The limit tells the engine that the result is short.
+  const [found = {}] = await batch.frame({ kind: "limit", input: row, count: 1, offset: 0, schema }).collect();
+  return plans.map((_, index) => numberOf((found as Record<string, unknown>)[String(index)]));
 }
 
 function planOf(one: Measure): ResolvedPlan {
@@ -51,5 +68,5 @@ function planOf(one: Measure): ResolvedPlan {
 
 function numberOf(value: unknown): number | undefined {
   if (value === null || value === undefined) return undefined;
-  return typeof value === "bigint" ? Number(value) : Number((value as Timestamp).epochMicros / 1000n);
+  return typeof value === "bigint" ? Number(value) : Number(epochMicrosOf(value as Timestamp) / 1000n);
 }

@@ -66,7 +66,8 @@ export async function readSource({ source, schema, name }: QuerySource, read: So
   const rows = result as readonly object[];
   const inMemory = (valid: readonly object[]): ResolvedPlan => {
     const local = plans.inMemory(valid, schema);
-    return namesFiles && valid.length === 0 ? withFileName(local, plans, "") : plans.once(local);
+    if (!namesFiles) return plans.once(local);
+    return valid.length === 0 ? withFileName(local, plans, "") : plans.kept(local);
   };
   try {
     if (rows.every(isRow)) return inMemory(rows);
@@ -94,7 +95,7 @@ function withFileName(rows: ResolvedPlan, plans: BatchPlans, fileName: string | 
       ? callWith("input_file_name", [])
       : { kind: "literal", value: fileName, type: stringType, nullable: false };
   const schema = [...rows.schema, { name: fileNameColumn, type: stringType, nullable: false }];
-  return firstColumns(plans.once(nameFiles({ ...withColumns(rows, [name]), schema })), rows.schema);
+  return firstColumns(plans.kept(nameFiles({ ...withColumns(rows, [name]), schema })), rows.schema);
 }
 
 /** Returns why a value is not a row with these columns. undefined: it is one. */

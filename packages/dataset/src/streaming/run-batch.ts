@@ -145,7 +145,7 @@ export class BatchRunner {
       await write(deadLetters, plans.inMemory(rejected, deadLetterColumns.schema));
     const rows = new Map(Array.from(news, ([{ attachment }, one]) => [attachment, one.rows]));
     const planned = this.#plan(rows, { ...start, batch: number, closedMs: start.watermarkMs, signal: stop.signal });
-    await write(sink, planned.rows);
+    await write(sink, plans.simplified(planned.rows));
     stop.signal.throwIfAborted();
     const writtenMs = performance.now();
     const { counts, lateRows, wakeAtMs, seen } = await this.#measure(planned, [...news.values()], start);
@@ -249,7 +249,7 @@ export class BatchRunner {
         rows: filtered(rows, callOf("isnotnull", [columnAt(rows.schema, column)])),
       })),
     ];
-    const found = await measure(groups.flat(), (one) => this.#plans.frame(one));
+    const found = await measure(groups.flat(), this.#plans);
     const [timeouts = [], counts = [], late = [], latest = [], earliest = [], timed = []] = groups.map(({ length }) =>
       found.splice(0, length),
     );

@@ -183,6 +183,18 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     return new HandlerRun({ backend, topic: this.name, decode: this.#decode, handler, running }, options);
   }
 
+  /** Lets the streams of `@tutti/dataset` wait for committed records at the offsets of all partitions. It is no public API. */
+  watchRecords(): { wait(offsets: readonly number[], signal: AbortSignal): Promise<void>; close(): void } {
+    const feed = this.#backend.openFeed(this.name);
+    return {
+      async wait(offsets, signal) {
+        const positions = new Map(offsets.entries());
+        if ((await feed.take(positions)) === undefined) await feed.wait(positions, signal);
+      },
+      close: () => feed.close(),
+    };
+  }
+
   offsets(): readonly PartitionOffsets[] {
     return this.#backend.offsetsNow(this.name);
   }

@@ -36,7 +36,8 @@ export function topicsLog(place: TopicsPlace): TopicLog {
     async openReader(options = {}) {
       const { topics, close } = await place.open();
       const find = topicFinder(topics, { describe: describe("reading", "from") });
-      return { ...topicsReader(topics, find, options), close };
+      const reader = topicsReader(topics, find, options);
+      return { ...reader, close: () => reader.close().finally(close) };
     },
     async openWriter(id, { compression } = {}) {
       const { topics, close } = await place.open();

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import type { PartitionOffsets } from "@tutti/topics";
 import { DatasetError } from "../../base/dataset-error.ts";
@@ -12,12 +13,30 @@ const chunkSize = 1_000;
 /** Waits for an open transaction. Those of our writers time out after a minute. */
 const transactionWaits: RetryPolicy = { timeoutMs: 120_000, firstDelayMs: 10, delayMsMax: 200 };
 
+/** The result of the internal method `watchRecords`, which topics of an older `@tutti/topics` lack. */
+interface RecordWatch {
+  wait(offsets: readonly number[], signal: AbortSignal): Promise<void>;
+  close(): void;
+}
+
 export function topicsReader(
   topics: GivenTopics,
   find: FindTopic,
   options: RecordReaderOptions,
-): Omit<RecordReader, "close"> {
+): RecordReader {
+  const watches = new Map<string, RecordWatch>();
   return {
+    async arrived(name, offsets, signal) {
+      const topic = await find(name);
+      if (signal.aborted) return;
+      if (!("watchRecords" in topic)) return void (await once(signal, "abort"));
+      const watch = watches.get(name) ?? (topic.watchRecords as () => RecordWatch)();
+      watches.set(name, watch);
+      await watch.wait(offsets, signal);
+    },
+    async close() {
+      for (const watch of watches.values()) watch.close();
+    },
     offsets: (name, place) => explained(async () => offsetsIn(await find(name), place)),
     async topicId(name) {
       const id = (await explained(() => describeTopic(topics, name)))?.id ?? "";

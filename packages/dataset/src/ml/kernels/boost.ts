@@ -108,7 +108,7 @@ function writeSlopes([{ labels, weights }, { scores, slopes: packed }]: Boosted,
     const weight = weights === undefined ? 1 : (weights[row] as number);
     if (loss !== "softmax") {
       const score = scores[row] as number;
-      const predicted = loss === "squares" ? score : 1 / (1 + Math.exp(-score));
+      const predicted = loss === "squares" ? score : 1 / (1 + roughExp(-score));
       slopes[2 * row] = weight * (predicted - label);
       slopes[2 * row + 1] = loss === "squares" ? weight : weight * predicted * (1 - predicted);
       continue;
@@ -121,6 +121,17 @@ function writeSlopes([{ labels, weights }, { scores, slopes: packed }]: Boosted,
       slopes[2 * (k * rowCount + row) + 1] = weight * share * (1 - share);
     }
   }
+}
+
+/** Powers of e from -16 to 16, in steps of 1/64. */
+const powers = Float64Array.from({ length: 2049 }, (_, step) => Math.exp(step / 64 - 16));
+
+/** Has ten digits, which is enough for a float, and takes a third of the time of `Math.exp`. */
+function roughExp(x: number): number {
+  if (!(x > -16 && x < 16)) return Math.exp(x);
+  const step = (x * 64 + 1024.5) | 0;
+  const rest = x - (step - 1024) * 0.015625;
+  return (powers[step] as number) * (1 + rest * (1 + rest * (0.5 + rest * (1 / 6))));
 }
 
 export interface SlopeArgs extends Pick<BoostArgs, "round" | "isInPlace"> {

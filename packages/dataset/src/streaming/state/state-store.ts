@@ -4,6 +4,7 @@ import { columnAt } from "../../plan/analyze/scope.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type { BatchPlans, KeptPlan } from "../batch-plans.ts";
+import { knownRowCount } from "../known-rows.ts";
 import type { StateChange } from "./batch-inputs.ts";
 import type { StateLayout } from "./state-layout.ts";
 import { nullOf, projected, unionOf } from "./plan-parts.ts";
@@ -117,18 +118,26 @@ export class StateStore {
     const { step, added, merged } = change;
     const directory = `${step}/${batch}`;
     const rowCount = before.reduce((sum, one) => sum + one.rowCount, 0);
-    if (this.#outdated.delete(step) || rowCount <= (this.#parts.wholeRowsMax ?? defaultWholeRowsMax)) {
-      const all = merged(unionOf(this.rowsOf(step, added.schema), added), true);
+    const { plans, checkpoint, wholeRowsMax = defaultWholeRowsMax } = this.#parts;
+    const isOutdated = this.#outdated.delete(step);
+    const addsNothing = !isOutdated && knownRowCount(added, plans.rowsOf) === 0;
+    if (isOutdated || rowCount <= wholeRowsMax) {
+      const stored = this.rowsOf(step, added.schema);
+      const all = merged(addsNothing ? stored : unionOf(stored, added), true);
+      // Counting takes less than writing files, and most batches without rows remove nothing either.
+      const mayStay = addsNothing && checkpoint !== undefined && rowCount > 0;
+      if (mayStay && (await plans.frame(all).count()) === rowCount) return before;
       return [await this.#write({ directory, level: 0 }, all)];
     }
-    const news = await this.#parts.plans.hold(added);
-    const newCount = await this.#parts.plans.frame(news).count();
+    if (addsNothing) return before;
+    const news = await plans.hold(added);
+    const newCount = await plans.frame(news).count();
     if (newCount === 0) {
-      this.#parts.plans.release(news);
+      plans.release(news);
       return before;
     }
     const { first, level } = firstToMerge([...before, { rowCount: newCount, level: 0 }]);
-    this.#parts.plans.release(news);
+    plans.release(news);
     const rest = before.slice(first).reduceRight<ResolvedPlan>((later, { rows }) => unionOf(rows, later), news);
     const rows = first >= before.length ? news : merged(rest, first === 0);
     return [...before.slice(0, first), await this.#write({ directory, level }, rows)];
