@@ -241,7 +241,7 @@ function writeTuples(writer: ByteWriter, values: readonly unknown[], depth: numb
     if (!Array.isArray(tuple) || tuple.length !== length || Object.getPrototypeOf(tuple) !== Array.prototype)
       return false;
     // Arrays with holes or named properties keep their shape only in V8's format.
-    if (Object.keys(tuple).length !== length) return false;
+    if (Object.values(tuple).length !== length) return false;
     for (let column = 0; column < length; column += 1) (columns[column] as unknown[])[row] = tuple[column];
   }
   writer.u8(tags.tuple);

@@ -12,8 +12,14 @@ export type ToThread =
   /** Sent once to each thread, and again after the broadcast was dropped. */
   | { readonly kind: "broadcast"; readonly shipment: BroadcastShipment }
   | { readonly kind: "dropBroadcast"; readonly id: string }
-  | {
-      readonly kind: "task";
+  /** Tasks that run one after another, until one fails or some milliseconds have passed. */
+  | { readonly kind: "tasks"; readonly tasks: readonly TaskMessage[] }
+  /** A function for `calls`. Sent once to each thread. */
+  | (AnnouncedFunction & Relocated)
+  | ({ readonly kind: "calls"; readonly id: number } & SentBatch)
+  | { readonly kind: "forget"; readonly keys: readonly string[] };
+
+export interface TaskMessage {
       readonly stageKey: string;
       readonly partition: number;
       readonly attempt: number;
@@ -24,11 +30,7 @@ export type ToThread =
       readonly isMetered?: boolean;
       /** One word, set to 1 when the job is over. A busy thread sees it without reading its messages. */
       readonly jobIsOver: Int32Array<SharedArrayBuffer>;
-    }
-  /** A function for `calls`. Sent once to each thread. */
-  | (AnnouncedFunction & Relocated)
-  | ({ readonly kind: "calls"; readonly id: number } & SentBatch)
-  | { readonly kind: "forget"; readonly keys: readonly string[] };
+}
 
 interface Relocated {
   readonly relocation?: Relocation | undefined;
@@ -55,12 +57,7 @@ export type SentAnswer =
   | { readonly kind: "value"; readonly value: unknown }
   | { readonly kind: "error"; readonly error: PortableError };
 
-export type DoneMessage = Extract<FromThread, { kind: "done" }>;
-export type CalledMessage = Extract<FromThread, { kind: "called" }>;
-
-/** Messages from a thread. It runs one task at a time, so only batches of calls have an id. */
-export type FromThread =
-  | {
+export interface DoneMessage {
       readonly kind: "done";
       readonly slices: readonly (readonly StoredBlock[])[];
       readonly rowCount: number;
@@ -69,10 +66,19 @@ export type FromThread =
       /** Totals of the task's meter, and its spilled rows. */
       readonly inputBytes: number;
       readonly spilledBytes: number;
-    }
+readonly ranMs: number;
+}
+
+export type TaskEnd = DoneMessage | { readonly kind: "failed"; readonly error: PortableError };
+export type TaskEnds = readonly [TaskEnd, ...TaskEnd[]];
+export type CalledMessage = Extract<FromThread, { kind: "called" }>;
+
+/** Messages from a thread. It runs one task at a time, so only batches of calls have an id. */
+export type FromThread =
+  /** The ends of the tasks that have run. */
+  | { readonly kind: "ran"; readonly ends: TaskEnds }
   | { readonly kind: "note"; readonly id: number; readonly note: CallNote }
   | { readonly kind: "called"; readonly id: number; readonly answers: readonly SentAnswer[]; readonly ranMs: number }
-  | { readonly kind: "failed"; readonly error: PortableError }
   /** An error that nothing in the thread caught. The thread must be ended. */
   | { readonly kind: "crashed"; readonly error: PortableError };
 

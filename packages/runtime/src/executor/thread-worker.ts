@@ -14,10 +14,9 @@ import { portError } from "./portable-error.ts";
 import { openAttemptBlocks } from "./attempt-blocks.ts";
 import { isNativePending, runNative } from "./native-calls.ts";
 import { readBlock, readingBlocks } from "./stored-block.ts";
-import type { FromThread, SentAnswer, SentCall, ToThread } from "./thread-messages.ts";
+import type { DoneMessage, FromThread, SentAnswer, SentCall, TaskEnd, TaskMessage, ToThread } from "./thread-messages.ts";
 
 type StageMessage = Extract<ToThread, { kind: "stage" }>;
-type TaskMessage = Extract<ToThread, { kind: "task" }>;
 
 interface LoadedStage {
   readonly message: StageMessage;
@@ -43,7 +42,23 @@ async function loadStage(message: StageMessage): Promise<LoadedStage> {
   return { message, run, closures: await reviveWith(closures, here) };
 }
 
-async function runTask(task: TaskMessage): Promise<FromThread> {
+/** Tasks that have ended wait no longer than this for the start of another one. */
+const tasksMsMax = 5;
+
+async function runTasks(tasks: readonly TaskMessage[]): Promise<void> {
+  const startedAtMs = performance.now();
+  const ends: TaskEnd[] = [];
+  for (const task of tasks) {
+    const end = await runTask(task).catch((thrown: unknown): TaskEnd => ({ kind: "failed", error: portError(thrown) }));
+    ends.push(end);
+    if (end.kind === "failed" || performance.now() > startedAtMs + tasksMsMax) break;
+  }
+  const notes = ends.flatMap((end) => (end.kind === "done" ? end.notes : []));
+  parentPort?.postMessage(withBuffers({ kind: "ran", ends }, notes));
+}
+
+async function runTask(task: TaskMessage): Promise<DoneMessage> {
+  const startedAtMs = performance.now();
   const stage = await stages.get(task.stageKey);
   if (stage === undefined) throw new RuntimeError("invalid-argument", `stage ${task.stageKey} was never announced`);
   const blocks = openAttemptBlocks(task.place);
@@ -72,7 +87,7 @@ async function runTask(task: TaskMessage): Promise<FromThread> {
     const slices = blocks.finish(output.slices);
     const { rowCount, sliceRows, notes = [] } = output;
     spilledBytes += blocks.spilledBytes();
-    return { kind: "done", slices, rowCount, sliceRows, notes, inputBytes, spilledBytes };
+    return { kind: "done", slices, rowCount, sliceRows, notes, inputBytes, spilledBytes, ranMs: performance.now() - startedAtMs };
   } finally {
     blocks.close();
   }
@@ -159,10 +174,8 @@ parentPort?.on("message", (message: ToThread) => {
       stages.set(message.stageKey, loading);
       break;
     }
-    case "task":
-      void runTask(message)
-        .catch((thrown: unknown): FromThread => ({ kind: "failed", error: portError(thrown) }))
-        .then((answer) => parentPort?.postMessage(withBuffers(answer, answer.kind === "done" ? answer.notes : [])));
+    case "tasks":
+      void runTasks(message.tasks);
       break;
     case "function": {
       const loading = runNative(() => loadFunction(message));

@@ -11,7 +11,7 @@ import { reviveError } from "./portable-error.ts";
 import { joinProcessEnd } from "./process-end.ts";
 import { nativeMemoryData } from "./native-memory.ts";
 import { processMemoryBytes } from "./process-memory.ts";
-import type { CalledMessage, DoneMessage, FromThread, SentBatch, ToThread } from "./thread-messages.ts";
+import type { CalledMessage, FromThread, SentBatch, TaskEnds, TaskMessage, ToThread } from "./thread-messages.ts";
 import { callsWord, createThreadWords, endingWord, threadData } from "./thread-words.ts";
 
 const workerUrl: string = urlBeside(import.meta.url, "thread-worker");
@@ -36,8 +36,8 @@ export interface Thread {
   share(broadcast: CapturedBroadcast): void;
   /** Forgets what was announced under these keys. */
   forget(keys: readonly string[]): void;
-  /** Runs one task. Call it again only after the answer. Rejects with `worker-lost` if the thread ends. */
-  runTask(message: Extract<ToThread, { kind: "task" }>): Promise<DoneMessage>;
+  /** Runs the first task, and as many others as take little time. Call it again only after the answer. Rejects with `worker-lost` if the thread ends. */
+  runTasks(tasks: readonly TaskMessage[]): Promise<TaskEnds>;
   /** Runs calls. `transfers` are moved to the thread. Another batch may follow once this one waits for I/O. */
   runCalls(
     batch: SentBatch,
@@ -53,7 +53,8 @@ export interface Thread {
   terminate(reason?: RuntimeError): Promise<void>;
 }
 
-type Answer = DoneMessage | CalledMessage;
+type RanMessage = Extract<FromThread, { kind: "ran" }>;
+type Answer = RanMessage | CalledMessage;
 
 /** A task or a batch of calls without an answer. */
 interface Asked extends PromiseWithResolvers<Answer> {
@@ -150,8 +151,7 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
     if (message.kind === "crashed") {
       end(message.error.message, reviveError(message.error));
       void endThread(worker, words);
-    } else if (message.kind === "failed") settle(taskId)?.reject(reviveError(message.error));
-    else if (message.kind === "note") asked.get(message.id)?.onNote?.(message.note);
+    } else if (message.kind === "note") asked.get(message.id)?.onNote?.(message.note);
     else settle(message.kind === "called" ? message.id : taskId)?.resolve(message);
   });
   worker.on("messageerror", (cause) => end("its response could not be deserialized", cause));
@@ -179,7 +179,10 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
       const known = keys.filter((key) => announced.delete(key));
       if (known.length > 0) worker.postMessage({ kind: "forget", keys: known } satisfies ToThread);
     },
-    runTask: (message) => ask(withBuffers(message, [message.partitionArgs]), []) as Promise<DoneMessage>,
+    async runTasks(tasks) {
+      const args = tasks.map(({ partitionArgs }) => partitionArgs);
+      return ((await ask(withBuffers({ kind: "tasks", tasks }, args), [])) as RanMessage).ends;
+    },
     runCalls(batch, transfers, onNote) {
       const message = { ...batch, kind: "calls", id: (batchCount += 1) } as const;
       return ask(

@@ -11,6 +11,7 @@ import type { Executor } from "./executor.ts";
 import type { AttemptOutput, Lane } from "./lane.ts";
 import { readBlock, shareBytes, shareRows, type StoredBlock } from "./stored-block.ts";
 import { createThreadPool, type ThreadPool } from "./thread-pool.ts";
+import { reviveError } from "./portable-error.ts";
 import { processMemoryBytes } from "./process-memory.ts";
 import type { ToThread } from "./thread-messages.ts";
 import type { Thread } from "./thread.ts";
@@ -188,8 +189,9 @@ function openLane(job: JobGraph, { pool, store, slotCount, laneId }: LaneParts):
       for (const broadcast of captured[task.stage]?.broadcasts ?? []) thread.share(broadcast);
       thread.announce(stageKey, () => describe(task.stage));
       const partitionArgs = stage?.partitionArgs?.[partition];
-      const what = { kind: "task", stageKey, partition, attempt, partitionArgs, inputs, jobIsOver, place } as const;
-      return await thread.runTask(what);
+      const [end] = await thread.runTasks([{ stageKey, partition, attempt, partitionArgs, inputs, jobIsOver, place }]);
+      if (end.kind === "failed") throw reviveError(end.error);
+      return end;
     } catch (thrown) {
       store.discard(place);
       throw thrown;

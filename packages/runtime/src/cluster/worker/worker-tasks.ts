@@ -35,6 +35,7 @@ import {
 } from "../wire/messages.ts";
 import { watchMemory } from "./memory-watch.ts";
 import { withWorkerNamed } from "./name-worker.ts";
+import { createTaskTurns, type TaskTurn } from "./task-turns.ts";
 import { unpackBundle } from "./unpack-bundle.ts";
 
 /** A task that does not notice the end of its job within this time loses its thread. */
@@ -136,8 +137,14 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     endIdle: () => pool.endIdle(),
   });
 
+  const turns = createTaskTurns();
+  /** Creating shared memory for each task would take longer than an empty one. */
+  let freeWords = new Int32Array(new SharedArrayBuffer(0));
+
   const start = (id: string): Running => {
-    const one: Running = { jobIsOver: new Int32Array(new SharedArrayBuffer(4)), thread: undefined };
+    if (freeWords.length === 0) freeWords = new Int32Array(new SharedArrayBuffer(4096));
+    const one: Running = { jobIsOver: freeWords.subarray(0, 1), thread: undefined };
+    freeWords = freeWords.subarray(1);
     running.set(id, one);
     return one;
   };
@@ -163,6 +170,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     const spillPath = path.join(directory, `${filePrefix}${id}`);
     const fetchPath = `${spillPath}.fetched`;
     const one = start(id);
+    let turn: TaskTurn | undefined;
     const failed = (thrown: unknown, lost: readonly HeldBlock[]): WorkerAnswer => {
       running.delete(id);
       for (const file of [spillPath, scratchPathOf(spillPath)]) rmSync(file, { force: true });
@@ -175,22 +183,13 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
           new RuntimeError("block-lost", `${source.worker} cannot fetch ${lost.length} blocks ${problem}`),
           lost,
         );
+      const place = { spillPath, workBytesMax, codec: parts.codec(), isTight: memory.isTight };
+      const { jobIsOver } = one;
+      turn = turns.enter({ stageKey: key, partition, attempt, partitionArgs, inputs, jobIsOver, place, isMetered: true });
+      const { run } = turn;
       return await onThread({ id }, async (thread) => {
         announce(thread, key);
-        const place = { spillPath, workBytesMax, codec: parts.codec(), isTight: memory.isTight };
-        const what = {
-          kind: "task",
-          stageKey: key,
-          partition,
-          attempt,
-          partitionArgs,
-          inputs,
-          jobIsOver: one.jobIsOver,
-          place,
-          isMetered: true,
-        } as const;
-        const startedAtMs = performance.now();
-        const { slices, rowCount, sliceRows, notes, inputBytes, spilledBytes } = await thread.runTask(what);
+        const { slices, rowCount, sliceRows, notes, inputBytes, spilledBytes, ranMs } = await run(thread);
         if (isOver(one)) throw new RuntimeError("canceled", "the job has ended");
         const done = {
           kind: "done",
@@ -203,12 +202,13 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
           shuffleReadBytes: bytesOf(task.inputs, "held"),
           fetchedBytes,
           spilledBytes,
-          ranMs: performance.now() - startedAtMs,
+          ranMs,
         } as const;
         held.set(id, done);
         return done;
       });
     } catch (thrown) {
+      await turn?.leave();
       const isUnreadable = thrown instanceof RuntimeError && unreadableCodes.has(thrown.code);
       return failed(thrown, isUnreadable ? await damagedBlocks(task.inputs, source) : []);
     } finally {
@@ -316,6 +316,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
         case "forget":
           for (const key of message.keys) announcements.delete(key);
           pool.forget(message.keys);
+          turns.forget(message.keys);
           break;
         case "cancel":
           for (const id of message.ids) stop(id);
