@@ -93,6 +93,7 @@ interface SourceParts extends Pick<
   | "toRdd"
   | "createRdd"
   | "slotCount"
+  | "isRemote"
   | "startStream"
   | "reportStream"
   | "timeZone"

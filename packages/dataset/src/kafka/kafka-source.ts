@@ -197,7 +197,9 @@ function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: S
       const pause = delay(lookMs, undefined, { signal }).catch(() => undefined);
       const source = await opened();
       // The next look reports an error of the wait.
-      const arrivals = [...(ends ?? [])].map(([name, { offsets }]) => source.arrived(name, offsets, signal).catch(() => pause));
+      const arrivals = [...(ends ?? [])].map(([name, { offsets }]) =>
+        source.arrived(name, offsets, signal).catch(() => pause),
+      );
       await Promise.race([pause, ...arrivals]);
     },
     freeze: async () => void (frozen = await findEnds()),

@@ -24,7 +24,8 @@ function knownMeasure(one: Measure, rowsOf: RowsOfLeaf): { readonly value: numbe
     return value === undefined ? undefined : { value };
   }
   const values = knownValues(one.rows, one.column, rowsOf);
-  if (values === undefined || (values.length > 0 && one.rows.schema[one.column]?.type.kind !== "timestamp")) return undefined;
+  if (values === undefined || (values.length > 0 && one.rows.schema[one.column]?.type.kind !== "timestamp"))
+    return undefined;
   const choose = one.kind === "latest" ? Math.max : Math.min;
   const times = values.flatMap((time) => numberOf(time) ?? []);
   return { value: times.length === 0 ? undefined : times.reduce((a, b) => choose(a, b)) };

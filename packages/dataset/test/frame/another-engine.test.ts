@@ -30,6 +30,7 @@ const frames = createFrameSource({
   sqlDialect: undefined,
   sqlAccess: { readsFiles: false, hasCatalog: false },
   slotCount: () => 2,
+  isRemote: () => false,
   startStream: () => Promise.reject(new Error("no streams here")),
 });
 afterAll(async () => {

@@ -48,8 +48,8 @@ export function createSmallEngine(): FrameEngine {
     async keep(plan, id, run) {
       kept.set(id, rowsOf(plan, run));
     },
-    async drop(id) {
-      kept.delete(id);
+    async drop(ids) {
+      for (const id of ids) kept.delete(id);
     },
     async save(plan, { directory, mode, format, partitionBy }, run) {
       if (format !== "json" || partitionBy.length > 0) throw refused("this output");

@@ -100,7 +100,7 @@ export function testRddContract({ open, runs, isTight }: ContractSubject): void 
   });
 
   test("zip, cartesian and coalesce read a persisted RDD, which stays usable", async () => {
-    const kept = tutti.parallelize([1, 2, 3, 4], 2).persist();
+    const kept = tutti.parallelize([1, 2, 3, 4], { partitionCount: 2 }).persist();
     expect(await kept.zip(kept).collect()).toEqual([1, 2, 3, 4].map((x) => [x, x]));
     expect(await kept.cartesian(kept).count()).toBe(16);
     expect(await kept.coalesce(1).collect()).toEqual(await kept.collect());

@@ -96,6 +96,7 @@ export function openSession(place: PlanPlace): FrameSession {
       throw new Error("the plans have no Spark SQL");
     },
     slotCount: () => 1,
+    isRemote: () => false,
     startStream: () => Promise.reject(new Error("no streams here")),
   });
 }

@@ -20,16 +20,16 @@ export type ToThread =
   | { readonly kind: "forget"; readonly keys: readonly string[] };
 
 export interface TaskMessage {
-      readonly stageKey: string;
-      readonly partition: number;
-      readonly attempt: number;
-      readonly partitionArgs: unknown;
-      readonly inputs: readonly (readonly StoredBlock[])[];
-      readonly place: AttemptPlace;
-      /** True if the task gets a `TaskMeter`. */
-      readonly isMetered?: boolean;
-      /** One word, set to 1 when the job is over. A busy thread sees it without reading its messages. */
-      readonly jobIsOver: Int32Array<SharedArrayBuffer>;
+  readonly stageKey: string;
+  readonly partition: number;
+  readonly attempt: number;
+  readonly partitionArgs: unknown;
+  readonly inputs: readonly (readonly StoredBlock[])[];
+  readonly place: AttemptPlace;
+  /** True if the task gets a `TaskMeter`. */
+  readonly isMetered?: boolean;
+  /** One word, set to 1 when the job is over. A busy thread sees it without reading its messages. */
+  readonly jobIsOver: Int32Array<SharedArrayBuffer>;
 }
 
 interface Relocated {
@@ -58,15 +58,15 @@ export type SentAnswer =
   | { readonly kind: "error"; readonly error: PortableError };
 
 export interface DoneMessage {
-      readonly kind: "done";
-      readonly slices: readonly (readonly StoredBlock[])[];
-      readonly rowCount: number;
-      readonly sliceRows: readonly number[] | undefined;
-      readonly notes: readonly TaskNote[];
-      /** Totals of the task's meter, and its spilled rows. */
-      readonly inputBytes: number;
-      readonly spilledBytes: number;
-readonly ranMs: number;
+  readonly kind: "done";
+  readonly slices: readonly (readonly StoredBlock[])[];
+  readonly rowCount: number;
+  readonly sliceRows: readonly number[] | undefined;
+  readonly notes: readonly TaskNote[];
+  /** Totals of the task's meter, and its spilled rows. */
+  readonly inputBytes: number;
+  readonly spilledBytes: number;
+  readonly ranMs: number;
 }
 
 export type TaskEnd = DoneMessage | { readonly kind: "failed"; readonly error: PortableError };

@@ -14,7 +14,15 @@ import { portError } from "./portable-error.ts";
 import { openAttemptBlocks } from "./attempt-blocks.ts";
 import { isNativePending, runNative } from "./native-calls.ts";
 import { readBlock, readingBlocks } from "./stored-block.ts";
-import type { DoneMessage, FromThread, SentAnswer, SentCall, TaskEnd, TaskMessage, ToThread } from "./thread-messages.ts";
+import type {
+  DoneMessage,
+  FromThread,
+  SentAnswer,
+  SentCall,
+  TaskEnd,
+  TaskMessage,
+  ToThread,
+} from "./thread-messages.ts";
 
 type StageMessage = Extract<ToThread, { kind: "stage" }>;
 
@@ -87,7 +95,16 @@ async function runTask(task: TaskMessage): Promise<DoneMessage> {
     const slices = blocks.finish(output.slices);
     const { rowCount, sliceRows, notes = [] } = output;
     spilledBytes += blocks.spilledBytes();
-    return { kind: "done", slices, rowCount, sliceRows, notes, inputBytes, spilledBytes, ranMs: performance.now() - startedAtMs };
+    return {
+      kind: "done",
+      slices,
+      rowCount,
+      sliceRows,
+      notes,
+      inputBytes,
+      spilledBytes,
+      ranMs: performance.now() - startedAtMs,
+    };
   } finally {
     blocks.close();
   }

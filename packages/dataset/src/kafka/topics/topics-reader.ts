@@ -19,11 +19,7 @@ interface RecordWatch {
   close(): void;
 }
 
-export function topicsReader(
-  topics: GivenTopics,
-  find: FindTopic,
-  options: RecordReaderOptions,
-): RecordReader {
+export function topicsReader(topics: GivenTopics, find: FindTopic, options: RecordReaderOptions): RecordReader {
   const watches = new Map<string, RecordWatch>();
   return {
     async arrived(name, offsets, signal) {

@@ -185,7 +185,16 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
         );
       const place = { spillPath, workBytesMax, codec: parts.codec(), isTight: memory.isTight };
       const { jobIsOver } = one;
-      turn = turns.enter({ stageKey: key, partition, attempt, partitionArgs, inputs, jobIsOver, place, isMetered: true });
+      turn = turns.enter({
+        stageKey: key,
+        partition,
+        attempt,
+        partitionArgs,
+        inputs,
+        jobIsOver,
+        place,
+        isMetered: true,
+      });
       const { run } = turn;
       return await onThread({ id }, async (thread) => {
         announce(thread, key);
