@@ -16,6 +16,8 @@ export interface BenchmarkCase {
   readonly prepare?: () => unknown;
   /** Target for our time divided by that of the reference. Only shown in the table, because machines are noisy. */
   readonly targetRatioMax?: number;
+  /** Returns the time that counts for the last run, such as a latency or a CPU time. Default: the duration of the run. */
+  readonly lastTimeMs?: () => number;
   /** Returns a line with other observations from all rounds. */
   readonly note?: () => string;
   /** Returns more numbers from all rounds, by the heading of their column in the table of results. */
@@ -66,7 +68,10 @@ export async function measureCase(
   roundCount: number,
   processIds: readonly number[] = [],
 ): Promise<CaseResult> {
-  const time = (run: () => unknown): Promise<Timing> => timeOf(run, processIds);
+  const time = async (run: () => unknown): Promise<Timing> => {
+    const timing = await timeOf(run, processIds);
+    return { ...timing, wallMs: one.lastTimeMs?.() ?? timing.wallMs };
+  };
   await one.prepare?.();
   const answers = [JSON.stringify(await one.runOurs()), JSON.stringify(await one.runReference())];
   if (answers[0] !== answers[1]) throw new Error(`${one.name}: ours gave ${answers[0]}, the reference ${answers[1]}`);

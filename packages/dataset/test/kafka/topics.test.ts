@@ -1,7 +1,9 @@
+import { setImmediate } from "node:timers/promises";
 import { bytes, openTopics, type Topics } from "@tutti/topics";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { count, createContext, struct, t, timestamp, type Context } from "../../src/index.ts";
 import { type EmbeddedTopics, kafkaSink, kafkaSource, readKafka, writeKafka } from "../../src/kafka/index.ts";
+import { givenLog } from "../../src/kafka/topics/topics-log.ts";
 import { stream } from "../../src/streaming/index.ts";
 
 let tutti: Context;
@@ -26,6 +28,16 @@ async function valuesIn(name: string): Promise<string[]> {
   for await (const { value } of (await topics.openTopic(name)).read()) values.push(value ?? "NULL");
   return values;
 }
+
+test("a reader that waits is woken by a record at its offset", async () => {
+  await fill("quiet", ["old"]);
+  const reader = await givenLog(topics).openReader();
+  const arrival = reader.arrived("quiet", [1], new AbortController().signal).then(() => "arrived");
+  expect(await Promise.race([arrival, setImmediate("waiting")])).toBe("waiting");
+  await fill("quiet", ["new"]);
+  expect(await arrival).toBe("arrived");
+  await reader.close();
+});
 
 test("a stream counts the records of a topic into another topic", async () => {
   await fill("words", ["to", "be", "or", "not", "to", "be"], 2);

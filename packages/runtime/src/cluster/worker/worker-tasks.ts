@@ -138,13 +138,9 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
   });
 
   const turns = createTaskTurns();
-  /** Creating shared memory for each task would take longer than an empty one. */
-  let freeWords = new Int32Array(new SharedArrayBuffer(0));
 
   const start = (id: string): Running => {
-    if (freeWords.length === 0) freeWords = new Int32Array(new SharedArrayBuffer(4096));
-    const one: Running = { jobIsOver: freeWords.subarray(0, 1), thread: undefined };
-    freeWords = freeWords.subarray(1);
+    const one: Running = { jobIsOver: newSharedWord(), thread: undefined };
     running.set(id, one);
     return one;
   };
@@ -357,6 +353,16 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
       for (const { file } of files) removeFile(file);
     },
   };
+}
+
+let freeWords = new Int32Array(new SharedArrayBuffer(0));
+
+/** Words share their memory, because creating it for each task would take longer than an empty task. */
+function newSharedWord(): Int32Array<SharedArrayBuffer> {
+  if (freeWords.length === 0) freeWords = new Int32Array(new SharedArrayBuffer(4096));
+  const word = freeWords.subarray(0, 1);
+  freeWords = freeWords.subarray(1);
+  return word;
 }
 
 function isOver({ jobIsOver }: Running): boolean {
