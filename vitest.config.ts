@@ -7,8 +7,9 @@ import { createNoSkipsReporter } from "./scripts/no-skips-reporter.ts";
 
 const conditions = ["@tutti/source"];
 const packages = ["stdx", "link", "testkit", "consensus", "coord", "topics", "runtime", "dataset", "connectors"];
-/** Tests that `npm test` leaves to `npm run test:long` and `npm run test:plants`, because it must be quick. */
+/** Tests that `npm test` leaves to other scripts, because it must be quick. */
 const long = "packages/*/test/**/*.long.test.ts";
+const nightly = "packages/*/test/**/*.nightly.test.ts";
 const plants = "packages/*/test/**/*.plants.test.ts";
 /** Ends a test that hangs. A slow or busy machine never reaches it. */
 const hangMs = 600_000;
@@ -53,7 +54,7 @@ export default defineConfig({
           name,
           root: `packages/${name}`,
           include: ["test/**/*.test.ts"],
-          exclude: ["**/*.long.test.ts", "**/*.plants.test.ts", ...otherTargets, ...otherNodes],
+          exclude: ["**/*.{long,nightly,plants}.test.ts", ...otherTargets, ...otherNodes],
           // Saves a third of the time. Tests of settings that apply to a whole process belong to the long ones. Servers of others are
           // started once for each process, and end with its file.
           isolate: target !== undefined,
@@ -62,6 +63,7 @@ export default defineConfig({
       { extends: true as const, test: { name: "scripts", root: "scripts", include: ["test/*.test.ts"] } },
       { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
       { extends: true as const, test: { name: "long", include: [long] } },
+      { extends: true as const, test: { name: "nightly", include: [nightly] } },
       { extends: true as const, test: { name: "plants", include: [plants] } },
     ],
     // With `--project`, the pattern is relative to the folder of the package.

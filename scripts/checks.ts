@@ -59,6 +59,7 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     { name: "start", group: "packages", commands: [script("start")] },
     ...samples,
     ...nightly,
+    { name: "longest", group: "extras", commands: [script("test:nightly")] },
     { name: "plants", group: "extras", commands: [script("test:plants")] },
     { name: "examples", group: "extras", commands: [script("examples")] },
     {

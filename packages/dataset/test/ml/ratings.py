@@ -1,4 +1,4 @@
-"""Writes the answers of Spark for ratings.test.ts:
+"""Writes the answers of Spark for ratings.long.test.ts:
 
 pip install pyspark==4.3.0
 python3 ratings.py

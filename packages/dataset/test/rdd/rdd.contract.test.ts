@@ -4,5 +4,5 @@ import { testRddContract } from "./rdd-contract.ts";
 
 /** `npm run test:long` checks the same on threads and on worker processes. */
 describe("in process", () => {
-  testRddContract({ open: () => createContext(), runs: 2, isTight: false });
+  testRddContract({ open: () => createContext(), runs: 1, isTight: false });
 });

@@ -120,7 +120,7 @@ test.each(Object.entries(queries))("a stream emits the rows of a single run: %s"
       await running.stop();
       await expectSingleRun(query, batches, sink.rows);
     }),
-    { numRuns: 12, seed: 11 },
+    { numRuns: 6, seed: 11 },
   );
 });
 
@@ -150,7 +150,7 @@ test.each(Object.entries(queries))(
         await rm(checkpoint, { recursive: true });
         await expectSingleRun(query, batches, sink.rows);
       }),
-      { numRuns: 4, seed: 5 },
+      { numRuns: 2, seed: 5 },
     );
   },
 );

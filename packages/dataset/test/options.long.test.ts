@@ -472,5 +472,5 @@ test.each<[string, object]>([
 });
 
 test("an error names the caller's line, although the check of the arguments adds stack frames", () => {
-  expect(() => frame.agg(() => ({ value: col("absent") }) as never)).toThrow("options.test.ts");
+  expect(() => frame.agg(() => ({ value: col("absent") }) as never)).toThrow("options.long.test.ts");
 });
