@@ -64,7 +64,10 @@ function usualValue(text: string, type: DataType, rule: TextRule): string | unde
     case "boolean":
       return `CASE ${text} WHEN 'true' THEN true WHEN 'false' THEN false END`;
     case "timestamp":
-      return isGuessed ? guessedValue(text, type, rule) : undefined;
+      if (isGuessed) return guessedValue(text, type, rule);
+      return format.timestamp === undefined
+        ? `CASE WHEN regexp_full_match(${text}, ${sqlText(usualInstantPattern)}) THEN TRY_CAST(${text} AS ${sqlType(type)}) END`
+        : undefined;
     case "timestampNtz":
       if (!isGuessed) return undefined;
       return format.timestamp === undefined
@@ -105,6 +108,9 @@ const dayPattern = "[0-9]{4}-[0-9]{2}-[0-9]{2}";
 const timePattern = "[0-9]{2}:[0-9]{2}(:[0-9]{2}(\\.[0-9]{1,6})?)?";
 const localPattern = `${dayPattern}([T ]${timePattern})?`;
 const instantPattern = `${dayPattern}[T ]${timePattern} ?(Z|[+-][0-9]{2}(:?[0-9]{2})?)`;
+/** Instants that the engine's cast reads as ours does, in a fraction of the time. */
+const usualInstantPattern =
+  "[1-9][0-9]{3}-[0-9]{2}-[0-9]{2}[T ]([01][0-9]|2[0-3])(:[0-5][0-9]){2}(\\.[0-9]{1,6})?(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])";
 
 /** The engine needs seconds before an offset, and no space. */
 function plainInstant(text: string): string {
