@@ -210,3 +210,16 @@ test("a line of many megabytes is read", async () => {
     { a: 2n, b: "y" },
   ]);
 });
+
+test("a declared timestamp is the same instant that a cast of its string gives", async () => {
+  const days = ["2024-02-29", "2023-02-29", "1582-10-10", "9999-12-31", "2024-13-01", "1000-01-01"];
+  const times = ["T00:00:00", " 23:59:59.999999", "T10:20:30.1", "T24:00:00", "T23:59:60"];
+  const zones = ["Z", "+02:00", "-14:59", "-00:00", "+19:00", ""];
+  const rows = days.flatMap((day) => times.flatMap((time) => zones.map((zone) => `${day}${time}${zone}`)));
+  const name = await file(["at,text", ...rows.map((row) => `${row},${row}`)].join("\n"));
+  const columns = struct({ at: t.timestamp.nullable(), text: t.string });
+  const both = tutti.read.schema(columns).csv(name, { mode: "permissive" });
+  const found = await both.withColumn("cast", (c) => c.text.tryCast(t.timestamp)).collect();
+  expect(found).toHaveLength(rows.length);
+  expect(found.map(({ at }) => at)).toEqual(found.map(({ cast }) => cast));
+});

@@ -110,7 +110,7 @@ describe("lost workers", () => {
     expect((await executor.run(parityJob())).partitions).toEqual(parityResult);
   });
 
-  test("a worker that joins during a job gets tasks of it", async () => {
+  test("a worker that starts during a map gets tasks of the next job", async () => {
     cluster = await startTestCluster({ workerCount: 1 });
     const { executor, start } = cluster;
     const ran = watchTasks(cluster);
@@ -119,23 +119,27 @@ describe("lost workers", () => {
       return x;
     };
     executor.events.once("callFinished", start);
+    const joined = new Promise((resolve) => executor.events.once("workerJoined", resolve));
     const results = await executor.map(Array.from({ length: 60 }).keys(), wait);
     expect(results).toHaveLength(60);
     expect(ran).toEqual([]);
+    await joined;
     expect((await executor.run(parityJob())).partitions).toEqual(parityResult);
     expect(new Set(ran.map((one) => one.worker)).size).toBe(2);
   });
 
   test("tasks fail with a clear message if there is no worker", async () => {
-    cluster = await startTestCluster({ workerCount: 1, workerWaitMs: 3_000 });
-    const { executor, processes } = cluster;
+    cluster = await startTestCluster({ workerCount: 0, workerWaitMs: 300 });
+    const { executor, processes, start } = cluster;
+    start();
+    await new Promise((resolve) => executor.events.once("workerJoined", resolve));
     expect(await executor.submit((x: number) => x + 1, 1)).toBe(2);
     const lost = new Promise((resolve) => executor.events.once("workerLost", resolve));
     processes[0]?.kill("SIGKILL");
     await lost;
     const error = await refusal(executor.run(parityJob()));
     expect(error).toMatchObject({ code: "no-workers" });
-    expect(error.message).toContain("no worker has been available for 3000 ms");
+    expect(error.message).toContain("no worker has been available for 300 ms");
   });
 
   test("a call whose worker is killed runs again on another one", async () => {

@@ -37,7 +37,7 @@ export function topicsLog(place: TopicsPlace): TopicLog {
       const { topics, close } = await place.open();
       const find = topicFinder(topics, { describe: describe("reading", "from") });
       const reader = topicsReader(topics, find, options);
-      return { ...reader, close: () => reader.close().finally(close) };
+      return { ...reader, close: () => reader.close().then(close) };
     },
     async openWriter(id, { compression } = {}) {
       const { topics, close } = await place.open();

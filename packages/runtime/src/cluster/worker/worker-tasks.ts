@@ -109,14 +109,6 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     thread.announce(key, () => announcement);
   };
 
-  const withModules = <M extends { readonly bundle: string | undefined }>(
-    message: M | RuntimeError,
-  ): (M & { readonly relocation?: Relocation | undefined }) | RuntimeError => {
-    if (message instanceof RuntimeError || message.bundle === undefined) return message;
-    const relocation = relocations.get(message.bundle);
-    return relocation instanceof RuntimeError ? relocation : { ...message, relocation };
-  };
-
   const endLargest = async (residentBytes: number): Promise<void> => {
     const holders = [...running].flatMap(([id, { thread }]) => (thread === undefined ? [] : [{ id, thread }]));
     const held = await Promise.all(holders.map(async (one) => ({ ...one, bytes: await one.thread.heldBytes() })));
@@ -303,10 +295,10 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
           void runCalls(message).then((answer) => answerCalls(withWorkerNamed(answer, source.worker)));
           break;
         case "stage":
-          announcements.set(message.stageKey, withModules(located(message, allowClosures)));
+          announcements.set(message.stageKey, withModules(located(message, allowClosures), relocations));
           break;
         case "function":
-          announcements.set(message.key, allowClosures ? withModules(message) : noFunctions(message.key));
+          announcements.set(message.key, allowClosures ? withModules(message, relocations) : noFunctions(message.key));
           break;
         case "bundle":
           relocations.set(message.bundle.hash, unpacked(message.bundle, directory));
@@ -353,6 +345,15 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
       for (const { file } of files) removeFile(file);
     },
   };
+}
+
+function withModules<M extends { readonly bundle: string | undefined }>(
+  message: M | RuntimeError,
+  relocations: ReadonlyMap<string, Relocation | RuntimeError>,
+): (M & { readonly relocation?: Relocation | undefined }) | RuntimeError {
+  if (message instanceof RuntimeError || message.bundle === undefined) return message;
+  const relocation = relocations.get(message.bundle);
+  return relocation instanceof RuntimeError ? relocation : { ...message, relocation };
 }
 
 let freeWords = new Int32Array(new SharedArrayBuffer(0));
