@@ -1,8 +1,9 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { findPlan } from "../frame/frame-plan.ts";
-import { isNumeric, type DataType } from "../plan/data-type.ts";
+import { isNumeric, type DataType, type Field } from "../plan/data-type.ts";
 import { RddHandle } from "../rdd/rdd-handle.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { EdgeRow } from "./edge-part.ts";
@@ -21,7 +22,9 @@ export function graphInputOf(edgeRows: unknown, vertexRows: unknown): () => Prom
   const edges = rowsOf(edgeRows, "edges") as Rdd<EdgeRow>;
   const vertices = vertexRows === undefined ? undefined : (rowsOf(vertexRows, "vertices") as Rdd<VertexRow>);
   return async () => {
-    const types = [...(await typesOf(edgeRows, ["source", "target"])), ...(await typesOf(vertexRows, ["id"]))];
+    const fields = [...(await fieldsOf(edgeRows, ["source", "target"])), ...(await fieldsOf(vertexRows, ["id"]))];
+    warnOfMixedIds(fields);
+    const types = fields.map(({ type }) => type);
     const hasBigIds = types.some(isBig);
     if (!hasBigIds || !types.some((type) => isNumeric(type) && !isBig(type))) return { edges, vertices, hasBigIds };
     const widen = <K>(id: K): K | bigint => (Number.isInteger(id) ? BigInt(id as number) : id);
@@ -33,13 +36,23 @@ export function graphInputOf(edgeRows: unknown, vertexRows: unknown): () => Prom
   };
 }
 
+/** A CSV file gets such columns if only one of them has an id with a letter. It is no error, because a bipartite graph may have them. */
+function warnOfMixedIds(fields: readonly Field[]): void {
+  const strings = fields.find(({ type }) => type.kind === "string");
+  const numbers = fields.find(({ type }) => isNumeric(type));
+  if (strings === undefined || numbers === undefined) return;
+  warnOnce(
+    `createGraph: column "${strings.name}" has strings and column "${numbers.name}" has numbers, so "1" and 1 are different vertices; cast "${numbers.name}" to t.string if they are the same`,
+  );
+}
+
 function isBig(type: DataType): boolean {
   return type.kind === "long" && type.asNumber !== true;
 }
 
-async function typesOf(rows: unknown, names: readonly string[]): Promise<DataType[]> {
+async function fieldsOf(rows: unknown, names: readonly string[]): Promise<Field[]> {
   if (findPlan(rows) === undefined) return [];
-  return (await (rows as DataFrame).schema()).filter(({ name }) => names.includes(name)).map(({ type }) => type);
+  return (await (rows as DataFrame).schema()).filter(({ name }) => names.includes(name));
 }
 
 function rowsOf(rows: unknown, name: string): Rdd<unknown> {

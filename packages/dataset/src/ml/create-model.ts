@@ -84,11 +84,17 @@ export function checkModelData(
     const fields = Object.entries(expected).map(([field, value]) => ` with ${field} ${shorten(value)}`);
     throw new DatasetError(
       "invalid-argument",
-      `load: expected the data of a ${kind} model${fields.join(" and")}, got ${shorten(data)}`,
+      `load: expected the data of a ${kind} model${fields.join(" and")}, got ${describeData(data)}`,
     );
   }
   checkVersion(given);
   return given;
+}
+
+/** Describes the argument of `load` for an error message. */
+export function describeData(data: unknown): string {
+  const isText = typeof data === "string" || data instanceof Uint8Array;
+  return isText ? `${shorten(data)}; parse saved JSON with JSON.parse first` : shorten(data);
 }
 
 /** The kinds that have a second format: with a tokenizer's rule, with several classes, and with vectors. */

@@ -1,6 +1,6 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
-import { checkVersion, stepsOf, type ModelData } from "./create-model.ts";
+import { checkVersion, describeData, stepsOf, type ModelData } from "./create-model.ts";
 import { createPredictor, type PlainRow } from "./steps/predict-row.ts";
 import type { AddedBy, Estimator, FitOptions, Model, ModelOf, NeededBy, WithColumns } from "./stage.ts";
 import { checkFitOptions } from "./ml-options.ts";
@@ -83,7 +83,7 @@ export function createPipeline<const T extends readonly Stage[]>(...stages: T): 
       if (kind !== "pipeline" || !Array.isArray(parts) || parts.length !== all.length)
         throw new DatasetError(
           "invalid-argument",
-          `load: expected the data of a pipeline with ${all.length} stages, got ${shorten(data)}`,
+          `load: expected the data of a pipeline with ${all.length} stages, got ${describeData(data)}`,
         );
       checkVersion(data as PipelineModelData);
       return modelOf(all.map((stage, index) => stage.load?.(parts[index]) ?? (stage as AnyModel)));

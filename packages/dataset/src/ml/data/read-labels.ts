@@ -7,8 +7,10 @@ import { col, lit, when } from "../../frame/functions/core-functions.ts";
 import { array, coalesce, concat, raiseError } from "../../frame/functions/special-functions.ts";
 import { t } from "../../frame/schema.ts";
 import { shorten } from "../../base/shorten.ts";
+import { isNumeric } from "../../plan/data-type.ts";
+import { doubleOf } from "./feature-columns.ts";
 import { emptyFrame } from "./read-moments.ts";
-import { unseenTexts, type Unseen } from "../steps/label-steps.ts";
+import { unseenTexts, type Labels, type Unseen } from "../steps/label-steps.ts";
 import type { FitOptions } from "../stage.ts";
 
 /** More labels are rejected, because this process and each task have them all in memory. */
@@ -27,7 +29,7 @@ export async function readLabels(
   frame: unknown,
   { name, unseen }: { readonly name: string; readonly unseen: Unseen },
   { signal }: FitOptions,
-): Promise<readonly string[]> {
+): Promise<Labels> {
   planOf("fit", frame);
   const text = col<string | null>(name).cast(t.string).as("label");
   const counts = (frame as DataFrame)
@@ -53,13 +55,31 @@ export async function readLabels(
       `column ${JSON.stringify(name)} has more than ${labelsMax} distinct labels; merge the rare ones first`,
     );
   }
-  return labels.toSorted((a, b) => Number(b.count - a.count) || (a.label < b.label ? -1 : 1)).map(({ label }) => label);
+  const sorted = labels
+    .toSorted((a, b) => Number(b.count - a.count) || (a.label < b.label ? -1 : 1))
+    .map(({ label }) => label);
+  const [field] = await (frame as DataFrame).select(col(name)).schema();
+  const isByValue = field !== undefined && isNumeric(field.type) && fitInDoubles(sorted);
+  return { labels: sorted, ...(isByValue && { isNumeric: true }) };
+}
+
+/** True if a double tells each label from the others, and from all other integers. */
+function fitInDoubles(labels: readonly string[]): boolean {
+  const numbers = labels.map(Number);
+  return new Set(numbers).size === labels.length && numbers.every((one) => Math.abs(one) <= Number.MAX_SAFE_INTEGER);
 }
 
 /** Returns the index of a column's value in the labels. */
-export function labelIndex(name: string, labels: readonly string[], unseen: Unseen): Column<number | null> {
+export function labelIndex(
+  name: string,
+  { labels, isNumeric: isByValue }: Labels,
+  unseen: Unseen,
+): Column<number | null> {
   const text = col<string | null>(name).cast(t.string);
-  const position = arrayPosition(array(...labels), text);
+  const position =
+    isByValue === true
+      ? arrayPosition(array(...labels.map((label) => doubleOf(Number(label)))), text.tryCast(t.double))
+      : arrayPosition(array(...labels.map((label) => lit(label))), text);
   const known = when(position.gt(0), position.minus(1).cast(t.int)) as Column<number | null>;
   if (unseen === "null") return known;
   if (unseen === "other") return known.otherwise(lit(labels.length)) as Column<number>;
@@ -69,7 +89,12 @@ export function labelIndex(name: string, labels: readonly string[], unseen: Unse
 }
 
 /** Returns the labels from the data of a model. */
-export function labelsOf(data: Readonly<Record<string, unknown>>, field: string = "labels"): readonly string[] {
+export function loadLabels(data: Readonly<Record<string, unknown>>): Labels {
+  return { labels: stringsOf(data, "labels"), ...(data["isNumeric"] === true && { isNumeric: true }) };
+}
+
+/** Returns a list of at least one string from the data of a model. */
+export function stringsOf(data: Readonly<Record<string, unknown>>, field: string): readonly string[] {
   const list = data[field];
   if (Array.isArray(list) && list.length > 0 && list.every((one) => typeof one === "string"))
     return list as readonly string[];

@@ -117,6 +117,11 @@ function lossColumn(label: string, classes: readonly number[]): Column<number> {
       "invalid-argument",
       `evaluateClasses: classes must be an array of numbers, got ${shorten(classes)}`,
     );
+  if (classes.some((one, index) => index > 0 && one <= (classes[index - 1] as number)))
+    throw new DatasetError(
+      "invalid-argument",
+      `evaluateClasses: classes must be in ascending order, like the probabilities of a model, got ${shorten(classes)}`,
+    );
   const probabilities = col<readonly number[]>("probabilities");
   const position = arrayPosition(array(...classes.map(doubleOf)), numberColumn(label)).cast(t.int);
   const own = when(position.gt(0), tryElementAt(probabilities, position)) as Column<number>;

@@ -1,13 +1,13 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
-import { createTransformer } from "../create-model.ts";
 import { checkColumnNames } from "../data/feature-columns.ts";
 import { vectorOutput, type SparseOptions, type VectorOf } from "../data/vector-output.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 import type { Transformer } from "../stage.ts";
 import { kernelOf } from "../steps/step.ts";
 import type { WordOptions } from "./stop-words.ts";
+import { createWordStage } from "./word-stage.ts";
 
 /** Options of {@link hashingTf}. */
 export interface HashingOptions<C extends string, O extends string, S extends boolean = false>
@@ -42,7 +42,13 @@ export function hashingTf<const C extends string, const O extends string, const 
       `hashingTf: size must be an integer from 1 to ${sizeMax}, got ${shorten(size)}`,
     );
   const kernel = kernelOf("hashing", { size, isNormalized });
-  return createTransformer(() => [
+  return createWordStage(
+    {
+      operation: "hashingTf",
+      kind: "hashing-tf",
+      settings: { size, isNormalized },
+      recreate: (saved) => hashingTf({ ...options, ...saved }),
+    },
     { kernel, inputs: [{ name: column, kind: "words" }], output, ...vectorOutput(size, isSparse), isSmall: false },
-  ]);
+  );
 }

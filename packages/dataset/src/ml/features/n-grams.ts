@@ -2,11 +2,11 @@ import { checkCount } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { arrayOf, stringType } from "../../plan/data-type.ts";
-import { createTransformer } from "../create-model.ts";
 import { checkColumnNames } from "../data/feature-columns.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 import { kernelOf } from "../steps/step.ts";
 import type { WordOptions, WordTransformer } from "./stop-words.ts";
+import { createWordStage } from "./word-stage.ts";
 
 /** Options of {@link nGrams}. */
 export interface NGramOptions<C extends string, O extends string> extends WordOptions<C, O> {
@@ -34,7 +34,13 @@ export function nGrams<const C extends string, const O extends string>(
   if (sizeMin > size)
     throw new DatasetError("invalid-argument", `nGrams: sizeMin must be at most size (${size}), got ${sizeMin}`);
   const kernel = kernelOf("nGrams", { size, sizeMin });
-  return createTransformer(() => [
+  return createWordStage(
+    {
+      operation: "nGrams",
+      kind: "n-grams",
+      settings: { size, sizeMin },
+      recreate: (saved) => nGrams({ ...options, ...saved }),
+    },
     { kernel, inputs: [{ name: column, kind: "words" }], output, type: arrayOf(stringType, false), isSmall: false },
-  ]);
+  );
 }

@@ -3,10 +3,10 @@ import { col, lit, when } from "../../frame/functions/core-functions.ts";
 import { array, transform } from "../../frame/functions/special-functions.ts";
 import { checkModelData, createModel, type ModelData } from "../create-model.ts";
 import { doubleOf } from "../data/feature-columns.ts";
-import { checkUnseen, labelIndex, labelsOf, readLabels } from "../data/read-labels.ts";
+import { checkUnseen, labelIndex, loadLabels, readLabels } from "../data/read-labels.ts";
 import { vectorOutput, type SparseOptions, type VectorOf } from "../data/vector-output.ts";
 import type { Column } from "../../frame/column.ts";
-import type { Unseen } from "../steps/label-steps.ts";
+import type { Labels, Unseen } from "../steps/label-steps.ts";
 import { kernelOf, smallTermsMax } from "../steps/step.ts";
 import type { Estimator, FitOptions, Model } from "../stage.ts";
 import type { LabelOptions, LabelText, NullOf } from "./string-indexer.ts";
@@ -22,6 +22,8 @@ export interface OneHotModelData extends ModelData {
   readonly output: string;
   /** Labels as texts. Those with an entry come first, in the order of the entries. */
   readonly labels: readonly string[];
+  /** True if the labels are numbers, which match by value: `1`, `1n` and `"1.0"` are the same label. Missing: labels match as strings. */
+  readonly isNumeric?: boolean;
 }
 
 /** Adds a vector for each label. */
@@ -57,19 +59,19 @@ export function oneHotEncoder<
   const { column, output, unseen = "error", keepsLast = false, isSparse } = options;
   checkUnseen("oneHotEncoder", unseen);
   const kind = "one-hot";
-  const modelOf = (labels: readonly string[]): OneHotModel<C, O, U, S> => {
-    const count = labels.length + (unseen === "other" ? 1 : 0);
+  const modelOf = (known: Labels): OneHotModel<C, O, U, S> => {
+    const count = known.labels.length + (unseen === "other" ? 1 : 0);
     const size = Math.max(1, keepsLast ? count : count - 1);
     const expressions = (): Column<unknown>[] => {
       const entries = array(...Array.from({ length: size }, (_, entry) => lit(entry)));
       // The index is a column of its own first, so that it is computed once for each row, and not for each entry.
       const index = col<number>(output);
       const vector = transform(entries, (entry) => when(entry.eq(index), doubleOf(1)).otherwise(doubleOf(0)));
-      return [labelIndex(column, labels, unseen), when(index.isNotNull(), vector)];
+      return [labelIndex(column, known, unseen), when(index.isNotNull(), vector)];
     };
-    return createModel({ kind, column, output, labels }, () => [
+    return createModel({ kind, column, output, ...known }, () => [
       {
-        kernel: kernelOf("oneHot", { column, labels, unseen, size }),
+        kernel: kernelOf("oneHot", { column, ...known, unseen, size }),
         inputs: [{ name: column, kind: "label" }],
         output,
         ...vectorOutput(size, isSparse),
@@ -81,7 +83,8 @@ export function oneHotEncoder<
   const estimator = {
     fit: async (frame: unknown, fitOptions: FitOptions = {}): Promise<OneHotModel<C, O, U, S>> =>
       modelOf(await readLabels(frame, { name: column, unseen }, checkFitOptions("fit", fitOptions))),
-    load: (data: unknown): OneHotModel<C, O, U, S> => modelOf(labelsOf(checkModelData(data, { kind, column, output }))),
+    load: (data: unknown): OneHotModel<C, O, U, S> =>
+      modelOf(loadLabels(checkModelData(data, { kind, column, output }))),
   };
   return estimator as unknown as Estimator<{ readonly [K in C]: LabelText }, OneHotModel<C, O, U, S>>;
 }

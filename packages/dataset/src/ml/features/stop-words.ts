@@ -5,11 +5,11 @@ import { col } from "../../frame/functions/core-functions.ts";
 import { filterArray } from "../../frame/functions/special-functions.ts";
 import { lower } from "../../frame/functions/string-functions.ts";
 import { arrayOf, stringType } from "../../plan/data-type.ts";
-import { createTransformer } from "../create-model.ts";
 import { checkColumnNames } from "../data/feature-columns.ts";
 import { mlOptionChecker } from "../ml-options.ts";
 import type { Transformer } from "../stage.ts";
 import { kernelOf } from "../steps/step.ts";
+import { createWordStage } from "./word-stage.ts";
 
 /** Options of all stages that read arrays of words. */
 export interface WordOptions<C extends string, O extends string> {
@@ -64,7 +64,13 @@ export function stopWordsRemover<const C extends string, const O extends string>
       `stopWordsRemover: words must be an array of strings, got ${shorten(given)}`,
     );
   const words = (given as readonly string[]).map((word) => word.toLowerCase());
-  return createTransformer(() => [
+  return createWordStage(
+    {
+      operation: "stopWordsRemover",
+      kind: "stop-words",
+      settings: { words },
+      recreate: (saved) => stopWordsRemover({ ...options, ...saved }),
+    },
     {
       kernel: kernelOf("stopWords", { words }),
       inputs: [{ name: column, kind: "words" }],
@@ -77,5 +83,5 @@ export function stopWordsRemover<const C extends string, const O extends string>
         ),
       ],
     },
-  ]);
+  );
 }

@@ -1,9 +1,9 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Int } from "../../frame/schema.ts";
 import { checkModelData, createModel, type ModelData } from "../create-model.ts";
-import { checkUnseen, labelIndex, labelsOf, readLabels } from "../data/read-labels.ts";
+import { checkUnseen, labelIndex, loadLabels, readLabels } from "../data/read-labels.ts";
 import { intType } from "../../plan/data-type.ts";
-import type { Unseen } from "../steps/label-steps.ts";
+import type { Labels, Unseen } from "../steps/label-steps.ts";
 import { kernelOf, smallTermsMax } from "../steps/step.ts";
 import type { Estimator, FitOptions, Model } from "../stage.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
@@ -34,6 +34,8 @@ export interface StringIndexerModelData extends ModelData {
   readonly output: string;
   /** Labels as texts. The index of a label is its position. */
   readonly labels: readonly string[];
+  /** True if the labels are numbers, which match by value: `1`, `1n` and `"1.0"` are the same label. Missing: labels match as strings. */
+  readonly isNumeric?: boolean;
 }
 
 /** Adds the index of each label. */
@@ -54,22 +56,22 @@ export function stringIndexer<const C extends string, const O extends string, co
   const { column, output, unseen = "error" } = options;
   checkUnseen("stringIndexer", unseen);
   const kind = "string-indexer";
-  const modelOf = (labels: readonly string[]): StringIndexerModel<C, O, U> =>
-    createModel({ kind, column, output, labels }, () => [
+  const modelOf = (known: Labels): StringIndexerModel<C, O, U> =>
+    createModel({ kind, column, output, ...known }, () => [
       {
-        kernel: kernelOf("labelIndex", { column, labels, unseen }),
+        kernel: kernelOf("labelIndex", { column, ...known, unseen }),
         inputs: [{ name: column, kind: "label" }],
         output,
         type: intType,
-        isSmall: labels.length <= smallTermsMax,
-        expressions: () => [labelIndex(column, labels, unseen)],
+        isSmall: known.labels.length <= smallTermsMax,
+        expressions: () => [labelIndex(column, known, unseen)],
       },
     ]);
   const estimator = {
     fit: async (frame: unknown, fitOptions: FitOptions = {}): Promise<StringIndexerModel<C, O, U>> =>
       modelOf(await readLabels(frame, { name: column, unseen }, checkFitOptions("fit", fitOptions))),
     load: (data: unknown): StringIndexerModel<C, O, U> =>
-      modelOf(labelsOf(checkModelData(data, { kind, column, output }))),
+      modelOf(loadLabels(checkModelData(data, { kind, column, output }))),
   };
   return estimator as unknown as Estimator<{ readonly [K in C]: LabelText }, StringIndexerModel<C, O, U>>;
 }

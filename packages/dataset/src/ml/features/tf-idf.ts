@@ -12,7 +12,7 @@ import { topWordsKernel, type WordCounts } from "../kernels/count-words.ts";
 import type { WordOptions } from "./stop-words.ts";
 import { kernelOf } from "../steps/step.ts";
 import { checkModelData, createModel, numbersOf, type ModelData } from "../create-model.ts";
-import { labelsOf } from "../data/read-labels.ts";
+import { stringsOf } from "../data/read-labels.ts";
 import { emptyFrame } from "../data/read-moments.ts";
 import type { Estimator, FitOptions, Model } from "../stage.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
@@ -86,7 +86,7 @@ export function tfIdf<const C extends string, const O extends string, const S ex
       );
     },
     load(data: unknown): TfIdfModel<C, O, S> {
-      const words = labelsOf(checkModelData(data, { kind, column, output }), "words");
+      const words = stringsOf(checkModelData(data, { kind, column, output }), "words");
       return modelOf(words, numbersOf(data, "weights", words.length));
     },
   };

@@ -7,9 +7,15 @@ import type { SparseVector } from "./vector.ts";
  */
 export type Unseen = "error" | "null" | "other";
 
-export interface LabelArgs {
-  readonly column: string;
+/** The labels that `fit` has seen. */
+export interface Labels {
   readonly labels: readonly string[];
+  /** True if the labels match by their numeric value, so that the numeric type of a column does not matter. */
+  readonly isNumeric?: boolean;
+}
+
+export interface LabelArgs extends Labels {
+  readonly column: string;
   readonly unseen: Unseen;
 }
 
@@ -21,7 +27,14 @@ export function unseenTexts(column: string): readonly [string, string] {
   ];
 }
 
-export function labelIndexStep({ column, labels, unseen }: LabelArgs): (inputs: readonly unknown[]) => number | null {
+const numberPattern = /^\s*[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?\s*$/i;
+
+export function labelIndexStep({
+  column,
+  labels,
+  isNumeric,
+  unseen,
+}: LabelArgs): (inputs: readonly unknown[]) => number | null {
   const indexes = new Map<unknown, number>(labels.map((label, index) => [label, index]));
   let numbers: ReadonlyMap<number, number> | undefined;
   // A value that the engine has not cast. The label of the double 1 is "1.0".
@@ -31,9 +44,13 @@ export function labelIndexStep({ column, labels, unseen }: LabelArgs): (inputs: 
     numbers ??= new Map(labels.flatMap((label, at) => (/[.E]/.test(label) ? [[Number(label), at] as const] : [])));
     return Number.isNaN(value) ? undefined : numbers.get(value);
   };
+  const byNumber = new Map(isNumeric === true ? labels.map((label, index) => [Number(label), index]) : []);
+  const indexOfNumber = (text: string): number | undefined =>
+    numberPattern.test(text) ? byNumber.get(Number(text)) : undefined;
   return (inputs) => {
     const value = inputs[0];
-    const index = typeof value === "string" || value === null ? indexes.get(value) : indexOfValue(value);
+    const exact = typeof value === "string" || value === null ? indexes.get(value) : indexOfValue(value);
+    const index = exact ?? indexOfNumber(textOf(value));
     if (index !== undefined) return index;
     if (unseen !== "error") return unseen === "null" ? null : labels.length;
     throw new DatasetError("invalid-value", unseenTexts(column).join(value === null ? "NULL" : textOf(value)));

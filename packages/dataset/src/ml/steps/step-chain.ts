@@ -1,4 +1,5 @@
 import { serialize } from "node:v8";
+import { DatasetError } from "../../base/dataset-error.ts";
 import type { Column } from "../../frame/column.ts";
 import { createFrame, sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame, NamedColumns } from "../../frame/data-frame.ts";
@@ -107,8 +108,13 @@ export function inputColumns(
   schema: Schema | undefined,
 ): { readonly column: Column<unknown>; readonly type: Type<unknown> }[] {
   const kindOf = ({ name, kind }: StepInput): InputKind => {
-    if (kind !== "vector" && kind !== "sparse") return kind;
     const found = schema?.find((field) => field.name.toLowerCase() === name.toLowerCase());
+    if (kind === "words" && found?.type.kind === "string")
+      throw new DatasetError(
+        "type-mismatch",
+        `column ${JSON.stringify(name)} must have arrays of words, got strings; split them with tokenizer first`,
+      );
+    if (kind !== "vector" && kind !== "sparse") return kind;
     return found === undefined ? kind : found.type.kind === "struct" ? "sparse" : "vector";
   };
   return inputs.map((input) => {

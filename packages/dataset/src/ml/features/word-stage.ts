@@ -1,0 +1,32 @@
+import { warnOnce } from "@tutti/stdx";
+import { shorten } from "../../base/shorten.ts";
+import { checkModelData, createTransformer } from "../create-model.ts";
+import type { Step } from "../steps/step.ts";
+
+interface WordStage<T> {
+  /** Name of the function that creates the stage. */
+  readonly operation: string;
+  /** Identifies the type of the stage in stored data. */
+  readonly kind: string;
+  /** The options that decide the result. */
+  readonly settings: Readonly<Record<string, unknown>>;
+  /** Creates the stage with other settings, and checks them. */
+  readonly recreate: (settings: object) => T;
+}
+
+/** Creates a transformer whose settings a saved pipeline keeps, because the later stages were fitted on its results. */
+export function createWordStage<T>({ operation, kind, settings, recreate }: WordStage<T>, step: Step): T {
+  const load = (data: unknown): T => {
+    const saved = data === null ? settings : checkModelData(data, { kind });
+    const changed = Object.keys(settings).filter(
+      (name) => JSON.stringify(saved[name]) !== JSON.stringify(settings[name]),
+    );
+    const stage = recreate(Object.fromEntries(Object.keys(settings).map((name) => [name, saved[name]])));
+    for (const name of changed)
+      warnOnce(
+        `load: ${operation} was saved with ${name} ${shorten(saved[name])}, got ${shorten(settings[name])}; using the saved value, so fit the pipeline again to change it`,
+      );
+    return stage;
+  };
+  return createTransformer<T>(() => [step], { load, toJSON: () => ({ kind, ...settings }) });
+}

@@ -1,0 +1,73 @@
+import { collectWarnings } from "@tutti/testkit";
+import { afterAll, expect, test } from "vitest";
+import { createGraph } from "../../src/graph/index.ts";
+import { createContext } from "../../src/index.ts";
+import * as ml from "../../src/ml/index.ts";
+
+const tutti = createContext();
+afterAll(() => tutti.close());
+const saved = (model: unknown): unknown => JSON.parse(JSON.stringify(model));
+const options = { column: "code", output: "out", unseen: "null" } as const;
+
+// 200 labels are a kernel, and 2 are an expression.
+test.each([2, 200])("%i numeric labels match in a column of another numeric type", async (labelCount) => {
+  const codes = Array.from({ length: labelCount }, (_, index) => index * 12_345_678);
+  const doubles = tutti.createDataFrame(codes.map((code) => ({ code })));
+  const bigints = tutti.createDataFrame(codes.map((code) => ({ code: BigInt(code) })));
+  const indexer = ml.stringIndexer(options);
+  const model = indexer.load(saved(await indexer.fit(doubles)));
+  const indexes = codes.map((code) => model.predict({ code }).out);
+  expect(new Set(indexes).size).toBe(labelCount);
+  expect((await model.transform(bigints).collect()).map(({ out }) => out)).toEqual(indexes);
+  expect([0n, "0", "", 7].map((code) => model.predict({ code }).out)).toEqual([0, 0, null, null]);
+  const encoder = await ml.oneHotEncoder(options).fit(bigints);
+  expect((await encoder.transform(doubles).first())?.out?.[0]).toBe(1);
+});
+
+test("strings, and integers that a double cannot hold, match only as they are written", async () => {
+  const versions = await ml.stringIndexer(options).fit(tutti.createDataFrame([{ code: "1.0" }]));
+  expect(versions.predict({ code: "1" }).out).toBeNull();
+  const ids = await ml.stringIndexer(options).fit(tutti.createDataFrame([{ code: 2n ** 53n }]));
+  expect([0n, 1n].map((more) => ids.predict({ code: 2n ** 53n + more }).out)).toEqual([0, null]);
+});
+
+test("a label that is also the name of a column causes no warning", async () => {
+  const frame = tutti.createDataFrame([{ code: "code" }]);
+  const model = await ml.stringIndexer(options).fit(frame);
+  expect(await collectWarnings(async () => void (await model.transform(frame).collect()))).toEqual([]);
+});
+
+const words = { column: "words", output: "out" } as const;
+
+test.each([
+  ["nGrams", ml.nGrams({ ...words, sizeMin: 1 }), ml.nGrams(words)],
+  ["hashingTf", ml.hashingTf({ ...words, size: 4, isNormalized: true }), ml.hashingTf({ ...words, size: 4 })],
+  ["stopWordsRemover", ml.stopWordsRemover({ ...words, words: ["rain"] }), ml.stopWordsRemover(words)],
+])("a saved pipeline keeps the options of %s, and warns if the program has others", async (name, fitted, other) => {
+  const row = { words: ["the", "rain"] };
+  const model = await ml.createPipeline(fitted).fit(tutti.createDataFrame([row]));
+  const warnings = await collectWarnings(async () => {
+    for (const stage of [fitted, other])
+      expect(ml.createPipeline(stage).load(saved(model)).predict(row)).toEqual(model.predict(row));
+  });
+  expect(warnings).toEqual([expect.stringContaining(`load: ${name} was saved with`)]);
+});
+
+test("classes in another order than the probabilities are rejected", async () => {
+  const frame = tutti.createDataFrame([{ y: 1, prediction: 1, probabilities: [0.1, 0.9] }]);
+  await expect(ml.evaluateClasses(frame, { label: "y", classes: [1, 0] })).rejects.toThrow(/in ascending order/);
+});
+
+test("the errors for JSON that is not parsed and for text that is not split name the missing step", async () => {
+  const estimator = ml.tfIdf(words);
+  for (const loader of [estimator, ml.createPipeline(estimator)]) expect(() => loader.load("{}")).toThrow(/JSON.parse/);
+  await expect(estimator.fit(tutti.createDataFrame([{ words: "a b" }]) as never)).rejects.toThrow(/"words".*tokenizer/);
+});
+
+test("a graph warns if one id column has strings and another has numbers", async () => {
+  const edges = tutti.createDataFrame([{ source: 1n, target: "1" }]);
+  const warnings = await collectWarnings(async () => {
+    expect(await createGraph<string | bigint>({ edges }).vertexCount()).toBe(2);
+  });
+  expect(warnings).toEqual([expect.stringMatching(/"target" has strings.*"source" has numbers/)]);
+});
