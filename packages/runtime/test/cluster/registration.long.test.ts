@@ -32,6 +32,24 @@ test("a program does not get the results that an earlier program left on a worke
   expect((await second.run(jobOf([2]))).partitions).toEqual([[2]]);
 });
 
+test("an elected master does not use the functions that an earlier program left on a worker", async () => {
+  const [port = 0] = await freePorts(1);
+  const listen = { host: "127.0.0.1", port };
+  const mapped = (fn: (row: number) => number): JobGraph => {
+    const { name, stages } = jobOf([1]);
+    return { name, stages: stages.map((stage) => ({ ...stage, exportName: "mapRows", closures: [fn] })) };
+  };
+  await startWorkerOf(listen);
+  const first = await startClusterExecutor({ listen });
+  const closed = new Promise((resolve) => first.events.once("taskFinished", () => resolve(first.close())));
+  await first.run(mapped((row) => row + 10)).catch(() => undefined);
+  await closed;
+  const cluster = await startLocalCluster({ master: { listen }, workerCount: 0 });
+  onTestFinished(() => cluster.close());
+  const driver = await cluster.comeBack();
+  expect((await driver.run(mapped((row) => row + 20))).partitions).toEqual([[21]]);
+});
+
 test("a worker of an earlier program and a new worker get different names", async () => {
   const [port = 0] = await freePorts(1);
   const listen = { host: "127.0.0.1", port };

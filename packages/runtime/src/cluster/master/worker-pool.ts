@@ -259,10 +259,10 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     const { namePrefix = "w", inheritsFrom = () => true } = options;
     const id = registration.worker ?? `${namePrefix}${(workerCount += 1)}`;
     const known = workers.get(id);
+    // A name that another master has given can look like one of the coordination service.
+    const isInherited = channel.link.peer.about?.["namedBy"] !== "master" && inheritsFrom(id);
     const isForeign =
-      known === undefined
-        ? registration.worker !== undefined && !inheritsFrom(id)
-        : !isSameWorker(known.channel, channel);
+      known === undefined ? registration.worker !== undefined && !isInherited : !isSameWorker(known.channel, channel);
     if (isForeign || lostNames.has(id)) {
       const reason = lostNames.has(id)
         ? "it was declared lost, and its tasks were given to other workers"

@@ -26,7 +26,7 @@ export function createAnnouncer(send: (part: Part) => void): Announcer {
   /** Broadcasts that the peer has, by id: their owners, each with the function that stops waiting for its release. */
   const shared = new Map<string, Map<CapturedBroadcast, () => void>>();
   /** Parts that the peer got from another process, which may not need them. */
-  let inherited: ReadonlySet<string> = new Set();
+  let inherited = new Set<string>();
 
   return {
     announce(key, describe) {
@@ -37,6 +37,7 @@ export function createAnnouncer(send: (part: Part) => void): Announcer {
     },
     forget(keys) {
       const known = keys.filter((key) => announced.delete(key));
+      for (const key of known) inherited.delete(key);
       if (known.length > 0) send({ kind: "forget", keys: known });
     },
     share(broadcast) {
@@ -51,6 +52,7 @@ export function createAnnouncer(send: (part: Part) => void): Announcer {
         sharers.delete(broadcast);
         if (sharers.size > 0) return;
         shared.delete(id);
+        inherited.delete(id);
         send({ kind: "dropBroadcast", id });
       });
       shared.set(id, sharers.set(broadcast, stop));
@@ -69,7 +71,7 @@ export function createAnnouncer(send: (part: Part) => void): Announcer {
         for (const stop of sharers.values()) stop();
         shared.delete(id);
       }
-      inherited = isNews ? has : new Set();
+      inherited = new Set(isNews ? has : []);
     },
     close() {
       for (const sharers of shared.values()) for (const stop of sharers.values()) stop();
