@@ -14,6 +14,8 @@ import {
   type ClusterWorker,
   type Launcher,
 } from "../../src/cluster/index.ts";
+import { readArguments } from "../../src/cluster/cli/read-arguments.ts";
+import { jobOf, type PodTemplate } from "../../src/cluster/launch/kubernetes-job.ts";
 
 const listen = { host: "127.0.0.1", port: 0 };
 const request = { master: { host: "127.0.0.1", port: 7077 }, secret: "s".repeat(32), count: 1 };
@@ -121,6 +123,27 @@ describe("an executor with a launcher", () => {
     expect(await collectWarnings(fail)).toEqual([expect.stringMatching(warning)]);
   });
 
+  test("gives up on a start that does not return, and closes its workers if it returns later", async () => {
+    const [started, closed] = [Promise.withResolvers<object>(), Promise.withResolvers<void>()];
+    const launch = { start: () => started.promise } as unknown as Launcher;
+    await expect(startClusterExecutor({ launch, listen, workerWaitMs: 20 })).rejects.toThrow(/start did not return/);
+    started.resolve({ close: closed.resolve });
+    await closed.promise;
+  });
+
+  test("gives up on a scale that does not return", async () => {
+    const scaled = Promise.withResolvers<void>();
+    const launch = launchHere(() => scaled.promise);
+    await using executor = await startClusterExecutor({ launch, listen, workersMin: 0, workerWaitMs: 20 });
+    await expect(executor.scale(0)).rejects.toThrow(/scale did not return/);
+    scaled.resolve();
+  });
+
+  test("waits for workers if workerWaitMs is Infinity", async () => {
+    await using executor = await startClusterExecutor({ launch: launchHere(), listen, workerWaitMs: Infinity });
+    expect(executor.slotCount).toBe(1);
+  });
+
   test("advertises the port on which it listens", async () => {
     const launch = launchHere();
     await using anyPort = await startClusterExecutor({ launch, listen, advertise: listen, workerWaitMs: 3_000 });
@@ -215,6 +238,16 @@ describe("the launcher for Kubernetes", () => {
     await workers.scale(100);
     await workers.scale(1);
     expect(specs).toEqual([100, 1].map((parallelism) => ({ parallelism, backoffLimit: 306 })));
+  });
+
+  test("leaves the arguments of a shell alone, and gives its worker the master in variables", () => {
+    const shell = { image: "program", command: ["sh", "-c"], args: ["exec tutti worker"] };
+    const job = jobOf({ spec: { containers: [shell] } }, { ...request, name: "n", owner: undefined, masterWaitMs: 5 });
+    const [worker] = (job as { spec: { template: PodTemplate } }).spec.template.spec.containers;
+    expect(worker).toMatchObject(shell);
+    const variables = (worker?.env ?? []) as readonly { name: string; value?: string }[];
+    const environment = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
+    expect(readArguments([], environment)).toMatchObject({ master: request.master, masterWaitMs: 5 });
   });
 
   test("explains an init container that cannot start", async () => {

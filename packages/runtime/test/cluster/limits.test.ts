@@ -7,7 +7,7 @@ import {
 } from "../../src/cluster/index.ts";
 import { limitsOf } from "../../src/cluster/worker/worker-options.ts";
 import type { Executor, JobGraph } from "../../src/index.ts";
-import { hasOpenssl, makeCertificate } from "@tutti/testkit";
+import { collectWarnings, hasOpenssl, makeCertificate } from "@tutti/testkit";
 
 const closes: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -45,6 +45,11 @@ test("a task that uses all memory fails with a message, and the worker goes on",
 test("the default heap of a task is not larger than the memory of its worker", () => {
   const memoryBytesMax = 256 * 1024 * 1024;
   expect(limitsOf({ memoryBytesMax, slotCount: 1 }).heapBytesMax).toBe(memoryBytesMax);
+});
+
+test("a heap above the memory of the worker causes a warning", async () => {
+  const warnings = await collectWarnings(() => limitsOf({ memoryBytesMax: 2 ** 29, heapBytesMax: 2 ** 32 }));
+  expect(warnings).toEqual([expect.stringMatching(/--heap.*at most.*--memory/)]);
 });
 
 describe("a worker that takes no functions", () => {

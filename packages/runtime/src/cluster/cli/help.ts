@@ -39,6 +39,7 @@ Options:
               such as 512m or 4Gi.
   --master-wait-ms N
               Worker only: exit with status 3 after this long without a master.
+              Default: TUTTI_MASTER_WAIT_MS, or else it waits forever.
   --tls-cert FILE, --tls-key FILE, --tls-ca FILE
               PEM files for mutual TLS on every connection.
   --advertise host:port

@@ -89,7 +89,9 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
     metrics: values.metrics === undefined ? undefined : addressOf("--metrics", values.metrics),
     memoryBytesMax: bytesOf("--memory", values.memory),
     heapBytesMax: bytesOf("--heap", values.heap),
-    masterWaitMs: countOf("--master-wait-ms", values["master-wait-ms"]),
+    masterWaitMs:
+      countOf("--master-wait-ms", values["master-wait-ms"]) ??
+      countOf("TUTTI_MASTER_WAIT_MS", environment["TUTTI_MASTER_WAIT_MS"]),
     flags: Object.keys(values),
     coord: values.coord ?? environment["TUTTI_COORD"] ?? "127.0.0.1:2181/tutti",
     secret:

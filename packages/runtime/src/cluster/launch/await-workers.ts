@@ -7,6 +7,9 @@ const explainEveryMs = 1_000;
 /** A problem that lasts this long is shown while the wait goes on. */
 const patienceMs = 10_000;
 
+/** A timer with a longer delay fires at once. */
+const delayMsMax = 2 ** 31 - 1;
+
 export interface WorkerWait {
   readonly count: number;
   readonly timeoutMs: number;
@@ -40,7 +43,24 @@ async function watch({ count, timeoutMs, launched, warnings, warn }: WorkerWait,
         warn(`still waiting for workers: ${reason}`);
     }
   };
-  await Promise.race([delay(timeoutMs, undefined, { signal }), ...(launched === undefined ? [] : [explain(launched)])]);
+  await Promise.race([untilTimeout(timeoutMs, signal), ...(launched === undefined ? [] : [explain(launched)])]);
   const late = `fewer than ${count} workers registered within ${timeoutMs} ms`;
   throw new RuntimeError("timeout", [late, ...(reason === undefined ? [] : [reason]), ...warnings()].join("; "));
+}
+
+/** Waits for a call of a launcher's method. Rejects at the timeout, and the call goes on. */
+export async function awaitLauncher<T>(method: string, call: Promise<T>, timeoutMs: number): Promise<T> {
+  const over = new AbortController();
+  const late = untilTimeout(timeoutMs, over.signal).then(() => {
+    throw new RuntimeError("timeout", `the launcher's ${method} did not return within ${timeoutMs} ms (workerWaitMs)`);
+  });
+  try {
+    return await Promise.race([call, late]);
+  } finally {
+    over.abort();
+  }
+}
+
+function untilTimeout(timeoutMs: number, signal: AbortSignal): Promise<void> {
+  return delay(Math.min(timeoutMs, delayMsMax), undefined, { signal });
 }

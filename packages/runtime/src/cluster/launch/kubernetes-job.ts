@@ -50,13 +50,22 @@ export function backoffLimitOf(count: number): number {
 /** Returns the Job of the workers. They read the secret from the Secret with the Job's name. */
 export function jobOf({ metadata, spec }: PodTemplate, { name, master, count, owner, masterWaitMs }: JobParts): object {
   const [given, ...others] = spec.containers as [PodContainer, ...PodContainer[]];
+  const command = given.command ?? ["node_modules/.bin/tutti", "worker"];
+  // Another command, such as a shell, would take the flags for its own. Its worker reads the variables.
+  const takesFlags = command.at(-1) === "worker";
+  const flags = takesFlags ? ["--master", formatAddress(master), "--master-wait-ms", String(masterWaitMs)] : [];
+  const variables = [
+    { name: "TUTTI_MASTER", value: formatAddress(master) },
+    { name: "TUTTI_MASTER_WAIT_MS", value: String(masterWaitMs) },
+    { name: "TUTTI_SECRET", valueFrom: { secretKeyRef: { name, key: "secret" } } },
+  ];
   const worker = {
     name: "worker",
-    command: ["node_modules/.bin/tutti", "worker"],
     terminationMessagePolicy: "FallbackToLogsOnError",
     ...given,
-    args: ["--master", formatAddress(master), "--master-wait-ms", String(masterWaitMs), ...(given.args ?? [])],
-    env: [...(given.env ?? []), { name: "TUTTI_SECRET", valueFrom: { secretKeyRef: { name, key: "secret" } } }],
+    command,
+    args: [...flags, ...(given.args ?? [])],
+    env: [...(given.env ?? []), ...variables],
   };
   const pod = { terminationGracePeriodSeconds: graceSeconds, automountServiceAccountToken: false, ...spec };
   const fatal = { containerName: worker.name, operator: "In", values: [exitCodes.usage, noMasterStatus] };

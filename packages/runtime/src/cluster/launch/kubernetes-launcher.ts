@@ -89,7 +89,7 @@ export function kubernetesLauncher(options: KubernetesOptions): Launcher {
 
 /** Checks the fields that the launcher extends. The API server checks all others. */
 function checkLists(worker: PodContainer): void {
-  const examples = { args: '["--slots", "2"]', env: "[{ name, value }]" };
+  const examples = { command: '["tutti", "worker"]', args: '["--slots", "2"]', env: "[{ name, value }]" };
   for (const [field, example] of Object.entries(examples)) {
     if (Array.isArray(worker[field] ?? [])) continue;
     const what = `${field} must be an array such as ${example}, got ${showValue(worker[field])}`;

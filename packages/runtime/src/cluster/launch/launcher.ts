@@ -1,4 +1,3 @@
-import { showValue, warnOnce } from "@tutti/stdx";
 import type { ClusterAddress } from "../wire/cluster-link.ts";
 
 /** The data with which workers register. */
@@ -31,26 +30,8 @@ export interface LaunchedWorkers {
 
 /** Starts workers for `startClusterExecutor`, such as `tutti worker --master …` in containers. */
 export interface Launcher {
-  /** Leaves nothing behind if it rejects. */
+  /** Leaves nothing behind if it rejects. If it returns after `workerWaitMs`, its workers are closed at once. */
   start(request: LaunchRequest): Promise<LaunchedWorkers>;
-}
-
-/** Starts workers. Accepts what untyped launchers return: methods that are not async, no `explain`, or a string as the problem. */
-export async function startLauncher(launcher: Launcher, request: LaunchRequest): Promise<LaunchedWorkers | undefined> {
-  const launched = await launcher.start(request);
-  if (typeof launched?.close !== "function") {
-    const what = `start must return { scale, explain, close }, got ${showValue(launched)}`;
-    warnOnce(`startClusterExecutor: launch: ${what}; without close, the workers outlive the executor`);
-  }
-  if (!launched) return undefined;
-  return {
-    scale: async (count) => await launched.scale(count),
-    async explain() {
-      const problem: LaunchProblem | string | undefined = await launched.explain?.();
-      return typeof problem === "string" ? { reason: problem, isFinal: false } : problem;
-    },
-    close: async () => await launched.close?.(),
-  };
 }
 
 /** Exit status of `tutti worker` after `--master-wait-ms`. A launcher must not start such a worker again. */

@@ -1,4 +1,5 @@
 import { RuntimeError } from "../../runtime-error.ts";
+import { awaitLauncher } from "./await-workers.ts";
 import type { LaunchedWorkers } from "./launcher.ts";
 
 export interface WorkerScaler {
@@ -15,6 +16,7 @@ export interface WorkerScaler {
 export function createWorkerScaler(
   launched: LaunchedWorkers,
   untilWorkers: (count: number, ended: Promise<void>) => Promise<void>,
+  timeoutMs: number,
 ): WorkerScaler {
   const waits = new Set<{ readonly count: number; readonly end: () => void }>();
   let requests: Promise<unknown> = Promise.resolve();
@@ -34,7 +36,7 @@ export function createWorkerScaler(
         waits.add(wait);
       });
       requests = request.catch(() => undefined);
-      await request;
+      await awaitLauncher("scale", request, timeoutMs);
       await untilWorkers(count, ended).finally(() => waits.delete(wait));
       checkOpen();
     },

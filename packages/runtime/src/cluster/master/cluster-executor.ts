@@ -20,7 +20,8 @@ import {
 } from "../wire/cluster-link.ts";
 import type { ClusterBlock } from "../wire/messages.ts";
 import { awaitWorkers } from "../launch/await-workers.ts";
-import { startLauncher, type LaunchedWorkers, type Launcher } from "../launch/launcher.ts";
+import type { LaunchedWorkers, Launcher } from "../launch/launcher.ts";
+import { startLauncher, warnOfLeftWorkers } from "../launch/start-launcher.ts";
 import { createWorkerScaler, type WorkerScaler } from "../launch/worker-scaler.ts";
 import { withBoundPort, withParsedAddresses } from "../wire/address-options.ts";
 import { addressToAdvertise } from "../wire/own-address.ts";
@@ -60,8 +61,8 @@ export interface ClusterExecutorOptions extends ClusterSecurity {
   /** Number of workers to wait for before the promise resolves. Default: 1. */
   readonly workersMin?: number;
   /**
-   * How long tasks wait while no worker is available, and how long the start waits for `workersMin`. Default: 30,000;
-   * with `launch`, 300,000.
+   * How long tasks wait while no worker is available, and how long the start waits for `workersMin`. It also limits each call of
+   * the launcher's `start` and `scale`. Default: 30,000; with `launch`, 300,000.
    */
   readonly workerWaitMs?: number;
   /** How long a disconnected worker may take to reconnect before its tasks go to others. Default: 1,000. */
@@ -143,19 +144,16 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   try {
     options.onListening?.(server.address);
     const advertised = options.advertise ?? (await addressToAdvertise(server.address));
-    launched =
-      launch &&
-      (await startLauncher(launch, {
-        master: withBoundPort(advertised, server.address),
-        secret: Buffer.from(options.secret ?? []).toString(),
-        count: workersMin,
-      }));
-    scaler = launched && createWorkerScaler(launched, untilWorkers);
+    const request = {
+      master: withBoundPort(advertised, server.address),
+      secret: Buffer.from(options.secret ?? []).toString(),
+      count: workersMin,
+    };
+    launched = launch && (await startLauncher(launch, request, workerWaitMs));
+    scaler = launched && createWorkerScaler(launched, untilWorkers, workerWaitMs);
     await untilWorkers(workersMin);
   } catch (thrown) {
-    await stop().catch((cause: unknown) =>
-      warnOnce(`startClusterExecutor: workers may be left behind: ${String(cause)}`),
-    );
+    await stop().catch(warnOfLeftWorkers);
     throw thrown;
   }
   const executor = createExecutorFrom<ClusterBlock, SentFunction>({

@@ -5,6 +5,7 @@ import {
   type OptionNames,
   type OptionRules,
   showValue,
+  warnOnce,
   withValidCallback,
 } from "@tutti/stdx";
 import {
@@ -150,5 +151,9 @@ export function limitsOf(options: WorkerSettings): WorkerLimits {
   // V8 collects garbage later in a larger heap, so a heap above the limit of the process ends tasks that would fit.
   const heapBytesMax =
     options.heapBytesMax ?? Math.min(heapBytesLargest, Math.floor((processBytes * 4) / 5 / slotCount), memoryBytesMax);
+  if (heapBytesMax > memoryBytesMax) {
+    const what = `heapBytesMax (--heap) should be at most memoryBytesMax (--memory), got ${heapBytesMax} and ${memoryBytesMax}`;
+    warnOnce(`startWorker: ${what}; tasks fail with out-of-memory before they fill their heap`);
+  }
   return { slotCount, workBytesMax, heapBytesMax, memoryBytesMax };
 }
