@@ -39,8 +39,8 @@ const both = [...before, ...added];
 const staged: ContextOptions = { partitionedPlans: "always", partitionCount: 3 };
 
 /**
- * Returns the checks that every `TableSink` must pass: each row once, a task that runs twice, an abort, a failure midway, and a
- * repeated batch of a stream.
+ * Returns the checks that every `TableSink` must pass: each row once, a task that runs twice, an abort, a failure midway, the
+ * save modes, and the batches of streams.
  */
 export function sinkContract(store: SinkContractStore): readonly ContractCheck[] {
   const { createTable, isAtomic = true, canOverwrite = true } = store;
@@ -100,17 +100,35 @@ export function sinkContract(store: SinkContractStore): readonly ContractCheck[]
       await rejects(failing.write.mode(canOverwrite && isAtomic ? "overwrite" : "append").to(trial.sink), /midway/);
       await recover(trial);
     }),
-    check("a repeated batch of a stream is written once", {}, async ({ tutti, sink, expect }) => {
+    check("a repeated batch of a stream is written once", {}, async (trial) => {
       const queryId = randomUUID();
-      for (const batch of [0, 0, 1, 1]) {
-        const rows = tutti.createDataFrame(added.slice(batch * 10, batch * 10 + 10), contractColumns);
-        await rows.write
-          .mode("append")
-          .to(changed(sink, async (job) => await sink.begin({ ...job, stream: { queryId, batch } })));
-      }
-      await expect([...before, ...added.slice(0, 20)], "after the batches");
+      for (const batch of [0, 0, 1, 1]) await writeBatch(trial, { queryId, batch }, batch * 10);
+      await trial.expect([...before, ...added.slice(0, 20)], "after the batches");
     }),
+    check("two streams number their batches separately", {}, async (trial) => {
+      for (const from of [0, 10]) await writeBatch(trial, { queryId: randomUUID(), batch: 0 }, from);
+      await trial.expect([...before, ...added.slice(0, 20)], "after the batches");
+    }),
+    check(
+      "the modes errorIfExists and ignore leave a table with rows unchanged",
+      {},
+      async ({ frame, sink, expect }) => {
+        await rejects(frame.write.to(sink), "the mode errorIfExists must fail");
+        // A sink may reject a mode that it does not support.
+        await frame.write
+          .mode("ignore")
+          .to(sink)
+          .catch(() => undefined);
+        await expect(before, "after the writes");
+      },
+    ),
   ];
+}
+
+/** Writes ten of the added rows as a batch of a stream. */
+async function writeBatch({ tutti, sink }: Trial, stream: WriteJob["stream"], from: number): Promise<void> {
+  const rows = tutti.createDataFrame(added.slice(from, from + 10), contractColumns);
+  await rows.write.mode("append").to(changed(sink, async (job) => await sink.begin({ ...job, stream })));
 }
 
 function changed(
@@ -121,5 +139,9 @@ function changed(
 }
 
 function withCommit(write: Write, commit: () => void | Promise<void>): Write {
-  return { ...write, commit, abort: () => write.abort() };
+  // A spread would lose the methods and getters of a class.
+  const { schema } = write;
+  const ends = { ...(schema && { schema }), commit, abort: () => write.abort() };
+  if (write.directory === undefined) return { ...ends, part: write.part, write: write.write };
+  return { ...ends, directory: write.directory, partitionBy: write.partitionBy ?? [] };
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { serialize } from "node:v8";
 import { afterAll, describe, expect, test } from "vitest";
-import type { TableSink, TableSource } from "../../src/index.ts";
+import type { TableSink, TableSource, WriteJob } from "../../src/index.ts";
 import { sinkContract, sourceContract, type ContractCheck, type ContractRow } from "../../src/tables/index.ts";
 import { folderSink, folderSource } from "./folder-table.ts";
 
@@ -56,4 +56,31 @@ test("the contract finds a sink that ignores the number of a batch", async () =>
     },
   });
   await expect(run(checks, "repeated batch")).rejects.toThrow(/expected 120 rows, got 140/);
+});
+
+test.for([
+  ["two streams", (job) => ({ ...job, stream: job.stream && { ...job.stream, queryId: "any" } }), /got 110/],
+  ["errorIfExists", (job) => ({ ...job, mode: "append" }), /errorIfExists must fail/],
+] as [string, (job: WriteJob) => WriteJob, RegExp][])(
+  "the contract finds a sink that mishandles %s",
+  async ([word, change, error]) => {
+    const checks = sinkContract({
+      createTable(rows) {
+        const { source, sink } = createTable(rows);
+        return { source, sink: { name: sink.name, begin: (job) => sink.begin(change(job)) } };
+      },
+    });
+    await expect(run(checks, word)).rejects.toThrow(error);
+  },
+);
+
+test("the contract accepts a write whose members are inherited, as those of a class are", async () => {
+  const checks = sinkContract({
+    createTable(rows) {
+      const { source, sink } = createTable(rows);
+      const begin = async (job: WriteJob): Promise<never> => Object.create((await sink.begin(job)) ?? null) as never;
+      return { source, sink: { name: sink.name, begin } };
+    },
+  });
+  await expect(run(checks, "runs twice")).resolves.toBeUndefined();
 });

@@ -31,6 +31,8 @@ export function folderSink(directory: string): TableSink<string, string> {
     begin({ id, mode, stream }) {
       const prefix = stream === undefined ? id : `${stream.queryId}-${stream.batch}-`;
       if (committed(directory).some((name) => name.startsWith(prefix))) return undefined;
+      if (mode === "ignore" && committed(directory).length > 0) return undefined;
+      if (mode === "errorIfExists" && committed(directory).length > 0) throw new Error("the table exists");
       const staging = path.join(directory, id);
       mkdirSync(staging);
       const abort = (): void => rmSync(staging, { recursive: true });
