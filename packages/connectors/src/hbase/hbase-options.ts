@@ -77,6 +77,7 @@ export function checkHBaseOptions(options: HBaseOptions): MappedTable {
   if (!Array.isArray(schema?.schema as unknown))
     throw reject(`schema must be a struct({ … }), got ${showValue(schema)}`);
   if (typeof user !== "string") throw reject(`user must be a string, got ${showValue(user)}`);
+  checkPlaces(options);
   const key = schema.schema.find(({ name }) => name === options.key);
   if (key === undefined) throw reject(`key must be a column of the schema, got ${showValue(options.key)}`);
   const fields = schema.schema.filter((field) => field !== key);
@@ -97,6 +98,14 @@ export function checkHBaseOptions(options: HBaseOptions): MappedTable {
     user,
     reconnectMs: reconnectMsOf(caller, options),
   };
+}
+
+/** Rejects values that would select other cells, which a read would return as NULL. */
+function checkPlaces({ family, cells = {} }: HBaseOptions): void {
+  if (family !== undefined && (typeof family !== "string" || !/^[^:]+$/.test(family)))
+    throw reject(`family must be a name without a colon, got ${showValue(family)}`);
+  if (typeof cells !== "object" || cells === null || Symbol.iterator in cells)
+    throw reject(`cells must be an object such as { town: "address:t" }, got ${showValue(cells)}`);
 }
 
 function cellColumnOf(field: Field, { family: common, cells = {} }: HBaseOptions): CellColumn {
