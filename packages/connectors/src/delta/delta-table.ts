@@ -62,6 +62,7 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
   return {
     name: root,
     open: ({ signal }) => openTable(log, { version, timeMs, signal }),
+    lastBatch: async (queryId) => (await log.snapshot({ signal: undefined }))?.transactions.get(queryId)?.version,
     async begin(job) {
       if (version !== undefined || timeMs !== undefined)
         throw invalidArgument("deltaTable: version and timestamp apply only to reads; write to a table without them");

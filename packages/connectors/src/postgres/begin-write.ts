@@ -1,9 +1,17 @@
 import { DatasetError, type DataType, type Field, type RowWrite, type WriteJob } from "@tutti/dataset";
+import { linkSignals } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import { taskFunction } from "../shared/task-function.ts";
 import { columnsOf, findRelation, type ServerColumn } from "./catalog.ts";
 import { createdTypeOf, dataTypeOf, wideTypeOf } from "./column-types.ts";
-import { commitWrite, isBatchCommitted, tableExists, type PlannedWrite, type WrittenColumn } from "./commit-write.ts";
+import {
+  commitWrite,
+  isBatchCommitted,
+  lastBatchOf,
+  tableExists,
+  type PlannedWrite,
+  type WrittenColumn,
+} from "./commit-write.ts";
 import type { CheckedOptions } from "./postgres-options.ts";
 import { withSession, type Session } from "./session.ts";
 import { parseTableName, quoted } from "./sql-names.ts";
@@ -21,17 +29,20 @@ export async function beginWrite(
       "postgresTable: partitionBy does not apply; create a partitioned table in PostgreSQL, and write to it",
     );
   const access = { server, secret: (name: string) => secrets[name] };
-  const plan = await withSession({ ...access, signal: job.signal }, async (session) => {
+  const planning = linkSignals([job.signal]);
+  const plan = await withSession({ ...access, signal: planning.signal }, async (session) => {
     const planned = await planWrite(session, options, job);
     if (planned === undefined) return undefined;
     const columns = planned.columns.map(
       ({ field, typeSql, wideTypeSql }) => `${quoted(field.name)} ${wideTypeSql ?? typeSql}`,
     );
+    // The server would create the table even if a cancel ended the connection, and only `abort` drops it.
+    planning[Symbol.dispose]();
     await session.query(
       `CREATE UNLOGGED TABLE IF NOT EXISTS ${planned.staging} (${columns.join(", ")}, tutti_attempt uuid)`,
     );
     return planned;
-  });
+  }).finally(() => planning[Symbol.dispose]());
   if (plan === undefined) return undefined;
   return {
     schema: plan.columns.map(({ field }) => field),
@@ -42,17 +53,39 @@ export async function beginWrite(
   };
 }
 
+/** Returns the last batch of a stream that the table has. undefined: there is none. */
+export async function readLastBatch(options: CheckedOptions, queryId: string): Promise<number | undefined> {
+  const { server, secrets, table } = options;
+  if (table === undefined) return undefined;
+  return await withSession({ server, secret: (name) => secrets[name] }, async (session) =>
+    lastBatchOf(session, await findTarget(session, options), queryId),
+  );
+}
+
+/** The names are quoted. */
+interface Target extends Pick<PlannedWrite, "target" | "batchTable"> {
+  readonly stagingSchema: string;
+  readonly exists: boolean;
+}
+
+async function findTarget(session: Session, options: CheckedOptions): Promise<Target> {
+  const tableName = parseTableName(options.table ?? "");
+  const relation = await findRelation(session, tableName);
+  const schema = relation?.schema ?? tableName.parts.at(-2) ?? (await currentSchema(session, options.name));
+  const target = relation?.sql ?? `${quoted(schema)}.${quoted(tableName.parts.at(-1) ?? "")}`;
+  const stagingSchema = quoted(options.stagingSchema ?? schema);
+  return { target, stagingSchema, batchTable: `${stagingSchema}.tutti_stream_batches`, exists: relation !== undefined };
+}
+
 /** undefined: there is nothing to write. */
 async function planWrite(session: Session, options: CheckedOptions, job: WriteJob): Promise<PlannedWrite | undefined> {
-  const { name, table = "", upsertKey = [] } = options;
-  const tableName = parseTableName(table);
-  const relation = await findRelation(session, tableName);
-  if (relation !== undefined && job.mode === "ignore") return undefined;
-  if (relation !== undefined && job.mode === "errorIfExists") throw tableExists(name);
-  const schema = relation?.schema ?? tableName.parts.at(-2) ?? (await currentSchema(session, name));
-  const target = relation?.sql ?? `${quoted(schema)}.${quoted(tableName.parts.at(-1) ?? "")}`;
-  const existing =
-    relation && (await columnsOf(session, (await session.query(`SELECT * FROM ${target} LIMIT 0`)).fields));
+  const { name, upsertKey = [] } = options;
+  const { target, stagingSchema, batchTable, exists } = await findTarget(session, options);
+  if (exists && job.mode === "ignore") return undefined;
+  if (exists && job.mode === "errorIfExists") throw tableExists(name);
+  const existing = exists
+    ? await columnsOf(session, (await session.query(`SELECT * FROM ${target} LIMIT 0`)).fields)
+    : undefined;
   const columns = job.schema.map((field): WrittenColumn =>
     existing === undefined ? { field, typeSql: createdTypeOf(field) } : matchColumn(field, existing, name),
   );
@@ -67,9 +100,8 @@ async function planWrite(session: Session, options: CheckedOptions, job: WriteJo
       `upsertKey names the column ${JSON.stringify(wanted)}, which the frame lacks`,
     );
   });
-  const stagingSchema = quoted(options.stagingSchema ?? schema);
   const staging = `${stagingSchema}.tutti_staging_${job.id.replaceAll("-", "")}`;
-  const plan = { name, job, target, staging, columns, key, batchTable: `${stagingSchema}.tutti_stream_batches` };
+  const plan = { name, job, target, staging, columns, key, batchTable };
   return (await isBatchCommitted(session, plan)) ? undefined : plan;
 }
 

@@ -37,11 +37,21 @@ async function exists({ query }: Session, table: string): Promise<boolean> {
   return (await query("SELECT 1 WHERE to_regclass($1) IS NOT NULL", [table])).rowCount === 1;
 }
 
-export async function isBatchCommitted(session: Session, { job, batchTable, target }: PlannedWrite): Promise<boolean> {
-  if (job.stream === undefined || !(await exists(session, batchTable))) return false;
+/** Returns the last committed batch of a stream. undefined: there is none. */
+export async function lastBatchOf(
+  session: Session,
+  { batchTable, target }: Pick<PlannedWrite, "batchTable" | "target">,
+  queryId: string,
+): Promise<number | undefined> {
+  if (!(await exists(session, batchTable))) return undefined;
   const sql = `SELECT batch FROM ${batchTable} WHERE query_id = $1 AND target = $2`;
-  const { rows } = await session.query<{ readonly batch: string }>(sql, [job.stream.queryId, target]);
-  return isBatchWritten(job.stream.batch, Number(rows[0]?.batch ?? -1));
+  const [row] = (await session.query<{ readonly batch: string }>(sql, [queryId, target])).rows;
+  return row && Number(row.batch);
+}
+
+export async function isBatchCommitted(session: Session, plan: PlannedWrite): Promise<boolean> {
+  const { stream } = plan.job;
+  return stream !== undefined && isBatchWritten(stream.batch, (await lastBatchOf(session, plan, stream.queryId)) ?? -1);
 }
 
 /**
@@ -143,7 +153,29 @@ function changedValueSql({ field, typeSql, wideTypeSql }: WrittenColumn): string
   return `min(${sql}::text) FILTER (WHERE ${sql}::${typeSql}::${wideTypeSql} <> ${sql})`;
 }
 
-async function moveRows({ query }: Session, plan: PlannedWrite, attempts: readonly StagedAttempt[]): Promise<void> {
+/** Throws if a staged key has NULL and would match no row, because each upsert would then add the row again. */
+async function checkNullKeys({ query }: Session, { name, target, staging, key }: PlannedWrite): Promise<void> {
+  if (key.length === 0) return;
+  const { rows } = await query<{ index: number }>(
+    `SELECT CASE ${key.map((column, index) => `WHEN ${quoted(column)} IS NULL THEN ${index}`).join(" ")} END AS index
+     FROM ${staging} WHERE num_nulls(${key.map(quoted).join(", ")}) > 0 LIMIT 1`,
+  );
+  if (rows[0] === undefined) return;
+  // PostgreSQL 14 lacks the column `indnullsnotdistinct`.
+  const { rowCount } = await query(
+    `SELECT 1 FROM pg_index i, LATERAL (SELECT array_agg(attname::text) AS names FROM pg_attribute
+       WHERE attrelid = indrelid AND attnum = ANY ((indkey::int2[])[0:indnkeyatts - 1])) k
+     WHERE indrelid = $1::regclass AND (to_jsonb(i) ->> 'indnullsnotdistinct')::boolean AND indpred IS NULL
+       AND indexprs IS NULL AND names @> $2::text[] AND names <@ $2::text[]`,
+    [target, key],
+  );
+  if (rowCount !== 0) return;
+  const what = `${name} was not written: column ${JSON.stringify(key[rows[0].index])} of upsertKey has NULL, which matches no row`;
+  throw new DatasetError("write-failed", `${what}; filter or fill these rows, or use UNIQUE NULLS NOT DISTINCT`);
+}
+
+async function moveRows(session: Session, plan: PlannedWrite, attempts: readonly StagedAttempt[]): Promise<void> {
+  const { query } = session;
   const { name, target, staging, columns, key } = plan;
   const ids = [attempts.map(({ attemptId }) => attemptId)];
   const staged = `${staging} WHERE tutti_attempt = ANY ($1::uuid[])`;
@@ -165,6 +197,7 @@ async function moveRows({ query }: Session, plan: PlannedWrite, attempts: readon
     const what = `column ${JSON.stringify(field.name)} of ${name} has the type ${typeSql}, which would change the value`;
     throw new DatasetError("schema-mismatch", `${what} ${JSON.stringify(value.slice(0, 80))}; round or shorten it`);
   }
+  await checkNullKeys(session, plan);
   const names = columns.map(({ field }) => quoted(field.name)).join(", ");
   const updates = columns.flatMap(({ field }) =>
     key.includes(field.name) ? [] : `${quoted(field.name)} = excluded.${quoted(field.name)}`,

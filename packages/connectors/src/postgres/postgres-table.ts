@@ -1,5 +1,5 @@
 import type { TableSink, TableSource } from "@tutti/dataset";
-import { beginWrite } from "./begin-write.ts";
+import { beginWrite, readLastBatch } from "./begin-write.ts";
 import { openTable } from "./open-table.ts";
 import { checkPostgresOptions, type PostgresOptions } from "./postgres-options.ts";
 import type { PostgresSplit } from "./read-split.ts";
@@ -28,6 +28,7 @@ export function postgresTable(options: PostgresOptions): PostgresTable {
     name: checked.name,
     isUpsert: checked.upsertKey !== undefined,
     open: ({ signal }) => openTable(checked, signal),
+    lastBatch: (queryId) => readLastBatch(checked, queryId),
     begin: (job) => beginWrite(checked, job),
   };
   // Not enumerable, so that logging the table does not show them.

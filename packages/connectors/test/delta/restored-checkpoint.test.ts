@@ -29,6 +29,6 @@ test("a stream fails if its checkpoint is older than the table, instead of skipp
   await addAndRun(0, "checkpoint");
   cpSync(path.join(folder, "checkpoint"), path.join(folder, "backup"), { recursive: true });
   await addAndRun(1, "checkpoint");
-  await addAndRun(2, "checkpoint");
-  await expect(addAndRun(3, "backup")).rejects.toThrow("the checkpoint is older than the table");
+  // A failed start must not make the batch look like a repeated one.
+  for (const id of [2, 3]) await expect(addAndRun(id, "backup")).rejects.toThrow("the checkpoint is older than the");
 });

@@ -1,5 +1,5 @@
 import { deepStrictEqual, rejects, strictEqual } from "node:assert";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { struct, t } from "@tutti/dataset";
@@ -32,6 +32,26 @@ export async function checkWrites({ tutti, check, table, psql }: PostgresTrial):
     await first.write.mode("append").to(people);
     await rejects(first.union(first).write.mode("append").to(people), /same upsertKey \(id\)/);
     deepStrictEqual(rowsOf("people"), ["1|a|5", "2|b|1", "3|c|1"]);
+  });
+  await check("an upsert rejects a key with NULL, unless the constraint makes it match", async () => {
+    psql(`CREATE TABLE loose (a int, b int, v int, UNIQUE (a, b));
+      CREATE TABLE tight (a int, b int, v int, UNIQUE NULLS NOT DISTINCT (b, a) INCLUDE (v))`);
+    const upsert = (name: string, value: number): Promise<unknown> =>
+      tutti
+        .sparkSql(`select 1 as a, cast(null as int) as b, ${value} as v`)
+        .write.mode("append")
+        .to(table({ table: name, upsertKey: ["a", "b"] }));
+    await rejects(upsert("loose", 1), /write-failed.*column "b" of upsertKey has NULL/);
+    for (const value of [1, 2]) await upsert("tight", value);
+    deepStrictEqual([rowsOf("loose"), rowsOf("tight")], [[], ["1||2"]]);
+  });
+  await check("a write that times out while its staging table is created drops that table", async () => {
+    psql(`CREATE FUNCTION pause() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.8); END';
+      CREATE EVENT TRIGGER slow ON ddl_command_end WHEN TAG IN ('CREATE TABLE') EXECUTE FUNCTION pause()`);
+    await rejects(first.write.to(table({ table: "late" }), { timeoutMs: 400 }), /timeout/);
+    // Waits for the transaction that runs the trigger.
+    psql("SELECT pg_sleep(1); DROP EVENT TRIGGER slow");
+    deepStrictEqual(psql("SELECT relname FROM pg_class WHERE relname ~ '^(tutti_staging|late$)'"), []);
   });
   await check("a write that would change a value or break a constraint leaves the table as it was", async () => {
     psql(
@@ -129,9 +149,12 @@ export async function checkWrites({ tutti, check, table, psql }: PostgresTrial):
       const options = { checkpoint: path.join(directory, "checkpoint"), trigger: "available-now" } as const;
       try {
         await rejects(async () => await (await rows().writeTo(failing, options)).finished, /after the commit/);
+        const backup = { ...options, checkpoint: path.join(directory, "backup") };
+        cpSync(options.checkpoint, backup.checkpoint, { recursive: true });
         await (
           await rows().writeTo(sink, options)
         ).finished;
+        await rejects(async () => await (await rows().writeTo(sink, backup)).finished, /has batch 2.*has not started/);
         deepStrictEqual(rowsOf("streamed"), ["1|1", "2|0", "3|1"]);
         const update = { mode: "update", trigger: "available-now" } as const;
         await rejects(rows().groupBy("odd").count().writeTo(sink, update), /only append or complete/);

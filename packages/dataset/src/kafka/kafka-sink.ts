@@ -1,7 +1,9 @@
-import { createBackoff, type RetryPolicy } from "@tutti/stdx";
+import { createBackoff, warnOnce, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
 import { perQuery } from "../streaming/per-query.ts";
+import { olderCheckpointProblem } from "../streaming/sinks/older-checkpoint.ts";
+import type { SinkQuery } from "../streaming/stream-sink.ts";
 import { lastMarked, markOf } from "./batch-marks.ts";
 import { writerOptionsIn } from "./compression.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
@@ -28,7 +30,7 @@ export interface KafkaSink {
   /** Only with the option `topic`. */
   readonly location?: string;
   /** Prepares the sink. The query calls it before the first batch. */
-  open(queryId: string): Promise<void>;
+  open(queryId: string, query?: SinkQuery): Promise<void>;
   /** Sends the rows of a batch as records. */
   write(output: { readonly batch: number; readonly rows: AnyFrame }): Promise<void>;
   /** Closes the connections. The query calls it when it ends. */
@@ -64,11 +66,13 @@ export function topicSink(log: TopicLog, { batchTopic = "tutti-batches", ...opti
   const readLast = async (): Promise<void> => void (last = await lastMarked(log, batchTopic, owner));
   return {
     ...(topic !== undefined && { location: `${log.name}/${topic}` }),
-    async open(queryId) {
+    async open(queryId, query) {
       owner = `${queryId} ${topic ?? ""}`;
       await log.ensureCompacted(batchTopic);
       writer = await log.openWriter(`tutti-${queryId}`, how);
       await readLast();
+      const problem = olderCheckpointProblem(topic === undefined ? log.name : `topic ${topic}`, last, query);
+      if (problem !== undefined) warnOnce(problem);
     },
     async write({ batch, rows }) {
       const backoff = createBackoff(batchRetries);

@@ -1,9 +1,12 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { jsonText } from "../frame/rows/json-rows.ts";
 import { perQuery } from "../streaming/per-query.ts";
+import { olderCheckpointProblem } from "../streaming/sinks/older-checkpoint.ts";
+import type { SinkQuery } from "../streaming/stream-sink.ts";
 import { hasCode, markerName, repeated, type ZnodeClient, type ZnodeTransaction } from "./znode-client.ts";
 
 /** Options of a sink that writes rows to znodes. */
@@ -21,7 +24,7 @@ export interface ZnodeSink {
   /** Identifies the parent node. */
   readonly location: string;
   /** Prepares the sink. The query calls it before the first batch. */
-  open(queryId: string): Promise<void>;
+  open(queryId: string, query?: SinkQuery): Promise<void>;
   /** Writes the rows of a batch. */
   write(output: { readonly batch: number; readonly rows: AnyFrame }): Promise<void>;
 }
@@ -87,7 +90,7 @@ function sinkOfQuery<R extends object>(client: ZnodeClient, path: string, option
   let owner = "";
   return {
     location: `znode:${path}`,
-    async open(queryId) {
+    async open(queryId, query) {
       await repeated(() => client.ensurePath(marker));
       owner = queryId;
       await repeated(async () => {
@@ -96,6 +99,8 @@ function sinkOfQuery<R extends object>(client: ZnodeClient, path: string, option
         await client.transaction().set(marker, `${owner} ${last}`, { version }).commit();
         version += 1;
       });
+      const problem = olderCheckpointProblem(`znode ${path}`, last, query);
+      if (problem !== undefined) warnOnce(problem);
     },
     async write({ batch, rows }) {
       if (batch <= last) return;

@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers/promises";
+import { collectWarnings } from "@tutti/testkit";
 import { bytes, openTopics, type Topics } from "@tutti/topics";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { count, createContext, struct, t, timestamp, type Context } from "../../src/index.ts";
@@ -182,4 +183,17 @@ test("a stream runs on a stand-in that has only the calls of EmbeddedTopics", as
   await query.processAllAvailable();
   await query.stop();
   expect(await valuesIn("stand-in-to")).toEqual(["a", "b"]);
+});
+
+test("a sink warns if the checkpoint is older than its topic", async () => {
+  await fill("restored", []);
+  const open = (startedBatch: number) => async () => {
+    const sink = kafkaSink({ servers: topics, topic: "restored" });
+    await sink.open("query", { startedBatch, isReplayable: true });
+    await sink.write({ batch: 1, rows: tutti.createDataFrame([{ value: "a" }]) });
+    await sink.close();
+  };
+  await open(-1)();
+  expect(await collectWarnings(open(1))).toEqual([]);
+  expect(await collectWarnings(open(0))).toEqual([expect.stringContaining("the checkpoint is older")]);
 });

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { connect } from "@tutti/coord";
 import { startServer } from "@tutti/coord/server";
+import { collectWarnings } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 import { createContext, timestamp, type RowOf } from "../../src/index.ts";
 import { memorySink, stream } from "../../src/streaming/index.ts";
@@ -101,4 +102,15 @@ test("a change of a znode starts a batch", async () => {
   await session.create("/wake/now");
   await expect.poll(() => batches).toEqual([0]);
   await query.stop();
+});
+
+test("a sink warns if the checkpoint is older than its nodes", async () => {
+  const open = (startedBatch: number) => async () => {
+    const sink = znodeSink(session, "/restored", { name: () => "a" });
+    await sink.open("query", { startedBatch, isReplayable: true });
+    await sink.write({ batch: 1, rows: tutti.createDataFrame([{ id: 1 }]) });
+  };
+  await open(-1)();
+  expect(await collectWarnings(open(1))).toEqual([]);
+  expect(await collectWarnings(open(0))).toEqual([expect.stringContaining("the checkpoint is older")]);
 });

@@ -17,6 +17,11 @@ export interface TableSink<Part = unknown, Result = WrittenTableFile> {
   /** True if a row replaces the one with the same key. Only then does the sink accept a stream in `update` mode. */
   readonly isUpsert?: boolean;
   /**
+   * Returns the last committed batch of a stream. A stream calls it at its start, and fails if its checkpoint is older than the table.
+   * undefined: the table has no batch of this stream.
+   */
+  lastBatch?(queryId: string): number | undefined | Promise<number | undefined>;
+  /**
    * Prepares a write on the driver. It must throw if it does not support the mode or `partitionBy`.
    * undefined: there is nothing to write, because the mode is `ignore` and the table exists, or the batch is already committed.
    */
