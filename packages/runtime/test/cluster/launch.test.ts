@@ -144,6 +144,12 @@ describe("an executor with a launcher", () => {
     expect(executor.slotCount).toBe(1);
   });
 
+  test("lets tasks wait for workers if workerWaitMs is Infinity", async () => {
+    const options = { launch: launchHere(), listen, workersMin: 0, workerWaitMs: Infinity };
+    await using executor = await startClusterExecutor(options);
+    expect(await Promise.all([executor.submit(() => 1), executor.scale(1)])).toEqual([1, undefined]);
+  });
+
   test("advertises the port on which it listens", async () => {
     const launch = launchHere();
     await using anyPort = await startClusterExecutor({ launch, listen, advertise: listen, workerWaitMs: 3_000 });

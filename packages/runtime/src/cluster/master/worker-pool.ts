@@ -223,7 +223,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     cancelNoWorker?.();
     cancelNoWorker = undefined;
     const hasNoWorker = [...workers.values()].every((worker) => worker.isDraining);
-    if (queue.size === 0 || !hasNoWorker || isClosed) return;
+    if (queue.size === 0 || !hasNoWorker || isClosed || workerWaitMs === Infinity) return;
     const giveUp = (): void => {
       const what = `no worker has been available for ${workerWaitMs} ms, and ${queue.size} tasks are waiting`;
       queue.rejectAll(new RuntimeError("no-workers", what));
