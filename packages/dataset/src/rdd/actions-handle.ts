@@ -10,13 +10,13 @@ import { binOf, boundsOf, checkBounds } from "./histogram.ts";
 import { canonicalKey } from "./key.ts";
 import { drawLineage } from "./lineage.ts";
 import { countPartitions, planJob, type ActionSink } from "./plan-job.ts";
+import { asPair, pairError, type Pair } from "./pair.ts";
 import { PairTransformationsHandle } from "./pair-transformations-handle.ts";
 import { compareKeys } from "./sort-order.ts";
 import { addToMoments, mergeMoments, noMoments, statisticsOf, type Moments, type Statistics } from "./statistics.ts";
 import { checkActionOptions, checkCollectOptions } from "./rdd-options.ts";
 
 type Call = (...args: unknown[]) => unknown;
-type Pair = readonly [key: unknown, value: unknown];
 
 interface Aggregation {
   readonly add: Call;
@@ -239,7 +239,7 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async countByKey(options?: ActionOptions): Promise<Map<unknown, number>> {
-    const ones = this.map((pair) => [(pair as Pair)[0], 1]);
+    const ones = this.map((pair) => [asPair(pair)[0], 1]);
     return (await ones.reduceByKeyLocally(
       (left, right) => (left as number) + (right as number),
       checkActionOptions("countByKey", options),
@@ -247,12 +247,15 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   async collectAsMap(options?: ActionOptions): Promise<Map<unknown, unknown>> {
-    return new Map((await this.collect(checkActionOptions("collectAsMap", options))) as Pair[]);
+    const elements = await this.collect(checkActionOptions("collectAsMap", options));
+    const text = elements.find((element) => typeof element === "string");
+    if (text !== undefined) throw pairError(text);
+    return new Map(elements.map(asPair));
   }
 
   async lookup(key: unknown, options?: ActionOptions): Promise<unknown[]> {
     const wanted = canonicalKey(key);
-    const found = this.element("filter", (pair: Pair) => canonicalKey(pair[0]) === wanted);
+    const found = this.element("filter", (pair: unknown) => canonicalKey(asPair(pair)[0]) === wanted);
     return await found.element("map", (pair: Pair) => pair[1]).collect(checkActionOptions("lookup", options));
   }
 

@@ -298,6 +298,7 @@ export interface Actions<T> {
    * Returns the pairs as a Map. If a key occurs several times, its last value counts.
    * @param options `signal` and `timeoutMs`.
    * @throws `task-failed` if a function throws; `cannot-travel`, `canceled` or `timeout`.
+   * @throws `not-a-pair` if an element is not `[key, value]`.
    * @example
    * await pairs.collectAsMap(); // => { "a" => 3, "b" => 2 }
    */
@@ -307,6 +308,7 @@ export interface Actions<T> {
    * @param key The key to look for. It is compared by content.
    * @param options `signal` and `timeoutMs`.
    * @throws `task-failed` if a function throws; `cannot-travel`, `canceled` or `timeout`.
+   * @throws `not-a-pair` if an element is not `[key, value]`.
    * @example
    * await pairs.lookup("a"); // => [1, 3]
    */

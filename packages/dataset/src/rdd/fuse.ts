@@ -4,6 +4,7 @@ import { shorten } from "../base/shorten.ts";
 import { elementError } from "./element-error.ts";
 import { isComposite } from "./key.ts";
 import type { Combine, KeyedTable } from "./keyed-table.ts";
+import { pairError } from "./pair.ts";
 import type { ElementStep } from "./program.ts";
 
 /** A user's function, as loops call it. */
@@ -211,8 +212,4 @@ export function listOf(made: unknown): readonly unknown[] {
     "invalid-argument",
     `flatMap: the function must return an array or another iterable, got ${shorten(made)}`,
   );
-}
-
-export function pairError(value: unknown): DatasetError {
-  return new DatasetError("not-a-pair", `a pair operation requires [key, value] elements, got ${shorten(value)}`);
 }

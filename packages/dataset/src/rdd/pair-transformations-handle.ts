@@ -1,4 +1,5 @@
 import { checkFunction, checkPartitionCount, checkPlainData } from "../base/check-argument.ts";
+import { asPair } from "./pair.ts";
 import { checkRdd } from "./rdd-handle.ts";
 import type { PartitionerOptions } from "./pair-transformations.ts";
 import { TransformationsHandle, type Grouped } from "./transformations-handle.ts";
@@ -6,28 +7,31 @@ import type { PartitionOptions, SortOptions } from "./transformations.ts";
 import { checkPartitionerOptions, checkPartitionOptions, checkSortOptions } from "./rdd-options.ts";
 
 type Call = (...args: unknown[]) => unknown;
-type Pair = readonly [key: unknown, value: unknown];
 
 /** Implements {@link PairTransformations}. The types are in the interface. */
 export class PairTransformationsHandle extends TransformationsHandle {
   keys(): this {
-    return this.element("map", (pair: Pair) => pair[0]);
+    return this.element("map", (pair: unknown) => asPair(pair)[0]);
   }
 
   values(): this {
-    return this.element("map", (pair: Pair) => pair[1]);
+    return this.element("map", (pair: unknown) => asPair(pair)[1]);
   }
 
   mapValues(fn: Call): this {
     checkFunction("mapValues", fn);
-    return this.element("map", (pair: Pair) => [pair[0], fn(pair[1])]);
+    return this.element("map", (element: unknown) => {
+      const pair = asPair(element);
+      return [pair[0], fn(pair[1])];
+    });
   }
 
   flatMapValues(fn: Call): this {
     checkFunction("flatMapValues", fn);
-    return this.element("flatMap", (pair: Pair) =>
-      Array.from(fn(pair[1]) as Iterable<unknown>, (one) => [pair[0], one]),
-    );
+    return this.element("flatMap", (element: unknown) => {
+      const pair = asPair(element);
+      return Array.from(fn(pair[1]) as Iterable<unknown>, (one) => [pair[0], one]);
+    });
   }
 
   reduceByKey(fn: Call, options?: PartitionOptions): this {
@@ -117,7 +121,7 @@ export class PairTransformationsHandle extends TransformationsHandle {
   }
 
   sortByKey(options: SortOptions = {}): this {
-    return this.sortBy((pair: unknown) => (pair as Pair)[0], checkSortOptions("sortByKey", options));
+    return this.sortBy((pair: unknown) => asPair(pair)[0], checkSortOptions("sortByKey", options));
   }
 
   partitionBy(partitionCount: number, options: PartitionerOptions = {}): this {

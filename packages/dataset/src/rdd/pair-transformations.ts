@@ -22,12 +22,14 @@ export interface PartitionerOptions {
 export interface PairTransformations {
   /**
    * Returns the key of each pair.
+   * @throws `not-a-pair` if an element is not `[key, value]`.
    * @example
    * await pairs.keys().collect(); // => ["a", "b", "a"]
    */
   keys<K, V>(this: Pairs<K, V>): Rdd<K>;
   /**
    * Returns the value of each pair.
+   * @throws `not-a-pair` if an element is not `[key, value]`.
    * @example
    * await pairs.values().collect(); // => [1, 2, 3]
    */
@@ -35,6 +37,7 @@ export interface PairTransformations {
   /**
    * Converts the value of each pair, and keeps its key.
    * @param fn Returns the new value.
+   * @throws `not-a-pair` if an element is not `[key, value]`.
    * @example
    * await pairs.mapValues((n) => n * 10).collect();
    * // => [["a", 10], ["b", 20], ["a", 30]]
@@ -43,6 +46,7 @@ export interface PairTransformations {
   /**
    * Converts the value of each pair to a list, and pairs each element of the list with the key.
    * @param fn Returns the new values.
+   * @throws `not-a-pair` if an element is not `[key, value]`.
    * @example
    * await pairs.flatMapValues((n) => [n, -n]).take(2); // => [["a", 1], ["a", -1]]
    */
@@ -204,6 +208,7 @@ export interface PairTransformations {
   /**
    * Sorts the pairs by key. Pairs with equal keys keep their order.
    * @param options Direction and number of partitions.
+   * @throws `not-a-pair` if an element is not `[key, value]`.
    * @example
    * await pairs.sortByKey().collect(); // => [["a", 1], ["a", 3], ["b", 2]]
    */

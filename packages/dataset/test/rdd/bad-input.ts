@@ -152,6 +152,24 @@ export function testBadInput(open: () => Context | Promise<Context>): void {
     expect(await refusal(() => numbers.reduceByKey((a, b) => a + b).collect())).toMatchObject({ code: "not-a-pair" });
   });
 
+  test.each([7, null, { key: "a", value: 1 }])(
+    "operations on keys and values reject the element %j",
+    async (element) => {
+      const pairs = tutti.parallelize([["a", 1], element] as (readonly [string, number])[], { partitionCount: 1 });
+      const calls = [
+        () => pairs.keys().collect(),
+        () => pairs.values().collect(),
+        () => pairs.mapValues((n) => n).collect(),
+        () => pairs.flatMapValues((n) => [n]).collect(),
+        () => pairs.sortByKey().collect(),
+        () => pairs.lookup("a"),
+        () => pairs.countByKey(),
+        () => pairs.collectAsMap(),
+      ];
+      for (const call of calls) expect(await refusal(call), String(call)).toMatchObject({ code: "not-a-pair" });
+    },
+  );
+
   test("the error for RDDs that cannot be zipped gives the reason", async () => {
     const three = tutti.range(0, 9, { partitionCount: 3 });
     const uneven = await refusal(() => three.zip(tutti.range(0, 9, { partitionCount: 2 })).count());

@@ -1,0 +1,28 @@
+import { warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../base/dataset-error.ts";
+import { shorten } from "../base/shorten.ts";
+
+export type Pair = readonly [key: unknown, value: unknown];
+
+export function pairError(value: unknown): DatasetError {
+  return new DatasetError("not-a-pair", `a pair operation requires [key, value] elements, got ${shorten(value)}`);
+}
+
+/**
+ * Returns the element as a pair. A string or an array-like object only causes a warning, because a program may mean
+ * its first two items.
+ * @throws `not-a-pair` for other elements that are not arrays.
+ */
+export function asPair(element: unknown): Pair {
+  if (Array.isArray(element)) return element as unknown as Pair;
+  if (typeof element === "string") {
+    warnOnce(
+      "[not-a-pair] a pair operation requires [key, value] elements, got a string; its first character is the key, and its second the value. Create pairs with map or keyBy",
+    );
+  } else if (typeof element === "object" && element !== null && (0 in element || 1 in element)) {
+    warnOnce(
+      "[not-a-pair] a pair operation requires [key, value] elements, got an array-like object; its item 0 is the key, and its item 1 the value",
+    );
+  } else throw pairError(element);
+  return element as unknown as Pair;
+}
