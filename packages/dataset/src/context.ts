@@ -351,6 +351,9 @@ function executorFor({
     const what = "createContext: memoryBytesMax, heapBytesMax and spillDirectory require the option threads";
     throw new DatasetError("invalid-argument", what);
   }
+  if (executor instanceof Promise) {
+    throw new DatasetError("invalid-argument", "createContext: executor must be an executor, got a promise; await it");
+  }
   if (executor !== undefined) return executor;
   if (threads === undefined) return createInProcessExecutor();
   try {

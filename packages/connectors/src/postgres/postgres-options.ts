@@ -132,7 +132,7 @@ export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
     secrets: { [passwordVariable]: password ?? passwordOfUrl ?? process.env[passwordVariable], [tlsKeyVariable]: key },
     server: {
       url: url.href,
-      name: address,
+      name: address === "postgres://" ? "PostgreSQL" : address,
       passwordVariable,
       tls: tls === undefined ? undefined : certificates,
       reconnectMs: reconnectMsOf(caller, options),

@@ -3,7 +3,7 @@ import type { CallOptions, Session } from "../client/session.ts";
 import { newMark } from "../client/protected-create.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import { hasCode, withLimits } from "./recipe-options.ts";
+import { checkSession, hasCode, withLimits } from "./recipe-options.ts";
 import { childrenOf, createMarkedWithParents, deleteOwnNode, deleteReliably, retry, Waiter } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
@@ -37,6 +37,7 @@ export interface Barrier {
  * ```
  */
 export function createBarrier(session: Session, path: string): Barrier {
+  checkSession("createBarrier", session);
   return {
     raise: (options = {}) =>
       withLimits(checked("barrier.raise", options), { what: `raise ${path}`, session, isWrite: true }, (signal) => {
@@ -103,6 +104,7 @@ export function createDoubleBarrier(
   path: string,
   options: { readonly count: number },
 ): DoubleBarrier {
+  checkSession("createDoubleBarrier", session);
   checkOptions("createDoubleBarrier", options, { count: true });
   const { count } = options;
   if (!Number.isInteger(count) || count < 1) {

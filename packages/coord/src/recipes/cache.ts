@@ -3,7 +3,7 @@ import { EventEmitter } from "eventemitter3";
 import type { CallOptions, EventSource, NodeData, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import { hasCode, waitWithin } from "./recipe-options.ts";
+import { checkSession, hasCode, waitWithin } from "./recipe-options.ts";
 import { childrenOf } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
@@ -221,13 +221,14 @@ class WatchedCache implements NodeCache {
  * await session.create("/app", "settings");
  * const cache = createCache(session, "/app");
  * await cache.ready;
- * console.log(String.fromCharCode(...(cache.get("/app")?.data ?? []))); // => settings
+ * console.log(new TextDecoder().decode(cache.get("/app")?.data ?? undefined)); // => settings
  * await cache.close();
  * await session.close();
  * await server.close();
  * ```
  */
 export function createCache(session: Session, root: string, options: CacheOptions = {}): NodeCache {
+  checkSession("createCache", session);
   options ??= {};
   checkOptions(
     "createCache",

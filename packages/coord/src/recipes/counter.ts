@@ -2,7 +2,7 @@ import { showValue } from "@tutti/stdx";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { createMarked, newMark } from "../client/protected-create.ts";
-import { hasCode, throwIfAborted, waitWithin, withLimits } from "./recipe-options.ts";
+import { checkSession, hasCode, throwIfAborted, waitWithin, withLimits } from "./recipe-options.ts";
 import { deleteOwnNode, retry, whileSessionLasts } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
@@ -57,6 +57,7 @@ const decoder = new TextDecoder();
  * ```
  */
 export function createCounter(session: Session, path: string): Counter {
+  checkSession("createCounter", session);
   let marker: Promise<Marker> | undefined;
   /** Writes of one object run one after the other, because the marker node has only the latest sequence number. */
   let turn: Promise<unknown> = Promise.resolve();

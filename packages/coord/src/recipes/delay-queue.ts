@@ -4,6 +4,7 @@ import { type ClaimedItem, dueAfter } from "./claimed-item.ts";
 import { childrenOf } from "./steps.ts";
 import { putItem, type QueueEntry, type QueueLayout, takeItem } from "./take-item.ts";
 import { checked, callNames } from "../client/call-options.ts";
+import { checkSession } from "./recipe-options.ts";
 
 const putNames = { delayMs: true, ...callNames };
 
@@ -58,6 +59,7 @@ function nextName({ attempt }: QueueEntry, due: string): string {
  * ```
  */
 export function createDelayQueue(session: Session, path: string): DelayQueue {
+  checkSession("createDelayQueue", session);
   const entries = childPath(path, "entries");
   const layout: QueueLayout = { session, path, what: "delay queue", parse, nextName };
   return {

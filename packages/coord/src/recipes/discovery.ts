@@ -7,7 +7,7 @@ import { createChildrenCache } from "./children-cache.ts";
 import { claimId, claimNames, type ClaimOptions } from "./claimed-id.ts";
 import { checkNodeName } from "./node-name.ts";
 import type { PersistentNode } from "./persistent-node.ts";
-import { waitWithin, withLimits } from "./recipe-options.ts";
+import { checkSession, waitWithin, withLimits } from "./recipe-options.ts";
 import { retry } from "./steps.ts";
 import { checked, callNames } from "../client/call-options.ts";
 
@@ -96,6 +96,7 @@ export async function registerService(
   instance: ServiceInstance,
   options: ClaimOptions = {},
 ): Promise<Registration> {
+  checkSession("registerService", session);
   const { name, id } = instance;
   checkNodeName(name, "service name");
   checkNodeName(id, "instance id");
@@ -160,6 +161,7 @@ export async function discoverService(
   name: string,
   options: DiscoveryOptions = {},
 ): Promise<Services> {
+  checkSession("discoverService", session);
   const {
     strategy = "random",
     seed = Math.floor(Math.random() * 0x7fff_ffff),

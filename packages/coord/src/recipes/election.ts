@@ -4,7 +4,7 @@ import { CoordError } from "../coord-error.ts";
 import { isFinal } from "../core/client/session-state.ts";
 import { contend, type Contention, participantsOf, readParticipants } from "./contention.ts";
 import type { Lease } from "./lease.ts";
-import { hasCode } from "./recipe-options.ts";
+import { checkSession, hasCode } from "./recipe-options.ts";
 import { pause } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
@@ -82,6 +82,7 @@ const kinds = {
  */
 export function createElection(session: Session, path: string, { id, names }?: ElectionOptions): Election;
 export function createElection(session: Session, path: string, given: ElectionOptions = {}): Election {
+  checkSession("createElection", session);
   given ??= {};
   checkOptions("createElection", given, { id: true, names: true });
   const { id = "", names = "latch" } = given;

@@ -6,7 +6,7 @@ import type { CacheEvents, NodeCache } from "./cache.ts";
 import { createChildrenCache } from "./children-cache.ts";
 import { claimId, claimNames, type ClaimOptions } from "./claimed-id.ts";
 import { checkNodeName } from "./node-name.ts";
-import { waitWithin, withLimits } from "./recipe-options.ts";
+import { checkSession, waitWithin, withLimits } from "./recipe-options.ts";
 import { retry } from "./steps.ts";
 import { ignore } from "../client/composite-calls.ts";
 import { checked } from "../client/call-options.ts";
@@ -57,6 +57,7 @@ export interface Group extends AsyncDisposable {
  * ```
  */
 export async function joinGroup(session: Session, path: string, options: GroupOptions): Promise<Group> {
+  checkSession("joinGroup", session);
   const { id, data = "", takeOver = false, ...limits } = checked("joinGroup", options, groupNames);
   checkNodeName(id, "the id");
   const what = `member ${id} of ${path}`;

@@ -6,6 +6,7 @@ import { contend, type Contention, participantsOf, tryContend } from "./contenti
 import type { Lease } from "./lease.ts";
 import type { NodeNames } from "./recipe-options.ts";
 import { checked } from "../client/call-options.ts";
+import { checkSession } from "./recipe-options.ts";
 
 /** Options of a lock. */
 export interface LockOptions {
@@ -73,6 +74,7 @@ function lockOf(contention: Contention): Lock {
  */
 export function createLock(session: Session, path: string, { id, names }?: LockOptions): Lock;
 export function createLock(session: Session, path: string, options: LockOptions = {}): Lock {
+  checkSession("createLock", session);
   options ??= {};
   checkOptions("createLock", options, optionNames);
   const { id = "", names = "curator" } = options;
@@ -128,6 +130,7 @@ export interface ReadWriteLock {
  */
 export function createReadWriteLock(session: Session, path: string, { id, names }?: LockOptions): ReadWriteLock;
 export function createReadWriteLock(session: Session, path: string, options: LockOptions = {}): ReadWriteLock {
+  checkSession("createReadWriteLock", session);
   options ??= {};
   checkOptions("createReadWriteLock", options, optionNames);
   const { id = "", names: given = "curator" } = options;

@@ -8,7 +8,7 @@ import { claimNames, type ClaimOptions } from "./claimed-id.ts";
 import { joinGroup } from "./group.ts";
 import type { Lease } from "./lease.ts";
 import { checkNodeName } from "./node-name.ts";
-import { hasCode, waitWithin } from "./recipe-options.ts";
+import { checkSession, hasCode, waitWithin } from "./recipe-options.ts";
 import { createLock, type Lock } from "./lock.ts";
 import { checked } from "../client/call-options.ts";
 
@@ -79,6 +79,7 @@ export async function joinPartitions(
   { id, partitions, ...claiming }: PartitionsOptions,
 ): Promise<Partitions>;
 export async function joinPartitions(session: Session, path: string, given: PartitionsOptions): Promise<Partitions> {
+  checkSession("joinPartitions", session);
   const { id, partitions, ...claiming } = checked("joinPartitions", given, partitionsNames);
   if (new Set(partitions).size !== partitions.length) {
     throw new CoordError("invalid-options", "partition names must be unique", { path });

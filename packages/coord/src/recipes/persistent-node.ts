@@ -3,7 +3,7 @@ import { isFinal } from "../core/client/session-state.ts";
 import type { CallOptions, Data, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { parentOf } from "../core/zookeeper-path.ts";
-import { hasCode, waitWithin, withLimits } from "./recipe-options.ts";
+import { checkSession, hasCode, waitWithin, withLimits } from "./recipe-options.ts";
 import { deleteReliably, retry, Waiter, whileSessionLasts } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
@@ -70,6 +70,7 @@ export function createPersistentNode(
   data: Data,
   options: PersistentNodeOptions = {},
 ): PersistentNode {
+  checkSession("createPersistentNode", session);
   options ??= {};
   checkOptions("createPersistentNode", options, { takeOver: true }, { flags: ["takeOver"] });
   return keepNodeAlive(session, path, data, options);

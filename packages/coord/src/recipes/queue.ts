@@ -6,6 +6,7 @@ import type { ClaimedItem } from "./claimed-item.ts";
 import { childrenOf } from "./steps.ts";
 import { putItem, type QueueEntry, type QueueLayout, takeItem } from "./take-item.ts";
 import { checked, callNames } from "../client/call-options.ts";
+import { checkSession } from "./recipe-options.ts";
 
 const putNames = { priority: true, ...callNames };
 
@@ -70,6 +71,7 @@ function nextName({ rank, attempt }: QueueEntry, due: string): string {
  * ```
  */
 export function createQueue(session: Session, path: string): Queue {
+  checkSession("createQueue", session);
   const entries = childPath(path, "entries");
   const layout: QueueLayout = { session, path, what: "queue", parse, nextName };
   return {

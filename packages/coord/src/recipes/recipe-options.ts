@@ -131,3 +131,10 @@ export function throwIfAborted(signal: AbortSignal | undefined, what: string): v
 export function hasCode(thrown: unknown, ...codes: readonly CoordError["code"][]): thrown is CoordError {
   return thrown instanceof CoordError && codes.includes(thrown.code);
 }
+
+/** Rejects the result of `connect` without `await`, which would fail later with a `TypeError`. */
+export function checkSession(what: string, session: unknown): void {
+  if (session instanceof Promise) {
+    throw new CoordError("invalid-options", `${what}: session must be a session, got a promise; await connect(…)`);
+  }
+}

@@ -6,7 +6,7 @@ import { CoordError } from "../coord-error.ts";
 import { childPath, parentOf } from "../core/zookeeper-path.ts";
 import { createElection } from "./election.ts";
 import type { Lease } from "./lease.ts";
-import { hasCode, waitWithin } from "./recipe-options.ts";
+import { checkSession, hasCode, waitWithin } from "./recipe-options.ts";
 import { createTicks, type NextTick, type Ticks } from "./schedule-ticks.ts";
 import { pause, retry, whileSessionLasts } from "./steps.ts";
 
@@ -90,6 +90,7 @@ const sleepMsMax = 10_000;
  * ```
  */
 export function startSchedule(session: Session, path: string, options: ScheduleOptions): Schedule {
+  checkSession("startSchedule", session);
   checkOptions("startSchedule", options, optionNames);
   checkValues(options ?? {});
   const ticks = createTicks(options.intervalMs, options.next);

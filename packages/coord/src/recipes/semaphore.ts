@@ -5,7 +5,7 @@ import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf } from "../core/zookeeper-path.ts";
 import { createLease, type Lease } from "./lease.ts";
 import { createLock } from "./lock.ts";
-import { throwIfAborted, withLimits } from "./recipe-options.ts";
+import { checkSession, throwIfAborted, withLimits } from "./recipe-options.ts";
 import { childrenOf, createMarkedWithParents, deleteOwnNode, Waiter } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
@@ -48,6 +48,7 @@ export function createSemaphore(
   path: string,
   options: { readonly permitsMax: number; readonly id?: string },
 ): Semaphore {
+  checkSession("createSemaphore", session);
   checkOptions(
     "createSemaphore",
     options,

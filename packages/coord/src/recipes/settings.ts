@@ -4,7 +4,7 @@ import type { DataCodec } from "../client/codecs.ts";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
-import { waitWithin } from "./recipe-options.ts";
+import { checkSession, waitWithin } from "./recipe-options.ts";
 import { createSharedValue, type SharedValue } from "./shared-value.ts";
 import { checked } from "../client/call-options.ts";
 
@@ -103,6 +103,7 @@ export async function openSettings<Values extends object>(
   path: string,
   schema: SettingsSchema<Values>,
 ): Promise<Settings<Values>> {
+  checkSession("openSettings", session);
   const settings = new SharedSettings(session, path, schema);
   try {
     await settings.ready;

@@ -2,7 +2,7 @@ import { checkOptions } from "@tutti/stdx";
 import type { DataCodec } from "../client/codecs.ts";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
-import { hasCode, throwIfAborted } from "./recipe-options.ts";
+import { checkSession, hasCode, throwIfAborted } from "./recipe-options.ts";
 import { retry } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
 
@@ -43,6 +43,7 @@ export interface SharedValue<Value> {
  * ```
  */
 export function createSharedValue<Value>(session: Session, path: string, codec: DataCodec<Value>): SharedValue<Value> {
+  checkSession("createSharedValue", session);
   const read = async (options: CallOptions): Promise<Reading<Value>> => {
     try {
       const { data, stat } = await session.get(path, options);

@@ -110,3 +110,10 @@ test.each([undefined, null])("a guard that is %s names its rule", async (check) 
   const session = await (await World.open()).session();
   expect(() => session.transaction().guard(check as never)).toThrow(/a guard must be .*lease\.check/);
 });
+
+test("recipes reject the promise of a session", async () => {
+  const pending = (await World.open()).session();
+  expect(() => createLock(pending as never, "/l")).toThrow("createLock: session must be a session, got a promise");
+  await expect(openSettings(pending as never, "/c", {})).rejects.toMatchObject({ code: "invalid-options" });
+  await pending;
+});

@@ -23,6 +23,7 @@ import { hideSecrets } from "./hide-secrets.ts";
  * - `duplicate-column`: A result would have two columns with one name. Remedy: Rename one of them, or pass `suffixes`
  *   to the join.
  * - `unknown-function`: No function has this name. Remedy: Correct the name, or write the function with `udf`.
+ *   SQL cannot call a UDF, so add its result with `withColumn` before the query.
  * - `unknown-table`: No view or table has this name. Remedy: Correct the name, or call `createOrReplaceTempView` first.
  * - `type-mismatch`: A value has another type than its use requires. Remedy: Convert it with `cast`.
  * - `schema-mismatch`: Data or another frame has other columns than required. Remedy: Align them with `select`, `as` or
@@ -46,7 +47,8 @@ import { hideSecrets } from "./hide-secrets.ts";
  * - `output-exists`: The directory or table to write exists. Remedy: Choose another one, or the save mode `overwrite`
  *   or `append` of a frame.
  * - `write-failed`: Output, or rows over the memory budget, could not be written. Nothing of it remains. Remedy: Check
- *   free space and permissions, and run the job again.
+ *   free space and permissions, and run the job again. If a database rejects a row, such as one with a NULL key,
+ *   correct the row or filter it out.
  * - `cannot-travel`: A function or value cannot be serialized for another thread or machine. Remedy: Create the value
  *   that `cause` names inside the function, or pass plain data.
  * - `task-failed`: A function of the program threw. Remedy: Fix the error in `cause`.

@@ -355,5 +355,6 @@ function objectLiteral(value: unknown): LiteralValue {
     return { tag: "interval", months: value.months, days: value.days, micros: String(value.micros) };
   }
   if (value instanceof Uint8Array) return { tag: "binary", hex: Buffer.from(value).toString("hex") };
-  throw new DatasetError("invalid-argument", `expected a column or a literal value, got ${shorten(value)}`);
+  const hint = typeof value === "function" ? "; call it with columns. SQL cannot call a UDF: use withColumn first" : "";
+  throw new DatasetError("invalid-argument", `expected a column or a literal value, got ${shorten(value)}${hint}`);
 }

@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import { warnOnce } from "@tutti/stdx";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { typeText, type DataType, type Schema } from "../plan/data-type.ts";
@@ -219,9 +220,15 @@ export abstract class FrameActions {
     return rows.map((row) => jsonValue(convert(row)));
   }
 
-  async toJSON(given?: QueryOptions): Promise<string> {
-    // JSON.stringify passes the name of the property.
-    const options = checkQueryOptions("toJSON", typeof given === "string" ? undefined : given);
+  toJSON(given?: QueryOptions): Promise<string> {
+    // JSON.stringify passes the name of the property, and does not wait for the promise.
+    if (typeof given !== "string") return this.#jsonText(given);
+    warnOnce("JSON.stringify writes a frame as {}, without its rows; pass it the result of await frame.collectJson()");
+    return Promise.resolve("{}");
+  }
+
+  async #jsonText(given: QueryOptions | undefined): Promise<string> {
+    const options = checkQueryOptions("toJSON", given);
     let text = "";
     for await (const piece of this.jsonPieces(options)) text += piece;
     return text;

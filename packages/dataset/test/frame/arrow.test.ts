@@ -1,4 +1,5 @@
 import { createRequire } from "node:module";
+import { collectWarnings } from "@tutti/testkit";
 import { Table, tableFromIPC, tableToIPC } from "apache-arrow";
 import { afterAll, expect, test } from "vitest";
 import { createContext, decimal, interval, struct, t, timestamp } from "../../src/index.ts";
@@ -102,4 +103,10 @@ test("a program with its own copy of apache-arrow gets tables of that copy", asy
   expect(table.constructor).toBe(arrow.Table);
   expect(table.constructor).not.toBe(Table);
   expect(arrow.tableFromIPC(arrow.tableToIPC(table)).numRows).toBe(3);
+});
+
+test("JSON.stringify of a frame warns, and starts no query that could fail unobserved", async () => {
+  const missing = tutti.read.csv("no-such-file.csv");
+  const warnings = await collectWarnings(() => expect(JSON.stringify({ rows: missing })).toBe('{"rows":{}}'));
+  expect(warnings).toEqual([expect.stringContaining("await frame.collectJson()")]);
 });

@@ -51,3 +51,12 @@ test("an error of the function ends the query, and a wrong argument is refused b
   expect(() => frame.select((c) => fail(c.word).as("x"))).toThrow(/\[type-mismatch\].*argument 1/);
   expect(await frame.limit(1).select(fail(5).as("five"), lit(1).as("one")).collect()).toEqual([{ five: 5, one: 1 }]);
 });
+
+test("Spark's order of arguments and a UDF in SQL are rejected with the remedy", async () => {
+  const untyped = udf as (...args: unknown[]) => unknown;
+  expect(() => untyped(Math.abs, t.int)).toThrow("as in udf([t.string], t.int, fn)");
+  const absolute = udf([t.int], t.int, Math.abs);
+  const query = async (): Promise<unknown> =>
+    await tutti.sparkSql`select ${absolute as never}(id) from ${frame}`.collect();
+  await expect(query).rejects.toThrow("SQL cannot call a UDF");
+});

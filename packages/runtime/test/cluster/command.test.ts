@@ -126,7 +126,10 @@ describe("a cluster of commands", () => {
   );
 
   test("names a job that does not exist", async () => {
-    expect(await ask("job", "j77")).toMatchObject({ status: 2, said: "[invalid-argument] job j77 not found\n" });
+    expect(await ask("job", "j77")).toMatchObject({
+      status: 2,
+      said: "[invalid-argument] job j77 not found; tutti jobs lists the known jobs\n",
+    });
   });
 
   test("stops looking for a master at a signal", async () => {

@@ -41,6 +41,10 @@ export function udf<const P extends readonly AnyType[], R>(
   result: Type<R>,
   fn: (...values: Values<P>) => Plain<R> | null,
 ): (...args: Args<P>) => Column<R | null> {
+  if (!Array.isArray(params) && typeof fn !== "function") {
+    const usage = "the argument types, the result type and the function, as in udf([t.string], t.int, fn)";
+    throw new DatasetError("invalid-argument", `udf: the arguments must be ${usage}, got ${shorten(params)} first`);
+  }
   checkFunction("udf", fn);
   const wrong = [...params, result].find((type) => typeof type?.dataType?.kind !== "string");
   if (wrong !== undefined)

@@ -110,7 +110,8 @@ function answer(
   { given, io }: { readonly given: Arguments; readonly io: CommandIo },
 ): number {
   const job = report.jobs.find((one) => one.job === id);
-  if (id !== undefined && job === undefined) throw new RuntimeError("invalid-argument", `job ${id} not found`);
+  if (id !== undefined && job === undefined)
+    throw new RuntimeError("invalid-argument", `job ${id} not found; tutti jobs lists the known jobs`);
   const shown = job ?? (command === "workers" ? report.workers : report.jobs);
   if (given.isJson) io.write(`${JSON.stringify(shown, undefined, 2)}\n`);
   else if (command === "workers") io.write(showWorkers(report));
