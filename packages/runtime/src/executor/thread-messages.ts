@@ -13,11 +13,14 @@ export type ToThread =
   | { readonly kind: "broadcast"; readonly shipment: BroadcastShipment }
   | { readonly kind: "dropBroadcast"; readonly id: string }
   /** Tasks that run one after another, until one fails or some milliseconds have passed. */
-  | { readonly kind: "tasks"; readonly tasks: readonly TaskMessage[] }
+  | { readonly kind: "tasks"; readonly tasks: readonly TaskMessage[]; readonly lastStarted: LastStarted | undefined }
   /** A function for `calls`. Sent once to each thread. */
   | (AnnouncedFunction & Relocated)
   | ({ readonly kind: "calls"; readonly id: number } & SentBatch)
   | { readonly kind: "forget"; readonly keys: readonly string[] };
+
+/** One word: the index of the last task that the thread has started. The sender sets it to -1 to take the later tasks back. */
+export type LastStarted = Int32Array<SharedArrayBuffer>;
 
 export interface TaskMessage {
   readonly stageKey: string;

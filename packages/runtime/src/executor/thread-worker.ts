@@ -53,10 +53,11 @@ async function loadStage(message: StageMessage): Promise<LoadedStage> {
 /** Tasks that have ended wait no longer than this for the start of another one. */
 const tasksMsMax = 5;
 
-async function runTasks(tasks: readonly TaskMessage[]): Promise<void> {
+async function runTasks({ tasks, lastStarted }: Extract<ToThread, { kind: "tasks" }>): Promise<void> {
   const startedAtMs = performance.now();
   const ends: TaskEnd[] = [];
-  for (const task of tasks) {
+  for (const [index, task] of tasks.entries()) {
+    if (index > 0 && lastStarted && Atomics.compareExchange(lastStarted, 0, index - 1, index) < 0) break;
     const end = await runTask(task).catch((thrown: unknown): TaskEnd => ({ kind: "failed", error: portError(thrown) }));
     ends.push(end);
     if (end.kind === "failed" || performance.now() > startedAtMs + tasksMsMax) break;
@@ -192,7 +193,7 @@ parentPort?.on("message", (message: ToThread) => {
       break;
     }
     case "tasks":
-      void runTasks(message.tasks);
+      void runTasks(message);
       break;
     case "function": {
       const loading = runNative(() => loadFunction(message));

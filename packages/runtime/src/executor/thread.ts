@@ -11,7 +11,15 @@ import { reviveError } from "./portable-error.ts";
 import { joinProcessEnd } from "./process-end.ts";
 import { nativeMemoryData } from "./native-memory.ts";
 import { processMemoryBytes } from "./process-memory.ts";
-import type { CalledMessage, FromThread, SentBatch, TaskEnds, TaskMessage, ToThread } from "./thread-messages.ts";
+import type {
+  CalledMessage,
+  FromThread,
+  LastStarted,
+  SentBatch,
+  TaskEnds,
+  TaskMessage,
+  ToThread,
+} from "./thread-messages.ts";
 import { callsWord, createThreadWords, endingWord, threadData } from "./thread-words.ts";
 
 const workerUrl: string = urlBeside(import.meta.url, "thread-worker");
@@ -37,7 +45,7 @@ export interface Thread {
   /** Forgets what was announced under these keys. */
   forget(keys: readonly string[]): void;
   /** Runs the first task, and as many others as take little time. Call it again only after the answer. Rejects with `worker-lost` if the thread ends. */
-  runTasks(tasks: readonly TaskMessage[]): Promise<TaskEnds>;
+  runTasks(tasks: readonly TaskMessage[], lastStarted?: LastStarted): Promise<TaskEnds>;
   /** Runs calls. `transfers` are moved to the thread. Another batch may follow once this one waits for I/O. */
   runCalls(
     batch: SentBatch,
@@ -179,9 +187,9 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
       const known = keys.filter((key) => announced.delete(key));
       if (known.length > 0) worker.postMessage({ kind: "forget", keys: known } satisfies ToThread);
     },
-    async runTasks(tasks) {
+    async runTasks(tasks, lastStarted) {
       const args = tasks.map(({ partitionArgs }) => partitionArgs);
-      return ((await ask(withBuffers({ kind: "tasks", tasks }, args), [])) as RanMessage).ends;
+      return ((await ask(withBuffers({ kind: "tasks", tasks, lastStarted }, args), [])) as RanMessage).ends;
     },
     runCalls(batch, transfers, onNote) {
       const message = { ...batch, kind: "calls", id: (batchCount += 1) } as const;

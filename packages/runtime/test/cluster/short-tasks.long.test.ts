@@ -29,6 +29,25 @@ test("short tasks that share messages all have their result, also if one of them
   expect(existsSync(mark)).toBe(true);
 });
 
+test("a long task among short ones does not hold back the task after it", async () => {
+  const { directory } = cluster;
+  // Two of three neighbours are in the same message.
+  for (const long of [403, 404, 405]) {
+    const mark = path.join(directory, `after-${long}`);
+    const job = jobOf((partition) => {
+      if (partition === long + 1) writeFileSync(mark, "");
+      const deadlineMs = Date.now() + 5_000;
+      while (partition === long && !existsSync(mark)) {
+        if (Date.now() > deadlineMs) return -1;
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+      }
+      return partition;
+    });
+    const { partitions } = await cluster.executor.run(job);
+    expect(partitions.flat()).toEqual(Array.from({ length: partitionCount }, (_, index) => index));
+  }
+});
+
 test("the error of a short task names its own partition", async () => {
   const job = jobOf((partition) => {
     if (partition === 403) throw new Error("no luck");

@@ -6,10 +6,16 @@ import type { DoneMessage, TaskEnd, TaskMessage } from "../../executor/thread-me
 /** Maximum number of tasks in one message to a thread. */
 const tasksMax = 8;
 
+/** A message without a response after this time has a long task. The tasks after that one must not wait for it. */
+const lateMs = 50;
+
 /** A task that waits for a thread. */
 export interface TaskTurn {
-  /** Call it with the thread that the task has borrowed. Returns without using it if the task has run with an earlier one. */
-  readonly run: (thread: Thread) => Promise<DoneMessage>;
+  /**
+   * Call it with the thread that the task has borrowed. Returns without using it if the task has run with an earlier one. undefined: the
+   * task is in a late message of another thread, so give the thread back, `leave`, and call again.
+   */
+  readonly run: (thread: Thread) => Promise<DoneMessage | undefined>;
   /** Gives the turn up. Resolves when the task does not run. */
   readonly leave: () => Promise<void>;
 }
@@ -24,6 +30,8 @@ interface Waiting {
   readonly task: TaskMessage;
   /** Resolves to undefined if the other task's thread has not run this one, or was lost. */
   taken?: Promise<TaskEnd | undefined>;
+  /** Resolves only if the other task's message is late. undefined: its thread will not start this task. */
+  late?: Promise<"started" | undefined>;
 }
 
 export function createTaskTurns(): TaskTurns {
@@ -34,15 +42,19 @@ export function createTaskTurns(): TaskTurns {
     const others = pace.isBrisk(task.stageKey)
       ? [...waiting].filter((one) => one.task.stageKey === task.stageKey && !isOver(one.task)).slice(0, tasksMax - 1)
       : [];
-    const ends = thread.runTasks([task, ...others.map((one) => one.task)]);
+    if (others.length === 0) return (await thread.runTasks([task]))[0];
+    const lastStarted = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+    const ends = thread.runTasks([task, ...others.map((one) => one.task)], lastStarted);
+    const all: Promise<readonly TaskEnd[]> = ends.catch(() => []);
+    const late = Promise.withResolvers<number>();
+    const timer = setTimeout(() => late.resolve(Atomics.exchange(lastStarted, 0, -1)), lateMs);
     for (const [index, other] of others.entries()) {
       waiting.delete(other);
-      other.taken = ends.then(
-        (all) => all[index + 1],
-        () => undefined,
-      );
+      other.late = late.promise.then((startedCount) => (index < startedCount ? "started" : undefined));
+      const takenBack = other.late.then((state) => (state === "started" ? all : []));
+      other.taken = Promise.race([all, takenBack]).then((found) => found[index + 1]);
     }
-    return (await ends)[0];
+    return (await ends.finally(() => clearTimeout(timer)))[0];
   };
 
   return {
@@ -52,7 +64,9 @@ export function createTaskTurns(): TaskTurns {
       return {
         async run(thread) {
           waiting.delete(own);
-          const end = (await own.taken) ?? (await lead(task, thread));
+          const taken = await (own.taken && Promise.race([own.taken, own.late]));
+          if (taken === "started") return undefined;
+          const end = taken ?? (await lead(task, thread));
           if (end.kind === "failed") throw reviveError(end.error);
           if (!isOver(task)) pace.ended(task.stageKey, end.ranMs);
           return end;

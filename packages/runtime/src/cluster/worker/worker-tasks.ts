@@ -16,7 +16,7 @@ import type { BlockCodec, SpilledBlock } from "../../executor/stored-block.ts";
 import { portError } from "../../executor/portable-error.ts";
 import type { Thread } from "../../executor/thread.ts";
 import { createThreadPool } from "../../executor/thread-pool.ts";
-import type { ToThread } from "../../executor/thread-messages.ts";
+import type { DoneMessage, ToThread } from "../../executor/thread-messages.ts";
 import { RuntimeError, type RuntimeErrorCode } from "../../runtime-error.ts";
 import { createAnswerBatch } from "./answer-batch.ts";
 import { damagedBlocks, fetchInputs, type BlockSource } from "./fetch-inputs.ts";
@@ -184,26 +184,34 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
         isMetered: true,
       });
       const { run } = turn;
-      return await onThread({ id }, async (thread) => {
+      const runOn = (thread: Thread): Promise<DoneMessage | undefined> => {
         announce(thread, key);
-        const { slices, rowCount, sliceRows, notes, inputBytes, spilledBytes, ranMs } = await run(thread);
-        if (isOver(one)) throw new RuntimeError("canceled", "the job has ended");
-        const done = {
-          kind: "done",
-          id,
-          slices: slices.map(rangesOf),
-          rowCount,
-          sliceRows,
-          notes,
-          inputBytes: inputBytes + bytesOf(task.inputs, "inline"),
-          shuffleReadBytes: bytesOf(task.inputs, "held"),
-          fetchedBytes,
-          spilledBytes,
-          ranMs,
-        } as const;
-        held.set(id, done);
-        return done;
-      });
+        return run(thread);
+      };
+      let end = await onThread({ id }, runOn);
+      while (end === undefined) {
+        one.thread = undefined;
+        running.set(id, one);
+        await turn.leave();
+        end = await onThread({ id }, runOn);
+      }
+      const { slices, rowCount, sliceRows, notes, inputBytes, spilledBytes, ranMs } = end;
+      if (isOver(one)) throw new RuntimeError("canceled", "the job has ended");
+      const done = {
+        kind: "done",
+        id,
+        slices: slices.map(rangesOf),
+        rowCount,
+        sliceRows,
+        notes,
+        inputBytes: inputBytes + bytesOf(task.inputs, "inline"),
+        shuffleReadBytes: bytesOf(task.inputs, "held"),
+        fetchedBytes,
+        spilledBytes,
+        ranMs,
+      } as const;
+      held.set(id, done);
+      return done;
     } catch (thrown) {
       await turn?.leave();
       const isUnreadable = thrown instanceof RuntimeError && unreadableCodes.has(thrown.code);
