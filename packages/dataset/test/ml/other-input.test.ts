@@ -71,3 +71,31 @@ test("a graph warns if one id column has strings and another has numbers", async
   });
   expect(warnings).toEqual([expect.stringMatching(/"target" has strings.*"source" has numbers/)]);
 });
+
+test("two labels beside the probabilities of three classes cause a warning, unless the column is named", async () => {
+  const evaluate = (probabilities: number[], given: { probability?: "probability" }): Promise<readonly string[]> =>
+    collectWarnings(async () => {
+      const frame = tutti.createDataFrame([0, 1].map((y) => ({ y, probabilities, probability: 0.5 })));
+      await ml.evaluateClassification(frame, { label: "y", ...given });
+    });
+  expect(await evaluate([0.5, 0.5], {})).toEqual([]);
+  expect(await evaluate([0.2, 0.3, 0.5], { probability: "probability" })).toEqual([]);
+  expect(await evaluate([0.2, 0.3, 0.5], {})).toEqual([expect.stringContaining("the model has 3 classes")]);
+});
+
+test("recommendations keep a column of users that is named rank", async () => {
+  const ratings = tutti.createDataFrame([1, 2].map((id) => ({ rank: id, film: id, stars: 1 })));
+  const model = await ml.als({ user: "rank", item: "film", rating: "stars", rank: 1 }).fit(ratings);
+  const rows = await model.recommendForAll(ratings, 1).orderBy("rank").collect();
+  expect(rows.map((row) => [row.rank, row.film, row.rank_])).toEqual([
+    [1, 2, 1],
+    [2, 1, 1],
+  ]);
+});
+
+test("boosting rejects labels that overflow its floats", async () => {
+  const frame = tutti.createDataFrame([0, 1e40].map((y, x) => ({ x, y })));
+  await expect(ml.gradientBoostingRegressor({ features: ["x"], label: "y" }).fit(frame)).rejects.toThrow(
+    /scale them down/,
+  );
+});

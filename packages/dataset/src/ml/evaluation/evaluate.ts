@@ -1,6 +1,9 @@
+import { warnOnce } from "@tutti/stdx";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
+import { size } from "../../frame/functions/collection-functions.ts";
+import { col } from "../../frame/functions/core-functions.ts";
 import { checkTwoClasses, readClasses } from "../data/read-classes.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
 import { mergeMoments } from "../kernels/moments.ts";
@@ -90,6 +93,7 @@ export async function evaluateClassification<
   const names = [comparedColumn(options.label, options.probability, "probability"), options.label];
   return await withBlocks({ frame, numbers: names, isKept: true }, options, async (blocks) => {
     checkTwoClasses(blocks, (await readClasses(blocks)).classes);
+    if (options.probability === undefined) await warnOfMoreClasses(frame as unknown as DataFrame, options);
     const scores = joinScores(await blocks.run("scores", undefined));
     const { negatives, positives } = scores;
     const rowCount = negatives.length + positives.length;
@@ -110,6 +114,18 @@ export async function evaluateClassification<
       confusion,
     };
   });
+}
+
+/** It is no error, because the label may tell the last class from all others. */
+async function warnOfMoreClasses(frame: DataFrame, { signal }: FitOptions): Promise<void> {
+  const name = "probabilities";
+  if (!(await frame.schema()).some((field) => field.name === name && field.type.kind === "array")) return;
+  const row = await frame.select(size(col<readonly number[]>(name)).as("classCount")).first(signal && { signal });
+  const classCount = Number(row?.classCount);
+  if (classCount > 2)
+    warnOnce(
+      `evaluateClassification: the model has ${classCount} classes, so column "probability" belongs to the last one, not to class 1; use evaluateClasses, or set the option probability to the column that predicts the label 1`,
+    );
 }
 
 function lossOf(probability: number): number {

@@ -40,10 +40,17 @@ export interface AlsModel<U extends string = string, I extends string = string>
   ): readonly { readonly item: RatingId; readonly prediction: number }[];
   /**
    * Returns a frame with the `count` best items for each user of the model, without the pairs in `known`, which are usually the ratings of
-   * `fit`. `rank` is 1 for the best item. Default: 10 items. Spark: `recommendForAllUsers`, which keeps known items.
+   * `fit`. `rank` is 1 for the best item. Default: 10 items. Spark: `recommendForAllUsers`, which keeps known items. If the
+   * column of the users or items is named `rank` or `prediction`, the added column is `rank_` or `prediction_`.
    */
   recommendForAll<S extends Shape>(
     known: DataFrame<S> & HasColumns<S, Pairs<U, I>>,
     count?: number,
-  ): DataFrame<{ readonly [K in U | I]: RatingId } & { readonly prediction: number; readonly rank: number }>;
+  ): DataFrame<
+    { readonly [K in U | I]: RatingId } & {
+      readonly [
+        K in "prediction" | "rank" as K extends Lowercase<U | I> ? (string extends U | I ? K : `${K}_`) : K
+      ]: number;
+    }
+  >;
 }

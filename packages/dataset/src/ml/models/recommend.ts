@@ -94,13 +94,15 @@ function recommendForAll(data: AlsModelData, known: DataFrame, count: number): D
     isSmall: false,
   };
   const one = col<Ranked>("one");
+  const freeName = (name: string): string =>
+    [data.user, data.item].some((taken) => taken.toLowerCase() === name) ? freeName(`${name}_`) : name;
   return applySteps(everyone, [step])
     .select("id", explode(col<readonly Ranked[]>("best")).as("one"))
     .select(
       col("id").as(data.user),
       one.field("item").as(data.item),
-      one.field("prediction").as("prediction"),
-      one.field("rank").as("rank"),
+      one.field("prediction").as(freeName("prediction")),
+      one.field("rank").as(freeName("rank")),
     ) as unknown as DataFrame;
 }
 

@@ -1,3 +1,4 @@
+import { DatasetError } from "../../base/dataset-error.ts";
 import type { Blocks, KeptBlocks } from "../data/blocks.ts";
 import type { FeatureBlocks } from "../data/feature-blocks.ts";
 import type { ClassTotals } from "../data/read-classes.ts";
@@ -113,7 +114,13 @@ async function growTrees(scoreCount: number, growth: Growth): Promise<BoostNode[
     const own = histogram.subarray(0, 3 * (growth.firstBins[1] as number));
     const sumOf = (offset: number): number =>
       own.reduce((sum, value, at) => (at % 3 === offset ? sum + value : sum), 0);
-    trees[score] = [{ sums: [sumOf(0), sumOf(1), sumOf(2)] }];
+    const sums: Sums = [sumOf(0), sumOf(1), sumOf(2)];
+    if (!sums.every(Number.isFinite))
+      throw new DatasetError(
+        "invalid-value",
+        "gradient boosting: labels and weights must be small enough for 32-bit floats (about 1e38), also multiplied; scale them down",
+      );
+    trees[score] = [{ sums }];
   }
   for (let depth = 1; open.length > 0; depth += 1) {
     const parents = open.flatMap(({ score, index, histogram }) => {
