@@ -223,8 +223,10 @@ export abstract class FrameActions {
   toJSON(given?: QueryOptions): Promise<string> {
     // JSON.stringify passes the name of the property, and does not wait for the promise.
     if (typeof given !== "string") return this.#jsonText(given);
-    warnOnce("JSON.stringify writes a frame as {}, without its rows; pass it the result of await frame.collectJson()");
-    return Promise.resolve("{}");
+    warnOnce(
+      "toJSON ignores a string argument. JSON.stringify passes one, and writes a frame as {}; pass it the result of await frame.collectJson()",
+    );
+    return lazyPromise(() => this.#jsonText(undefined));
   }
 
   async #jsonText(given: QueryOptions | undefined): Promise<string> {
@@ -330,4 +332,17 @@ function nestedLines(type: DataType, depth: number): string[] {
   if (type.kind === "struct") return schemaLines(type.fields, depth + 1);
   if (type.kind !== "array") return [];
   return schemaLines([{ name: "element", type: type.element, nullable: type.containsNull }], depth + 1);
+}
+
+/** Returns a promise that calls `start` only when a caller waits for it. */
+function lazyPromise<T>(start: () => Promise<T>): Promise<T> {
+  let started: Promise<T> | undefined;
+  const promise = (): Promise<T> => (started ??= start());
+  return {
+    // oxlint-disable-next-line unicorn/no-thenable -- `await` must start the work.
+    then: (onValue, onError) => promise().then(onValue, onError),
+    catch: (onError) => promise().catch(onError),
+    finally: (onEnd) => promise().finally(onEnd),
+    [Symbol.toStringTag]: "Promise",
+  };
 }

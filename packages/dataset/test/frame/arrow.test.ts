@@ -110,3 +110,8 @@ test("JSON.stringify of a frame warns, and starts no query that could fail unobs
   const warnings = await collectWarnings(() => expect(JSON.stringify({ rows: missing })).toBe('{"rows":{}}'));
   expect(warnings).toEqual([expect.stringContaining("await frame.collectJson()")]);
 });
+
+test("toJSON with a string, as in pandas, returns the rows", async () => {
+  const frame = tutti.createDataFrame([{ n: 1 }], struct({ n: t.int }));
+  await collectWarnings(async () => expect(await frame.toJSON("records" as never)).toBe('[{"n":1}]'));
+});
