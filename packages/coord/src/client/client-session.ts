@@ -9,6 +9,7 @@ import type { Request, RequestBodies } from "../protocol/requests.ts";
 import type { ClientInfo, ResponseBodies } from "../protocol/responses.ts";
 import { acls, checkAcl } from "./acls.ts";
 import { validatePath, withChroot, withoutChroot } from "./client-path.ts";
+import { checkCodec } from "./check-codec.ts";
 import type { DataCodec } from "./codecs.ts";
 import { createOrSet, createWithParents, ensurePath, update } from "./composite-calls.ts";
 import { flagsOf } from "./create-mode.ts";
@@ -130,6 +131,7 @@ export class ClientSession implements Session {
   async getAs<Value>(path: string, codec: DataCodec<Value>, given?: WatchOptions): Promise<Value> {
     const options = checkedWatch("session.getAs", given);
     const { data } = await this.#getData(this.#path(path, "get"), path, options);
+    checkCodec(path, codec, "decode");
     try {
       return codec.decode(data);
     } catch (thrown) {

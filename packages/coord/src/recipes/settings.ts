@@ -7,6 +7,7 @@ import { childPath } from "../core/zookeeper-path.ts";
 import { checkSession, waitWithin } from "./recipe-options.ts";
 import { createSharedValue, type SharedValue } from "./shared-value.ts";
 import { checked } from "../client/call-options.ts";
+import { checkCodec } from "../client/check-codec.ts";
 
 /** Encoding and default value of one setting. */
 export interface Setting<Value> {
@@ -154,6 +155,8 @@ class SharedSettings<Values extends object> implements Settings<Values> {
       const names = Object.keys(this.values).join(", ");
       throw new CoordError("invalid-options", `the name of a setting must be one of ${names}, got ${showValue(name)}`);
     }
+    for (const method of ["encode", "decode"] as const)
+      checkCodec(childPath(this.#path, name), this.#schema[name].codec, method);
     await this.#shared(name).set({ kind: "good", value }, checked("settings.set", options));
   }
 

@@ -5,6 +5,7 @@ import { CoordError } from "../coord-error.ts";
 import { checkSession, hasCode, throwIfAborted } from "./recipe-options.ts";
 import { retry } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
+import { checkCodec } from "../client/check-codec.ts";
 
 /** A value that all clients can read and change. */
 export interface SharedValue<Value> {
@@ -49,6 +50,7 @@ export function createSharedValue<Value>(session: Session, path: string, codec: 
       const { data, stat } = await session.get(path, options);
       // An empty node that was never set was created only as a parent, so it has no value yet.
       const hasValue = data.length > 0 || (stat.version !== 0 && hasEmptyValue(codec));
+      if (hasValue) checkCodec(path, codec, "decode");
       return {
         value: hasValue ? codec.decode(data) : undefined,
         version: stat.version,
@@ -63,11 +65,13 @@ export function createSharedValue<Value>(session: Session, path: string, codec: 
     get: async (options = {}) => (await read(checked("sharedValue.get", options))).value,
     set: async (value, given) => {
       const options = checked("sharedValue.set", given);
+      checkCodec(path, codec, "encode");
       await retry(() => session.ensurePath(path, options));
       await retry(() => session.set(path, codec.encode(value), options));
     },
     update: async (change, given) => {
       const options = checked("sharedValue.update", given);
+      checkCodec(path, codec, "encode");
       for (;;) {
         throwIfAborted(options.signal, "update");
         const { value, version } = await read(options);

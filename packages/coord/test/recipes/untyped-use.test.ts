@@ -117,3 +117,20 @@ test("recipes reject the promise of a session", async () => {
   await expect(openSettings(pending as never, "/c", {})).rejects.toMatchObject({ code: "invalid-options" });
   await pending;
 });
+
+test("json without its call is rejected as a codec, and nothing is written", async () => {
+  const session = await (await World.open()).session();
+  const codec = json as never;
+  const rule = /invalid-options.*codec must .* json\(\), got a function/;
+  await collectWarnings(async () => {
+    const settings = await openSettings(session, "/a", { n: { codec, default: 1 } });
+    await expect(settings.set("n", 2)).rejects.toThrow(rule);
+  });
+  const shared = createSharedValue<number>(session, "/b", codec);
+  await expect(shared.set(1)).rejects.toThrow(rule);
+  await expect(shared.update(() => 1)).rejects.toThrow(rule);
+  expect([await session.exists("/a/n"), await session.exists("/b")]).toEqual([undefined, undefined]);
+  await session.create("/b", "1");
+  await expect(shared.get()).rejects.toThrow(rule);
+  await expect(session.getAs("/b", codec)).rejects.toThrow(rule);
+});
