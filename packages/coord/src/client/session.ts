@@ -30,7 +30,7 @@ export interface CreateOptions extends CallOptions {
 /** Options of `Session.create`. */
 export interface ProtectedCreateOptions extends CreateOptions {
   /**
-   * True to create exactly one node, even if the reply is lost. The name of the node gets a unique prefix like
+   * True to create exactly one node, even if the response is lost. The name of the node gets a unique prefix like
    * Curator's, `_c_` + UUID + `-`, so that the node is found after a reconnect. Default false.
    */
   readonly isProtected?: boolean;
@@ -145,7 +145,7 @@ export interface Session extends AsyncDisposable {
    * @param options Mode, ACL, creation of parents, and the limits of the call.
    * @throws `node-exists` if the path exists, `no-node` if its parent does not, `no-children-for-ephemerals` if the
    *   parent is ephemeral.
-   * @throws `connection-lost` if the reply is lost. The write may have been applied.
+   * @throws `connection-lost` if the response is lost. The write may have been applied.
    * @example
    * (await session.create("/app/job-", "x", { mode: "persistentSequential" })).path;
    * // => "/app/job-0000000000"
@@ -156,7 +156,7 @@ export interface Session extends AsyncDisposable {
    * @param path Absolute path of the node.
    * @param options The expected `version`, and the limits of the call.
    * @throws `no-node`, `not-empty` if it has children, `bad-version` if it has another version.
-   * @throws `connection-lost` if the reply is lost. The write may have been applied.
+   * @throws `connection-lost` if the response is lost. The write may have been applied.
    * @example
    * await session.delete("/app", { version: 0 });
    * await session.exists("/app"); // => undefined
@@ -198,7 +198,7 @@ export interface Session extends AsyncDisposable {
    * @param data Bytes, or a string that is stored as UTF-8.
    * @param options The expected `version`, and the limits of the call.
    * @throws `no-node`, `bad-version` if the node has another version, `data-too-large` if the data exceeds the limit.
-   * @throws `connection-lost` if the reply is lost. The write may have been applied.
+   * @throws `connection-lost` if the response is lost. The write may have been applied.
    * @example
    * (await session.set("/app", "v2", { version: 0 })).version; // => 1
    */
@@ -387,7 +387,7 @@ export interface Session extends AsyncDisposable {
    * @param change Returns the new data. It may be called several times.
    * @param options `signal` and `timeoutMs`.
    * @throws `no-node` if the node does not exist, `no-auth` if its ACL forbids the call.
-   * @throws `connection-lost` if the reply is lost. The write may have been applied.
+   * @throws `connection-lost` if the response is lost. The write may have been applied.
    * @example
    * await session.update("/app", ({ data }) => `${text.decode(data)}.1`);
    * await session.getAs("/app", text); // => "v1.1"

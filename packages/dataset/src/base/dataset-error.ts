@@ -46,9 +46,9 @@ import { hideSecrets } from "./hide-secrets.ts";
  * - `empty-collection`: The action needs at least one element. Remedy: Test with `isEmpty`, or use `take` or `fold`.
  * - `output-exists`: The directory or table to write exists. Remedy: Choose another one, or the save mode `overwrite`
  *   or `append` of a frame.
- * - `write-failed`: Output, or rows over the memory budget, could not be written. Nothing of it remains. Remedy: Check
- *   free space and permissions, and run the job again. If a database rejects a row, such as one with a NULL key,
- *   correct the row or filter it out.
+ * - `write-failed`: Output, or rows over the memory budget, could not be written. Remedy: Check free space and
+ *   permissions. If the message says that a commit may have succeeded, check the output before you run the job again.
+ *   If a database rejects a row, such as one with a NULL key, correct the row or filter it out.
  * - `cannot-travel`: A function or value cannot be serialized for another thread or machine. Remedy: Create the value
  *   that `cause` names inside the function, or pass plain data.
  * - `task-failed`: A function of the program threw. Remedy: Fix the error in `cause`.

@@ -161,14 +161,14 @@ export interface Column<V, N extends string = string> extends Named<V, N> {
   /**
    * Adds numbers, or an interval to a date or timestamp. Overflow is an error; `tryAdd` returns NULL instead.
    * @param other A column or a value.
-   * @throws `overflow` if the result does not fit its type.
+   * @throws `overflow` if an integer or decimal result does not fit its type.
    * @example c.x.plus(10) // x = 1, 2 => 11, 12
    */
   plus<const B extends Addend<V>>(this: Valued<number | bigint | object | null>, other: B): Column<Added<V, B>>;
   /**
    * Subtracts. The difference of two dates has days, and that of two timestamps has microseconds.
    * @param other A column or a value.
-   * @throws `overflow` if the result does not fit its type.
+   * @throws `overflow` if an integer or decimal result does not fit its type.
    * @example c.x.minus(c.y) // x = 5, 7; y = 1, 2 => 4, 5
    */
   minus<const B extends Subtrahend<V>>(
@@ -178,7 +178,7 @@ export interface Column<V, N extends string = string> extends Named<V, N> {
   /**
    * Multiplies numbers.
    * @param other A column or a value.
-   * @throws `overflow` if the result does not fit its type.
+   * @throws `overflow` if an integer or decimal result does not fit its type.
    * @example c.x.times(3) // x = 1, 2 => 3, 6
    */
   times<const B extends NumericOperand<V>>(

@@ -245,7 +245,7 @@ export const percentile: Percentile = percentileOf("percentile");
  */
 export const percentileApprox: PercentileApprox = percentileOf("percentile_approx");
 /**
- * Joins texts with a separator.
+ * Joins strings with a separator.
  * @example listAgg(c.x, ", ") // x = "a", "b" => "a, b"
  * @spark listagg
  * @function

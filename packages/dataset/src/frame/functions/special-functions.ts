@@ -72,7 +72,7 @@ export function least<V = never>(
 }
 
 /**
- * Joins texts, bytes or arrays. The result is NULL if one of them is NULL.
+ * Joins strings, bytes or arrays. The result is NULL if one of them is NULL.
  * @example concat("con", "cert") // => "concert"
  * @spark concat
  */

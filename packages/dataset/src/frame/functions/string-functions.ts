@@ -67,7 +67,7 @@ export const rtrim: UnaryOr<string, string, string> = define("rtrim");
  */
 export const btrim: UnaryOr<string, string, string> = define("btrim");
 /**
- * Joins texts with a separator. NULLs are omitted.
+ * Joins strings with a separator. NULLs are omitted.
  * @example concatWs("-", "a", "b", "c") // => "a-b-c"
  * @spark concat_ws
  * @function
@@ -405,7 +405,7 @@ export const urlEncode: Unary<string, string> = define("url_encode");
  */
 export const urlDecode: Unary<string, string> = define("url_decode");
 /**
- * The n-th of several texts, from 1.
+ * The n-th of several strings, from 1.
  * @example elt(2, "a", "b", "c") // => "b"
  * @spark elt
  * @function
@@ -426,14 +426,14 @@ export const length: Unary<string | Uint8Array, Int> = define("length");
  */
 export const charLength: Unary<string | Uint8Array, Int> = define("char_length");
 /**
- * The number of bytes; texts count in UTF-8.
+ * The number of bytes; strings count in UTF-8.
  * @example octetLength("naïve") // => 6
  * @spark octet_length
  * @function
  */
 export const octetLength: Unary<string | Uint8Array, Int> = define("octet_length");
 /**
- * The number of bits; texts count in UTF-8.
+ * The number of bits; strings count in UTF-8.
  * @example bitLength("abc") // => 24
  * @spark bit_length
  * @function
@@ -479,14 +479,14 @@ export const quote: Unary<string, string> = define("quote");
  */
 export const getJsonObject: Binary<string, string, Nullable<string>> = define("get_json_object");
 /**
- * The number of elements of a JSON array; NULL for other texts.
+ * The number of elements of a JSON array; NULL for other strings.
  * @example jsonArrayLength("[1, 2, 3]") // => 3
  * @spark json_array_length
  * @function
  */
 export const jsonArrayLength: Unary<string, Nullable<Int>> = define("json_array_length");
 /**
- * The keys of a JSON object; NULL for other texts.
+ * The keys of a JSON object; NULL for other strings.
  * @example jsonObjectKeys('{"a": 1, "b": 2}') // => ["a", "b"]
  * @spark json_object_keys
  * @function
