@@ -10,7 +10,7 @@ import { binOf, boundsOf, checkBounds } from "./histogram.ts";
 import { canonicalKey } from "./key.ts";
 import { drawLineage } from "./lineage.ts";
 import { countPartitions, planJob, type ActionSink } from "./plan-job.ts";
-import { asPair, pairError, type Pair } from "./pair.ts";
+import { asPair, hasKey, pairError, type Pair } from "./pair.ts";
 import { PairTransformationsHandle } from "./pair-transformations-handle.ts";
 import { compareKeys } from "./sort-order.ts";
 import { addToMoments, mergeMoments, noMoments, statisticsOf, type Moments, type Statistics } from "./statistics.ts";
@@ -255,7 +255,7 @@ export class ActionsHandle extends PairTransformationsHandle {
 
   async lookup(key: unknown, options?: ActionOptions): Promise<unknown[]> {
     const wanted = canonicalKey(key);
-    const found = this.element("filter", (pair: unknown) => canonicalKey(asPair(pair)[0]) === wanted);
+    const found = this.element("filter", (pair: unknown) => hasKey(pair) && canonicalKey(asPair(pair)[0]) === wanted);
     return await found.element("map", (pair: Pair) => pair[1]).collect(checkActionOptions("lookup", options));
   }
 

@@ -308,7 +308,7 @@ export interface Actions<T> {
    * @param key The key to look for. It is compared by content.
    * @param options `signal` and `timeoutMs`.
    * @throws `task-failed` if a function throws; `cannot-travel`, `canceled` or `timeout`.
-   * @throws `not-a-pair` if an element is not `[key, value]`.
+   * @throws `not-a-pair` if an element is `null` or `undefined`. Other elements without a key are skipped with a warning.
    * @example
    * await pairs.lookup("a"); // => [1, 3]
    */

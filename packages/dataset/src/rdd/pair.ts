@@ -4,6 +4,19 @@ import { shorten } from "../base/shorten.ts";
 
 export type Pair = readonly [key: unknown, value: unknown];
 
+/** False for a number or an object without items, which `lookup` skips with a warning, because its result is still right. */
+export function hasKey(element: unknown): boolean {
+  if (
+    element === null ||
+    element === undefined ||
+    (element as Partial<Pair>)[0] !== undefined ||
+    Array.isArray(element)
+  )
+    return true;
+  warnOnce("[not-a-pair] lookup requires [key, value] elements, and skips the others");
+  return false;
+}
+
 export function pairError(value: unknown): DatasetError {
   return new DatasetError("not-a-pair", `a pair operation requires [key, value] elements, got ${shorten(value)}`);
 }

@@ -162,11 +162,12 @@ export function testBadInput(open: () => Context | Promise<Context>): void {
         () => pairs.mapValues((n) => n).collect(),
         () => pairs.flatMapValues((n) => [n]).collect(),
         () => pairs.sortByKey().collect(),
-        () => pairs.lookup("a"),
         () => pairs.countByKey(),
         () => pairs.collectAsMap(),
       ];
       for (const call of calls) expect(await refusal(call), String(call)).toMatchObject({ code: "not-a-pair" });
+      if (element === null) expect(await refusal(() => pairs.lookup("a"))).toMatchObject({ code: "not-a-pair" });
+      else expect(await pairs.lookup("a")).toEqual([1]);
     },
   );
 
