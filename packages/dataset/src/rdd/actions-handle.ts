@@ -10,13 +10,15 @@ import { binOf, boundsOf, checkBounds } from "./histogram.ts";
 import { canonicalKey } from "./key.ts";
 import { drawLineage } from "./lineage.ts";
 import { countPartitions, planJob, type ActionSink } from "./plan-job.ts";
-import { asPair, hasKey, pairError, type Pair } from "./pair.ts";
+import { pairChecks, pairError, type Pair } from "./pair.ts";
 import { PairTransformationsHandle } from "./pair-transformations-handle.ts";
 import { compareKeys } from "./sort-order.ts";
 import { addToMoments, mergeMoments, noMoments, statisticsOf, type Moments, type Statistics } from "./statistics.ts";
 import { checkActionOptions, checkCollectOptions } from "./rdd-options.ts";
 
 type Call = (...args: unknown[]) => unknown;
+
+const { asPair, hasKey } = pairChecks();
 
 interface Aggregation {
   readonly add: Call;

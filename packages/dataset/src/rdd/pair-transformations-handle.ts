@@ -1,5 +1,5 @@
 import { checkFunction, checkPartitionCount, checkPlainData } from "../base/check-argument.ts";
-import { asPair } from "./pair.ts";
+import { pairChecks } from "./pair.ts";
 import { checkRdd } from "./rdd-handle.ts";
 import type { PartitionerOptions } from "./pair-transformations.ts";
 import { TransformationsHandle, type Grouped } from "./transformations-handle.ts";
@@ -7,6 +7,8 @@ import type { PartitionOptions, SortOptions } from "./transformations.ts";
 import { checkPartitionerOptions, checkPartitionOptions, checkSortOptions } from "./rdd-options.ts";
 
 type Call = (...args: unknown[]) => unknown;
+
+const { asPair } = pairChecks();
 
 /** Implements {@link PairTransformations}. The types are in the interface. */
 export class PairTransformationsHandle extends TransformationsHandle {

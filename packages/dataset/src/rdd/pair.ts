@@ -1,11 +1,12 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
+import { createTaskRegistry } from "../base/task-registry.ts";
 
 export type Pair = readonly [key: unknown, value: unknown];
 
 /** False for a number or an object without items, which `lookup` skips with a warning, because its result is still right. */
-export function hasKey(element: unknown): boolean {
+function hasKey(element: unknown): boolean {
   if (
     element === null ||
     element === undefined ||
@@ -26,7 +27,7 @@ export function pairError(value: unknown): DatasetError {
  * its first two items.
  * @throws `not-a-pair` for other elements that are not arrays.
  */
-export function asPair(element: unknown): Pair {
+function asPair(element: unknown): Pair {
   if (Array.isArray(element)) return element as unknown as Pair;
   if (typeof element === "string") {
     warnOnce(
@@ -38,4 +39,21 @@ export function asPair(element: unknown): Pair {
     );
   } else throw pairError(element);
   return element as unknown as Pair;
+}
+
+const checks = createTaskRegistry<{ readonly asPair: typeof asPair; readonly hasKey: typeof hasKey }>(
+  "tutti.dataset.pairs",
+);
+
+export function registerPairChecks(): void {
+  checks.register({ asPair, hasKey });
+}
+
+/** Returns the checks in a form for the functions of tasks, which must not import this module: a worker may not find its imports. */
+export function pairChecks(): { readonly asPair: typeof asPair; readonly hasKey: typeof hasKey } {
+  const { find } = checks;
+  return {
+    asPair: (element) => (Array.isArray(element) ? (element as unknown as Pair) : find().asPair(element)),
+    hasKey: (element) => Array.isArray(element) || find().hasKey(element),
+  };
 }

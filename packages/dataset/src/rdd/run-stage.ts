@@ -3,6 +3,7 @@ import { assert } from "@tutti/stdx";
 import { watchTask } from "../base/watch-task.ts";
 import { withAccumulators } from "./accumulator.ts";
 import { openOutput } from "./open-output.ts";
+import { registerPairChecks } from "./pair.ts";
 import { openPipeline } from "./pipeline.ts";
 import type { StageProgram } from "./program.ts";
 import { batchesOf } from "./read-source.ts";
@@ -12,6 +13,7 @@ import { batchesOf } from "./read-source.ts";
  * @internal
  */
 export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
+  registerPairChecks();
   const { sink, branches } = context.args as StageProgram;
   const hasFiles =
     sink.kind === "file" || branches.some(({ source }) => ["text", "objects", "files"].includes(source.kind));
