@@ -14,6 +14,8 @@ export interface Blocks {
   zip(others: Blocks): Blocks;
   /** Sends blocks to their partitions. The elements must be pairs of a partition and a block. */
   shuffle(partCount: number): Blocks;
+  /** Deals the blocks out to as many partitions, so that the tasks of a job end at the same time. */
+  balance(): Promise<Blocks>;
   keep(): KeptBlocks;
 }
 
@@ -35,6 +37,7 @@ export function blocksOf(rdd: Rdd<unknown>, signal: FitOptions["signal"]): Block
       const pairs = rdd as Rdd<readonly [number, unknown]>;
       return blocksOf(pairs.partitionBy(partCount, { partitioner: (part: number) => part }).values(), signal);
     },
+    balance: async () => blocksOf(rdd.repartition(await rdd.getNumPartitions()), signal),
     keep() {
       const kept = rdd.persist();
       return { ...blocksOf(kept, signal), release: () => kept.unpersist() };

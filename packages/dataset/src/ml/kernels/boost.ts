@@ -149,20 +149,20 @@ export function slopeSumsKernel(blocks: readonly Boosted[], args: SlopeArgs): Fl
     blocks.every(([, { round }]) => round[0] === args.round),
     "the state belongs to the round",
   );
-  const histograms = openSlopeHistograms(firstBins, slotCount);
+  const nodesMax = trees.reduce((most, { slots }) => Math.max(most, slots.length), 0);
+  const histograms = openSlopeHistograms(firstBins, { slotCount, nodesMax });
   const found = new Int32Array(blockRowsMax);
   for (const [score, tree] of trees.entries()) {
     if (!tree.slots.some((slot) => slot >= 0)) continue;
-    const [findNodes, table] = [nodeFinder(tree), stepTable(tree)];
+    const [findNodes, add] = [nodeFinder(tree), histograms.adderFor(tree)];
     for (const [block, state] of blocks) {
       const rowCount = block.labels.length;
       const isInPlace = args.isInPlace && isShared(state);
       const nodes = isInPlace ? nodesOf([block, state], score) : found.subarray(0, rowCount);
       // A tree gains at most one level between the jobs that read it. A repeated step changes nothing.
       if (!isInPlace) findNodes(block, nodes);
-      else if (tree.features.length > 1) stepDown(table, block, nodes);
       const slopes = floatsIn(state.slopes).subarray(2 * score * rowCount, 2 * (score + 1) * rowCount);
-      histograms.add({ bins: shortsIn(block.bins), slopes, nodes }, tree.slots);
+      add({ bins: shortsIn(block.bins), slopes, nodes });
     }
   }
   return histograms.sums();

@@ -1,90 +1,119 @@
-// The inner loop of boosting. WebAssembly adds both derivatives in one instruction and checks no bounds, which takes a third of the time.
+// The inner loops of boosting. WebAssembly adds both derivatives in one instruction and checks no bounds, which takes a third of the time.
+import { stepTable, type GrowingTree } from "./grow-trees.ts";
 import * as wasm from "./wasm-function.ts";
+
+/** The rows of a block. */
+interface SlopeRows {
+  readonly bins: Uint16Array;
+  /** A pair for each row. */
+  readonly slopes: Float32Array;
+  /** The node of each row. It has no children, or children that have none. */
+  readonly nodes: Int32Array;
+}
 
 /** Histograms with three doubles for each bin: both derivatives and the number of rows. Valid until the next ones are opened. */
 export interface SlopeHistograms {
-  /** `slots`: the histogram of each node, or -1. `nodes`: the node of each row. `slopes`: a pair for each row. */
-  add(
-    rows: { readonly bins: Uint16Array; readonly slopes: Float32Array; readonly nodes: Int32Array },
-    slots: Int32Array,
-  ): void;
+  /** Returns the function that moves each row to a node without children, and adds it to that node's histogram. Valid until the next call. */
+  adderFor(tree: GrowingTree): (rows: SlopeRows) => void;
   sums(): Float64Array;
 }
 
 const binBytes = 3 * Float64Array.BYTES_PER_ELEMENT;
-
 /** Rows are copied in parts of this many bins, which stay in the processor's cache. */
 const partValuesMax = 65_536;
 
 /** Weak, because the memory of WebAssembly cannot shrink. */
 let assembled: WeakRef<wasm.WasmFunction> | undefined;
 
-/** `firstBins`: the position of each feature's first bin, and the number of all bins. */
-export function openSlopeHistograms(firstBins: Int32Array, slotCount: number): SlopeHistograms {
+/** `firstBins`: the position of each feature's first bin, and the number of all bins. `nodesMax`: the most nodes of a tree. */
+export function openSlopeHistograms(
+  firstBins: Int32Array,
+  { slotCount, nodesMax }: { readonly slotCount: number; readonly nodesMax: number },
+): SlopeHistograms {
   const addRows = assembled?.deref() ?? assembleAddRows();
   assembled = new WeakRef(addRows);
-  const [width, binCount] = [firstBins.length - 1, firstBins.at(-1) as number];
+  const [width, slotBytes] = [firstBins.length - 1, binBytes * (firstBins.at(-1) as number)];
   const partRows = Math.ceil(partValuesMax / Math.max(1, width));
-  const chosenAt = slotCount * binCount * binBytes;
+  const tableAt = slotCount * slotBytes;
+  const nodesAt = tableAt + 16 * nodesMax;
+  const chosenAt = nodesAt + 4 * partRows;
   const slopesAt = chosenAt + 8 * partRows;
   const offsetsAt = slopesAt + 8 * partRows;
   const binsAt = offsetsAt + 4 * width;
-  const memory = addRows.reserve(binsAt + 2 * partRows * width);
-  const sums = new Float64Array(memory, 0, 3 * slotCount * binCount).fill(0);
-  const chosen = new Int32Array(memory, chosenAt, 2 * partRows);
-  new Int32Array(memory, offsetsAt, width).set(firstBins.subarray(0, width).map((bin) => bin * binBytes));
+  const memory = Buffer.from(addRows.reserve(binsAt + 2 * partRows * width)).fill(0, 0, tableAt);
+  bytesOf(firstBins.subarray(0, width).map((bin) => bin * binBytes)).copy(memory, offsetsAt);
+  const add = (rows: SlopeRows): void => {
+    const [bins, slopes, nodes] = [bytesOf(rows.bins), bytesOf(rows.slopes), bytesOf(rows.nodes)];
+    for (let from = 0; from < rows.nodes.length && width > 0; from += partRows) {
+      const to = Math.min(from + partRows, rows.nodes.length);
+      bins.copy(memory, binsAt, 2 * from * width, 2 * to * width);
+      slopes.copy(memory, slopesAt, 8 * from, 8 * to);
+      nodes.copy(memory, nodesAt, 4 * from, 4 * to);
+      addRows.run(to - from, tableAt, nodesAt, chosenAt, slopesAt, offsetsAt, binsAt, 2 * width);
+      memory.copy(nodes, 4 * from, nodesAt, nodesAt + 4 * (to - from));
+    }
+  };
   return {
-    add({ bins, slopes, nodes }, slots) {
-      for (let from = 0; from < nodes.length && width > 0; from += partRows) {
-        const to = Math.min(from + partRows, nodes.length);
-        const count = chooseRows(nodes.subarray(from, to), { slots, slotBytes: binCount * binBytes }, chosen);
-        if (count === 0) continue;
-        new Uint16Array(memory, binsAt).set(bins.subarray(from * width, to * width));
-        new Float32Array(memory, slopesAt).set(slopes.subarray(2 * from, 2 * to));
-        addRows.run(chosenAt, chosenAt + 8 * count, slopesAt, offsetsAt, binsAt, 2 * width);
-      }
+    adderFor(tree) {
+      const table = stepTable(tree);
+      // The fourth number of a node is 1 more than the address of its histogram. 0: it has none.
+      for (const [node, slot] of tree.slots.entries()) table[4 * node + 3] = slot < 0 ? 0 : slot * slotBytes + 1;
+      bytesOf(table).copy(memory, tableAt);
+      return add;
     },
-    sums: () => sums.slice(),
+    sums: () => new Float64Array(memory.buffer.slice(0, tableAt)),
   };
 }
 
-/** Lists the rows of growing nodes, each with the address of its histogram, without a branch. Returns their number. */
-function chooseRows(
-  nodes: Int32Array,
-  { slots, slotBytes }: { readonly slots: Int32Array; readonly slotBytes: number },
-  chosen: Int32Array,
-): number {
-  let at = 0;
-  for (let row = 0; row < nodes.length; row += 1) {
-    const slot = slots[nodes[row] as number] as number;
-    chosen[at] = row;
-    chosen[at | 1] = Math.imul(slot, slotBytes);
-    at = (at + (2 & ~(slot >> 31))) | 0;
-  }
-  return at / 2;
+/** `Buffer.copy` is faster than `set`, which reads shared memory word by word. */
+function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Buffer {
+  return Buffer.from(buffer, byteOffset, byteLength);
 }
 
-/** The parameters are addresses, except `rowBytes`. The offsets of the features end where the bins begin. */
+/** The parameters between the first and the last are addresses. The offsets of the features end where the bins begin. */
 function assembleAddRows(): wasm.WasmFunction {
-  const { add, get, int, set, times } = wasm;
-  const [chosen, chosenEnd, slopes, offsets, bins, rowBytes] = [0, 1, 2, 3, 4, 5];
-  const [row, histogram, bin, offset, sum, pair] = [6, 7, 8, 9, 10, 11];
-  const advance = (local: number, bytes: number): wasm.Code => set(local, add(get(local), int(bytes)));
+  const { add, doWhile, get, int, isLess, loadInt, loadShort, set, storeInt, times } = wasm;
+  const [rowCount, table, nodes, chosen, slopes, offsets, bins, rowBytes] = [0, 1, 2, 3, 4, 5, 6, 7];
+  const [row, node, chosenEnd, histogram, bin, offset, sum, pair] = [8, 9, 10, 11, 12, 13, 14, 15];
+  const advance = (local: number, by: wasm.Code): wasm.Code => set(local, add(get(local), by));
+  const entryOf = (index: wasm.Code): wasm.Code => add(get(table), times(index, int(16)));
+  // Moves a row as `stepDown` does, and lists it if its node grows. It has no branch, because the processor cannot predict the path.
+  const chooseRow = [
+    set(node, entryOf(loadInt(get(nodes)))),
+    set(
+      node,
+      add(
+        loadInt(get(node), 8),
+        isLess(loadInt(get(node), 4), loadShort(add(get(bin), times(loadInt(get(node)), int(2))))),
+      ),
+    ),
+    storeInt(get(nodes), get(node)),
+    set(histogram, loadInt(entryOf(get(node)), 12)),
+    storeInt(get(chosenEnd), get(row)),
+    storeInt(get(chosenEnd), get(histogram), 4),
+    advance(chosenEnd, times(isLess(int(0), get(histogram)), int(8))),
+    [advance(row, int(1)), advance(nodes, int(4)), advance(bin, get(rowBytes))],
+  ];
   const addFeature = [
-    set(sum, add(add(get(histogram), wasm.loadInt(get(offset))), times(wasm.loadShort(get(bin)), int(binBytes)))),
+    set(sum, add(add(get(histogram), loadInt(get(offset))), times(loadShort(get(bin)), int(binBytes)))),
     wasm.addPairAt(sum, get(pair)),
     wasm.incrementAt(sum, 16),
-    advance(bin, 2),
-    advance(offset, 4),
+    [advance(bin, int(2)), advance(offset, int(4))],
   ];
   const addRow = [
-    set(row, wasm.loadInt(get(chosen))),
-    set(histogram, wasm.loadInt(add(get(chosen), int(4)))),
+    set(row, loadInt(get(chosen))),
+    set(histogram, add(loadInt(get(chosen), 4), int(-1))),
     set(pair, wasm.loadFloatPair(add(get(slopes), times(get(row), int(8))))),
     set(bin, add(get(bins), times(get(row), get(rowBytes)))),
     set(offset, get(offsets)),
-    wasm.repeatWhileLess(addFeature, get(offset), get(bins)),
-    advance(chosen, 8),
+    doWhile(addFeature, isLess(get(offset), get(bins))),
+    advance(chosen, int(8)),
   ];
-  return wasm.assemble(wasm.repeatWhileLess(addRow, get(chosen), get(chosenEnd)), { parameters: 6, integers: 5 });
+  const hasChosen = isLess(get(chosen), get(chosenEnd));
+  const body = [
+    [set(bin, get(bins)), set(chosenEnd, get(chosen))],
+    doWhile(chooseRow, isLess(get(row), get(rowCount))),
+    wasm.when(hasChosen, doWhile(addRow, hasChosen)),
+  ];
+  return wasm.assemble(body, { parameters: 8, integers: 7 });
 }

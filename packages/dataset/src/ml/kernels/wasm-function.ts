@@ -20,11 +20,15 @@ const [i32, v128, end] = [0x7f, 0x7b, 0x0b];
 
 export const get = (local: number): Code => [0x20, local];
 export const set = (local: number, value: Code): Code => [value, 0x21, local];
-/** `value` must be from 0 to 63, which take one byte. */
-export const int = (value: number): Code => [0x41, value];
+/** `value` must be from -64 to 63, which take one byte. */
+export const int = (value: number): Code => [0x41, value & 0x7f];
 export const add = (a: Code, b: Code): Code => [a, b, 0x6a];
 export const times = (a: Code, b: Code): Code => [a, b, 0x6c];
-export const loadInt = (address: Code): Code => [address, 0x28, 2, 0];
+/** 1 or 0. */
+export const isLess = (a: Code, b: Code): Code => [a, b, 0x48];
+/** Offsets must be at most 127. */
+export const loadInt = (address: Code, offset: number = 0): Code => [address, 0x28, 2, offset];
+export const storeInt = (address: Code, value: Code, offset: number = 0): Code => [address, value, 0x36, 2, offset];
 export const loadShort = (address: Code): Code => [address, 0x2f, 1, 0];
 /** Loads two floats as a vector of two doubles. */
 export const loadFloatPair = (address: Code): Code => [address, 0xfd, 0x5d, 2, 0, 0xfd, 0x5f];
@@ -38,8 +42,9 @@ export const incrementAt = (local: number, offset: number): Code => {
   const one = [0x44, ...new Uint8Array(Float64Array.of(1).buffer)];
   return [get(local), get(local), 0x2b, 3, offset, one, 0xa0, 0x39, 3, offset];
 };
-/** Runs the body once, and again while `a` is less than `b`. */
-export const repeatWhileLess = (body: Code, a: Code, b: Code): Code => [0x03, 0x40, body, a, b, 0x49, 0x0d, 0, end];
+export const when = (condition: Code, body: Code): Code => [condition, 0x04, 0x40, body, end];
+/** Runs the body once, and again while the condition holds. */
+export const doWhile = (body: Code, condition: Code): Code => [0x03, 0x40, body, condition, 0x0d, 0, end];
 
 /** Locals are numbered in this order: the parameters, which are integers, the other integers, and one vector. */
 export function assemble(body: Code, counts: { readonly parameters: number; readonly integers: number }): WasmFunction {

@@ -69,7 +69,8 @@ export async function boostTrees(blocks: FeatureBlocks & ClassTotals, settings: 
   for (const [at, { length }] of limits.entries()) firstBins[at + 1] = (firstBins[at] as number) + length + 1;
   const valueOf = ({ sums }: BoostNode): number =>
     (-settings.learningRate * sums[0]) / (sums[1] + settings.ridge + 1e-15) + 0;
-  const binned = blocks.map("bin", { limits, classes, mean }).keep();
+  const unbalanced = blocks.map("bin", { limits, classes, mean });
+  const binned = (blocks.partCount > 1 ? await unbalanced.balance() : unbalanced).keep();
   const states: KeptBlocks[] = [];
   const grown: BoostNode[][] = [];
   const packed: BoostTree[] = [];
