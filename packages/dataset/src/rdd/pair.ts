@@ -7,13 +7,7 @@ export type Pair = readonly [key: unknown, value: unknown];
 
 /** False for a number or an object without items, which `lookup` skips with a warning, because its result is still right. */
 function hasKey(element: unknown): boolean {
-  if (
-    element === null ||
-    element === undefined ||
-    (element as Partial<Pair>)[0] !== undefined ||
-    Array.isArray(element)
-  )
-    return true;
+  if (element === null || element === undefined || (element as Partial<Pair>)[0] !== undefined) return true;
   warnOnce("[not-a-pair] lookup requires [key, value] elements, and skips the others");
   return false;
 }
@@ -51,6 +45,8 @@ export function registerPairChecks(): void {
 
 /** Returns the checks in a form for the functions of tasks, which must not import this module: a worker may not find its imports. */
 export function pairChecks(): { readonly asPair: typeof asPair; readonly hasKey: typeof hasKey } {
+  // The driver calls them, too.
+  registerPairChecks();
   const { find } = checks;
   return {
     asPair: (element) => (Array.isArray(element) ? (element as unknown as Pair) : find().asPair(element)),
