@@ -85,7 +85,7 @@ export type Apply =
   | { readonly kind: "restore"; readonly snapshot: Snapshot };
 
 /**
- * How a proposal of this replica ended.
+ * The outcome of a proposal of this replica.
  * @internal
  */
 export type Outcome =

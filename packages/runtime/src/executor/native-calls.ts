@@ -6,7 +6,7 @@ import { beatWord, callbackWord, callsWord, createThreadWords, endingWord, ownTh
 const callNames: OptionNames<NativeCall> = { interrupt: true, callsBack: true };
 
 /**
- * How a thread that must end treats a call into a native addon.
+ * Options of a call into a native addon, which apply if its thread must end.
  * @internal
  */
 export interface NativeCall {

@@ -126,7 +126,7 @@ function writeSlopes([{ labels, weights }, { scores, slopes: packed }]: Boosted,
 /** Powers of e from -16 to 16, in steps of 1/64. */
 const powers = Float64Array.from({ length: 2049 }, (_, step) => Math.exp(step / 64 - 16));
 
-/** Has ten digits, which is enough for a float, and takes a third of the time of `Math.exp`. */
+/** Approximates `Math.exp` from a table. The result has nine digits, which is enough for a float. */
 function roughExp(x: number): number {
   if (!(x > -16 && x < 16)) return Math.exp(x);
   const step = (x * 64 + 1024.5) | 0;

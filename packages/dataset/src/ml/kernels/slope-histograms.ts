@@ -1,4 +1,4 @@
-// The inner loops of boosting. WebAssembly adds both derivatives in one instruction and checks no bounds, which takes a third of the time.
+// The inner loops of boosting. WebAssembly adds both derivatives in one instruction and checks no bounds.
 import { stepTable, type GrowingTree } from "./grow-trees.ts";
 import * as wasm from "./wasm-function.ts";
 
