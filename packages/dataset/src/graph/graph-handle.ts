@@ -30,6 +30,7 @@ import type { VertexId } from "./vertex-id.ts";
 import { withFrame } from "./vertex-frame.ts";
 import {
   checkLabelOptions,
+  checkMessageFunctions,
   checkPathOptions,
   checkPregelOptions,
   checkRankOptions,
@@ -77,10 +78,11 @@ export class GraphHandle {
   }
 
   async aggregateMessages(
-    { send, merge }: MessageFunctions<VertexId, unknown, unknown, unknown>,
+    functions: MessageFunctions<VertexId, unknown, unknown, unknown>,
     given?: GraphRunOptions,
   ): Promise<VertexResult<VertexId, unknown>> {
     const options = checkRunOptions("aggregateMessages", given);
+    const { send, merge } = checkMessageFunctions("aggregateMessages", functions);
     for (const fn of [send, merge]) checkFunction("aggregateMessages", fn);
     const run = async (parts: GraphParts): Promise<StateKey> => {
       const round = { name: "aggregateMessages", kernel: "aggregate", functions: [send, merge] } as const;

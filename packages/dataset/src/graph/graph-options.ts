@@ -1,5 +1,5 @@
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import type { LabelPropagationOptions, PregelOptions } from "./graph.ts";
+import type { LabelPropagationOptions, MessageFunctions, PregelOptions } from "./graph.ts";
 import type { PageRankOptions } from "./page-rank.ts";
 import type { GraphRunOptions } from "./run-round.ts";
 import type { ShortestPathsOptions } from "./shortest-paths.ts";
@@ -8,6 +8,13 @@ import type { VertexId } from "./vertex-id.ts";
 type AnyPregelOptions = PregelOptions<VertexId, unknown, unknown, unknown, unknown>;
 
 export const checkRunOptions: OptionChecker<GraphRunOptions> = optionChecker<GraphRunOptions>({ signal: true });
+
+type AnyMessageFunctions = MessageFunctions<VertexId, unknown, unknown, unknown>;
+
+export const checkMessageFunctions: OptionChecker<AnyMessageFunctions> = optionChecker<AnyMessageFunctions>(
+  { send: true, merge: true },
+  { aliases: { sendMsg: "send", mergeMsg: "merge" } },
+);
 
 export const checkPregelOptions: OptionChecker<AnyPregelOptions> = optionChecker<AnyPregelOptions>(
   { start: true, send: true, merge: true, update: true, roundsMax: true, signal: true },

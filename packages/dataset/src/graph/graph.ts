@@ -43,7 +43,7 @@ export interface PregelOptions<K extends VertexId, V, E, S, M> extends GraphRunO
   readonly send: SendFunction<K, S, E, M>;
   /** Combines two messages to the same vertex. */
   readonly merge: MergeFunction<M>;
-  /** Returns the next state of a vertex that has received a message. */
+  /** Returns the next state of a vertex that has received a message. It may change `state`, but not `message`. */
   readonly update: (state: S, message: M) => S;
   /** Stops after this number of rounds. Default: when no vertex receives a message. GraphX: `maxIterations`. */
   readonly roundsMax?: number;

@@ -59,7 +59,7 @@ export function checkPageRankOptions({
   const refuse = (what: string, value: unknown): never => {
     throw new DatasetError("invalid-argument", `pageRank: ${what}, got ${shorten(value)}`);
   };
-  if (!(damping >= 0 && damping < 1)) refuse("damping must be at least 0 and less than 1", damping);
+  if (damping === null || !(damping >= 0 && damping < 1)) refuse("damping must be at least 0 and less than 1", damping);
   if (rounds !== undefined && !(Number.isSafeInteger(rounds) && rounds >= 1))
     refuse("rounds must be a positive integer", rounds);
   if (!(tolerance > 0)) refuse("tolerance must be positive", tolerance);

@@ -1,3 +1,4 @@
+import { deepCopy } from "../../base/deep-copy.ts";
 import { joinFlags } from "../edge-part.ts";
 import { packColumn, pickFrom, unpackColumn, type PackedColumn } from "../packed-column.ts";
 import type { VertexId } from "../vertex-id.ts";
@@ -56,7 +57,8 @@ export const pregelRound: Kernel<undefined, PregelState, View, MessageBlock> = {
     for (let row = 0; row < received.places.length; row += 1) {
       const place = received.places[row] as number;
       active[place] = 1;
-      values[place] = update(values[place], merged[row]);
+      // `update` may change its first argument, which may also be a message to another vertex, or a value of the graph.
+      values[place] = update(deepCopy(values[place]), merged[row]);
     }
     return { values: packColumn(values), active, activeCount: received.places.length };
   },
