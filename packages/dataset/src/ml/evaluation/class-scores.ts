@@ -25,6 +25,9 @@ export function scoresOfClass(right: number, actual: number, predicted: number):
 /** Log loss takes no probability below this, as in scikit-learn. */
 export const probabilityMin: number = Number.EPSILON;
 
+/** A probability may be this far below 0 or above 1. */
+export const roundingMax = 1e-9;
+
 /** Returns the column to compare with the label: `given`, or the one that models add. */
 export function comparedColumn(label: string, given: string | undefined, added: string): string {
   if (given !== undefined || String(label).toLowerCase() !== added) return given ?? added;

@@ -17,6 +17,7 @@ import { array, greatest, raiseError } from "../../frame/functions/special-funct
 import {
   comparedColumn,
   probabilityMin,
+  roundingMax,
   scoresOfClass,
   type ConfusionMatrix,
   type ScoresOfClass,
@@ -36,7 +37,7 @@ export interface ClassesScores extends ScoresOfClass {
   readonly byClass: readonly ScoresOfClass[];
   /** In the order of `classes`. Empty for more than 5,000 classes. */
   readonly confusion: ConfusionMatrix;
-  /** Mean negative logarithm of the probability of each row's class. Only with the option `classes`. Spark: `logLoss`. scikit-learn: `log_loss`. */
+  /** Mean negative logarithm of the probability of each row's class. Only with the option `classes`. NaN: a value is not from 0 to 1. Spark: `logLoss`. scikit-learn: `log_loss`. */
   readonly logLoss?: number;
 }
 
@@ -125,7 +126,12 @@ function lossColumn(label: string, classes: readonly number[]): Column<number> {
   const probabilities = col<readonly number[]>("probabilities");
   const position = arrayPosition(array(...classes.map(doubleOf)), numberColumn(label)).cast(t.int);
   const own = when(position.gt(0), tryElementAt(probabilities, position)) as Column<number>;
-  const message = `column "probabilities" must have an entry for each of the ${classes.length} classes`;
-  const loss = ln(greatest(own, doubleOf(probabilityMin))).neg();
-  return when(size(probabilities).ne(classes.length), raiseError(message)).otherwise(loss) as Column<number>;
+  const message = `column "probabilities" must have an entry for each of the ${classes.length} classes, and no NULL`;
+  const isMissing = probabilities
+    .isNull()
+    .or(size(probabilities).ne(classes.length))
+    .or(position.gt(0).and(own.isNull()));
+  return when(isMissing, raiseError(message))
+    .when(own.lt(doubleOf(-roundingMax)).or(own.gt(doubleOf(1 + roundingMax))), doubleOf(Number.NaN))
+    .otherwise(ln(greatest(own, doubleOf(probabilityMin))).neg()) as Column<number>;
 }

@@ -13,6 +13,7 @@ import type { FeaturesAndLabel, FitOptions, HasColumns } from "../stage.ts";
 import {
   comparedColumn,
   probabilityMin,
+  roundingMax,
   scoresOfClass,
   type ConfusionMatrix,
   type ScoresOfClass,
@@ -58,7 +59,10 @@ export async function evaluateRegression<
   });
 }
 
-/** How well probabilities tell two classes apart. Precision, recall and F1 are those of class 1, which a probability from 0.5 predicts. */
+/**
+ * How well probabilities tell two classes apart. Precision, recall and F1 are those of class 1, which a probability from 0.5 predicts.
+ * Exactly 0.5 is class 0 for models with the column `probabilities`, as in their `prediction`.
+ */
 export interface ClassificationScores extends ScoresOfClass {
   /** Area under the ROC curve: the chance that a row of class 1 has a higher probability than one of class 0. */
   readonly auc: number;
@@ -93,11 +97,15 @@ export async function evaluateClassification<
   const names = [comparedColumn(options.label, options.probability, "probability"), options.label];
   return await withBlocks({ frame, numbers: names, isKept: true }, options, async (blocks) => {
     checkTwoClasses(blocks, (await readClasses(blocks)).classes);
-    if (options.probability === undefined) await warnOfMoreClasses(frame as unknown as DataFrame, options);
+    const classCount =
+      options.probability === undefined ? await readClassCount(frame as unknown as DataFrame, options) : 0;
+    if (classCount > 2) warnOfMoreClasses(classCount);
+    // A model with the column `probabilities` predicts the first of equally probable classes.
+    const limit = classCount === 2 ? 0.5 + Number.EPSILON / 2 : 0.5;
     const scores = joinScores(await blocks.run("scores", undefined));
     const { negatives, positives } = scores;
     const rowCount = negatives.length + positives.length;
-    const [rejected, missed] = [countBelow(negatives, 0.5), countBelow(positives, 0.5)];
+    const [rejected, missed] = [countBelow(negatives, limit), countBelow(positives, limit)];
     const found = positives.length - missed;
     const confusion = [
       [rejected, negatives.length - rejected],
@@ -116,20 +124,25 @@ export async function evaluateClassification<
   });
 }
 
-/** It is no error, because the label may tell the last class from all others. */
-async function warnOfMoreClasses(frame: DataFrame, { signal }: FitOptions): Promise<void> {
+/** Returns the length of the column `probabilities`. 0: the frame has no such column. */
+async function readClassCount(frame: DataFrame, { signal }: FitOptions): Promise<number> {
   const name = "probabilities";
-  if (!(await frame.schema()).some((field) => field.name === name && field.type.kind === "array")) return;
+  if (!(await frame.schema()).some((field) => field.name === name && field.type.kind === "array")) return 0;
   const row = await frame.select(size(col<readonly number[]>(name)).as("classCount")).first(signal && { signal });
-  const classCount = Number(row?.classCount);
-  if (classCount > 2)
-    warnOnce(
-      `evaluateClassification: the model has ${classCount} classes, so column "probability" belongs to the last one, not to class 1; use evaluateClasses, or set the option probability to the column that predicts the label 1`,
-    );
+  return Number(row?.classCount);
+}
+
+/** It is no error, because the label may tell the last class from all others. */
+function warnOfMoreClasses(classCount: number): void {
+  warnOnce(
+    `evaluateClassification: the model has ${classCount} classes, so column "probability" belongs to the last one, not to class 1; use evaluateClasses, or set the option probability to the column that predicts the label 1`,
+  );
 }
 
 function lossOf(probability: number): number {
-  return probability < -1e-9 || probability > 1 + 1e-9 ? Number.NaN : -Math.log(Math.max(probability, probabilityMin));
+  return probability < -roundingMax || probability > 1 + roundingMax
+    ? Number.NaN
+    : -Math.log(Math.max(probability, probabilityMin));
 }
 
 function countBelow(sorted: Float64Array, limit: number): number {

@@ -37,12 +37,14 @@ export function symmetricEigen(rows: readonly Float64Array[]): readonly EigenPai
 function reflect(rows: readonly Float64Array[], basis: readonly Float64Array[], column: number): void {
   const from = column + 1;
   const own = rows[column] as Float64Array;
-  const normal = own.slice(from);
+  const unit = own.subarray(from).reduce((most, entry) => Math.max(most, Math.abs(entry)), 0);
+  if (unit === 0) return;
+  // Squares of the entries themselves could overflow or underflow.
+  const normal = own.subarray(from).map((entry) => entry / unit);
   const length = Math.sqrt(dot(normal, normal));
-  if (length === 0) return;
   const image = (normal[0] as number) > 0 ? -length : length;
   normal[0] = (normal[0] as number) - image;
-  own[from] = image;
+  own[from] = image * unit;
   const factor = 2 / dot(normal, normal);
   const rest = rows.slice(from).map((row) => row.subarray(from));
   const update = Float64Array.from(rest, (row) => factor * dot(row, normal));
