@@ -79,6 +79,12 @@ async function fitSparse(blocks: Blocks, names: readonly string[], settings: Gra
   const found = await minimizeLoss(new Float64Array(last + scoreCount), { lossAt, rounds, tolerance, lossMin });
   const hasConverged = found.hasConverged && found.loss >= lossMin;
   if (found.loss < lossMin) warnOnce(`${operation} did not converge: ${separatedText(names)}`);
+  else if (!hasConverged && found.roundCount < rounds)
+    warnUnconverged(
+      operation,
+      found.roundCount,
+      `rounding errors stopped it; center the features with standardScaler, or raise ${loss === "squares" ? "ridge" : "tolerance"}`,
+    );
   else if (!hasConverged)
     warnUnconverged(
       operation,

@@ -1,5 +1,6 @@
 import { checkCount, checkFraction } from "../../base/check-argument.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
+import type { DataFrame } from "../../frame/data-frame.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { t } from "../../frame/schema.ts";
 import { doubleType } from "../../plan/data-type.ts";
@@ -28,6 +29,7 @@ import { fitByGradient } from "./fit-by-gradient.ts";
 import { fitClasses } from "./fit-classes.ts";
 import type { LinearRegressionOptions } from "./linear-regression.ts";
 import { linearScores } from "./linear-scores.ts";
+import { readWeightlessClasses, withoutFactorsOf } from "./weightless-classes.ts";
 
 /** Options of {@link logisticRegression}. */
 export interface LogisticRegressionOptions<F extends string, L extends string, M extends boolean = false>
@@ -112,9 +114,12 @@ export function logisticRegression<const F extends string, const L extends strin
   const estimator = {
     async fit(frame: unknown, given?: FitOptions): Promise<LogisticModel<F, M>> {
       const columns = { frame, features, numbers: [label], weight, isKept: true };
-      return await withBlocks(columns, checkFitOptions("fit", given), async (blocks) =>
-        modelOf(blocks.list, await fitLogistic(await weighClasses(blocks, settings), settings)),
-      );
+      const fitOptions = checkFitOptions("fit", given);
+      return await withBlocks(columns, fitOptions, async (blocks) => {
+        const weightless = await readWeightlessClasses(frame as DataFrame, settings, fitOptions);
+        const weighed = await weighClasses(blocks, withoutFactorsOf(weightless, settings));
+        return modelOf(blocks.list, await fitLogistic(weighed, weightless, settings));
+      });
     },
     load(data: unknown): LogisticModel<F, M> {
       const list = featuresOf(data, { kind, features });
@@ -134,26 +139,25 @@ export function logisticRegression<const F extends string, const L extends strin
   return estimator as unknown as Estimator<FeaturesAndLabel<F, L>, LogisticModel<F, M>>;
 }
 
-async function fitLogistic(blocks: ClassBlocks, options: AnyOptions): Promise<Fitted> {
-  const { classes } = blocks;
+/** The score of a class without weight. The scores of the other classes have the sum 0, so its probability is 0 for all features. */
+const weightlessScore = -1000;
+
+async function fitLogistic(blocks: ClassBlocks, weightless: readonly number[], options: AnyOptions): Promise<Fitted> {
+  const classes = [...new Set([...blocks.classes, ...weightless])].toSorted((a, b) => a - b);
   const { ridge = 0, isMultinomial = classes.length > 2, rounds, tolerance } = options;
   if (!isMultinomial) checkTwoClasses(blocks, classes);
   if (!isMultinomial && !blocks.isSparse && rounds === undefined && tolerance === undefined)
     return { ...(await fitClasses(blocks, ridge)), hasConverged: true };
   const loss = isMultinomial ? "softmax" : "logistic";
-  const { coefficients, intercepts, hasConverged } = await fitByGradient(blocks, {
-    operation,
-    loss,
-    classes,
-    ridge,
-    rounds,
-    tolerance,
-  });
+  const found = await fitByGradient(blocks, { operation, loss, classes: blocks.classes, ridge, rounds, tolerance });
+  const scores = isMultinomial ? classes.map((one) => blocks.classes.indexOf(one)) : [0];
+  const coefficients = scores.map((at) => found.coefficients[at] ?? blocks.names.slice(1).map(() => 0));
+  const intercepts = scores.map((at) => found.intercepts[at] ?? weightlessScore);
   return {
     coefficients: coefficients.at(-1) as readonly number[],
     intercept: intercepts.at(-1) as number,
     ...(isMultinomial && { classes, classCoefficients: coefficients, classIntercepts: intercepts }),
-    hasConverged,
+    hasConverged: found.hasConverged,
   };
 }
 

@@ -5,6 +5,7 @@ import { reduce, zipWith } from "../../frame/functions/special-functions.ts";
 import { arrayOf, doubleType } from "../../plan/data-type.ts";
 import type { AlsModelData } from "./als-model.ts";
 import { addColumns } from "../steps/step-chain.ts";
+import { idKey } from "./id-key.ts";
 import { idFrame } from "./recommend.ts";
 import { doubleOf } from "../data/feature-columns.ts";
 import type { RatingId } from "./read-ratings.ts";
@@ -35,5 +36,5 @@ interface SideFactors {
 function joinFactors(frame: DataFrame, name: string, { side, ids, factors }: SideFactors): DataFrame {
   const id = nameOf(side, "id");
   const known = idFrame(frame, ids, { id, name: nameOf(side), type: arrayOf(doubleType, false), values: factors });
-  return frame.join(known, () => col<RatingId>(name).eq(col<RatingId>(id)), "left").drop(id);
+  return frame.join(known, () => idKey(name, ids).eq(col<RatingId>(id)), "left").drop(id);
 }

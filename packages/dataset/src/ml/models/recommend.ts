@@ -15,6 +15,7 @@ import { recommendStep, type Ranked } from "../steps/recommend-step.ts";
 import { applySteps } from "../steps/step-chain.ts";
 import { kernelOf } from "../steps/step.ts";
 import type { AlsModel, AlsModelData } from "./als-model.ts";
+import { idKey, indexFinder } from "./id-key.ts";
 import type { RatingId } from "./read-ratings.ts";
 
 /** Returns the members of a model that rank items. */
@@ -51,18 +52,6 @@ export function recommenderOf(
   };
 }
 
-/** Returns the function that finds an id in any of its forms: rows have bigints, and URLs have strings. -1: the id is unknown. */
-function indexFinder(ids: readonly RatingId[]): (id: unknown) => number {
-  let indexes: ReadonlyMap<string, number> | undefined;
-  return (id) => {
-    if (id === null || id === undefined) return -1;
-    if (typeof id !== "string" && typeof id !== "number" && typeof id !== "bigint")
-      throw new DatasetError("invalid-argument", `an id must be a string, a number or a bigint, got ${shorten(id)}`);
-    indexes ??= new Map(ids.map((one, index) => [String(one), index]));
-    return indexes.get(String(id)) ?? -1;
-  };
-}
-
 function recommendForAll(data: AlsModelData, known: DataFrame, count: number): DataFrame {
   const { users, items, userFactors, itemFactors } = data;
   const itemIndexes = idFrame(known, items, {
@@ -71,7 +60,9 @@ function recommendForAll(data: AlsModelData, known: DataFrame, count: number): D
     type: doubleType,
     values: items.map((_, index) => index),
   });
-  const knownItems = (known.select(col(data.user).as("owner"), col(data.item).as("item")) as unknown as DataFrame)
+  const knownItems = (
+    known.select(idKey(data.user, users).as("owner"), idKey(data.item, items).as("item")) as unknown as DataFrame
+  )
     .join(itemIndexes, () => col<RatingId>("item").eq(col<RatingId>("id")))
     .groupBy("owner")
     .agg(() => ({ known: collectList(col("index")) }));

@@ -27,7 +27,7 @@ export function unseenTexts(column: string): readonly [string, string] {
   ];
 }
 
-const numberPattern = /^\s*[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?\s*$/i;
+export const numberPattern: RegExp = /^\s*[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?\s*$/i;
 
 export function labelIndexStep({
   column,
