@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import path from "node:path";
 import { createPrng } from "@tutti/stdx";
 import type { BenchmarkCase } from "@tutti/testkit";
-import type { Context, DataFrame } from "../src/index.ts";
+import { createContext, type Context, type DataFrame } from "../src/index.ts";
 import * as ml from "../src/ml/index.ts";
 import { fitTexts } from "./ml-texts.ts";
 
@@ -40,13 +40,17 @@ export function openTutorials(tutti: Context, parts: Parts): BenchmarkCase[] {
         await tutti.createDataFrame(drawTexts(20_000)).write.parquet(texts);
         await peer("read", { directory: texts });
       },
-      runOurs: () => fitTexts(tutti.read.parquet(texts)),
+      // Without threads, as scikit-learn runs, so that the time and the memory are those of one configuration.
+      async runOurs() {
+        await using plain = createContext();
+        return await fitTexts(plain.read.parquet(texts));
+      },
       runReference: () => peer("texts"),
       note() {
         const args = ["--conditions=@tutti/source", path.join(import.meta.dirname, "ml-texts.ts"), texts];
         const peakOf = (how: string): string =>
           execFileSync(process.execPath, [...args, how], { encoding: "utf8" }).trim();
-        return `peak memory of a process that does only this: ${peakOf("default")} MB, with two threads ${peakOf("threads")} MB (target: 500)`;
+        return `without threads; peak memory of a process that does only this: ${peakOf("default")} MB (target: 500), with two threads ${peakOf("threads")} MB`;
       },
     },
     {

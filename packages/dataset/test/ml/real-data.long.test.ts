@@ -21,6 +21,15 @@ test("boosted trees are the same whether their state changes in place or is read
   expect(await fit(0)).toEqual(await fit(2 ** 26));
 });
 
+test.each([256, 257])("trees separate the last of %i values that each have a bin", async (binsMax) => {
+  const frame = frameOf(2 * binsMax, (i) => ({ z: i % 2, x: i >> 1, y: Number(i >> 1 === binsMax - 1) }));
+  const fine = { features: ["z", "x"], label: "y", binsMax, depthMax: 1, leafRowsMin: 1 } as const;
+  const boosting = ml.gradientBoostingRegressor({ ...fine, treeCount: 3, learningRate: 1 });
+  for (const model of [await boosting.fit(frame), await ml.decisionTreeRegressor(fine).fit(frame)])
+    for (const x of [0, binsMax - 2, binsMax - 1])
+      expect(model.predict({ z: 0, x }).prediction).toBeCloseTo(Number(x === binsMax - 1));
+});
+
 describe("skewed, rare and constant columns", () => {
   test.each([
     ["a frequent largest value", "case when i < 200 then i % 100 else 999 end", "i < 200"],

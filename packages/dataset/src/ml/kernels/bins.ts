@@ -7,8 +7,10 @@ import { positionOf } from "./value-counts.ts";
 export interface BinnedBlock {
   /** Number of features. */
   readonly width: number;
-  /** Packed integers of 16 bits, row by row. */
+  /** Packed integers, row by row. */
   readonly bins: Float64Array;
+  /** Size of each integer. */
+  readonly binBytes: 1 | 2;
   /** Index of the class, or the distance of the label from its mean. */
   readonly labels: Float64Array;
   /** undefined: each row has the weight 1. */
@@ -24,15 +26,22 @@ export interface BinArgs {
   readonly mean: number;
 }
 
+export type Bins = Uint8Array | Uint16Array;
+
+export function binsIn({ bins, binBytes }: Pick<BinnedBlock, "bins" | "binBytes">): Bins {
+  return binBytes === 1 ? new Uint8Array(bins.buffer, bins.byteOffset, bins.byteLength) : shortsIn(bins);
+}
+
 export function binKernel(blocks: readonly AnyBlock[], { limits, classes, mean }: BinArgs): readonly BinnedBlock[] {
   const labelOf = classes.length > 0 ? classFinder(classes) : (label: number): number => label - mean;
   const width = limits.length;
   const zeros = Uint16Array.from(limits, (own) => positionOf(own, 0));
   const grids = limits.map(gridOf);
+  const binBytes = limits.every(({ length }) => length < 256) ? 1 : 2;
   return blocks.map((block) => {
     const labels = sharedCopy(labelsIn(block).map(labelOf));
-    const packed = sharedDoubles(Math.ceil((labels.length * width) / 4));
-    const [bins, { values }] = [shortsIn(packed), block];
+    const packed = sharedDoubles(Math.ceil((labels.length * width * binBytes) / 8));
+    const [bins, { values }] = [binsIn({ bins: packed, binBytes }), block];
     if (isSparseBlock(block)) {
       const [starts, indices] = [intsIn(block.starts), intsIn(block.indices)];
       for (let row = 0; row < labels.length; row += 1) {
@@ -43,12 +52,12 @@ export function binKernel(blocks: readonly AnyBlock[], { limits, classes, mean }
         }
       }
     } else binDense(values, grids, bins);
-    return { width, bins: packed, labels, weights: block.weights && sharedCopy(block.weights) };
+    return { width, bins: packed, binBytes, labels, weights: block.weights && sharedCopy(block.weights) };
   });
 }
 
 /** Each row of the values ends with its label. */
-function binDense(values: Float64Array, grids: readonly Grid[], bins: Uint16Array): void {
+function binDense(values: Float64Array, grids: readonly Grid[], bins: Bins): void {
   for (let from = 0, to = 0; from < values.length; from += 1) {
     for (let feature = 0; feature < grids.length; feature += 1)
       bins[to++] = binOf(grids[feature] as Grid, values[from++] as number);

@@ -1,9 +1,8 @@
-import { assert } from "@tutti/stdx";
-import type { BinnedBlock } from "./bins.ts";
+import { binsIn, type BinnedBlock } from "./bins.ts";
 import { toShares, type Loss } from "./gradient.ts";
 import { blockRowsMax } from "./feature-block.ts";
-import { nodeFinder, stepDown, stepTable, type GrowingTree } from "./grow-trees.ts";
-import { floatsIn, intsIn, sharedDoubles, shortsIn } from "./shared-arrays.ts";
+import { nodeFinder, stepTable, type GrowingTree } from "./grow-trees.ts";
+import { floatsIn, intsIn, sharedDoubles } from "./shared-arrays.ts";
 import { openSlopeHistograms } from "./slope-histograms.ts";
 
 /** The state of boosting for the rows of a block. The value for a score and a row is at `score * rowCount + row`. */
@@ -64,26 +63,38 @@ export function boostKernel(blocks: readonly (BinnedBlock | Boosted)[], args: Bo
   });
 }
 
-/**
- * Does the work of `boostKernel` in the memory of the state, because new memory for each round costs as much as the round. Returns
- * false if the state must be computed again: it is a copy from a file, or an earlier attempt has changed it.
- */
-export function boostInPlaceKernel(blocks: readonly Boosted[], { loss, trees, round }: BoostArgs): boolean {
-  if (!blocks.every(([, state]) => isShared(state) && state.round[0] === round - 1)) return false;
+/** Returns a function that does the work of `boostKernel` in the memory of a state, because new memory costs as much as a round. */
+function inPlaceBooster({ loss, trees, round }: BoostArgs): (boosted: Boosted) => void {
   const tables = trees.map(stepTable);
-  for (const [block, state] of blocks) {
+  return (boosted) => {
+    const [block, state] = boosted;
+    if (state.round[0] === round) return;
     const rowCount = block.labels.length;
     state.round[0] = -1;
     for (const [score, { values }] of trees.entries()) {
-      const nodes = nodesOf([block, state], score);
-      stepDown(tables[score] as Int32Array, block, nodes);
-      addLeaves(state.scores.subarray(score * rowCount, (score + 1) * rowCount), nodes, values);
-      nodes.fill(0);
+      const scores = state.scores.subarray(score * rowCount, (score + 1) * rowCount);
+      finishRows(block, { table: tables[score] as Int32Array, values }, nodesOf(boosted, score), scores);
     }
-    writeSlopes([block, state], loss);
+    writeSlopes(boosted, loss);
     state.round[0] = round;
+  };
+}
+
+/** Takes the last step as `stepDown` does, adds the value of the leaf, and puts the row at the root of the next tree. */
+function finishRows(
+  block: BinnedBlock,
+  { table, values }: { readonly table: Int32Array; readonly values: Float64Array },
+  nodes: Int32Array,
+  scores: Float64Array,
+): void {
+  const [bins, { width }] = [binsIn(block), block];
+  for (let row = 0, start = 0; row < nodes.length; row += 1, start = (start + width) | 0) {
+    const at = (nodes[row] as number) << 2;
+    const bin = bins[(start + (table[at] as number)) | 0] as number;
+    const leaf = ((table[at | 2] as number) - (((table[at | 1] as number) - bin) >> 31)) | 0;
+    scores[row] = (scores[row] as number) + (values[leaf] as number);
+    nodes[row] = 0;
   }
-  return true;
 }
 
 function isShared({ round }: BoostedBlock): boolean {
@@ -101,40 +112,67 @@ function addLeaves(scores: Float64Array, nodes: Int32Array, values: Float64Array
 
 function writeSlopes([{ labels, weights }, { scores, slopes: packed }]: Boosted, loss: Loss): void {
   const slopes = floatsIn(packed);
-  const rowCount = labels.length;
-  const shares = new Float64Array(scores.length / rowCount);
-  for (let row = 0; row < rowCount; row += 1) {
-    const label = labels[row] as number;
-    const weight = weights === undefined ? 1 : (weights[row] as number);
-    if (loss !== "softmax") {
-      const score = scores[row] as number;
-      const predicted = loss === "squares" ? score : 1 / (1 + roughExp(-score));
-      slopes[2 * row] = weight * (predicted - label);
-      slopes[2 * row + 1] = loss === "squares" ? weight : weight * predicted * (1 - predicted);
-      continue;
+  slopeWriters[loss](scores, labels, slopes);
+  if (weights === undefined) return;
+  for (let at = 0; at < 2 * scores.length; )
+    for (let row = 0; row < weights.length; row += 1, at += 2) {
+      slopes[at] = (slopes[at] as number) * (weights[row] as number);
+      slopes[at + 1] = (slopes[at + 1] as number) * (weights[row] as number);
     }
-    for (let k = 0; k < shares.length; k += 1) shares[k] = scores[k * rowCount + row] as number;
-    toShares(shares);
-    for (let k = 0; k < shares.length; k += 1) {
-      const share = shares[k] as number;
-      slopes[2 * (k * rowCount + row)] = weight * (share - Number(k === label));
-      slopes[2 * (k * rowCount + row) + 1] = weight * share * (1 - share);
-    }
-  }
 }
+
+/** Each loss has a loop of its own, which the compiler keeps free of calls and boxed numbers. */
+const slopeWriters: Record<Loss, (scores: Float64Array, labels: Float64Array, slopes: Float32Array) => void> = {
+  squares(scores, labels, slopes) {
+    for (let row = 0; row < labels.length; row += 1) {
+      slopes[2 * row] = (scores[row] as number) - (labels[row] as number);
+      slopes[2 * row + 1] = 1;
+    }
+  },
+  logistic(scores, labels, slopes) {
+    const odds = oddsAgainst(scores);
+    for (let row = 0; row < labels.length; row += 1) {
+      const predicted = 1 / (1 + (odds[row] as number));
+      slopes[2 * row] = predicted - (labels[row] as number);
+      slopes[2 * row + 1] = predicted * (1 - predicted);
+    }
+  },
+  softmax(scores, labels, slopes) {
+    const rowCount = labels.length;
+    const shares = new Float64Array(scores.length / rowCount);
+    for (let row = 0; row < rowCount; row += 1) {
+      for (let k = 0; k < shares.length; k += 1) shares[k] = scores[k * rowCount + row] as number;
+      toShares(shares);
+      for (let k = 0; k < shares.length; k += 1) {
+        const share = shares[k] as number;
+        slopes[2 * (k * rowCount + row)] = share - Number(k === labels[row]);
+        slopes[2 * (k * rowCount + row) + 1] = share * (1 - share);
+      }
+    }
+  },
+};
 
 /** Powers of e from -16 to 16, in steps of 1/64. */
 const powers = Float64Array.from({ length: 2049 }, (_, step) => Math.exp(step / 64 - 16));
 
-/** Approximates `Math.exp` from a table. The result has nine digits, which is enough for a float. */
-function roughExp(x: number): number {
-  if (!(x > -16 && x < 16)) return Math.exp(x);
-  const step = (x * 64 + 1024.5) | 0;
-  const rest = x - (step - 1024) * 0.015625;
-  return (powers[step] as number) * (1 + rest * (1 + rest * (0.5 + rest * (1 / 6))));
+const lastOdds = new Float64Array(blockRowsMax);
+
+/** Approximates `Math.exp(-score)` from a table, to nine digits, which is enough for a float. The result is valid until the next call. */
+function oddsAgainst(scores: Float64Array): Float64Array {
+  for (let row = 0; row < scores.length; row += 1) {
+    const x = -(scores[row] as number);
+    if (x > -16 && x < 16) {
+      const step = (x * 64 + 1024.5) | 0;
+      const rest = x - (step - 1024) * 0.015625;
+      lastOdds[row] = (powers[step] as number) * (1 + rest * (1 + rest * (0.5 + rest * (1 / 6))));
+    } else lastOdds[row] = Math.exp(x);
+  }
+  return lastOdds;
 }
 
 export interface SlopeArgs extends Pick<BoostArgs, "round" | "isInPlace"> {
+  /** Present if the state still belongs to the round before, and must be changed in place first. */
+  readonly boost: BoostArgs | undefined;
   /** A tree for each score. */
   readonly trees: readonly GrowingTree[];
   readonly slotCount: number;
@@ -142,13 +180,16 @@ export interface SlopeArgs extends Pick<BoostArgs, "round" | "isInPlace"> {
   readonly firstBins: Int32Array;
 }
 
-/** Sums the rows of the growing nodes. Both derivatives and the number of rows of a bin are at `3 * (slot * binCount + bin)`. */
-export function slopeSumsKernel(blocks: readonly Boosted[], args: SlopeArgs): Float64Array {
-  const { trees, slotCount, firstBins } = args;
-  assert(
-    blocks.every(([, { round }]) => round[0] === args.round),
-    "the state belongs to the round",
-  );
+/**
+ * Sums the rows of the growing nodes. Both derivatives and the number of rows of a bin are at `3 * (slot * binCount + bin)`. Returns
+ * undefined if the state must be computed again: it is a copy from a file, or an earlier attempt has changed a part of it.
+ */
+export function slopeSumsKernel(blocks: readonly Boosted[], args: SlopeArgs): Float64Array | undefined {
+  const { trees, slotCount, firstBins, round } = args;
+  const isReady = (state: BoostedBlock): boolean =>
+    state.round[0] === round || (args.boost !== undefined && isShared(state) && state.round[0] === round - 1);
+  if (!blocks.every(([, state]) => isReady(state))) return undefined;
+  const boost = args.boost && inPlaceBooster(args.boost);
   const nodesMax = trees.reduce((most, { slots }) => Math.max(most, slots.length), 0);
   const histograms = openSlopeHistograms(firstBins, { slotCount, nodesMax });
   const found = new Int32Array(blockRowsMax);
@@ -156,13 +197,15 @@ export function slopeSumsKernel(blocks: readonly Boosted[], args: SlopeArgs): Fl
     if (!tree.slots.some((slot) => slot >= 0)) continue;
     const [findNodes, add] = [nodeFinder(tree), histograms.adderFor(tree)];
     for (const [block, state] of blocks) {
+      // Here and not in a loop of its own, so that the block is still in the processor's cache.
+      boost?.([block, state]);
       const rowCount = block.labels.length;
       const isInPlace = args.isInPlace && isShared(state);
       const nodes = isInPlace ? nodesOf([block, state], score) : found.subarray(0, rowCount);
       // A tree gains at most one level between the jobs that read it. A repeated step changes nothing.
       if (!isInPlace) findNodes(block, nodes);
       const slopes = floatsIn(state.slopes).subarray(2 * score * rowCount, 2 * (score + 1) * rowCount);
-      add({ bins: shortsIn(block.bins), slopes, nodes });
+      add({ bins: binsIn(block), slopes, nodes });
     }
   }
   return histograms.sums();

@@ -1,7 +1,6 @@
 import { createPrng, mixSeed } from "@tutti/stdx";
-import type { BinnedBlock } from "./bins.ts";
+import { binsIn, type BinnedBlock } from "./bins.ts";
 import { blockRowsMax } from "./feature-block.ts";
-import { shortsIn } from "./shared-arrays.ts";
 
 /** A tree that is growing, as a list of nodes. The root is at 0. */
 export interface GrowingTree {
@@ -47,7 +46,7 @@ export function growKernel(blocks: readonly BinnedBlock[], args: GrowArgs, parti
     const findNodes = nodeFinder(tree);
     for (const block of blocks) {
       const { width, labels, weights } = block;
-      const bins = shortsIn(block.bins);
+      const bins = binsIn(block);
       findNodes(block, nodes);
       for (let row = 0; row < labels.length; row += 1) {
         const count = draw === undefined ? 1 : drawCount(draw.nextUnit());
@@ -101,7 +100,7 @@ export function stepTable({ features, bins, children }: GrowingTree): Int32Array
 
 /** Moves each row from its node to a child. */
 export function stepDown(table: Int32Array, block: BinnedBlock, nodes: Int32Array): void {
-  const [bins, { width }] = [shortsIn(block.bins), block];
+  const [bins, { width }] = [binsIn(block), block];
   for (let row = 0, start = 0; row < nodes.length; row += 1, start = (start + width) | 0) {
     const at = (nodes[row] as number) << 2;
     const bin = bins[(start + (table[at] as number)) | 0] as number;

@@ -1,5 +1,5 @@
 import { binKernel } from "./bins.ts";
-import { boostInPlaceKernel, boostKernel, slopeSumsKernel } from "./boost.ts";
+import { boostKernel, slopeSumsKernel } from "./boost.ts";
 import { classesKernel, labelSumKernel, weighKernel } from "./classes.ts";
 import { assignKernel } from "./clusters.ts";
 import { cutWordsKernel, topWordsKernel } from "./count-words.ts";
@@ -29,7 +29,6 @@ interface Kernels {
   readonly assignSparse: typeof assignSparseKernel;
   readonly bin: typeof binKernel;
   readonly boost: typeof boostKernel;
-  readonly boostInPlace: typeof boostInPlaceKernel;
   readonly classes: typeof classesKernel;
   readonly classSums: typeof classSumsKernel;
   readonly cutRatings: typeof cutRatingsKernel;
@@ -64,7 +63,6 @@ const kernels: Kernels = {
   assignSparse: assignSparseKernel,
   bin: binKernel,
   boost: boostKernel,
-  boostInPlace: boostInPlaceKernel,
   classes: classesKernel,
   classSums: classSumsKernel,
   cutRatings: cutRatingsKernel,

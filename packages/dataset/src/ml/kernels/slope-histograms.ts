@@ -1,10 +1,12 @@
 // The inner loops of boosting. WebAssembly adds both derivatives in one instruction and checks no bounds.
+import type { Bins } from "./bins.ts";
 import { stepTable, type GrowingTree } from "./grow-trees.ts";
+import { sharedDoubles } from "./shared-arrays.ts";
 import * as wasm from "./wasm-function.ts";
 
 /** The rows of a block. */
 interface SlopeRows {
-  readonly bins: Uint16Array;
+  readonly bins: Bins;
   /** A pair for each row. */
   readonly slopes: Float32Array;
   /** The node of each row. It has no children, or children that have none. */
@@ -18,21 +20,21 @@ export interface SlopeHistograms {
   sums(): Float64Array;
 }
 
-const binBytes = 3 * Float64Array.BYTES_PER_ELEMENT;
+const sumsBytes = 3 * Float64Array.BYTES_PER_ELEMENT;
 /** Rows are copied in parts of this many bins, which stay in the processor's cache. */
 const partValuesMax = 65_536;
 
-/** Weak, because the memory of WebAssembly cannot shrink. */
-let assembled: WeakRef<wasm.WasmFunction> | undefined;
+/** The memory of WebAssembly cannot shrink, so a function that needs more than this is not kept. */
+const keptBytesMax = 8 * 1024 * 1024;
+
+let kept: wasm.WasmFunction | undefined;
 
 /** `firstBins`: the position of each feature's first bin, and the number of all bins. `nodesMax`: the most nodes of a tree. */
 export function openSlopeHistograms(
   firstBins: Int32Array,
   { slotCount, nodesMax }: { readonly slotCount: number; readonly nodesMax: number },
 ): SlopeHistograms {
-  const addRows = assembled?.deref() ?? assembleAddRows();
-  assembled = new WeakRef(addRows);
-  const [width, slotBytes] = [firstBins.length - 1, binBytes * (firstBins.at(-1) as number)];
+  const [width, slotBytes] = [firstBins.length - 1, sumsBytes * (firstBins.at(-1) as number)];
   const partRows = Math.ceil(partValuesMax / Math.max(1, width));
   const tableAt = slotCount * slotBytes;
   const nodesAt = tableAt + 16 * nodesMax;
@@ -40,16 +42,20 @@ export function openSlopeHistograms(
   const slopesAt = chosenAt + 8 * partRows;
   const offsetsAt = slopesAt + 8 * partRows;
   const binsAt = offsetsAt + 4 * width;
-  const memory = Buffer.from(addRows.reserve(binsAt + 2 * partRows * width)).fill(0, 0, tableAt);
-  bytesOf(firstBins.subarray(0, width).map((bin) => bin * binBytes)).copy(memory, offsetsAt);
+  const bytes = binsAt + 2 * partRows * width;
+  const addRows = bytes > keptBytesMax ? assembleAddRows() : (kept ??= assembleAddRows());
+  const memory = Buffer.from(addRows.reserve(bytes)).fill(0, 0, tableAt);
+  bytesOf(firstBins.subarray(0, width).map((bin) => bin * sumsBytes)).copy(memory, offsetsAt);
   const add = (rows: SlopeRows): void => {
     const [bins, slopes, nodes] = [bytesOf(rows.bins), bytesOf(rows.slopes), bytesOf(rows.nodes)];
+    const binBytes = rows.bins.BYTES_PER_ELEMENT;
+    const rowBytes = binBytes * width;
     for (let from = 0; from < rows.nodes.length && width > 0; from += partRows) {
       const to = Math.min(from + partRows, rows.nodes.length);
-      bins.copy(memory, binsAt, 2 * from * width, 2 * to * width);
+      bins.copy(memory, binsAt, from * rowBytes, to * rowBytes);
       slopes.copy(memory, slopesAt, 8 * from, 8 * to);
       nodes.copy(memory, nodesAt, 4 * from, 4 * to);
-      addRows.run(to - from, tableAt, nodesAt, chosenAt, slopesAt, offsetsAt, binsAt, 2 * width);
+      addRows.run(to - from, tableAt, nodesAt, chosenAt, slopesAt, offsetsAt, binsAt, rowBytes, binBytes, 256 ** binBytes - 1);
       memory.copy(nodes, 4 * from, nodesAt, nodesAt + 4 * (to - from));
     }
   };
@@ -61,7 +67,8 @@ export function openSlopeHistograms(
       bytesOf(table).copy(memory, tableAt);
       return add;
     },
-    sums: () => new Float64Array(memory.buffer.slice(0, tableAt)),
+    sums: () => {
+ const sums = sharedDoubles(tableAt / 8); memory.copy(bytesOf(sums), 0, 0, tableAt); return sums; },
   };
 }
 
@@ -70,12 +77,13 @@ function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength);
 }
 
-/** The parameters between the first and the last are addresses. The offsets of the features end where the bins begin. */
+/** The parameters from `table` to `bins` are addresses. The offsets of the features end where the bins begin. */
 function assembleAddRows(): wasm.WasmFunction {
   const { add, doWhile, get, int, isLess, loadInt, loadShort, set, storeInt, times } = wasm;
-  const [rowCount, table, nodes, chosen, slopes, offsets, bins, rowBytes] = [0, 1, 2, 3, 4, 5, 6, 7];
-  const [row, node, chosenEnd, histogram, bin, offset, sum, pair] = [8, 9, 10, 11, 12, 13, 14, 15];
+  const [rowCount, table, nodes, chosen, slopes, offsets, bins, rowBytes, binBytes, binMask] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
+  const [row, node, chosenEnd, histogram, bin, offset, sum, pair] = [10, 11, 12, 13, 14, 15, 16, 17];
   const advance = (local: number, by: wasm.Code): wasm.Code => set(local, add(get(local), by));
+  const binAt = (address: wasm.Code): wasm.Code => wasm.and(loadShort(address), get(binMask));
   const entryOf = (index: wasm.Code): wasm.Code => add(get(table), times(index, int(16)));
   // Moves a row as `stepDown` does, and lists it if its node grows. It has no branch, because the processor cannot predict the path.
   const chooseRow = [
@@ -84,7 +92,7 @@ function assembleAddRows(): wasm.WasmFunction {
       node,
       add(
         loadInt(get(node), 8),
-        isLess(loadInt(get(node), 4), loadShort(add(get(bin), times(loadInt(get(node)), int(2))))),
+        isLess(loadInt(get(node), 4), binAt(add(get(bin), times(loadInt(get(node)), get(binBytes))))),
       ),
     ),
     storeInt(get(nodes), get(node)),
@@ -95,10 +103,10 @@ function assembleAddRows(): wasm.WasmFunction {
     [advance(row, int(1)), advance(nodes, int(4)), advance(bin, get(rowBytes))],
   ];
   const addFeature = [
-    set(sum, add(add(get(histogram), loadInt(get(offset))), times(loadShort(get(bin)), int(binBytes)))),
+    set(sum, add(add(get(histogram), loadInt(get(offset))), times(binAt(get(bin)), int(sumsBytes)))),
     wasm.addPairAt(sum, get(pair)),
     wasm.incrementAt(sum, 16),
-    [advance(bin, int(2)), advance(offset, int(4))],
+    [advance(bin, get(binBytes)), advance(offset, int(4))],
   ];
   const addRow = [
     set(row, loadInt(get(chosen))),
@@ -115,5 +123,5 @@ function assembleAddRows(): wasm.WasmFunction {
     doWhile(chooseRow, isLess(get(row), get(rowCount))),
     wasm.when(hasChosen, doWhile(addRow, hasChosen)),
   ];
-  return wasm.assemble(body, { parameters: 8, integers: 7 });
+  return wasm.assemble(body, { parameters: 10, integers: 7 });
 }

@@ -11,7 +11,7 @@ export function addTimes(target: Float64Array, added: Float64Array, factor: numb
 
 /** Adds arrays of the same length. */
 export function addArrays(parts: readonly Float64Array[]): Float64Array {
-  const total = new Float64Array(parts[0]?.length ?? 0);
-  for (const part of parts) addTimes(total, part, 1);
+  const total = parts[0]?.slice() ?? new Float64Array(0);
+  for (const part of parts.slice(1)) addTimes(total, part, 1);
   return total;
 }

@@ -24,6 +24,7 @@ export const set = (local: number, value: Code): Code => [value, 0x21, local];
 export const int = (value: number): Code => [0x41, value & 0x7f];
 export const add = (a: Code, b: Code): Code => [a, b, 0x6a];
 export const times = (a: Code, b: Code): Code => [a, b, 0x6c];
+export const and = (a: Code, b: Code): Code => [a, b, 0x71];
 /** 1 or 0. */
 export const isLess = (a: Code, b: Code): Code => [a, b, 0x48];
 /** Offsets must be at most 127. */

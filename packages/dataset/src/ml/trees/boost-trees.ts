@@ -1,3 +1,4 @@
+import { assert } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Blocks, KeptBlocks } from "../data/blocks.ts";
 import type { FeatureBlocks } from "../data/feature-blocks.ts";
@@ -78,16 +79,19 @@ export async function boostTrees(blocks: FeatureBlocks & ClassTotals, settings: 
     let isInPlace = !blocks.isRemote;
     for (let round = 0, rows: Blocks = binned; round < settings.treeCount; round += 1) {
       const args = { loss, baselines, round, isInPlace, trees: packed.slice(-baselines.length) };
+      const growth = (): Growth => ({ ...settings, firstBins, rows, round, isInPlace });
       const isTried: boolean = isInPlace && round > 0;
-      if (isTried) isInPlace = (await rows.run("boostInPlace", args)).every(Boolean);
-      if (!isInPlace || round === 0) {
+      let roots = isTried ? await sumRoots(baselines.length, growth(), args) : undefined;
+      if (roots === undefined) {
+        if (isTried) isInPlace = false;
         const isFresh = isTried || round % lineageMax === 0;
         const trees = isFresh ? [...packed] : args.trees;
         const state = (isFresh ? binned : rows).map("boost", { ...args, isInPlace, trees }).keep();
         states.push(state);
         rows = binned.zip(state);
+        roots = await sumRoots(baselines.length, growth());
       }
-      for (const nodes of await growTrees(baselines.length, { ...settings, firstBins, rows, round, isInPlace })) {
+      for (const nodes of await growTrees(ready(roots), growth())) {
         grown.push(nodes);
         packed.push({ ...packTree(nodes, new Int32Array(0)), values: Float64Array.from(nodes, valueOf) });
       }
@@ -103,14 +107,22 @@ export async function boostTrees(blocks: FeatureBlocks & ClassTotals, settings: 
   };
 }
 
-/** Grows a tree for each score, level by level. Only the smaller child of a split is summed; the other one is the rest of its parent. */
-async function growTrees(scoreCount: number, growth: Growth): Promise<BoostNode[][]> {
+/** Returns undefined if `boost` cannot change the state in place. */
+function sumRoots(scoreCount: number, growth: Growth, boost?: BoostArgs): Promise<OpenNode[] | undefined> {
   const trees = Array.from({ length: scoreCount }, (): BoostNode[] => [{ sums: [0, 0, 0] }]);
-  let open = await sumNodes(
-    trees,
-    trees.map((_, score) => ({ score, index: 0 })),
-    growth,
-  );
+  const roots = trees.map((_, score) => ({ score, index: 0 }));
+  return sumNodes(trees, roots, growth, boost);
+}
+
+function ready(summed: OpenNode[] | undefined): OpenNode[] {
+  assert(summed !== undefined, "the state belongs to the round");
+  return summed;
+}
+
+/** Grows a tree from each root, level by level. Only the smaller child of a split is summed; the other one is the rest of its parent. */
+async function growTrees(roots: readonly OpenNode[], growth: Growth): Promise<BoostNode[][]> {
+  const trees: BoostNode[][] = [];
+  let open = roots;
   for (const { score, histogram } of open) {
     const own = histogram.subarray(0, 3 * (growth.firstBins[1] as number));
     const sumOf = (offset: number): number =>
@@ -137,7 +149,7 @@ async function growTrees(scoreCount: number, growth: Growth): Promise<BoostNode[
       const [smaller, larger] = below[2] <= above[2] ? [child, child + 1] : [child + 1, child];
       return [{ score, index: smaller, larger, histogram }];
     });
-    open = (await sumNodes(trees, parents, growth)).flatMap((smaller, at) => {
+    open = ready(await sumNodes(trees, parents, growth)).flatMap((smaller, at) => {
       const { score, larger, histogram } = parents[at] as (typeof parents)[number];
       addTimes(histogram, smaller.histogram, -1);
       return [smaller, { score, index: larger, histogram }];
@@ -150,7 +162,8 @@ async function sumNodes(
   trees: readonly BoostNode[][],
   wanted: readonly Omit<OpenNode, "histogram">[],
   { rows, firstBins, round, isInPlace }: Growth,
-): Promise<OpenNode[]> {
+  boost?: BoostArgs,
+): Promise<OpenNode[] | undefined> {
   const size = 3 * (firstBins.at(-1) as number);
   const nodesMax = Math.max(1, Math.floor(histogramBytesMax / 8 / size));
   const summed: OpenNode[] = [];
@@ -158,8 +171,10 @@ async function sumNodes(
     const own = wanted.slice(from, from + nodesMax);
     const growing = trees.map((nodes) => packTree(nodes, new Int32Array(nodes.length).fill(-1)));
     for (const [slot, { score, index }] of own.entries()) growing[score]?.slots.fill(slot, index, index + 1);
-    const args = { trees: growing, slotCount: own.length, firstBins, round, isInPlace };
-    const sums = addArrays(await rows.run("slopeSums", args));
+    const args = { trees: growing, slotCount: own.length, firstBins, round, isInPlace, boost };
+    const parts = await rows.run("slopeSums", args);
+    if (!parts.every((part) => part !== undefined)) return undefined;
+    const sums = addArrays(parts);
     for (const [slot, { score, index }] of own.entries())
       summed.push({ score, index, histogram: sums.subarray(slot * size, (slot + 1) * size) });
   }

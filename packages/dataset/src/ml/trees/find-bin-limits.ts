@@ -2,7 +2,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { FeatureBlocks } from "../data/feature-blocks.ts";
 import { mergeValueCounts, type ValueCounts } from "../kernels/value-counts.ts";
 
-/** Trees keep two bytes for each entry of each row, also for the zeros of sparse vectors. */
+/** Trees keep one or two bytes for each entry of each row, also for the zeros of sparse vectors. */
 const sparseEntriesMax = 2 ** 30;
 
 /**
