@@ -72,6 +72,16 @@ test("invalid plans are refused when they are built", () => {
   expect(() => createContext({ timeZone: "Nowhere" })).toThrow(/\[invalid-argument\].*Nowhere/);
 });
 
+test("an empty array gets its type from the other rows, and contains strings if they are empty, too", async () => {
+  const rows = [
+    { a: [], b: { c: [[]] }, none: [null] },
+    { a: [1], b: { c: [[], [true]] }, none: [] },
+  ];
+  const frame = tutti.createDataFrame(rows as never) as unknown as DataFrame;
+  expect(await frame.collect()).toEqual(rows);
+  expect((await frame.schema())[2]?.type).toMatchObject({ element: { kind: "string" } });
+});
+
 test("errors distinguish a full disk from an unreadable file", () => {
   const full = new Error('IO Error: Could not write file "/out/part-00000.csv": No space left on device');
   expect(fromEngine(full)).toMatchObject({ code: "write-failed" });

@@ -103,3 +103,10 @@ test("a damping of null does not count as 0, and aggregateMessages reports unkno
   const warnings = await collectWarnings(async () => void (await chain.aggregateMessages(functions)));
   expect(warnings).toEqual([expect.stringContaining("direction")]);
 });
+
+test("trees name the weights, too, if one class is left", async () => {
+  const frame = tutti.createDataFrame(rows.map(({ x, y }) => ({ x, y: y > 0, w: y })));
+  await expect(ml.decisionTreeClassifier({ features: ["x"], label: "y", weight: "w" }).fit(frame)).rejects.toThrow(
+    /only one class.*the weight 0/,
+  );
+});

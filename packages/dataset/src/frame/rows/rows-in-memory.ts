@@ -50,9 +50,23 @@ function inferSchema(rows: readonly AnyRow[]): Schema {
     );
   return Array.from(fields, ([name, { type, present }]): Field => ({
     name,
-    type: type.kind === "null" ? stringType : type,
+    type: type.kind === "null" ? stringType : withKnownElements(type),
     nullable: present < rows.length,
   }));
+}
+
+/** Arrays that have no element but NULL in any row contain strings. */
+function withKnownElements(type: DataType): DataType {
+  switch (type.kind) {
+    case "array":
+      return { ...type, element: type.element.kind === "null" ? stringType : withKnownElements(type.element) };
+    case "map":
+      return { ...type, key: withKnownElements(type.key), value: withKnownElements(type.value) };
+    case "struct":
+      return { ...type, fields: type.fields.map((field) => ({ ...field, type: withKnownElements(field.type) })) };
+    default:
+      return type;
+  }
 }
 
 function widen(a: DataType, b: DataType, { name, at }: { readonly name: string; readonly at: number }): DataType {
@@ -95,7 +109,7 @@ function typeOfObject(value: unknown, name: string): DataType {
   if (value instanceof Uint8Array) return { kind: "binary" };
   if (Array.isArray(value)) {
     const element = value.map((one) => typeOfValue(one, name)).reduce((a, b) => widen(a, b, { name, at: 0 }), nullType);
-    return arrayOf(element.kind === "null" ? stringType : element);
+    return arrayOf(element);
   }
   if (value instanceof Map) {
     const entries = [...value] as [unknown, unknown][];

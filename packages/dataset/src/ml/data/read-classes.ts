@@ -26,7 +26,7 @@ export async function readClasses(blocks: FeatureBlocks): Promise<ClassTotals> {
     return { classes, totals: classes.map((one) => parts.reduce((sum, part) => sum + (part.get(one) ?? 0), 0)) };
   throw badLabel(
     blocks,
-    `has only one class (${first}), but a classifier requires at least two; check the filters on the input`,
+    `has only one class (${first}), but a classifier requires at least two; check the filters on the input${blocks.isWeighted ? " and the weights, since rows with the weight 0 do not count" : ""}`,
   );
 }
 
