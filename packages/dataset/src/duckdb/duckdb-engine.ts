@@ -11,7 +11,7 @@ import { isBlocking, rowsMaxOf } from "../plan/row-bound.ts";
 import { walkPlan } from "../plan/walk-plan.ts";
 import { checkWhole, endsAtLimit } from "./scan/compressed-scans.ts";
 import { compilePlan, compileSqlText, type LeafCompiler } from "./sql/compile-plan.ts";
-import { connectEngine, lendRows, setTimeZone, sqlName, sqlText } from "./connection/duckdb.ts";
+import { connectEngine, lendRows, sqlName, sqlText } from "./connection/duckdb.ts";
 import type { EngineConnection } from "./connection/engine-connection.ts";
 import { fromEngine } from "./connection/engine-error.ts";
 import type { FrameEngineOptions } from "./stages/engine-options.ts";
@@ -64,8 +64,7 @@ export function createFrameEngine({
   let isBounded = memoryBytesMax === undefined && spillDirectory === undefined;
 
   const connect = async (): Promise<EngineConnection> => {
-    const connection = track(await connectEngine());
-    await setTimeZone(connection, timeZone);
+    const connection = track(await connectEngine(timeZone));
     if (isBounded) return connection;
     isBounded = true;
     if (memoryBytesMax !== undefined)

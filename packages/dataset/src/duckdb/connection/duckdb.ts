@@ -1,12 +1,13 @@
 import { availableParallelism } from "node:os";
 import { isMainThread } from "node:worker_threads";
-import type { DuckDBInstance, DuckDBScalarFunction } from "@duckdb/node-api";
+import type { DuckDBConnection, DuckDBInstance, DuckDBScalarFunction } from "@duckdb/node-api";
 import { nativeMemoryBytes, runNative } from "@tutti/runtime";
 import { stableMathMacros } from "../functions/stable-math.ts";
 import { engineDirectory } from "../../files/fragment-directory.ts";
 import { builtInsOf, createBuiltIn } from "../functions/built-in-functions.ts";
 import { dialectSettings } from "./stable-dialect.ts";
 import { createEngineConnection, type EngineConnection } from "./engine-connection.ts";
+import { fromEngine } from "./engine-error.ts";
 import { macros } from "../functions/macros.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { LocalRows } from "../values/local-rows.ts";
@@ -19,6 +20,8 @@ interface Engine {
   readonly readerCounts: Map<string, number>;
   /** Ids of the registered JavaScript functions. */
   readonly functions: Set<string>;
+  /** Connections that no query has changed, the latest last. Opening one takes a fifth of a small query's time. */
+  readonly idle: { readonly timeZone: string; readonly connection: DuckDBConnection }[];
 }
 
 /**
@@ -54,7 +57,7 @@ async function openEngine(): Promise<Engine> {
   } finally {
     connection.closeSync();
   }
-  return { instance, local, readerCounts: new Map(), functions: new Set() };
+  return { instance, local, readerCounts: new Map(), functions: new Set(), idle: [] };
 }
 
 const engineBytesMin = 64 * 1024 * 1024;
@@ -73,23 +76,37 @@ function limits(): Record<string, string> {
   };
 }
 
+const idleMax = 8;
+
 /**
  * Opens a connection. Each open stream needs its own, because the engine rejects a second statement on the same connection.
  */
-export async function connectEngine(): Promise<EngineConnection> {
-  const { instance, local, functions } = await openedEngine();
-  const connection = await runNative(() => instance.connect());
+export async function connectEngine(timeZone: string = "UTC"): Promise<EngineConnection> {
+  const { instance, local, functions, idle } = await openedEngine();
+  const at = idle.findLastIndex((one) => one.timeZone === timeZone);
+  const [reused] = at < 0 ? [] : idle.splice(at, 1);
+  const connection = reused?.connection ?? (await runNative(() => openConnection(instance, timeZone)));
   return createEngineConnection(connection, {
     callsBack: () => local.size > 0 || functions.size > 0,
     prepare: async (sql) => {
       for (const name of builtInsOf(sql)) await registerFunction(name, () => createBuiltIn(name));
     },
+    recycle() {
+      idle.push({ timeZone, connection });
+      if (idle.length > idleMax) idle.shift()?.connection.closeSync();
+    },
   });
 }
 
-/** Sets the time zone of a new connection. UTC needs no statement, which would take as long as a small query. */
-export async function setTimeZone(connection: EngineConnection, timeZone: string): Promise<void> {
-  if (timeZone !== "UTC") await connection.run(`SET TimeZone = ${sqlText(timeZone)}`);
+async function openConnection(instance: DuckDBInstance, timeZone: string): Promise<DuckDBConnection> {
+  const connection = await instance.connect();
+  try {
+    if (timeZone !== "UTC") await connection.run(`SET TimeZone = ${sqlText(timeZone)}`);
+    return connection;
+  } catch (thrown) {
+    connection.closeSync();
+    throw fromEngine(thrown);
+  }
 }
 
 /** Registers a function once. Uses a separate connection, because a registration is lost if a stream is open on the same one. */

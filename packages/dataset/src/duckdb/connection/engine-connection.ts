@@ -13,7 +13,7 @@ export interface EngineColumn {
  * open result owns its connection: the engine rejects a second statement.
  */
 export interface EngineConnection {
-  /** Runs statements. Returns how many rows the last one changed. */
+  /** Runs statements. Returns how many rows the last one changed. Only these may change settings or create temporary objects. */
   run(sql: string): Promise<number>;
   /** All rows of a small result. */
   rows(sql: string): Promise<readonly (readonly unknown[])[]>;
@@ -42,6 +42,8 @@ export interface ConnectionOptions {
   readonly callsBack: () => boolean;
   /** Registers the functions that an SQL text calls. Awaited before the text runs. */
   readonly prepare: (sql: string) => Promise<void>;
+  /** Takes the connection instead of closing it, if it has only run queries to their end, and so is as good as new. */
+  readonly recycle: () => void;
 }
 
 /** A query that still waits for its turn misses an interrupt, so it is repeated. */
@@ -49,9 +51,11 @@ const interruptEveryMs = 20;
 
 export function createEngineConnection(
   connection: DuckDBConnection,
-  { callsBack, prepare }: ConnectionOptions,
+  { callsBack, prepare, recycle }: ConnectionOptions,
 ): EngineConnection {
   let isInterrupted = false;
+  let isClosed = false;
+  let isAsNew = true;
   let inFlight = 0;
   let timer: NodeJS.Timeout | undefined;
 
@@ -62,26 +66,35 @@ export function createEngineConnection(
   };
   const native = async <T>(run: () => Promise<T>): Promise<T> => {
     if (isInterrupted) throw new Error("INTERRUPT Error: Interrupted!");
+    if (isClosed) throw new Error("Connection Error: the connection is closed");
     inFlight += 1;
     try {
       return await runNative(run, { interrupt, callsBack: callsBack() });
+    } catch (thrown) {
+      isAsNew = false;
+      throw thrown;
     } finally {
       inFlight -= 1;
       if (inFlight === 0) clearInterval(timer);
     }
   };
+  const begin = async (sql: string, { leavesState }: { readonly leavesState: boolean }): Promise<void> => {
+    // `setseed` is the only function that changes its connection.
+    if (leavesState || /setseed/i.test(sql)) isAsNew = false;
+    await prepare(sql);
+  };
 
   return {
     async run(sql) {
-      await prepare(sql);
+      await begin(sql, { leavesState: true });
       return await native(async () => (await connection.run(sql)).rowsChanged);
     },
     async rows(sql) {
-      await prepare(sql);
+      await begin(sql, { leavesState: false });
       return await native(async () => (await connection.runAndReadAll(sql)).getRowsJS());
     },
     async columns(sql) {
-      await prepare(sql);
+      await begin(sql, { leavesState: false });
       return await native(async () => {
         const statement = await connection.prepare(sql);
         try {
@@ -96,7 +109,7 @@ export function createEngineConnection(
       });
     },
     async open(sql, { isShort } = { isShort: false }) {
-      await prepare(sql);
+      await begin(sql, { leavesState: !isShort });
       const result = await native(() => (isShort ? connection.run(sql) : connection.stream(sql)));
       return openResult({ result, native });
     },
@@ -105,7 +118,11 @@ export function createEngineConnection(
       if (inFlight > 0) keepInterrupting();
     },
     progress: () => runNativeSync(() => progressOf(connection)),
-    close: () => runNativeSync(() => connection.closeSync()),
+    close() {
+      if (isClosed) return;
+      isClosed = true;
+      runNativeSync(isAsNew && !isInterrupted && inFlight === 0 ? recycle : () => connection.closeSync());
+    },
   };
 }
 

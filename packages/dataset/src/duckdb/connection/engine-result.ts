@@ -1,4 +1,4 @@
-import type { DuckDBDataChunk, DuckDBResult } from "@duckdb/node-api";
+import type { DuckDBDataChunk, DuckDBMaterializedResult, DuckDBResult } from "@duckdb/node-api";
 import type { EngineColumn } from "./engine-connection.ts";
 
 /** A result that is read chunk by chunk. */
@@ -11,12 +11,20 @@ export interface EngineResult {
   next<T>(read: (chunk: DuckDBDataChunk) => T): Promise<T | undefined>;
 }
 
+const ownChunksMax = 4;
+
 interface ResultParts {
-  readonly result: DuckDBResult;
+  readonly result: DuckDBResult | DuckDBMaterializedResult;
   readonly native: <T>(run: () => Promise<T>) => Promise<T>;
 }
 
 export function openResult({ result, native }: ResultParts): EngineResult {
+  let fetchedCount = 0;
+  const fetchChunk = (): Promise<DuckDBDataChunk | null> | DuckDBDataChunk | null => {
+    // A small result is read in this thread, which saves two round trips to the thread pool. Others let the event loop turn.
+    if (!("getChunk" in result) || result.chunkCount > ownChunksMax) return result.fetchChunk();
+    return fetchedCount < result.chunkCount ? result.getChunk(fetchedCount++) : null;
+  };
   return {
     columns: () =>
       native(() => {
@@ -25,7 +33,7 @@ export function openResult({ result, native }: ResultParts): EngineResult {
       }),
     next: (read) =>
       native(async () => {
-        const chunk = await result.fetchChunk();
+        const chunk = await fetchChunk();
         return chunk === null || chunk.rowCount === 0 ? undefined : read(chunk);
       }),
   };

@@ -1,7 +1,7 @@
 import type { TaskMeter } from "@tutti/runtime";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { Schema } from "../../plan/data-type.ts";
-import { connectEngine, setTimeZone } from "../connection/duckdb.ts";
+import { connectEngine } from "../connection/duckdb.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { meterQueries } from "../connection/meter-queries.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
@@ -17,10 +17,9 @@ export async function* readFrameSplit(
   meter?: TaskMeter,
 ): AsyncGenerator<ColumnBatch> {
   const directory = await openFragmentDirectory();
-  const connection = await connectEngine();
+  const connection = await connectEngine(timeZone);
   let report: (() => Promise<void>) | undefined;
   try {
-    await setTimeZone(connection, timeZone);
     report = await meterQueries(connection, meter);
     if (rows.kind === "query")
       await connection.run(`CREATE OR REPLACE TEMP VIEW "${rows.leaf.name}" AS ${rows.leaf.query}`);

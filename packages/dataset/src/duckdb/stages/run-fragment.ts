@@ -3,7 +3,7 @@ import path from "node:path";
 import { version } from "@duckdb/node-api";
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { connectEngine, registerFunction, setTimeZone, sqlText } from "../connection/duckdb.ts";
+import { connectEngine, registerFunction, sqlText } from "../connection/duckdb.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { meterQueries } from "../connection/meter-queries.ts";
@@ -41,7 +41,7 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
     await registerFunction(signature.id, () => scalarFunction({ signature, fn }));
   }
   const directory = await openFragmentDirectory();
-  const connection = await connectEngine();
+  const connection = await connectEngine(program.timeZone);
   const { table } = branch;
   const splits = table && createSplitStore(receiveCode(table.reader, context.closures), table.columns);
   const ended = new AbortController();
@@ -51,7 +51,6 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
   });
   let report: (() => Promise<void>) | undefined;
   try {
-    await setTimeZone(connection, program.timeZone);
     const task: FragmentTask = {
       context,
       connection,
