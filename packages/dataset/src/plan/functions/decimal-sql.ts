@@ -13,20 +13,50 @@ export function unscaled(sql: string, scale: number): string {
 /** Converts an integer of digits back to a decimal. */
 export function rescaled(digits: string, type: DecimalType): string {
   if (type.scale === 0) return `(${digits})::${sqlType(type)}`;
-  // The whole would not fit, so the integral part and the fraction are converted separately.
-  const one = powerOfTen(type.scale);
-  return `(((${digits}) // ${one}::HUGEINT)::DECIMAL(38,${type.scale}) + (((${digits}) % ${one}::HUGEINT)::DECIMAL(38,0) * ${unitOf(type.scale)})::DECIMAL(38,${type.scale}))::${sqlType(type)}`;
+  return `((${digits})::DECIMAL(38,0) * ${unitOf(type.scale)})::${sqlType(type)}`;
 }
 
-/** Returns an exact quotient, rounded half up. */
+/** Returns an exact quotient, rounded half up: in 64 bits if the types allow it, else in 128 if the values do, else in JavaScript. */
 export function divideDecimals(a: SqlArgument, b: SqlArgument, type: DecimalType): string {
-  const dividend = asDecimal(a.type);
-  const divisor = asDecimal(b.type);
+  const [dividend, divisor] = [asDecimal(a.type), asDecimal(b.type)];
   const shift = type.scale - dividend.scale + divisor.scale;
-  const isNarrow = shift >= 0 && dividend.precision + shift < decimalPrecisionMax;
-  if (!isNarrow) return longArithmetic("divide", [a.sql, b.sql], type);
+  const long = longArithmetic("divide", [a.sql, b.sql], type);
+  if (shift < 0) return long;
+  /** Digits that the computation adds to each argument. */
+  const [topDigits, bottomDigits] = [Math.max(shift, dividend.scale), divisor.scale];
+  const digitsMax = Math.max(dividend.precision + topDigits, divisor.precision + bottomDigits, type.scale);
+  if (digitsMax < narrowDigits && type.scale > 0) {
+    const top = `(${narrowUnscaled(a.sql, dividend)} * ${powerOfTen(shift)}::BIGINT)`;
+    return narrowRescaled(roundedQuotient(top, narrowUnscaled(b.sql, divisor), a.sql), type);
+  }
   const top = `(${unscaled(a.sql, dividend.scale)} * ${powerOfTen(shift)}::HUGEINT)`;
-  return rescaled(roundedQuotient(top, unscaled(b.sql, divisor.scale), a.sql), type);
+  const wide = rescaled(roundedQuotient(top, unscaled(b.sql, divisor.scale), a.sql), type);
+  const bounds = [boundOf(a, topDigits), boundOf(b, bottomDigits)].filter((bound) => bound !== "true");
+  if (bounds.length === 0) return wide;
+  // Each choice repeats the arguments, which would multiply in a chain of divisions.
+  if (bounds.includes("false") || a.sql.length + b.sql.length > repeatedLengthMax) return long;
+  return `CASE WHEN ${bounds.join(" AND ")} THEN ${wide} ELSE ${long} END`;
+}
+
+const repeatedLengthMax = 2000;
+
+/** Returns the condition that a value fits into 128 bits with more digits. */
+function boundOf({ sql, type }: SqlArgument, addedDigits: number): string {
+  const { precision, scale } = asDecimal(type);
+  const wholeDigits = decimalPrecisionMax - 1 - scale - addedDigits;
+  if (wholeDigits >= precision - scale) return "true";
+  return wholeDigits < 1 ? "false" : `abs(${sql}) < ${powerOfTen(wholeDigits)}`;
+}
+
+/** Like `unscaled`, in 64 bits. The precision and the scale must be less than 18 together. */
+function narrowUnscaled(sql: string, { precision, scale }: Pick<DecimalType, "precision" | "scale">): string {
+  if (scale === 0) return `(${sql})::BIGINT`;
+  return `((${sql})::DECIMAL(${precision},${scale}) * ${powerOfTen(scale)}::DECIMAL(${scale + 1},0))::BIGINT`;
+}
+
+/** Like `rescaled`, in 64 bits. The scale must be from 1 to 18. */
+function narrowRescaled(digits: string, type: DecimalType): string {
+  return `((${digits})::DECIMAL(${narrowDigits},0) * ${unitOf(type.scale)})::${sqlType(type)}`;
 }
 
 /**
@@ -41,10 +71,9 @@ export function averageOfDecimals(sum: string, count: string, types: AverageType
   /** Digits before the point. All products below have at most 17 digits. */
   const wholeDigits = 17 - scale - Math.max(scale, shift);
   if (wholeDigits < 1 || type.scale === 0 || type.scale > narrowDigits) return wide;
-  const digits = `((${sum})::DECIMAL(${wholeDigits + scale},${scale}) * ${powerOfTen(scale)}::DECIMAL(${scale + 1},0))::BIGINT`;
+  const digits = narrowUnscaled(sum, { precision: wholeDigits + scale, scale });
   const quotient = roundedQuotient(`(${digits} * ${powerOfTen(shift)}::BIGINT)`, `(${count})::BIGINT`, sum);
-  const narrow = `((${quotient})::DECIMAL(${narrowDigits},0) * ${unitOf(type.scale)})::${sqlType(type)}`;
-  return `CASE WHEN abs(${sum}) < ${powerOfTen(wholeDigits)} THEN ${narrow} ELSE ${wide} END`;
+  return `CASE WHEN abs(${sum}) < ${powerOfTen(wholeDigits)} THEN ${narrowRescaled(quotient, type)} ELSE ${wide} END`;
 }
 
 export interface AverageTypes {

@@ -1,0 +1,45 @@
+import fc from "fast-check";
+import { afterAll, expect, test } from "vitest";
+import { createDecimal } from "../../src/frame/rows/values.ts";
+import { createContext, struct, t } from "../../src/index.ts";
+
+const tutti = createContext();
+afterAll(() => tutti.close());
+
+const sizeOf = (digits: bigint): bigint => (digits < 0n ? -digits : digits);
+const decimalType = fc
+  .oneof(fc.integer({ min: 1, max: 10 }), fc.integer({ min: 1, max: 38 }), fc.constant(38))
+  .chain((precision) => fc.record({ precision: fc.constant(precision), scale: fc.nat(Math.min(precision, 20)) }));
+
+/** Digits of every length, with the largest ones and powers of two, which give ties. */
+function digitsOf(precision: number): fc.Arbitrary<bigint> {
+  const ofLength = fc.integer({ min: 1, max: precision }).chain((length) => {
+    const most = 10n ** BigInt(length) - 1n;
+    return fc.oneof(fc.bigInt(1n, most), fc.constantFrom(most, most / 9n + 1n, 2n ** BigInt(3 * length)));
+  });
+  return fc.tuple(ofLength, fc.boolean()).map(([digits, isNegative]) => (isNegative ? -digits : digits));
+}
+
+test("quotients of decimals are exact, and rounded half up, whatever their precision", async () => {
+  const cases = fc.tuple(decimalType, decimalType).chain(([a, b]) => {
+    const pairs = fc.array(fc.tuple(digitsOf(a.precision), digitsOf(b.precision)), { minLength: 40, maxLength: 40 });
+    return fc.record({ a: fc.constant(a), b: fc.constant(b), pairs });
+  });
+  const property = fc.asyncProperty(cases, async ({ a, b, pairs }) => {
+    const quotients = (some: typeof pairs) =>
+      tutti
+        .createDataFrame(
+          some.map(([top, bottom]) => ({ a: createDecimal(top, a.scale), b: createDecimal(bottom, b.scale) })),
+          struct({ a: t.decimal(a.precision, a.scale), b: t.decimal(b.precision, b.scale) }),
+        )
+        .select((c) => c.a.div(c.b).as("q"));
+    const { precision, scale } = (await quotients([]).schema())[0]?.type as { precision: number; scale: number };
+    const exact = ([top, bottom]: readonly [bigint, bigint]): bigint => {
+      const [over, under] = [sizeOf(top) * 10n ** BigInt(scale + b.scale), sizeOf(bottom) * 10n ** BigInt(a.scale)];
+      return ((2n * over + under) / (2n * under)) * (top < 0n === bottom < 0n ? 1n : -1n);
+    };
+    const fitting = pairs.filter((pair) => sizeOf(exact(pair)) < 10n ** BigInt(precision));
+    expect((await quotients(fitting).collect()).map(({ q }) => q?.unscaled)).toEqual(fitting.map(exact));
+  });
+  await fc.assert(property, { numRuns: 250, seed: 51, endOnFailure: true });
+});
