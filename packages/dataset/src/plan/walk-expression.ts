@@ -64,6 +64,12 @@ export function mapChildren(expression: Resolved, map: (one: Resolved) => Resolv
   }
 }
 
+/** Splits a condition at its ANDs. */
+export function conjunctsOf(condition: Resolved | undefined): readonly Resolved[] {
+  if (condition === undefined) return [];
+  return condition.kind === "call" && condition.name === "and" ? condition.args.flatMap(conjunctsOf) : [condition];
+}
+
 /** True if the expression or any part of it fulfils a condition. */
 export function someExpression(expression: Resolved, test: (one: Resolved) => boolean): boolean {
   return test(expression) || childrenOf(expression).some((child) => someExpression(child, test));

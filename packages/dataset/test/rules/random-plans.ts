@@ -114,6 +114,72 @@ const others: fc.Arbitrary<Step> = fc.oneof(
   }),
 );
 
+/** An outer join, and above it a join that compares one of its columns, or that also matches NULL. */
+const twoJoins: fc.Arbitrary<Step> = fc
+  .record({
+    outer: fc.constantFrom("left", "right", "full"),
+    upper: fc.constantFrom("inner", "semi", "semi", "anti"),
+    name: fc.constantFrom(...names),
+    matchesNull: fc.constantFrom(false, false, false, true),
+  })
+  .map(({ outer, upper, name, matchesNull }): Step => ({
+    name: `${outer} join, then ${upper} join on ${name}${matchesNull ? " with NULL" : ""}`,
+    onFrame(frame, other) {
+      const right = other.select(number("a").as("d"), number("b").as("e")).distinct() as unknown as DataFrame;
+      const joined = frame.join(right, number("a").eq(number("d")), outer).select("a", "b", number("e").as("c"));
+      const keys = other.select(number("c").as("k")).distinct() as unknown as DataFrame;
+      const on = matchesNull ? number(name).eqNullSafe(number("k")) : number(name).eq(number("k"));
+      return (joined as unknown as DataFrame).join(keys, on, upper).select("a", "b", "c") as unknown as DataFrame;
+    },
+    onRows(rows, other) {
+      const right = [...new Map(other.map((one) => [`${one["a"]} ${one["b"]}`, one])).values()];
+      const meet = (row: ModelRow, one: ModelRow): boolean => row["a"] !== null && row["a"] === one["a"];
+      const pair = (row?: ModelRow, one?: ModelRow): ModelRow => ({
+        a: row?.["a"] ?? null,
+        b: row?.["b"] ?? null,
+        c: one?.["b"] ?? null,
+      });
+      const joined = [
+        ...rows.flatMap((row) => right.filter((one) => meet(row, one)).map((one) => pair(row, one))),
+        ...rows.filter((row) => outer !== "right" && !right.some((one) => meet(row, one))).map((row) => pair(row)),
+        ...right
+          .filter((one) => outer !== "left" && !rows.some((row) => meet(row, one)))
+          .map((one) => pair(undefined, one)),
+      ];
+      const matches = (row: ModelRow): boolean =>
+        (matchesNull || row[name] !== null) && other.some((one) => one["c"] === row[name]);
+      return joined.filter((row) => matches(row) !== (upper === "anti"));
+    },
+  }));
+
+/** A frame that is read twice, and a subquery beside unused columns. */
+const repeated: fc.Arbitrary<Step> = fc.constantFrom<Step>(
+  {
+    name: "distinct rows, read twice",
+    onFrame(frame) {
+      const distinct = frame.distinct();
+      return distinct
+        .filter(number("a").gt(0))
+        .union(distinct.filter(number("b").gt(0)) as never) as unknown as DataFrame;
+    },
+    onRows(rows) {
+      const distinct = [...new Map(rows.map((row) => [JSON.stringify(names.map((name) => row[name])), row])).values()];
+      return ["a", "b"].flatMap((name) => distinct.filter((row) => (row[name] ?? 0) > 0));
+    },
+  },
+  {
+    name: "c of the rows with the largest b of the others",
+    onFrame: (frame, other) =>
+      frame
+        .filter(number("b").eq(other.agg(() => ({ most: max(number("b")) })).asScalar() as never))
+        .select(...names.map((name) => number("c").as(name))) as unknown as DataFrame,
+    onRows: (rows, other) =>
+      rows
+        .filter((row) => row["b"] === Math.max(...other.map((one) => one["b"] ?? -Infinity)))
+        .map(({ c = null }) => ({ a: c, b: c, c })),
+  },
+);
+
 const limit: fc.Arbitrary<Step> = fc
   .record({ most: fc.integer({ min: 0, max: 12 }), offset: fc.integer({ min: 0, max: 2 }) })
   .map(({ most, offset }): Step => ({
@@ -141,6 +207,8 @@ export const step: fc.Arbitrary<readonly Step[]> = fc.oneof(
   { weight: 4, arbitrary: fc.array(filter, { minLength: 1, maxLength: 3 }) },
   { weight: 2, arbitrary: fc.array(limit, { minLength: 1, maxLength: 3 }) },
   { weight: 8, arbitrary: others.map((one) => [one]) },
+  { weight: 3, arbitrary: twoJoins.map((one) => [one]) },
+  { weight: 1, arbitrary: repeated.map((one) => [one]) },
   { weight: 3, arbitrary: fc.constant([same]) },
 );
 

@@ -10,7 +10,7 @@ import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { PlanNode, ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn, type Resolved, type ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isSteady } from "../../plan/rules/merge-projects.ts";
-import { mapExpression, someExpression } from "../../plan/walk-expression.ts";
+import { conjunctsOf, mapExpression, someExpression } from "../../plan/walk-expression.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { compilePlan } from "../sql/compile-plan.ts";
 import { itemNames, partitionColumns, partitionNamed, partitionValueOf, withPartitions } from "./partition-columns.ts";
@@ -105,10 +105,6 @@ export async function excludedBy(
 
 function allOf(conditions: readonly Resolved[]): Resolved {
   return conditions.reduce((left, right) => callWith("and", [left, right]));
-}
-
-function conjunctsOf(predicate: Resolved): readonly Resolved[] {
-  return predicate.kind === "call" && predicate.name === "and" ? predicate.args.flatMap(conjunctsOf) : [predicate];
 }
 
 /** True if a condition reads only columns whose index is not -1, and has the same value when the query evaluates it again. */

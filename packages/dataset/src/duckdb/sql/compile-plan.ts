@@ -1,6 +1,6 @@
-import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
-import { someExpression } from "../../plan/walk-expression.ts";
+import { conjunctsOf, someExpression } from "../../plan/walk-expression.ts";
 import { isUnionAll, type SetOperation } from "../../plan/walk-plan.ts";
 import {
   asPredicate,
@@ -64,7 +64,7 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
     aliasCount += 1;
     const alias = `t${aliasCount}`;
     return {
-      from: `(${query}) ${alias}`,
+      from: `${/^SELECT \* FROM ("\w+"|\w+)$/.exec(query)?.[1] ?? `(${query})`} ${alias}`,
       columns: Array.from({ length: columnCount }, (_, index) => `${alias}.c${index}`),
       isPlain: true,
     };
@@ -87,7 +87,10 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
     return isOpen ? made : named(print(made), plan.schema.length);
   };
 
-  const select = (plan: ResolvedPlan, outer: ExpressionScope | undefined): Select => {
+  const select = (plan: ResolvedPlan, outer: ExpressionScope | undefined): Select =>
+    repeated.has(plan) ? shared(plan) : selectOwn(plan, outer);
+
+  const selectOwn = (plan: ResolvedPlan, outer: ExpressionScope | undefined): Select => {
     switch (plan.kind) {
       case "scan":
       case "local":
@@ -102,11 +105,11 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
         return project(withPlainWindowKeys(plan), outer);
       case "filter": {
         const input = base(plan.input, outer);
-        const predicate = compileExpression(asPredicate(plan.predicate), scopeOf(input, outer));
+        const predicate = compileCondition(asPredicate(plan.predicate), scopeOf(input, outer));
         return { ...input, where: [...(input.where ?? []), predicate] };
       }
       case "aggregate":
-        return repeated.has(plan) ? shared(plan) : aggregate(plan, outer);
+        return aggregate(plan, outer);
       case "sort": {
         const input = base(plan.input, outer);
         const scope = scopeOf(input, outer);
@@ -173,11 +176,11 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
 
   const definitions: string[] = [];
   const defined = new Set<string>();
-  const shared = (plan: Extract<ResolvedPlan, { kind: "aggregate" }>): Select => {
+  const shared = (plan: ResolvedPlan): Select => {
     const name = `tutti_shared_${repeated.get(plan)}`;
-    if (!defined.has(name)) definitions.push(`${name} AS (${print(aggregate(plan, undefined))})`);
+    if (!defined.has(name)) definitions.push(`${name} AS (${print(selectOwn(plan, undefined))})`);
     defined.add(name);
-    return named(`FROM ${name}`, plan.schema.length);
+    return named(`SELECT * FROM ${name}`, plan.schema.length);
   };
 
   const side = (plan: ResolvedPlan, outer: ExpressionScope | undefined): Select => {
@@ -190,7 +193,7 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
     const right = side(plan.right, outer);
     const both = { from: "", columns: [...left.columns, ...right.columns], isPlain: true };
     const isHalf = plan.how === "semi" || plan.how === "anti";
-    const condition = plan.condition === undefined ? "true" : compileExpression(plan.condition, scopeOf(both, outer));
+    const condition = plan.condition === undefined ? "true" : compileCondition(plan.condition, scopeOf(both, outer));
     const isCross = plan.condition === undefined && (plan.how === "cross" || plan.how === "inner");
     const rightFrom = right.isJoin === true ? `(${right.from})` : right.from;
     const from = isCross
@@ -233,6 +236,13 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
   return { text, sqlText, definitions };
 }
 
+/** Writes a chain of ANDs without nesting it, which the engine parses faster. */
+function compileCondition(condition: Resolved, scope: ExpressionScope): string {
+  return conjunctsOf(condition)
+    .map((one) => compileExpression(one, scope))
+    .join(" AND ");
+}
+
 /** Flattens unions of unions, so that the SQL is not nested. */
 function operandsOf(plan: SetOperation): readonly ResolvedPlan[] {
   return [plan.left, plan.right].flatMap((side) => (isUnionAll(plan) && isUnionAll(side) ? operandsOf(side) : [side]));
@@ -265,8 +275,13 @@ function rangeSql({ start, end, step }: Extract<ResolvedPlan, { kind: "range" }>
   return `SELECT range AS c0 FROM range(${from}, ${to}, ${by})`;
 }
 
+/** The engine's parser takes a quarter of the time of a small query, so the text has no word that changes nothing. */
+function isNamed(sql: string, index: number): boolean {
+  return /^t\d+\.c(\d+)$/.exec(sql)?.[1] === String(index);
+}
+
 function print(select: Select): string {
-  const columns = select.columns.map((sql, index) => `${sql} AS c${index}`).join(", ");
+  const columns = select.columns.map((sql, index) => (isNamed(sql, index) ? sql : `${sql} AS c${index}`)).join(", ");
   const clauses = [
     `SELECT ${select.distinct === undefined ? "" : `${select.distinct} `}${columns}`,
     `FROM ${select.from}`,

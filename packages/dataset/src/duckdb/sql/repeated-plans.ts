@@ -2,18 +2,15 @@ import { isEscaping } from "../../plan/physical/correlation.ts";
 import { isNondeterministic } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
-import { expressionsOf, foldPlan, inputsOf, subqueriesOf } from "../../plan/walk-plan.ts";
+import { expressionsOf, foldPlan, inputsOf, isUnionAll, subqueriesOf } from "../../plan/walk-plan.ts";
 
 /**
- * Returns the aggregates that a plan reads more than once, which the engine should compute once. Equal ones have the same number.
- * Other nodes are computed for each reader: they seldom have fewer rows than their input, and each reader's filters can then skip
- * parts of the files.
+ * Returns the nodes that a plan reads more than once, and that the engine should compute once. Equal ones have the same number.
  */
 export function repeatedPlans(plan: ResolvedPlan): ReadonlyMap<ResolvedPlan, number> {
   const partsFirst: ResolvedPlan[] = [];
   foldPlan(plan, (node) => partsFirst.push(node));
-  if (!partsFirst.some(({ kind }) => kind === "aggregate") || partsFirst.every((node) => partsOf(node).length < 2))
-    return new Map();
+  if (!partsFirst.some(isWorthSharing) || partsFirst.every((node) => partsOf(node).length < 2)) return new Map();
   const numbers = numberPlans(partsFirst);
   const numberOf = (node: ResolvedPlan): number => numbers.get(node) ?? -1;
   const readCounts = new Map([[numberOf(plan), 1]]);
@@ -21,11 +18,22 @@ export function repeatedPlans(plan: ResolvedPlan): ReadonlyMap<ResolvedPlan, num
   // A node's number is greater than those of its parts.
   for (const [number, node] of [...new Map(partsFirst.map((one) => [numberOf(one), one]))].toReversed()) {
     const readCount = readCounts.get(number) ?? 0;
-    if (readCount > 1 && node.kind === "aggregate" && !isEscaping(node)) repeated.add(number);
+    if (readCount > 1 && isWorthSharing(node) && !isEscaping(node)) repeated.add(number);
     const runCount = repeated.has(number) ? 1 : readCount;
     for (const part of partsOf(node)) readCounts.set(numberOf(part), (readCounts.get(numberOf(part)) ?? 0) + runCount);
   }
   return new Map([...numbers].filter(([, number]) => repeated.has(number)));
+}
+
+/**
+ * True for nodes that group or sort all their input. Others are computed for each reader: that costs little more than reading a stored
+ * result, and each reader's filters can then skip parts of the files.
+ */
+function isWorthSharing(plan: ResolvedPlan): boolean {
+  if (plan.kind === "setOperation") return !isUnionAll(plan);
+  if (plan.kind !== "project") return plan.kind === "aggregate" || plan.kind === "distinct";
+  const sorts = (one: Resolved): boolean => one.kind === "window" && one.partitionBy.length > 0;
+  return plan.columns.some((column) => someExpression(column, sorts));
 }
 
 function partsOf(plan: ResolvedPlan): readonly ResolvedPlan[] {

@@ -1,6 +1,6 @@
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { holdsSubquery, isSteady, replaceColumns } from "../../plan/rules/merge-projects.ts";
-import { mapExpression, someExpression } from "../../plan/walk-expression.ts";
+import { conjunctsOf, mapExpression, someExpression } from "../../plan/walk-expression.ts";
 import { inputsOf, isUnionAll, mapPlan } from "../../plan/walk-plan.ts";
 
 export type ScanPlan = Extract<ResolvedPlan, { kind: "scan" }>;
@@ -34,7 +34,7 @@ function hintsOfInputs(plan: ResolvedPlan, hints: RowHints): readonly RowHints[]
   switch (plan.kind) {
     case "filter":
       if (!isSteady(plan.predicate)) return [];
-      return [{ conditions: [...conditions, ...conjunctsOf(plan.predicate)], limit: undefined }];
+      return [{ conditions: [...conditions, ...conditionsOf(plan.predicate)], limit: undefined }];
     case "project":
       if (!plan.columns.every(isSteady)) return [];
       return [{ ...hints, conditions: conditions.flatMap((one) => overProjection(one, plan.columns)) }];
@@ -65,7 +65,7 @@ function hintsOfSides(
   { how, left, condition }: Extract<ResolvedPlan, { kind: "join" }>,
   above: readonly Resolved[],
 ): readonly RowHints[] {
-  const own = condition === undefined || !isSteady(condition) ? [] : conjunctsOf(condition);
+  const own = condition === undefined || !isSteady(condition) ? [] : conditionsOf(condition);
   const isInner = how === "inner" || how === "cross";
   const ofLeft = [
     ...(how === "right" || how === "full" ? [] : above),
@@ -91,7 +91,6 @@ function within(
   return { conditions: moved, limit: undefined };
 }
 
-function conjunctsOf(predicate: Resolved): readonly Resolved[] {
-  if (predicate.kind === "call" && predicate.name === "and") return predicate.args.flatMap(conjunctsOf);
-  return holdsSubquery(predicate) ? [] : [predicate];
+function conditionsOf(predicate: Resolved): readonly Resolved[] {
+  return conjunctsOf(predicate).filter((one) => !holdsSubquery(one));
 }

@@ -114,7 +114,7 @@ function writeSlopes([{ labels, weights }, { scores, slopes: packed }]: Boosted,
   const slopes = floatsIn(packed);
   slopeWriters[loss](scores, labels, slopes);
   if (weights === undefined) return;
-  for (let at = 0; at < 2 * scores.length; )
+  for (let at = 0; at < 2 * scores.length;)
     for (let row = 0; row < weights.length; row += 1, at += 2) {
       slopes[at] = (slopes[at] as number) * (weights[row] as number);
       slopes[at + 1] = (slopes[at + 1] as number) * (weights[row] as number);

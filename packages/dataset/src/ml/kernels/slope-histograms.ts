@@ -55,7 +55,18 @@ export function openSlopeHistograms(
       bins.copy(memory, binsAt, from * rowBytes, to * rowBytes);
       slopes.copy(memory, slopesAt, 8 * from, 8 * to);
       nodes.copy(memory, nodesAt, 4 * from, 4 * to);
-      addRows.run(to - from, tableAt, nodesAt, chosenAt, slopesAt, offsetsAt, binsAt, rowBytes, binBytes, 256 ** binBytes - 1);
+      addRows.run(
+        to - from,
+        tableAt,
+        nodesAt,
+        chosenAt,
+        slopesAt,
+        offsetsAt,
+        binsAt,
+        rowBytes,
+        binBytes,
+        256 ** binBytes - 1,
+      );
       memory.copy(nodes, 4 * from, nodesAt, nodesAt + 4 * (to - from));
     }
   };
@@ -68,7 +79,10 @@ export function openSlopeHistograms(
       return add;
     },
     sums: () => {
- const sums = sharedDoubles(tableAt / 8); memory.copy(bytesOf(sums), 0, 0, tableAt); return sums; },
+      const sums = sharedDoubles(tableAt / 8);
+      memory.copy(bytesOf(sums), 0, 0, tableAt);
+      return sums;
+    },
   };
 }
 
@@ -80,7 +94,9 @@ function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Buffer {
 /** The parameters from `table` to `bins` are addresses. The offsets of the features end where the bins begin. */
 function assembleAddRows(): wasm.WasmFunction {
   const { add, doWhile, get, int, isLess, loadInt, loadShort, set, storeInt, times } = wasm;
-  const [rowCount, table, nodes, chosen, slopes, offsets, bins, rowBytes, binBytes, binMask] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
+  const [rowCount, table, nodes, chosen, slopes, offsets, bins, rowBytes, binBytes, binMask] = [
+    0, 1, 2, 3, 4, 5, 6, 7, 8, 9,
+  ];
   const [row, node, chosenEnd, histogram, bin, offset, sum, pair] = [10, 11, 12, 13, 14, 15, 16, 17];
   const advance = (local: number, by: wasm.Code): wasm.Code => set(local, add(get(local), by));
   const binAt = (address: wasm.Code): wasm.Code => wasm.and(loadShort(address), get(binMask));

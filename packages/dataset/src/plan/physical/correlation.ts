@@ -1,11 +1,19 @@
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { childrenOf } from "../walk-expression.ts";
+import { childrenOf, someExpression } from "../walk-expression.ts";
 import { expressionsOf, inputsOf } from "../walk-plan.ts";
 
 /** True if the plan of a subquery reads columns of the query around it. `depth` counts the subqueries in between. */
 export function isEscaping(plan: ResolvedPlan, depth: number = 0): boolean {
   return (
     expressionsOf(plan).some((one) => escapes(one, depth)) || inputsOf(plan).some((input) => isEscaping(input, depth))
+  );
+}
+
+/** True if a subquery in the expression may read the columns that the expression reads. */
+export function holdsCorrelatedSubquery(expression: Resolved): boolean {
+  return someExpression(
+    expression,
+    (one) => (one.kind === "subquery" || one.kind === "inSubquery") && isEscaping(one.plan),
   );
 }
 

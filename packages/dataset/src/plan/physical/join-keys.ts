@@ -1,5 +1,5 @@
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { mapExpression, someExpression } from "../walk-expression.ts";
+import { conjunctsOf, mapExpression, someExpression } from "../walk-expression.ts";
 
 /** Expressions over each side whose values must be equal, in pairs. */
 export interface JoinKeys {
@@ -10,7 +10,7 @@ export interface JoinKeys {
 /** Extracts the equality keys from the condition of a join. */
 export function joinKeys({ condition, left }: Extract<ResolvedPlan, { kind: "join" }>): JoinKeys {
   const width = left.schema.length;
-  const pairs = conjuncts(condition).flatMap((one): [Resolved, Resolved][] => {
+  const pairs = conjunctsOf(condition).flatMap((one): [Resolved, Resolved][] => {
     if (one.kind !== "call" || (one.name !== "eq" && one.name !== "equal_null")) return [];
     const [a, b] = one.args;
     if (a === undefined || b === undefined) return [];
@@ -18,12 +18,6 @@ export function joinKeys({ condition, left }: Extract<ResolvedPlan, { kind: "joi
     return isOf(b, 0, width) && isOf(a, width, Infinity) ? [[b, moved(a, width)]] : [];
   });
   return { left: pairs.map(([key]) => key), right: pairs.map(([, key]) => key) };
-}
-
-/** Splits a condition at its ANDs. */
-function conjuncts(condition: Resolved | undefined): readonly Resolved[] {
-  if (condition === undefined) return [];
-  return condition.kind === "call" && condition.name === "and" ? condition.args.flatMap(conjuncts) : [condition];
 }
 
 /** True if an expression reads columns from position `from` up to but not including `to`, and nothing else. */

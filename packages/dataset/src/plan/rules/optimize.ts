@@ -9,6 +9,7 @@ import { mergeLimits } from "./merge-limits.ts";
 import { mergeProjects } from "./merge-projects.ts";
 import { mergeSessions } from "./merge-sessions.ts";
 import { nameFiles } from "./name-files.ts";
+import { narrowOuterJoins } from "./narrow-outer-joins.ts";
 import { pruneColumns } from "./prune-columns.ts";
 import { pushFilterBelowProject } from "./push-filter-below-project.ts";
 import { pushLimitBelowProject } from "./push-limit-below-project.ts";
@@ -23,6 +24,7 @@ import type { Rule } from "./rule.ts";
  * 3. Limits and filters move below projections. This can make projections adjacent.
  * 4. Adjacent projections are merged, and projections without effect are dropped.
  * 5. Leaves, projections and both sides of joins have only the columns that the nodes above them use.
+ * 6. Outer joins do not add rows that a join above them drops.
  */
 export const rules: readonly Rule[] = [
   mergeSessions,
@@ -33,6 +35,7 @@ export const rules: readonly Rule[] = [
   mergeProjects,
   dropIdentityProject,
   pruneColumns,
+  narrowOuterJoins,
 ];
 
 /** Maximum number of rules that apply to one node in sequence. Only rules that undo each other reach it. */

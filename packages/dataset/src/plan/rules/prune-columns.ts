@@ -2,13 +2,15 @@ import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { columnAt } from "../analyze/scope.ts";
 import { expressionsOf } from "../walk-plan.ts";
 import { childrenOf, mapExpression } from "../walk-expression.ts";
-import { holdsSubquery, isPlain } from "./merge-projects.ts";
+import { holdsCorrelatedSubquery } from "../physical/correlation.ts";
+import { isPlain } from "./merge-projects.ts";
 import type { Rule } from "./rule.ts";
 
 /**
  * Drops columns that nobody uses: below a projection or an aggregate, through filters, from a scan, rows in memory, another
- * projection, or both sides of a join. So stores send less, and tasks move fewer columns. Valid if there is no subquery, which might
- * read the other columns. Computed columns stay, because a query that fails because of one must fail without the rule, too.
+ * projection, or both sides of a join. So stores send less, and tasks move fewer columns. Valid if there is no correlated subquery,
+ * which might read the other columns. Computed columns stay, because a query that fails because of one must fail without the rule,
+ * too.
  */
 export const pruneColumns: Rule = {
   name: "pruneColumns",
@@ -18,7 +20,7 @@ export const pruneColumns: Rule = {
     const end = chain?.at(-1);
     if (chain === undefined || end === undefined) return undefined;
     const readers = [plan, ...chain.filter(({ kind }) => kind === "filter" || kind === "join")].flatMap(expressionsOf);
-    if (readers.some(holdsSubquery)) return undefined;
+    if (readers.some(holdsCorrelatedSubquery)) return undefined;
     const isUsed = (index: number): boolean => readers.some((one) => uses(one, index));
     const pruning = end.kind === "join" ? pruningOfJoin(end, isUsed) : pruningOf(end, isUsed);
     if (!pruning.used.includes(false)) return undefined;

@@ -1,5 +1,6 @@
 import { intervalOf } from "../../plan/parse/interval-literal.ts";
 import type { Resolved } from "../../plan/resolved-plan.ts";
+import { conjunctsOf } from "../../plan/walk-expression.ts";
 import type { EventTime } from "./event-time.ts";
 
 /** How long rows of each side of a join must wait for the other side, after their event time. undefined: forever. */
@@ -46,11 +47,6 @@ export function waitingTimes(
 /** Rounds up, so that no row leaves too early. Rows stay at least until the watermark has passed them. */
 function waitingMs(micros: bigint): number {
   return Math.max(0, Math.ceil(Number(micros) / 1000));
-}
-
-function conjunctsOf(condition: Resolved | undefined): readonly Resolved[] {
-  if (condition === undefined) return [];
-  return condition.kind === "call" && condition.name === "and" ? condition.args.flatMap(conjunctsOf) : [condition];
 }
 
 /** `right` has the position of its column among the columns of both sides. */
