@@ -10,6 +10,11 @@ export function rowsMaxOf(plan: ResolvedPlan, countOf?: (attachment: string) => 
       return plan.keys.length === 0 ? 1 : of(plan.input) * Math.max(1, plan.groupingSets.length);
     case "limit":
       return Math.min(plan.count ?? Infinity, of(plan.input));
+    case "join": {
+      const left = of(plan.left);
+      // An outer join adds the rows without a partner.
+      return left === Infinity ? left : (left + 1) * (of(plan.right) + 1) - 1;
+    }
     case "project":
     case "filter":
     case "sort":

@@ -42,7 +42,8 @@ test("only limits and global aggregates bound the number of rows", async () => {
   expect(await bound(many)).toBe(Infinity);
   expect(await bound(many.groupBy("rest").agg(() => ({ n: count() })))).toBe(Infinity);
   expect(await bound(many.limit(10).union(many.limit(10)))).toBe(Infinity);
-  expect(await bound(many.limit(10).crossJoin(total))).toBe(Infinity);
+  expect(await bound(many.limit(10).crossJoin(total))).toBe(21);
+  expect(await bound(total.crossJoin(many))).toBe(Infinity);
 });
 
 test("a query with few rows ends when it is aborted", async () => {
