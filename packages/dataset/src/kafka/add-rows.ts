@@ -6,8 +6,8 @@ import { bytesOf, type AddRecords, type NewRecord } from "./topic-log.ts";
 /** Limits of a request. By default, brokers accept up to 1 MB for a partition. */
 const requestMax = { records: 5_000, bytes: 500_000 } as const;
 
-/** Adds all rows to a transaction. */
-export async function addRows(add: AddRecords, rows: AnyFrame, target: RecordTarget): Promise<void> {
+/** Adds all rows to a transaction. `after`: further records, which are sent together with the last rows. */
+export async function addRows(add: AddRecords, rows: AnyFrame, target: RecordTarget, after: readonly NewRecord[] = []): Promise<void> {
   let waiting: NewRecord[] = [];
   let bytes = 0;
   for await (const row of rows as DataFrame) {
@@ -21,5 +21,5 @@ export async function addRows(add: AddRecords, rows: AnyFrame, target: RecordTar
     waiting.push(record);
     bytes += size;
   }
-  if (waiting.length > 0) await add(waiting);
+  await add([...waiting, ...after]);
 }

@@ -79,10 +79,7 @@ export function topicSink(log: TopicLog, { batchTopic = "tutti-batches", ...opti
       while (batch > last) {
         try {
           if (writer === undefined) throw new TypeError("the sink is not open");
-          await writer.transact(async (add) => {
-            await addRows(add, rows, target);
-            await add([markOf(batchTopic, owner, batch)]);
-          });
+          await writer.transact((add) => addRows(add, rows, target, [markOf(batchTopic, owner, batch)]));
           last = batch;
         } catch (thrown) {
           if (!isWorthRepeating(thrown) || !(await backoff.wait())) throw thrown;

@@ -195,6 +195,12 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     };
   }
 
+  /** Gives those streams the committed ends and the id of the topic in two requests instead of five. It is no public API. */
+  async fetchEnds(): Promise<{ readonly id: string | undefined; readonly ends: readonly number[] }> {
+    const ends = await this.#backend.findOffsets(this.name, { at: "end", isolation: "committed" });
+    return { id: this.#backend.topicIdOf(this.name), ends: [...ends.values()] };
+  }
+
   offsets(): readonly PartitionOffsets[] {
     return this.#backend.offsetsNow(this.name);
   }

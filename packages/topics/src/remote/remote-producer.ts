@@ -49,6 +49,8 @@ class RemoteProducer implements ProducerChannel {
   readonly #sender: RecordSender;
   /** Partitions and groups of the open transaction. Empty: the coordinator has none. */
   readonly #added = new Set<string>();
+  /** Partitions that calls wait for. One request adds them all. */
+  readonly #wanted: TopicPartition[] = [];
   /** Calls run one after the other, so that records keep their order. */
   #turn: Promise<unknown> = Promise.resolve();
 
@@ -73,9 +75,11 @@ class RemoteProducer implements ProducerChannel {
   }
 
   addPartitions(places: readonly TopicPartition[]): Promise<void> {
+    this.#wanted.push(...places);
     return this.#inTurn(async () => {
       const keyOf = ({ topic, partition }: TopicPartition): string => `partition ${topic}:${partition}`;
-      const fresh = places.filter((place) => !this.#added.has(keyOf(place)));
+      const all = new Map([...this.#wanted.splice(0), ...places].map((place) => [keyOf(place), place]));
+      const fresh = [...all.values()].filter((place) => !this.#added.has(keyOf(place)));
       if (fresh.length === 0) return;
       const topics = [...Map.groupBy(fresh, ({ topic }) => topic)].map(([topic, rows]) => ({
         topic,

@@ -19,8 +19,30 @@ interface RecordWatch {
   close(): void;
 }
 
+/** The result of the internal method `fetchEnds`, which they lack, too. */
+interface TopicEnds {
+  readonly id: string | undefined;
+  readonly ends: readonly number[];
+}
+
 export function topicsReader(topics: GivenTopics, find: FindTopic, options: RecordReaderOptions): RecordReader {
   const watches = new Map<string, RecordWatch>();
+  /** The last look at each topic, if it was for its ends. The next read uses it up. */
+  const looks = new Map<string, TopicEnds>();
+  const offsetsOf = async (name: string, place: RecordPlace): Promise<readonly number[]> => {
+    looks.delete(name);
+    const topic = await find(name);
+    if (place !== "latest" || !("fetchEnds" in topic)) return await offsetsIn(topic, place);
+    const look = await (topic.fetchEnds as () => Promise<TopicEnds>)();
+    looks.set(name, look);
+    return look.ends;
+  };
+  const knownOffsets = async (topic: BytesTopic, name: string): Promise<readonly PartitionOffsets[]> => {
+    const ends = looks.get(name)?.ends;
+    looks.delete(name);
+    // A read that begins at a deleted record fails, and is repeated with the real start.
+    return ends?.map((end, partition) => ({ partition, start: 0n, end: BigInt(end) })) ?? (await committedOffsets(topic));
+  };
   return {
     async arrived(name, offsets, signal) {
       const topic = await find(name);
@@ -33,9 +55,9 @@ export function topicsReader(topics: GivenTopics, find: FindTopic, options: Reco
     async close() {
       for (const watch of watches.values()) watch.close();
     },
-    offsets: (name, place) => explained(async () => offsetsIn(await find(name), place)),
+    offsets: (name, place) => explained(() => offsetsOf(name, place)),
     async topicId(name) {
-      const id = (await explained(() => describeTopic(topics, name)))?.id ?? "";
+      const id = (looks.get(name) ?? (await explained(() => describeTopic(topics, name))))?.id ?? "";
       // Old brokers have no ids, and report zeros.
       return /^A*$/.test(id) ? undefined : id;
     },
@@ -44,7 +66,7 @@ export function topicsReader(topics: GivenTopics, find: FindTopic, options: Reco
       try {
         for (const [name, own] of Map.groupBy(wanted, ({ topic }) => topic)) {
           const topic = await find(name);
-          const offsets = await committedOffsets(topic);
+          const offsets = await knownOffsets(topic, name);
           for (const range of own) yield* readRange(topic, range, { ...options, known: offsets[range.partition] });
         }
       } catch (thrown) {

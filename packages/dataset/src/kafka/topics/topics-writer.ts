@@ -17,13 +17,17 @@ export async function openTopicsWriter(
   const topics = given as Pick<PortableTopics, "openProducer">;
   const producer = await explained(() => topics.openProducer(id, { timeoutMs: transactionMsMax }), "write-failed");
   const add = async (transaction: Transaction, records: readonly NewRecord[]): Promise<void> => {
-    for (const [name, own] of Map.groupBy(records, ({ topic }) => topic)) {
-      const topic = (await find(name)) as PortableTopic<Uint8Array, Uint8Array>;
+    const groups: [PortableTopic<Uint8Array, Uint8Array>, readonly NewRecord[]][] = [];
+    for (const [name, own] of Map.groupBy(records, ({ topic }) => topic))
+      groups.push([(await find(name)) as PortableTopic<Uint8Array, Uint8Array>, own]);
+    const sends = groups.map(async ([topic, own]) => {
       await transaction.sendAll(topic, own.map(topicRecord)).catch((thrown: unknown) => {
         const [, rule] = /^\[unknown-topic\] (partition must .*)/.exec((thrown as Error).message) ?? [];
         throw hasAddress && rule ? new DatasetError("invalid-value", `${rule}; fix or remove the column`) : thrown;
       });
-    }
+    });
+    // No send may be in flight when the transaction is aborted.
+    for (const sent of await Promise.allSettled(sends)) if (sent.status === "rejected") throw sent.reason;
   };
   return {
     transact: (fill) =>

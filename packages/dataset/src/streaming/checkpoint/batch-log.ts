@@ -168,7 +168,7 @@ export async function openBatchLog(
       finished = batch;
       end = last;
       starts.delete(batch - 1);
-      for (const folder of ["offsets", "commits"]) await store.files.remove(nameOf(folder, batch - keptBatches));
+      await Promise.all(["offsets", "commits"].map((folder) => store.files.remove(nameOf(folder, batch - keptBatches))));
     },
   };
 }
