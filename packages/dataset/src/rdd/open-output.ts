@@ -10,7 +10,7 @@ import { hashKey } from "./key.ts";
 import { createKeyedTable, cutByKey, type Combine } from "./keyed-table.ts";
 import type { Sink } from "./program.ts";
 import { tableMeter } from "./row-bytes.ts";
-import { createSliceBuffer } from "./slice-buffer.ts";
+import { createShuffleBuffer, createSliceBuffer } from "./slice-buffer.ts";
 import { chooseBounds, createKeySampler, sliceByBounds } from "./range-partition.ts";
 import { closureAt, rowsAt } from "./stage-access.ts";
 
@@ -143,7 +143,7 @@ function fileOutput(file: PartFile, encode: (rows: readonly unknown[]) => string
 }
 
 function exchangeOutput({ by, sliceCount }: Extract<Sink, { kind: "exchange" }>, context: TaskContext): OpenOutput {
-  const buffer = createSliceBuffer(context, sliceCount);
+  const buffer = createShuffleBuffer(context, sliceCount);
   // Each partition starts with a different slice. Otherwise small partitions would fill only the first slices.
   let turn = context.partition;
   const sliceOf = (row: unknown): number => {
@@ -176,7 +176,7 @@ function sampleOutput({ key }: Extract<Sink, { kind: "sample" }>, context: TaskC
 }
 
 function rangeOutput(sink: Extract<Sink, { kind: "range" }>, context: TaskContext): OpenOutput {
-  const buffer = createSliceBuffer(context, sink.sliceCount);
+  const buffer = createShuffleBuffer(context, sink.sliceCount);
   const cut = {
     keyOf: closureAt(context, sink.key),
     bounds: rowsAt(context, sink.bounds),

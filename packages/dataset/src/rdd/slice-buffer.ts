@@ -11,7 +11,14 @@ export interface SliceBuffer {
   readonly rest: () => { readonly slices: readonly (readonly unknown[])[]; readonly rowCount: number };
 }
 
-export function createSliceBuffer({ memory }: TaskContext, sliceCount: number): SliceBuffer {
+/** Rows of a shuffle are emitted while they are young, which halves the work of the garbage collector, but not in tiny blocks. */
+const shuffledBytes = { min: 1024 * 1024, perSlice: 128 * 1024 } as const;
+
+export function createShuffleBuffer(context: TaskContext, sliceCount: number): SliceBuffer {
+  return createSliceBuffer(context, sliceCount, Math.max(shuffledBytes.min, sliceCount * shuffledBytes.perSlice));
+}
+
+export function createSliceBuffer({ memory }: TaskContext, sliceCount: number, bytesMax: number = Infinity): SliceBuffer {
   let slices = emptySlices(sliceCount);
   let bytes = 0;
   let rowCount = 0;
@@ -21,7 +28,7 @@ export function createSliceBuffer({ memory }: TaskContext, sliceCount: number): 
       rowCount += batch.length;
       if (memory === undefined || batch.length === 0) return;
       bytes += rowBytes(batch);
-      if (bytes <= memory.bytesMax) return;
+      if (bytes <= Math.min(bytesMax, memory.bytesMax)) return;
       memory.emit(slices);
       slices = emptySlices(sliceCount);
       bytes = 0;

@@ -110,7 +110,13 @@ function kindOf(values: readonly unknown[]): Kind {
   const [first] = values;
   const type = typeof first;
   if (type === "function" || type === "symbol") return "mixed";
-  for (let index = 0; index < values.length; index += 1) {
+  let index = 0;
+  // Comparing `typeof` with a literal needs no call, so the usual kinds have loops of their own.
+  if (type === "number") while (index < values.length && typeof values[index] === "number") index += 1;
+  else if (type === "string") while (index < values.length && typeof values[index] === "string") index += 1;
+  else if (type === "object" && first !== null)
+    while (index < values.length && typeof values[index] === "object" && values[index] !== null) index += 1;
+  for (; index < values.length; index += 1) {
     const value = values[index];
     if (typeof value !== type || (value === null) !== (first === null)) return "mixed";
     if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) return "mixed";
@@ -254,9 +260,8 @@ function readTuples(reader: ByteReader, count: number): unknown[][] {
   const columns = Array.from({ length: reader.u8() }, () => readColumn(reader, count));
   const rows = new Array<unknown[]>(count);
   const [left = [], right = []] = columns;
-  for (let row = 0; row < count; row += 1) {
-    rows[row] = columns.length === 2 ? [left[row], right[row]] : columns.map((column) => column[row]);
-  }
+  if (columns.length === 2) for (let row = 0; row < count; row += 1) rows[row] = [left[row], right[row]];
+  else for (let row = 0; row < count; row += 1) rows[row] = columns.map((column) => column[row]);
   return rows;
 }
 
