@@ -2,6 +2,7 @@ import type { Link, LinkListener } from "@tutti/link";
 import { EventEmitter } from "eventemitter3";
 import { afterEach, describe, expect, test } from "vitest";
 import type { JobEvents } from "../../src/core/job-events.ts";
+import { AttemptStopper } from "../../src/cluster/master/attempt-stopper.ts";
 import { encodeMessage } from "../../src/cluster/wire/messages.ts";
 import { createWorkerPool, type WorkerPool } from "../../src/cluster/master/worker-pool.ts";
 import type { WorkerHandle } from "../../src/cluster/master/worker-handle.ts";
@@ -64,11 +65,11 @@ test("a speculative attempt gets a slot that no other task needs, on another wor
 
 test("a canceled speculative attempt leaves the queue", async () => {
   open();
-  const stopper = new AbortController();
+  const stopper = new AttemptStopper();
   const { lent, take } = lending();
-  const gone = pool.borrow("j1", { signal: stopper.signal });
+  const gone = pool.borrow("j1", { stopper });
   take("next", pool.borrow("j1"));
-  stopper.abort(new Error("another attempt was faster"));
+  stopper.stop(new Error("another attempt was faster"));
   await expect(gone).rejects.toThrow("another attempt was faster");
   join("w1");
   await settled();

@@ -1,3 +1,4 @@
+import type { AttemptStopper } from "./attempt-stopper.ts";
 import type { WorkerHandle } from "./worker-handle.ts";
 
 export interface BorrowWish {
@@ -11,8 +12,8 @@ export interface BorrowWish {
    * Workers that run other attempts. A speculative attempt needs another worker, and a slot that nobody else waits for.
    */
   readonly overtakes?: readonly string[] | undefined;
-  /** Aborts when the task does not need a slot. */
-  readonly signal?: AbortSignal;
+  /** Stops when the task does not need a slot. */
+  readonly stopper?: AttemptStopper;
 }
 
 /** A task or call that waits for a slot. */
@@ -63,7 +64,9 @@ export function createSlotQueue<W extends WorkerHandle>(): SlotQueue<W> {
     const groups = waiting.get(waiter.job) ?? [];
     const place = groups.findIndex((group) => group.includes(waiter));
     const group = groups[place];
-    group?.splice(group.indexOf(waiter), 1);
+    // Unlike `splice`, `shift` does not move the others.
+    if (group?.[0] === waiter) group.shift();
+    else group?.splice(group.indexOf(waiter), 1);
     if (group?.length === 0) groups.splice(place, 1);
     if (groups.length === 0) waiting.delete(waiter.job);
   };
@@ -102,15 +105,11 @@ export function createSlotQueue<W extends WorkerHandle>(): SlotQueue<W> {
       else if (groups === undefined) waiting.set(waiter.job, [[waiter]]);
       else if (last?.[0] !== undefined && areAlike(last[0], waiter)) last.push(waiter);
       else groups.push([waiter]);
-      const { signal, lent } = waiter;
-      if (signal === undefined) return;
-      const leave = (): void => {
+      if (waiter.stopper === undefined) return;
+      waiter.stopper.onStop = (reason) => {
         remove(waiter);
-        lent.reject(signal.reason);
+        waiter.lent.reject(reason);
       };
-      signal.addEventListener("abort", leave, { once: true });
-      const forget = (): void => signal.removeEventListener("abort", leave);
-      lent.promise.then(forget, forget);
     },
     serve({ hasRoom, choose, give }) {
       while (hasRoom()) {
@@ -118,6 +117,7 @@ export function createSlotQueue<W extends WorkerHandle>(): SlotQueue<W> {
         if (found === undefined) return;
         const { waiter, worker } = found;
         remove(waiter);
+        if (waiter.stopper !== undefined) waiter.stopper.onStop = undefined;
         count(waiter.job, 1);
         give(worker);
         waiter.lent.resolve(worker);

@@ -17,6 +17,7 @@ import {
   type TaskDone,
   type WorkerAnswer,
 } from "../wire/messages.ts";
+import { AttemptStopper } from "./attempt-stopper.ts";
 import { heldBy, type WorkerHandle } from "./worker-handle.ts";
 import type { InheritedTask, WorkerPool } from "./worker-pool.ts";
 
@@ -72,7 +73,7 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
   /** By partition, the workers that caused failures. */
   const failedOn = new Map<string, Set<string>>();
   /** Attempts in progress, by name. */
-  const stoppers = new Map<string, AbortController>();
+  const stoppers = new Map<string, AttemptStopper>();
   const last = stages.length - 1;
   let tellGone: ((isGone: (block: ClusterBlock) => boolean) => void) | undefined;
   let tellStarted: Parameters<NonNullable<Lane<ClusterBlock>["onStarted"]>>[0] | undefined;
@@ -101,10 +102,10 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
     { id, answer: asked }: Asked,
   ): Promise<AttemptOutput<ClusterBlock>> => {
     running.add(asked);
-    const stopper = stoppers.get(attemptOf(task))?.signal;
+    const stopper = stoppers.get(attemptOf(task));
     const stop = (): void => worker.channel.send({ kind: "cancel", ids: [id] });
-    stopper?.addEventListener("abort", stop, { once: true });
-    if (stopper?.aborted === true) stop();
+    if (stopper !== undefined) stopper.onStop = stop;
+    if (stopper?.reason !== undefined) stop();
     try {
       const answer = await asked;
       if (answer.kind === "done") {
@@ -117,7 +118,7 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
       assert(answer.kind === "failed", "a task is answered by its end");
       throw failureOf(answer.lost, reviveError(answer.error), { worker: worker.id, task });
     } finally {
-      stopper?.removeEventListener("abort", stop);
+      if (stopper !== undefined) stopper.onStop = undefined;
       running.delete(asked);
     }
   };
@@ -133,17 +134,17 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
     return follow(chosen.worker, task, { id: chosen.id, answer: asked });
   };
 
-  const send = async (task: Launch, inputs: Inputs, signal: AbortSignal): Promise<AttemptOutput<ClusterBlock>> => {
+  const send = async (task: Launch, inputs: Inputs, stopper: AttemptStopper): Promise<AttemptOutput<ClusterBlock>> => {
     const worker = await pool.borrow(jobKey, {
       stageKey: keyOf(task.stage),
       localBytes: localBytesOf(inputs),
       failedOn: failedOn.get(`${task.stage}.${task.partition}`),
       overtakes: task.overtakes,
-      signal,
+      stopper,
     });
     try {
       if (isOver) throw new RuntimeError("canceled", `${job.graph.name} has ended`);
-      signal.throwIfAborted();
+      if (stopper.reason !== undefined) throw stopper.reason;
       const asked = ask(worker, task, inputs);
       tellStarted?.(task, { worker: worker.id, isAdopted: false });
       return await follow(worker, task, asked);
@@ -183,20 +184,20 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
     onEnding: (listener) => (tellEnding = listener),
     drop: (blocks) => pool.drop(blocks),
     async runAttempt(task, inputs) {
-      const stopper = new AbortController();
+      const stopper = new AttemptStopper();
       stoppers.set(attemptOf(task), stopper);
       try {
-        return await (adopt(task) ?? send(task, inputs, stopper.signal));
+        return await (adopt(task) ?? send(task, inputs, stopper));
       } finally {
         stoppers.delete(attemptOf(task));
       }
     },
     stop: (task) =>
-      stoppers.get(attemptOf(task))?.abort(new RuntimeError("canceled", "superseded by a faster attempt")),
+      stoppers.get(attemptOf(task))?.stop(new RuntimeError("canceled", "superseded by a faster attempt")),
     stopAll() {
       isOver = true;
       for (const stopper of stoppers.values())
-        stopper.abort(new RuntimeError("canceled", `${job.graph.name} has ended`));
+        stopper.stop(new RuntimeError("canceled", `${job.graph.name} has ended`));
     },
     async close(keptStages) {
       isOver = true;
