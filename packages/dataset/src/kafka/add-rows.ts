@@ -7,7 +7,12 @@ import { bytesOf, type AddRecords, type NewRecord } from "./topic-log.ts";
 const requestMax = { records: 5_000, bytes: 500_000 } as const;
 
 /** Adds all rows to a transaction. `after`: further records, which are sent together with the last rows. */
-export async function addRows(add: AddRecords, rows: AnyFrame, target: RecordTarget, after: readonly NewRecord[] = []): Promise<void> {
+export async function addRows(
+  add: AddRecords,
+  rows: AnyFrame,
+  target: RecordTarget,
+  after: readonly NewRecord[] = [],
+): Promise<void> {
   let waiting: NewRecord[] = [];
   let bytes = 0;
   for await (const row of rows as DataFrame) {

@@ -18,7 +18,11 @@ export function createShuffleBuffer(context: TaskContext, sliceCount: number): S
   return createSliceBuffer(context, sliceCount, Math.max(shuffledBytes.min, sliceCount * shuffledBytes.perSlice));
 }
 
-export function createSliceBuffer({ memory }: TaskContext, sliceCount: number, bytesMax: number = Infinity): SliceBuffer {
+export function createSliceBuffer(
+  { memory }: TaskContext,
+  sliceCount: number,
+  bytesMax: number = Infinity,
+): SliceBuffer {
   let slices = emptySlices(sliceCount);
   let bytes = 0;
   let rowCount = 0;

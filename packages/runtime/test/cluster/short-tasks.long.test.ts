@@ -29,6 +29,21 @@ test("short tasks that share messages all have their result, also if one of them
   expect(existsSync(mark)).toBe(true);
 });
 
+test("only the short task that ends its thread is charged an attempt", async () => {
+  const failed: number[] = [];
+  cluster.executor.events.on("taskFailed", ({ partition }) => failed.push(partition));
+  for (const fatal of [403, 405]) {
+    const mark = path.join(cluster.directory, `ended-${fatal}`);
+    const job = jobOf((partition) => {
+      if (partition !== fatal || existsSync(mark)) return partition;
+      writeFileSync(mark, "");
+      return process.exit(1);
+    });
+    await cluster.executor.run(job);
+  }
+  expect(failed).toEqual([403, 405]);
+});
+
 test("a long task among short ones does not hold back the task after it", async () => {
   const { directory } = cluster;
   // Two of three neighbours are in the same message.

@@ -41,7 +41,9 @@ export function topicsReader(topics: GivenTopics, find: FindTopic, options: Reco
     const ends = looks.get(name)?.ends;
     looks.delete(name);
     // A read that begins at a deleted record fails, and is repeated with the real start.
-    return ends?.map((end, partition) => ({ partition, start: 0n, end: BigInt(end) })) ?? (await committedOffsets(topic));
+    return (
+      ends?.map((end, partition) => ({ partition, start: 0n, end: BigInt(end) })) ?? (await committedOffsets(topic))
+    );
   };
   return {
     async arrived(name, offsets, signal) {

@@ -168,7 +168,9 @@ export async function openBatchLog(
       finished = batch;
       end = last;
       starts.delete(batch - 1);
-      await Promise.all(["offsets", "commits"].map((folder) => store.files.remove(nameOf(folder, batch - keptBatches))));
+      await Promise.all(
+        ["offsets", "commits"].map((folder) => store.files.remove(nameOf(folder, batch - keptBatches))),
+      );
     },
   };
 }

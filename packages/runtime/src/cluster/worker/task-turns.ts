@@ -1,5 +1,5 @@
 import { createTaskPace } from "../../core/task-pace.ts";
-import { reviveError } from "../../executor/portable-error.ts";
+import { portError, reviveError } from "../../executor/portable-error.ts";
 import type { Thread } from "../../executor/thread.ts";
 import type { DoneMessage, TaskEnd, TaskMessage } from "../../executor/thread-messages.ts";
 
@@ -13,7 +13,7 @@ const lateMs = 50;
 export interface TaskTurn {
   /**
    * Call it with the thread that the task has borrowed. Returns without using it if the task has run with an earlier one. undefined: the
-   * task is in a late message of another thread, so give the thread back, `leave`, and call again.
+   * task is in a late message of another thread, or a later task has ended its thread, so give the thread back, `leave`, and call again.
    */
   readonly run: (thread: Thread) => Promise<DoneMessage | undefined>;
   /** Gives the turn up. Resolves when the task does not run. */
@@ -38,16 +38,24 @@ export function createTaskTurns(): TaskTurns {
   const waiting = new Set<Waiting>();
   const pace = createTaskPace();
 
-  const lead = async (task: TaskMessage, thread: Thread): Promise<TaskEnd> => {
+  /** Returns undefined if a later task of the message has ended the thread, which is no failure of this one. */
+  const lead = async (task: TaskMessage, thread: Thread): Promise<TaskEnd | undefined> => {
     const others = pace.isBrisk(task.stageKey)
       ? [...waiting].filter((one) => one.task.stageKey === task.stageKey && !isOver(one.task)).slice(0, tasksMax - 1)
       : [];
     if (others.length === 0) return (await thread.runTasks([task]))[0];
     const lastStarted = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-    const ends = thread.runTasks([task, ...others.map((one) => one.task)], lastStarted);
-    const all: Promise<readonly TaskEnd[]> = ends.catch(() => []);
+    let lastStartedWhenLate: number | undefined;
+    const blameLast = (thrown: unknown): readonly (TaskEnd | undefined)[] => {
+      const index = lastStartedWhenLate ?? Atomics.load(lastStarted, 0);
+      // The thread of a stopped task is ended, whichever task it runs.
+      if (isOver(task)) throw thrown;
+      return [...new Array<undefined>(index), { kind: "failed", error: portError(thrown) }];
+    };
+    const ends = thread.runTasks([task, ...others.map((one) => one.task)], lastStarted).catch(blameLast);
+    const all: Promise<readonly (TaskEnd | undefined)[]> = ends.catch(() => []);
     const late = Promise.withResolvers<number>();
-    const timer = setTimeout(() => late.resolve(Atomics.exchange(lastStarted, 0, -1)), lateMs);
+    const timer = setTimeout(() => late.resolve((lastStartedWhenLate = Atomics.exchange(lastStarted, 0, -1))), lateMs);
     for (const [index, other] of others.entries()) {
       waiting.delete(other);
       other.late = late.promise.then((startedCount) => (index < startedCount ? "started" : undefined));
@@ -67,6 +75,7 @@ export function createTaskTurns(): TaskTurns {
           const taken = await (own.taken && Promise.race([own.taken, own.late]));
           if (taken === "started") return undefined;
           const end = taken ?? (await lead(task, thread));
+          if (end === undefined) return undefined;
           if (end.kind === "failed") throw reviveError(end.error);
           if (!isOver(task)) pace.ended(task.stageKey, end.ranMs);
           return end;
