@@ -19,8 +19,18 @@ const { count, struct, t, timestamp, timeWindow } = dataset;
 const tutti = dataset.createContext();
 const cluster = await startTestCluster({
   workerCount: 2,
+  cwd: path.join(root, "packages", "dataset"),
   settings: { workBytesMax: 64 << 20, readsNeighborFiles: true },
 });
+
+const onCluster = dataset.createContext({ executor: cluster.executor });
+
+/** Pairs of a number and a string of a hundred characters, as in `shuffle-tasks.ts`. */
+function shufflePairs(): Promise<number> {
+  const texts = Array.from({ length: 1000 }, (_, index) => `${index} `.padEnd(100, "abcdefgh"));
+  const pairs = onCluster.range(800_000, { partitionCount: 8 }).map((key) => [key, texts[key % 1000]] as const);
+  return pairs.partitionBy(8).count();
+}
 
 /** Returns the number of output rows and the CPU time for each of these records, which arrive one at a time. */
 async function passRecords(recordCount: number, isWindow: boolean): Promise<LoadResult> {
@@ -66,6 +76,7 @@ const loads = {
   window: (): Promise<LoadResult> => passRecords(40, true),
   shuffle: (): Promise<LoadResult> =>
     timed(() => jobs.runShuffle(cluster.executor, { writerCount: 8, sliceCount: 8, rowCount: 100_000 })),
+  pairs: (): Promise<LoadResult> => timed(shufflePairs),
   tasks: (): Promise<LoadResult> => timed(() => jobs.runTasks(cluster.executor, 10_000)),
 };
 

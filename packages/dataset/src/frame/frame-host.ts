@@ -136,7 +136,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
 
   const node = (shape: PlanShape): PlanNode => {
     host.checkOpen();
-    const site = shape.kind === "analyzed" ? undefined : callSite();
+    const site = shape.kind === "analyzed" || shape.kind === "local" ? undefined : callSite();
     const state = { schemas, conditions };
     const plan = withWholeScans(
       withOwnScan(Object.freeze(site === undefined ? shape : { ...shape, site }), state),

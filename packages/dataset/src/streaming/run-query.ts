@@ -55,6 +55,9 @@ export async function runQuery(parts: QueryParts, options: StreamOptions): Promi
   };
 }
 
+/** Creating a reason for each sleep would take a twentieth of a small batch. */
+const wakeReason = new DOMException("the query was woken", "AbortError");
+
 class RunningQuery {
   readonly #parts: QueryParts;
   readonly #options: StreamOptions;
@@ -73,7 +76,7 @@ class RunningQuery {
     this.#parts = parts;
     this.#options = options;
     const cluster = clusterReporter(parts.id, parts.report);
-    this.#stop = new QueryStop(options, () => this.#wake.abort());
+    this.#stop = new QueryStop(options, () => this.#wake.abort(wakeReason));
     this.#batches = new BatchSequence(parts, {
       options,
       stop: this.#stop,
@@ -102,7 +105,7 @@ class RunningQuery {
   async processAllAvailable(): Promise<void> {
     const waiting = Promise.withResolvers<void>();
     this.#waiting.push(waiting);
-    this.#wake.abort();
+    this.#wake.abort(wakeReason);
     await Promise.race([waiting.promise, this.finished]);
   }
 
@@ -209,7 +212,7 @@ class RunningQuery {
     try {
       await Promise.race([wait(signal), woken]);
     } finally {
-      this.#wake.abort();
+      this.#wake.abort(wakeReason);
     }
   }
 

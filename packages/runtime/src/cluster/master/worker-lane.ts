@@ -192,8 +192,7 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
         stoppers.delete(attemptOf(task));
       }
     },
-    stop: (task) =>
-      stoppers.get(attemptOf(task))?.stop(new RuntimeError("canceled", "superseded by a faster attempt")),
+    stop: (task) => stoppers.get(attemptOf(task))?.stop(new RuntimeError("canceled", "superseded by a faster attempt")),
     stopAll() {
       isOver = true;
       for (const stopper of stoppers.values())
