@@ -33,7 +33,9 @@ test("quotients of decimals are exact, and rounded half up, whatever their preci
           struct({ a: t.decimal(a.precision, a.scale), b: t.decimal(b.precision, b.scale) }),
         )
         .select((c) => c.a.div(c.b).as("q"));
-    const { precision, scale } = (await quotients([]).schema())[0]?.type as { precision: number; scale: number };
+    const [quotient] = await quotients([]).schema();
+    if (quotient?.type.kind !== "decimal") throw new TypeError("the quotient is no decimal");
+    const { precision, scale } = quotient.type;
     const exact = ([top, bottom]: readonly [bigint, bigint]): bigint => {
       const [over, under] = [sizeOf(top) * 10n ** BigInt(scale + b.scale), sizeOf(bottom) * 10n ** BigInt(a.scale)];
       return ((2n * over + under) / (2n * under)) * (top < 0n === bottom < 0n ? 1n : -1n);
