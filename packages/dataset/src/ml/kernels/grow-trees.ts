@@ -99,7 +99,7 @@ export function stepTable({ features, bins, children }: GrowingTree): Int32Array
 }
 
 /** Moves each row from its node to a child. */
-export function stepDown(table: Int32Array, block: BinnedBlock, nodes: Int32Array): void {
+function stepDown(table: Int32Array, block: BinnedBlock, nodes: Int32Array): void {
   const [bins, { width }] = [binsIn(block), block];
   for (let row = 0, start = 0; row < nodes.length; row += 1, start = (start + width) | 0) {
     const at = (nodes[row] as number) << 2;
