@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Struct } from "../frame/schema.ts";
 import { shorten } from "../base/shorten.ts";
@@ -31,7 +32,7 @@ export interface KafkaSourceOptions<K = "text", V = "text"> extends KafkaOptions
   readonly bytesPerBatch?: number;
   /**
    * Decides about records that were deleted before the query has read them, and about topics that were recreated: `fail` ends the query with
-   * `not-found`, `skip` continues with the first record that exists.
+   * `not-found`, `skip` continues with the first record that exists. With `skip`, a running query waits for a deleted topic, with a warning.
    * Default: `fail`. Spark: `failOnDataLoss`.
    */
   readonly deletedRecords?: "fail" | "skip";
@@ -112,18 +113,28 @@ function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: S
   let reader: RecordReader | undefined;
   const opened = async (): Promise<RecordReader> => (reader ??= await log.openReader({ skipsDeleted }));
   const cutter = new BatchCutter(limits);
-  /** Returns a position in each topic. */
-  const positions = async (find: FindOffsets): Promise<ReadonlyMap<string, TopicPosition>> => {
-    const source = await opened();
-    const of = async (name: string) =>
-      [name, { offsets: await find(source, name), id: await source.topicId(name) }] as const;
-    return new Map(await Promise.all(topics.map(of)));
-  };
   let starts: ReadonlyMap<string, TopicPosition> | undefined;
   let frozen: ReadonlyMap<string, TopicPosition> | undefined;
   let ends: ReadonlyMap<string, TopicPosition> | undefined;
-  const findEnds = async (): Promise<ReadonlyMap<string, TopicPosition>> =>
-    (ends = frozen ?? (await positions((source, name) => source.offsets(name, "latest"))));
+  /** True if an error is about a topic that was deleted while the query runs, and the query continues. */
+  const isSkipped = (thrown: unknown): boolean =>
+    skipsDeleted && ends !== undefined && thrown instanceof DatasetError && thrown.code === "not-found";
+  /** Returns a position in each topic. A skipped topic has no partitions, and keeps its id in `after`. */
+  const positions = async (find: FindOffsets, after?: KafkaOffset): Promise<ReadonlyMap<string, TopicPosition>> => {
+    const source = await opened();
+    const of = async (name: string): Promise<readonly [string, TopicPosition]> => {
+      try {
+        return [name, { offsets: await find(source, name), id: await source.topicId(name) }];
+      } catch (thrown) {
+        if (after === undefined || !isSkipped(thrown)) throw thrown;
+        warnOnce(`topic ${name} was deleted; the query waits until it is recreated`);
+        return [name, { offsets: [], id: positionIn(after, name).id }];
+      }
+    };
+    return new Map(await Promise.all(topics.map(of)));
+  };
+  const findEnds = async (after?: KafkaOffset): Promise<ReadonlyMap<string, TopicPosition>> =>
+    (ends = frozen ?? (await positions((source, name) => source.offsets(name, "latest"), after)));
   /** The records that were read to find the size of the next batch. */
   let fetched: { readonly offset: KafkaOffset; readonly records: readonly StoredRecord[] } | undefined;
   let partitionsRead: ReadonlySet<string> = new Set();
@@ -144,35 +155,38 @@ function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: S
     for await (const records of (await opened()).read(ranges)) chunks.push(records);
     return chunks.flat();
   };
+  const nextBatch = async (after: KafkaOffset | undefined): Promise<KafkaOffset | undefined> => {
+    checkTopics(after, topics);
+    if (after === undefined) starts ??= await positions(startOf);
+    const found = [...(await findEnds(after))];
+    const source = await opened();
+    const newsOf = ([name, { offsets, id }]: (typeof found)[number]): Promise<readonly RecordRange[]> => {
+      const known = after === undefined ? starts?.get(name) : positionIn(after, name);
+      // The start can be after the end, which was looked up earlier.
+      const last =
+        after === undefined ? offsets.map((end, index) => Math.max(end, known?.offsets[index] ?? 0)) : offsets;
+      return newRanges(name, known ?? { offsets: [], id }, { reader: source, ends: last, id, skipsDeleted });
+    };
+    const news = (await Promise.all(found.map(newsOf))).flat();
+    // The first offset is stored even without records, so that the start does not move.
+    if (countOf(news) === 0 && after !== undefined) return undefined;
+    const { ranges, records } = await cutter.fetch(source, news);
+    const partitions = topics.map((name) => [
+      name,
+      ranges.flatMap(({ topic, from, to }) => (topic === name ? [[from, to]] : [])),
+    ]);
+    const ids = Object.fromEntries(found.map(([name, { id }]) => [name, id]));
+    fetched = { offset: { ...Object.fromEntries(partitions), "/ids": ids } as KafkaOffset, records };
+    return fetched.offset;
+  };
   return {
     isReplayable: true,
     location: topics.map((name) => `${log.name}/${name}`),
     prepare: async () => void (starts = await positions(startOf)),
     open: async () => void (await opened()),
-    async latest(after) {
-      checkTopics(after, topics);
-      if (after === undefined) starts ??= await positions(startOf);
-      const found = [...(await findEnds())];
-      const source = await opened();
-      const newsOf = ([name, { offsets, id }]: (typeof found)[number]): Promise<readonly RecordRange[]> => {
-        const known = after === undefined ? starts?.get(name) : positionIn(after, name);
-        // The start can be after the end, which was looked up earlier.
-        const last =
-          after === undefined ? offsets.map((end, index) => Math.max(end, known?.offsets[index] ?? 0)) : offsets;
-        return newRanges(name, known ?? { offsets: [], id }, { reader: source, ends: last, id, skipsDeleted });
-      };
-      const news = (await Promise.all(found.map(newsOf))).flat();
-      // The first offset is stored even without records, so that the start does not move.
-      if (countOf(news) === 0 && after !== undefined) return undefined;
-      const { ranges, records } = await cutter.fetch(source, news);
-      const partitions = topics.map((name) => [
-        name,
-        ranges.flatMap(({ topic, from, to }) => (topic === name ? [[from, to]] : [])),
-      ]);
-      const ids = Object.fromEntries(found.map(([name, { id }]) => [name, id]));
-      fetched = { offset: { ...Object.fromEntries(partitions), "/ids": ids } as KafkaOffset, records };
-      return fetched.offset;
-    },
+    // A topic can be deleted between the look at its ends and the read. The second look finds that.
+    latest: (after) =>
+      nextBatch(after).catch((thrown: unknown) => (isSkipped(thrown) ? nextBatch(after) : Promise.reject(thrown))),
     async read(_after, upTo, batch) {
       const records = fetched?.offset === upTo ? fetched.records : await readAgain(upTo);
       fetched = undefined;
@@ -198,7 +212,7 @@ function sourceOfQuery({ log, topics, rowsOf, startOf, skipsDeleted, limits }: S
       const source = await opened();
       // The next look reports an error of the wait.
       const arrivals = [...(ends ?? [])].map(([name, { offsets }]) =>
-        source.arrived(name, offsets, signal).catch(() => pause),
+        offsets.length === 0 ? pause : source.arrived(name, offsets, signal).catch(() => pause),
       );
       await Promise.race([pause, ...arrivals]);
     },

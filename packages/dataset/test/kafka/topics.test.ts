@@ -197,3 +197,27 @@ test("a sink warns if the checkpoint is older than its topic", async () => {
   expect(await collectWarnings(open(1))).toEqual([]);
   expect(await collectWarnings(open(0))).toEqual([expect.stringContaining("the checkpoint is older")]);
 });
+
+test("a running stream that skips deleted records waits for a deleted topic, and reads the others", async () => {
+  await fill("renewed", ["old"]);
+  await fill("lasting", []);
+  const topic = ["renewed", "lasting"];
+  const values: unknown[] = [];
+  const query = await stream(tutti)
+    .from(kafkaSource({ servers: topics, topic, start: "earliest", deletedRecords: "skip" }))
+    .writeTo(async (rows) => void values.push(...(await rows.collect()).map(({ value }) => value)));
+  await query.processAllAvailable();
+  const warnings = await collectWarnings(async () => {
+    await topics.deleteTopic("renewed");
+    await fill("lasting", ["meanwhile"]);
+    await query.processAllAvailable();
+    await fill("renewed", ["new"]);
+    await query.processAllAvailable();
+  });
+  await query.stop();
+  expect(values).toEqual(["old", "meanwhile", "new"]);
+  expect(warnings).toEqual([
+    expect.stringContaining("topic renewed was deleted"),
+    expect.stringContaining("topic renewed was recreated"),
+  ]);
+});
