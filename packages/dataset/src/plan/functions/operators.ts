@@ -17,6 +17,7 @@ import { divideDecimals } from "./decimal-sql.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
 import { hasInnerNulls, orderKey } from "./nested-order.ts";
 import { sqlError, sqlType } from "./sql-type.ts";
+import { tryDecimals, tryDivideDecimals } from "./try-decimals.ts";
 
 const divideByZero = sqlError(
   "division-by-zero",
@@ -99,10 +100,10 @@ const arithmetic =
 
 /** Gives NULL on overflow. Integers are computed with 128 bits and then cast. */
 const tried =
-  (operator: string): FunctionRow["sql"] =>
+  (name: "add" | "subtract" | "multiply", operator: string): FunctionRow["sql"] =>
   ([a, b], type) => {
     if (type.kind === "double" || type.kind === "float") return `(${a?.sql} ${operator} ${b?.sql})`;
-    if (type.kind === "decimal") return `try(${a?.sql} ${operator} ${b?.sql})`;
+    if (type.kind === "decimal" && a !== undefined && b !== undefined) return tryDecimals(name, [a, b], type);
     return `TRY_CAST(${a?.sql}::HUGEINT ${operator} ${b?.sql}::HUGEINT AS ${sqlType(type)})`;
   };
 
@@ -149,9 +150,9 @@ export const operators: readonly FunctionRow[] = [
         `CASE WHEN ${a?.sql} % ${b?.sql} < 0 THEN (${a?.sql} % ${b?.sql} + ${b?.sql}) % ${b?.sql} ELSE ${a?.sql} % ${b?.sql} END`,
       ),
   ]),
-  defineFunction("try_add", ["sameNumeric sameNumeric", sumType, tried("+")], { nulls: "always" }),
-  defineFunction("try_subtract", ["sameNumeric sameNumeric", sumType, tried("-")], { nulls: "always" }),
-  defineFunction("try_multiply", ["sameNumeric sameNumeric", productType, tried("*")], { nulls: "always" }),
+  defineFunction("try_add", ["sameNumeric sameNumeric", sumType, tried("add", "+")], { nulls: "always" }),
+  defineFunction("try_subtract", ["sameNumeric sameNumeric", sumType, tried("subtract", "-")], { nulls: "always" }),
+  defineFunction("try_multiply", ["sameNumeric sameNumeric", productType, tried("multiply", "*")], { nulls: "always" }),
   defineFunction(
     "try_divide",
     [
@@ -159,7 +160,7 @@ export const operators: readonly FunctionRow[] = [
       quotientType,
       ([a, b], type) =>
         type.kind === "decimal" && a !== undefined && b !== undefined
-          ? divideDecimals(a, { ...b, sql: orNull(b) }, type)
+          ? tryDivideDecimals([a, { ...b, sql: orNull(b) }], type)
           : `${asDouble(a)} / ${orNull(b)}`,
     ],
     { nulls: "always" },

@@ -1,0 +1,62 @@
+/**
+ * Decimal arithmetic that returns NULL on overflow. The engine's `try` does not fit: it also gives NULL if only the unrounded result is
+ * too large, hides errors of the arguments, and rejects windows and subqueries in them.
+ */
+import { asDecimal } from "../coercion.ts";
+import { decimalPrecisionMax, type DecimalType } from "../data-type.ts";
+import { divideDecimals, longArithmetic } from "./decimal-sql.ts";
+import type { SqlArgument } from "./function-row.ts";
+import { sqlType } from "./sql-type.ts";
+
+type Operands = readonly [SqlArgument, SqlArgument];
+
+const operatorOf = { add: "+", subtract: "-", multiply: "*" } as const;
+
+/** Decimals of so many digits are 64 bits wide. */
+const narrowDigits = 18;
+/** A choice repeats the arguments, which would multiply in a chain of calls. */
+const repeatedLengthMax = 2000;
+
+/** Returns a sum, a difference or a product. */
+export function tryDecimals(name: keyof typeof operatorOf, [a, b]: Operands, type: DecimalType): string {
+  const [left, right] = [asDecimal(a.type), asDecimal(b.type)];
+  const isProduct = name === "multiply";
+  const scale = isProduct ? left.scale + right.scale : Math.max(left.scale, right.scale);
+  const first = type.precision <= narrowDigits ? a.sql : `(${a.sql})::DECIMAL(${decimalPrecisionMax},${left.scale})`;
+  const exact = `CAST(${first} ${operatorOf[name]} ${b.sql} AS ${sqlType(type)})`;
+  if (type.precision < decimalPrecisionMax) return exact;
+  const size = `${sizeOf(a)} ${isProduct ? "*" : "+"} ${sizeOf(b)}`;
+  const fits = scale < decimalPrecisionMax ? `${size} < 1e${decimalPrecisionMax - 1 - scale}` : undefined;
+  return exactOrLong(name, [a, b], { exact, fits, type });
+}
+
+/** Returns a quotient. The divisor must not be 0. */
+export function tryDivideDecimals([a, b]: Operands, type: DecimalType): string {
+  const [dividend, divisor] = [asDecimal(a.type), asDecimal(b.type)];
+  const exact = divideDecimals(a, b, type);
+  const wholeDigits = type.precision - type.scale;
+  if (dividend.precision - dividend.scale + divisor.scale <= wholeDigits) return exact;
+  return exactOrLong("divide", [a, b], { exact, fits: `${sizeOf(a)} < ${sizeOf(b)} * 1e${wholeDigits - 1}`, type });
+}
+
+interface Choice {
+  /** SQL that fails on overflow. */
+  readonly exact: string;
+  /** The condition that `exact` does not overflow. It has a digit to spare, because it uses doubles. undefined: there is none. */
+  readonly fits: string | undefined;
+  readonly type: DecimalType;
+}
+
+function exactOrLong(
+  name: keyof typeof operatorOf | "divide",
+  [a, b]: Operands,
+  { exact, fits, type }: Choice,
+): string {
+  const long = longArithmetic(name, [a.sql, b.sql], type).replace(/^CAST/, "TRY_CAST");
+  if (fits === undefined || a.sql.length + b.sql.length > repeatedLengthMax) return long;
+  return `CASE WHEN ${fits} THEN ${exact} ELSE ${long} END`;
+}
+
+function sizeOf({ sql }: SqlArgument): string {
+  return `abs((${sql})::DOUBLE)`;
+}
