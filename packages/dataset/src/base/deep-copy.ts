@@ -31,6 +31,15 @@ export function deepCopy(value: unknown, copies?: Map<object, unknown>): unknown
   return copy;
 }
 
+/** True if `deepCopy` returns another object for a value. */
+export function isCopyable(value: unknown): value is object {
+  if (typeof value !== "object" || value === null) return false;
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  return isTypedArray(value) || knownPrototypes.has(prototype) || !hasHiddenState(prototype);
+}
+
+const knownPrototypes = new Set<unknown>([Array.prototype, Map.prototype, Set.prototype, Date.prototype]);
+
 function emptyLike(value: object, prototype: object | null): object | undefined {
   if (prototype === Array.prototype) return new Array<unknown>((value as unknown[]).length);
   if (prototype === Map.prototype) return new Map();

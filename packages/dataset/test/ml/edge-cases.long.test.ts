@@ -97,6 +97,54 @@ test("an update that changes its state leaves the messages of the same round as 
   expect(Object.fromEntries(await states.collect())).toEqual({ 1: [1], 2: [2, 1], 3: [3, 2] });
 });
 
+test("an update recognizes a constant as its state, and in a state that it changes", async () => {
+  const none = { depth: Infinity };
+  type Reached = typeof none;
+  const depths = await chain.pregel<Reached, number>({
+    start: (id) => (id === 1 ? { depth: 0 } : none),
+    send: ({ sourceValue, targetValue }, { toTarget }) =>
+      void (sourceValue !== none && targetValue === none && toTarget(sourceValue.depth + 1)),
+    merge: Math.min,
+    update: (state, depth) => (state === none ? { depth } : state),
+  });
+  expect(Object.fromEntries(await depths.collect())).toEqual({ 1: { depth: 0 }, 2: { depth: 1 }, 3: { depth: 2 } });
+  const counts = await chain.pregel<{ count: number; best: Reached }, number>({
+    start: () => ({ count: 0, best: none }),
+    send: ({ targetValue }, { toTarget }) => void (targetValue.count < 3 && toTarget(1)),
+    merge: Math.min,
+    update: (state) => ((state.count += state.best === none ? 1 : 100), state),
+  });
+  expect(new Map(await counts.collect()).get(3)?.count).toBe(3);
+});
+
+test("an update that changes a state which all vertices start with changes only its own", async () => {
+  const make = () => ({
+    list: [0],
+    set: new Set([0]),
+    map: new Map([[0, { count: 0 }]]),
+    at: new Date(0),
+    bytes: Buffer.of(0),
+  });
+  const change = (state: ReturnType<typeof make>, id: number): typeof state => {
+    state.list.push(id);
+    state.set.add(id);
+    for (const part of state.map.values()) part.count += id;
+    state.map.set(id, { count: 0 });
+    state.at.setTime(state.at.getTime() + id);
+    state.bytes[0] = id;
+    return Object.assign(state, { [`from${id}`]: true });
+  };
+  const first = make();
+  const states = await chain.pregel<typeof first, number>({
+    start: () => first,
+    send: ({ source, targetValue }, { toTarget }) => void (targetValue.list.length === 1 && toTarget(source)),
+    merge: Math.min,
+    update: change,
+  });
+  expect(Object.fromEntries(await states.collect())).toEqual({ 1: make(), 2: change(make(), 1), 3: change(make(), 2) });
+  expect(first).toEqual(make());
+});
+
 test("a damping of null does not count as 0, and aggregateMessages reports unknown options", async () => {
   await expect(chain.pageRank({ damping: null as never })).rejects.toThrow(/damping must be .*, got null/);
   const functions = { send: () => undefined, merge: () => 0, direction: "in" };

@@ -1,4 +1,4 @@
-import { deepCopy } from "../../base/deep-copy.ts";
+import { isolateChanges } from "../../base/isolate-changes.ts";
 import { joinFlags } from "../edge-part.ts";
 import { packColumn, pickFrom, unpackColumn, type PackedColumn } from "../packed-column.ts";
 import type { VertexId } from "../vertex-id.ts";
@@ -58,7 +58,7 @@ export const pregelRound: Kernel<undefined, PregelState, View, MessageBlock> = {
       const place = received.places[row] as number;
       active[place] = 1;
       // `update` may change its first argument, which may also be a message to another vertex, or a value of the graph.
-      values[place] = update(deepCopy(values[place]), merged[row]);
+      values[place] = isolateChanges(update, values[place], merged[row]);
     }
     return { values: packColumn(values), active, activeCount: received.places.length };
   },
