@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { createDecimal } from "../../src/frame/rows/values.ts";
-import { createContext, struct, t } from "../../src/index.ts";
+import { avg, createContext, expr, struct, t } from "../../src/index.ts";
 
 const tutti = createContext();
 afterAll(() => tutti.close());
@@ -44,4 +44,26 @@ test("quotients of decimals are exact, and rounded half up, whatever their preci
     expect((await quotients(fitting).collect()).map(({ q }) => q?.unscaled)).toEqual(fitting.map(exact));
   });
   await fc.assert(property, { numRuns: 250, seed: 51, endOnFailure: true });
+});
+
+test.each([
+  { scale: 18, values: ["1234.56", "-2.01"], wanted: ["616.275", "1234.5", "-2"] },
+  { scale: 20, values: ["0.56", "-0.11"], wanted: ["0.225", "0.5", "-0.1"] },
+  { scale: 38, values: ["0.56", "-0.11"], wanted: ["0.225", "0.5", "-0.1"] },
+])("avg, floor and ceil accept decimals with the scale $scale", async ({ scale, values, wanted }) => {
+  const frame = tutti
+    .createDataFrame(values.map((text) => ({ text })))
+    .select((c) => c.text.cast(t.decimal(38, scale)).as("x"));
+  const [all] = await frame.agg((c) => ({ mean: avg(c.x) })).collect();
+  const [first, second] = await frame.select(expr("floor(x, 1)").as("down"), expr("ceil(x, 1)").as("up")).collect();
+  expect([all?.mean, first?.down, second?.up].map((one) => String(one).replace(/\.?0+$/, ""))).toEqual(wanted);
+});
+
+test("floor and ceil with a scale cut the digits that a double is written with", async () => {
+  const values = [1234.56, 1234567890.55, 4321.07, 98765.43, 8.2, -8765.43];
+  const frame = tutti.createDataFrame(values.map((x) => ({ x })));
+  const rows = await frame.select(expr("floor(x, 2)").as("down"), expr("ceil(x, 2)").as("up")).collect();
+  expect(rows.map(({ down, up }) => [String(down), String(up)])).toEqual(
+    values.map((x) => [x.toFixed(2), x.toFixed(2)]),
+  );
 });

@@ -1,10 +1,23 @@
 import { asDecimal } from "../coercion.ts";
-import { decimalPrecisionMax, type DecimalType } from "../data-type.ts";
+import { decimalPrecisionMax, longType, type DecimalType } from "../data-type.ts";
 import type { SqlArgument } from "./function-row.ts";
 import { sqlType } from "./sql-type.ts";
 
+type Operand = Pick<SqlArgument, "sql" | "type">;
+
 /** Returns the digits of a decimal as an integer: 123 for 1.23. */
-export function unscaled(sql: string, scale: number): string {
+export function unscaled(value: Operand): string {
+  const { scale } = asDecimal(value.type);
+  const bound = scale === 0 ? "true" : boundOf(value, scale);
+  if (bound === "true") return wideUnscaled(value.sql, scale);
+  const fromText = `replace((${value.sql})::VARCHAR, '.', '')::HUGEINT`;
+  return bound === "false"
+    ? fromText
+    : `CASE WHEN ${bound} THEN ${wideUnscaled(value.sql, scale)} ELSE ${fromText} END`;
+}
+
+/** Like `unscaled`, for a value whose digits and scale are at most 38 together. */
+function wideUnscaled(sql: string, scale: number): string {
   return scale === 0
     ? `(${sql})::HUGEINT`
     : `((${sql})::DECIMAL(38,${scale}) * ${powerOfTen(scale)}::DECIMAL(${scale + 1},0))::HUGEINT`;
@@ -17,7 +30,7 @@ export function rescaled(digits: string, type: DecimalType): string {
 }
 
 /** Returns an exact quotient, rounded half up: in 64 bits if the types allow it, else in 128 if the values do, else in JavaScript. */
-export function divideDecimals(a: SqlArgument, b: SqlArgument, type: DecimalType): string {
+export function divideDecimals(a: Operand, b: Operand, type: DecimalType): string {
   const [dividend, divisor] = [asDecimal(a.type), asDecimal(b.type)];
   const shift = type.scale - dividend.scale + divisor.scale;
   const long = longArithmetic("divide", [a.sql, b.sql], type);
@@ -29,8 +42,8 @@ export function divideDecimals(a: SqlArgument, b: SqlArgument, type: DecimalType
     const top = `(${narrowUnscaled(a.sql, dividend)} * ${powerOfTen(shift)}::BIGINT)`;
     return narrowRescaled(roundedQuotient(top, narrowUnscaled(b.sql, divisor), a.sql), type);
   }
-  const top = `(${unscaled(a.sql, dividend.scale)} * ${powerOfTen(shift)}::HUGEINT)`;
-  const wide = rescaled(roundedQuotient(top, unscaled(b.sql, divisor.scale), a.sql), type);
+  const top = `(${wideUnscaled(a.sql, dividend.scale)} * ${powerOfTen(shift)}::HUGEINT)`;
+  const wide = rescaled(roundedQuotient(top, wideUnscaled(b.sql, divisor.scale), a.sql), type);
   const bounds = [boundOf(a, topDigits), boundOf(b, bottomDigits)].filter((bound) => bound !== "true");
   if (bounds.length === 0) return wide;
   // Each choice repeats the arguments, which would multiply in a chain of divisions.
@@ -41,7 +54,7 @@ export function divideDecimals(a: SqlArgument, b: SqlArgument, type: DecimalType
 const repeatedLengthMax = 2000;
 
 /** Returns the condition that a value fits into 128 bits with more digits. */
-function boundOf({ sql, type }: SqlArgument, addedDigits: number): string {
+function boundOf({ sql, type }: Operand, addedDigits: number): string {
   const { precision, scale } = asDecimal(type);
   const wholeDigits = decimalPrecisionMax - 1 - scale - addedDigits;
   if (wholeDigits >= precision - scale) return "true";
@@ -66,8 +79,9 @@ function narrowRescaled(digits: string, type: DecimalType): string {
 export function averageOfDecimals(sum: string, count: string, types: AverageTypes): string {
   const { scale, type } = types;
   const shift = type.scale - scale;
-  const top = `(${unscaled(sum, scale)} * ${powerOfTen(shift)}::HUGEINT)`;
-  const wide = rescaled(roundedQuotient(top, `(${count})::HUGEINT`, sum), type);
+  // A sum has ten digits more than the values, and an average has four more.
+  const sumType: DecimalType = { kind: "decimal", precision: Math.min(decimalPrecisionMax, type.precision + 6), scale };
+  const wide = divideDecimals({ sql: sum, type: sumType }, { sql: count, type: longType }, type);
   /** Digits before the point. All products below have at most 17 digits. */
   const wholeDigits = 17 - scale - Math.max(scale, shift);
   if (wholeDigits < 1 || type.scale === 0 || type.scale > narrowDigits) return wide;
