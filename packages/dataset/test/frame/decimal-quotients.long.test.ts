@@ -67,3 +67,24 @@ test("floor and ceil with a scale cut the digits that a double is written with",
     values.map((x) => [x.toFixed(2), x.toFixed(2)]),
   );
 });
+
+test("rounding a decimal of 38 digits to its own scale or more keeps the value", async () => {
+  const calls = ["ceil(x, 10)", "floor(x, 12)", "round(x, 10)", "bround(x, 30)"];
+  const list = calls.map((call, index) => `${call} as v${index}`).join(", ");
+  const [row] = await tutti
+    .sparkSql(`select ${list} from (select cast('12.0123456789' as decimal(38,10)) as x)`)
+    .collect();
+  expect(Object.values(row ?? {}).map(String)).toEqual(calls.map(() => "12.0123456789"));
+});
+
+test("floor and ceil cut more than 38 digits", async () => {
+  const [row] = await tutti.sparkSql`
+    select ceil(x, -2) as up, floor(x, -2) as down from (select cast('0.5' as decimal(38,38)) as x)`.collect();
+  expect(Object.values(row ?? {}).map(String)).toEqual(["100", "0"]);
+});
+
+test("NULL stays NULL if a decimal is rounded to more places before the point than it has", async () => {
+  const rows = await tutti.sparkSql`
+    select round(x, -3) as up, bround(x, -3) as even from values (1.5), (null) as given(x)`.collect();
+  expect(rows.map(({ up, even }) => `${String(up)} ${String(even)}`)).toEqual(["0 0", "null null"]);
+});

@@ -3,6 +3,7 @@ import { asDecimal } from "../coercion.ts";
 import {
   binaryType,
   boundedDecimal,
+  decimalPrecisionMax,
   doubleType,
   intType,
   isIntegral,
@@ -23,6 +24,11 @@ const plain = ["asinh", "atan", "cosh", "degrees", "radians", "sinh", "tanh"];
 
 const double = (name: string, sql: string): FunctionRow => defineFunction(name, ["double", doubleType, sql]);
 
+/** Type of a rounded decimal. Unlike the types of arithmetic, it keeps its scale if it would have more than 38 digits. */
+function roundedDecimal(precision: number, scale: number): DecimalType {
+  return { kind: "decimal", precision: Math.min(precision, decimalPrecisionMax), scale };
+}
+
 /**
  * Type of `ceil` and `floor`. Without a number of digits, integers and doubles become long, and decimals lose their scale. With
  * one, the result is a decimal.
@@ -32,7 +38,7 @@ const wholeType = ([arg, digits]: readonly Resolved[]): DataType => {
     const { precision, scale } = decimalToCut(arg?.type ?? doubleType);
     const wanted = Math.min(digitsOf(digits.kind === "literal" ? digits.value : undefined), scale);
     const integral = precision - scale + 1;
-    return boundedDecimal(Math.max(integral, 1 - wanted) + Math.max(wanted, 0), Math.max(wanted, 0));
+    return roundedDecimal(Math.max(integral, 1 - wanted) + Math.max(wanted, 0), Math.max(wanted, 0));
   }
   if (arg?.type.kind !== "decimal") return longType;
   const { precision, scale } = arg.type;
@@ -44,9 +50,9 @@ const roundType = ([arg, digits]: readonly Resolved[]): DataType => {
   if (arg?.type.kind !== "decimal") return arg?.type ?? doubleType;
   const { precision, scale } = arg.type;
   const wanted = digits?.kind === "literal" && typeof digits.value === "number" ? digits.value : 0;
-  if (wanted >= scale) return boundedDecimal(precision + 1, scale);
+  if (wanted >= scale) return roundedDecimal(precision + 1, scale);
   const integral = precision - scale + 1;
-  return boundedDecimal(Math.max(integral + Math.max(wanted, 0), 1), Math.max(wanted, 0));
+  return roundedDecimal(Math.max(integral + Math.max(wanted, 0), 1), Math.max(wanted, 0));
 };
 
 const round =
@@ -61,7 +67,11 @@ const round =
       // Rounds the decimal text of a double, as Spark does: 2.675 is not 2.67499….
       return `CASE WHEN isfinite(${value.sql}) AND abs(${value.sql}) < 1e15 AND ${places} BETWEEN 0 AND 15 THEN ${name}(CAST(${value.sql}::VARCHAR AS DECIMAL(38,18)), ${places})::${sqlType(type)} ELSE round(${value.sql}, ${places})::${sqlType(type)} END`;
     }
-    return `${name}(${value?.sql}, ${places})::${sqlType(type)}`;
+    const rounded = `${name}(${value?.sql}, ${places})::${sqlType(type)}`;
+    // The engine returns 0 for NULL if it rounds away all digits of a decimal's type.
+    return value?.type.kind === "decimal" && !isWhole
+      ? `CASE WHEN ${value.sql} IS NOT NULL THEN ${rounded} END`
+      : rounded;
   };
 
 function widest(args: readonly Resolved[]): DataType {
@@ -92,7 +102,8 @@ function cutDigits(name: "ceil" | "floor", { value, digits, type }: CutParts): s
   const from = decimalToCut(value.type);
   const wanted = Math.min(digitsOf(digits.literal), from.scale);
   const all = unscaled({ sql: toDecimal(value, from), type: from });
-  const step = `1${"0".repeat(from.scale - wanted)}::HUGEINT`;
+  // A larger step gives the same result, and does not fit into 128 bits.
+  const step = `1${"0".repeat(Math.min(from.scale - wanted, decimalPrecisionMax))}::HUGEINT`;
   const rest = `CASE WHEN ${all} % ${step} ${name === "floor" ? "< 0 THEN -1" : "> 0 THEN 1"} ELSE 0 END`;
   const cut = `(${all} // ${step} + ${rest})`;
   return rescaled(wanted < 0 ? `${cut} * 1${"0".repeat(-wanted)}::HUGEINT` : cut, type as DecimalType);
