@@ -117,3 +117,16 @@ test("doubles at the limits of scientific notation have the text that Java gives
   const rows = await numbers.select((row) => row.x.cast(t.string).as("text")).collect();
   expect(rows.map(({ text }) => text)).toEqual(Object.keys(texts));
 });
+
+test("a double becomes the decimal that its shortest text rounds to, as in Spark", async () => {
+  const prng = createPrng(8);
+  const drawn = Array.from({ length: 2000 }, () => Math.round((prng.nextUnit() - 0.5) * 2e6) / 1000);
+  const values = [1.005, -0.285, 8.2, ...drawn];
+  const casts = tutti
+    .createDataFrame(values.map((x) => ({ x })))
+    .withColumns((c) => ({ cents: c.x.cast(t.decimal(10, 2)), wide: c.x.cast(t.decimal(38, 18)) }));
+  const expected = values.map((x) => BigInt(Math.round(x * 1000)));
+  expect((await casts.collect()).map(({ cents, wide }) => [cents?.unscaled, wide?.unscaled])).toEqual(
+    expected.map((digits) => [(digits + (digits < 0n ? -5n : 5n)) / 10n, digits * 10n ** 15n]),
+  );
+});

@@ -46,12 +46,12 @@ export function divideDecimals(a: Operand, b: Operand, type: DecimalType): strin
   const wide = rescaled(roundedQuotient(top, wideUnscaled(b.sql, divisor.scale), a.sql), type);
   const bounds = [boundOf(a, topDigits), boundOf(b, bottomDigits)].filter((bound) => bound !== "true");
   if (bounds.length === 0) return wide;
-  // Each choice repeats the arguments, which would multiply in a chain of divisions.
   if (bounds.includes("false") || a.sql.length + b.sql.length > repeatedLengthMax) return long;
   return `CASE WHEN ${bounds.join(" AND ")} THEN ${wide} ELSE ${long} END`;
 }
 
-const repeatedLengthMax = 2000;
+/** A choice repeats its arguments, which would multiply in a chain of operations. Longer ones get no choice. */
+export const repeatedLengthMax = 2000;
 
 /** Returns the condition that a value fits into 128 bits with more digits. */
 function boundOf({ sql, type }: Operand, addedDigits: number): string {
@@ -98,7 +98,7 @@ export interface AverageTypes {
 }
 
 /** Decimals of so many digits are 64 bits wide. */
-const narrowDigits = 18;
+export const narrowDigits = 18;
 
 function powerOfTen(exponent: number): string {
   return `1${"0".repeat(exponent)}`;

@@ -13,6 +13,7 @@ import {
   type DecimalType,
 } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
+import { compileCast } from "./compile-cast.ts";
 import { rescaled, unscaled } from "./decimal-sql.ts";
 import { defineFunction, unlessNull, type FunctionRow, type SqlArgument } from "./function-row.ts";
 import { extremeOfList, hasInnerNulls } from "./nested-order.ts";
@@ -89,19 +90,11 @@ function digitsOf(literal: unknown): number {
   throw new DatasetError("invalid-argument", "the scale of ceil and floor must be an integer literal");
 }
 
-/** Converts the decimal text of a double, as Spark does. The engine's own cast makes 8.199999999999999 of 8.2. */
-function toDecimal({ sql, type }: CutParts["value"], to: DecimalType): string {
-  const plain = `(${sql})::${sqlType(to)}`;
-  if (type.kind !== "double" && type.kind !== "float") return plain;
-  const fromText = `(${sql})::DOUBLE::VARCHAR::${sqlType(to)}`;
-  return `CASE WHEN abs(${sql}) < 1e${to.precision - to.scale} THEN ${fromText} ELSE ${plain} END`;
-}
-
 /** Cuts a decimal to a number of digits after the point, which may be negative. */
 function cutDigits(name: "ceil" | "floor", { value, digits, type }: CutParts): string {
   const from = decimalToCut(value.type);
   const wanted = Math.min(digitsOf(digits.literal), from.scale);
-  const all = unscaled({ sql: toDecimal(value, from), type: from });
+  const all = unscaled({ sql: compileCast(value.sql, { from: value.type, to: from, isTry: false }), type: from });
   // A larger step gives the same result, and does not fit into 128 bits.
   const step = `1${"0".repeat(Math.min(from.scale - wanted, decimalPrecisionMax))}::HUGEINT`;
   const rest = `CASE WHEN ${all} % ${step} ${name === "floor" ? "< 0 THEN -1" : "> 0 THEN 1"} ELSE 0 END`;

@@ -4,18 +4,13 @@
  */
 import { asDecimal } from "../coercion.ts";
 import { decimalPrecisionMax, type DecimalType } from "../data-type.ts";
-import { divideDecimals, longArithmetic } from "./decimal-sql.ts";
+import { divideDecimals, longArithmetic, narrowDigits, repeatedLengthMax } from "./decimal-sql.ts";
 import type { SqlArgument } from "./function-row.ts";
 import { sqlType } from "./sql-type.ts";
 
 type Operands = readonly [SqlArgument, SqlArgument];
 
 const operatorOf = { add: "+", subtract: "-", multiply: "*" } as const;
-
-/** Decimals of so many digits are 64 bits wide. */
-const narrowDigits = 18;
-/** A choice repeats the arguments, which would multiply in a chain of calls. */
-const repeatedLengthMax = 2000;
 
 /** Returns a sum, a difference or a product. */
 export function tryDecimals(name: keyof typeof operatorOf, [a, b]: Operands, type: DecimalType): string {
