@@ -26,6 +26,16 @@ describe("an aggregate that a query reads twice", () => {
     expect(await draw().union(draw()).distinct().count()).toBe(2);
   });
 
+  it("does not fail on values that no reader needs", async () => {
+    await using tutti = createContext();
+    const texts = tutti.rangeFrame(4).selectExpr("id as k", "case when id = 3 then 'x' else '7' end as s");
+    texts.cache().createOrReplaceTempView("texts");
+    const joined = tutti.sparkSql`
+      with most as (select k, max(cast(s as int)) as n from texts group by k)
+      select a.n from (select * from most where k = 1) a join (select k from most) b on a.k = b.k`;
+    expect(await joined.collect()).toEqual([{ n: 7 }]);
+  });
+
   it("gives each reader the rows of its own filter", async () => {
     await using tutti = createContext();
     tutti.createDataFrame(sales).createOrReplaceTempView("sales");

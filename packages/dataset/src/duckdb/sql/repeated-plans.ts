@@ -1,8 +1,11 @@
+import { commonType } from "../../plan/coercion.ts";
+import { isSameType, type DataType } from "../../plan/data-type.ts";
 import { isEscaping } from "../../plan/physical/correlation.ts";
 import { isNondeterministic } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { rowsMaxOf } from "../../plan/row-bound.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
-import { expressionsOf, foldPlan, inputsOf, isUnionAll, subqueriesOf } from "../../plan/walk-plan.ts";
+import { expressionsOf, foldPlan, inputsOf, isUnionAll, subqueriesOf, walkPlan } from "../../plan/walk-plan.ts";
 
 /**
  * Returns the nodes that a plan reads more than once, and that the engine should compute once. Equal ones have the same number.
@@ -18,7 +21,7 @@ export function repeatedPlans(plan: ResolvedPlan): ReadonlyMap<ResolvedPlan, num
   // A node's number is greater than those of its parts.
   for (const [number, node] of [...new Map(partsFirst.map((one) => [numberOf(one), one]))].toReversed()) {
     const readCount = readCounts.get(number) ?? 0;
-    if (readCount > 1 && isWorthSharing(node) && !isEscaping(node)) repeated.add(number);
+    if (readCount > 1 && isWorthSharing(node) && !isEscaping(node) && !mayFail(node)) repeated.add(number);
     const runCount = repeated.has(number) ? 1 : readCount;
     for (const part of partsOf(node)) readCounts.set(numberOf(part), (readCounts.get(numberOf(part)) ?? 0) + runCount);
   }
@@ -34,6 +37,28 @@ function isWorthSharing(plan: ResolvedPlan): boolean {
   if (plan.kind !== "project") return plan.kind === "aggregate" || plan.kind === "distinct";
   const sorts = (one: Resolved): boolean => one.kind === "window" && one.partitionBy.length > 0;
   return plan.columns.some((column) => someExpression(column, sorts));
+}
+
+/** Functions that fail only on overflow. */
+const harmless: ReadonlySet<string> = new Set(
+  `eq ne lt le gt ge equal_null and or not in isnull isnotnull between like coalesce nullif add subtract multiply negative abs substring
+  count sum avg min max stddev_samp rank dense_rank row_number year`.split(/\s+/),
+);
+
+/** A shared node computes rows and columns that each reader on its own would have skipped, so an error in them would be new. */
+function mayFail(plan: ResolvedPlan): boolean {
+  const fails = (one: Resolved): boolean => {
+    if (one.kind === "cast") return !one.isTry && one.input.kind !== "literal" && !isWidening(one.input.type, one.type);
+    if (one.kind !== "call") return one.kind === "subquery" && one.mode !== "exists" && rowsMaxOf(one.plan) > 1;
+    return one.name === "divide" ? one.args[1]?.kind !== "literal" : !harmless.has(one.name);
+  };
+  let isFound = false;
+  walkPlan(plan, (node) => (isFound ||= expressionsOf(node).some((expression) => someExpression(expression, fails))));
+  return isFound;
+}
+
+function isWidening(from: DataType, to: DataType): boolean {
+  return isSameType(commonType(from, to) ?? from, to);
 }
 
 function partsOf(plan: ResolvedPlan): readonly ResolvedPlan[] {
