@@ -43,7 +43,8 @@ export async function checkPlans(place: PlanPlace, { numRuns, seed }: PlanRuns):
       rows.push(...build(batch.columns, batch.rowCount));
     return rows;
   };
-  const fired = new Map(rules.map((rule) => [rule.name, 0]));
+  // Random plans have no session windows. The tests of streams compare those.
+  const fired = new Map(rules.filter(({ name }) => name !== "mergeSessions").map((rule) => [rule.name, 0]));
   await fc.assert(
     fc.asyncProperty(rowList, rowList, fc.array(step, { minLength: 1, maxLength: 7 }), async (rows, others, groups) => {
       const steps = groups.flat();
