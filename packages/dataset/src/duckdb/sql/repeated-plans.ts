@@ -41,8 +41,10 @@ function isWorthSharing(plan: ResolvedPlan): boolean {
 
 /** Functions that fail only on overflow. */
 const harmless: ReadonlySet<string> = new Set(
-  `eq ne lt le gt ge equal_null and or not in isnull isnotnull between like coalesce nullif add subtract multiply negative abs substring
-  count sum avg min max stddev_samp rank dense_rank row_number year`.split(/\s+/),
+  `eq ne lt le gt ge equal_null and or not in isnull isnotnull like coalesce nullif add subtract multiply negative abs substr substring
+  count sum avg min max stddev_samp rank dense_rank row_number year month day upper lower trim length concat round`.split(
+    /\s+/,
+  ),
 );
 
 /** A shared node computes rows and columns that each reader on its own would have skipped, so an error in them would be new. */

@@ -1,11 +1,11 @@
 import type { Moments } from "./moments.ts";
-import { intsIn } from "./shared-arrays.ts";
+import { intsIn, sharedDoubles } from "./shared-arrays.ts";
 import type { SparseBlock } from "./sparse-block.ts";
 
 /** Computes the moments from the entries that are not 0. `width` is one more than the number of features if the last column is the label. */
 export function sparseMomentsKernel(blocks: readonly SparseBlock[], { width }: { readonly width: number }): Moments {
   const shifts = shiftsOf(blocks, width);
-  const [sums, products] = [new Float64Array(width), new Float64Array(width * width)];
+  const [sums, products] = [new Float64Array(width), sharedDoubles(width * width)];
   const [columns, entries] = [new Int32Array(width), new Float64Array(width)];
   let total = 0;
   for (const block of blocks) {
