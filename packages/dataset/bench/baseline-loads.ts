@@ -27,8 +27,8 @@ const onCluster = dataset.createContext({ executor: cluster.executor });
 
 /** Pairs of a number and a string of a hundred characters, as in `shuffle-tasks.ts`. */
 function shufflePairs(): Promise<number> {
-  const texts = Array.from({ length: 1000 }, (_, index) => `${index} `.padEnd(100, "abcdefgh"));
-  const pairs = onCluster.range(800_000, { partitionCount: 8 }).map((key) => [key, texts[key % 1000]] as const);
+  const strings = Array.from({ length: 1000 }, (_, index) => `${index} `.padEnd(100, "abcdefgh"));
+  const pairs = onCluster.range(800_000, { partitionCount: 8 }).map((key) => [key, strings[key % 1000]] as const);
   return pairs.partitionBy(8).count();
 }
 

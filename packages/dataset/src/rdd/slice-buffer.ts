@@ -11,7 +11,7 @@ export interface SliceBuffer {
   readonly rest: () => { readonly slices: readonly (readonly unknown[])[]; readonly rowCount: number };
 }
 
-/** Rows of a shuffle are emitted while they are young, which halves the work of the garbage collector, but not in tiny blocks. */
+/** Rows of a shuffle are emitted while they are young, so that the garbage collector need not promote them, but not in tiny blocks. */
 const shuffledBytes = { min: 1024 * 1024, perSlice: 128 * 1024 } as const;
 
 export function createShuffleBuffer(context: TaskContext, sliceCount: number): SliceBuffer {

@@ -55,7 +55,7 @@ export async function runQuery(parts: QueryParts, options: StreamOptions): Promi
   };
 }
 
-/** Creating a reason for each sleep would take a twentieth of a small batch. */
+/** Shared, because a new reason for each sleep would capture a stack trace. */
 const wakeReason = new DOMException("the query was woken", "AbortError");
 
 class RunningQuery {

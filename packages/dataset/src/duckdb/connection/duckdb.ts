@@ -20,7 +20,7 @@ interface Engine {
   readonly readerCounts: Map<string, number>;
   /** Ids of the registered JavaScript functions. */
   readonly functions: Set<string>;
-  /** Connections that no query has changed, the latest last. Opening one takes a fifth of a small query's time. */
+  /** Connections that no query has changed, the latest last. Opening one takes a round trip to the thread pool. */
   readonly idle: { readonly timeZone: string; readonly connection: DuckDBConnection }[];
 }
 

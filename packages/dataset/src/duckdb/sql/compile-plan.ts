@@ -275,7 +275,7 @@ function rangeSql({ start, end, step }: Extract<ResolvedPlan, { kind: "range" }>
   return `SELECT range AS c0 FROM range(${from}, ${to}, ${by})`;
 }
 
-/** The engine's parser takes a quarter of the time of a small query, so the text has no word that changes nothing. */
+/** True if a column needs no alias. The engine parses shorter SQL faster. */
 function isNamed(sql: string, index: number): boolean {
   return /^t\d+\.c(\d+)$/.exec(sql)?.[1] === String(index);
 }

@@ -39,7 +39,7 @@ function isWorthSharing(plan: ResolvedPlan): boolean {
   return plan.columns.some((column) => someExpression(column, sorts));
 }
 
-/** Functions that fail only on overflow. */
+/** Functions that seldom fail: on overflow, or on an invalid pattern. */
 const harmless: ReadonlySet<string> = new Set(
   `eq ne lt le gt ge equal_null and or not in isnull isnotnull like coalesce nullif add subtract multiply negative abs substr substring
   count sum avg min max stddev_samp rank dense_rank row_number year month day upper lower trim length concat round`.split(
