@@ -62,12 +62,16 @@ export function unpackColumn(column: PackedColumn): ArrayLike<unknown> {
   }
 }
 
+/** Returns the numbers at these places. The loop is much faster than `Float64Array.from`, which uses an iterator. */
+export function pickNumbers(values: Float64Array, places: Int32Array): Float64Array {
+  const picked = new Float64Array(places.length);
+  for (let row = 0; row < places.length; row += 1) picked[row] = values[places[row] as number] as number;
+  return picked;
+}
+
 /** Returns the values at these places. */
 export function pickFrom(column: PackedColumn, places: Int32Array): PackedColumn {
-  if (column.kind === "numbers") {
-    const { values } = column;
-    return { kind: "numbers", values: Float64Array.from(places, (place) => values[place] as number) };
-  }
+  if (column.kind === "numbers") return { kind: "numbers", values: pickNumbers(column.values, places) };
   const values = unpackColumn(column);
   return packColumn(Array.from(places, (place) => values[place]));
 }

@@ -1,6 +1,6 @@
 import { compareKeys } from "../../rdd/sort-order.ts";
 import { cutByOwner, joinOwners, placeCountOf, type EdgePart } from "../edge-part.ts";
-import { packColumn, unpackColumn, type PackedColumn } from "../packed-column.ts";
+import { packColumn, pickNumbers, unpackColumn, type PackedColumn } from "../packed-column.ts";
 import type { VertexId } from "../vertex-id.ts";
 import type { VertexPart } from "../vertex-part.ts";
 import type { Kernel } from "./kernel.ts";
@@ -26,7 +26,7 @@ interface Note<P> {
 /** Every vertex starts as a root. */
 export const componentStart: Kernel<undefined, undefined, unknown, unknown, ForestState> = {
   receive({ index, count, routes }) {
-    const parents = Float64Array.from({ length: count }, (_, place) => place * routes.length + index);
+    const parents = new Float64Array(count).map((_, place) => place * routes.length + index);
     return { parents, grandparents: parents, changedCount: count };
   },
   summarize: ({ changedCount }) => changedCount,
@@ -34,7 +34,7 @@ export const componentStart: Kernel<undefined, undefined, unknown, unknown, Fore
 
 /** Hooks each tree onto the smallest grandparent among its neighbors. The number of rounds is logarithmic in the length of paths. */
 export const componentRound: Kernel<undefined, ForestState, Float64Array, Float64Array, ForestState> = {
-  ship: ({ grandparents }, places) => Float64Array.from(places, (place) => grandparents[place] as number),
+  ship: ({ grandparents }, places) => pickNumbers(grandparents, places),
   send(edges, views) {
     // All vertices that the edges of this partition connect count as neighbors.
     const smallest = joinOwners(views, edges);
@@ -43,10 +43,7 @@ export const componentRound: Kernel<undefined, ForestState, Float64Array, Float6
       const root = roots[place] as number;
       smallest[root] = Math.min(smallest[root] as number, smallest[place] as number);
     }
-    return cutByOwner(
-      Float64Array.from(roots, (root) => smallest[root] as number),
-      edges,
-    );
+    return cutByOwner(pickNumbers(smallest, roots), edges);
   },
   exchanges: [sendHooks, askForGrandparents, answerWithParents],
   receive(vertices, { state, messages }) {
@@ -182,7 +179,7 @@ function isBelow(left: VertexId, right: VertexId): boolean {
 
 /** Returns a vertex of the same component for each vertex: union-find with path halving. */
 function joinEdges(edges: EdgePart): Int32Array {
-  const roots = Int32Array.from({ length: placeCountOf(edges) }, (_, place) => place);
+  const roots = new Int32Array(placeCountOf(edges)).map((_, place) => place);
   const rootOf = (start: number): number => {
     let place = start;
     for (let above = roots[place] as number; above !== place; above = roots[place] as number) {

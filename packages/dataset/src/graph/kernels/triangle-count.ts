@@ -1,4 +1,5 @@
 import { cutByOwner, joinOwners, placeCountOf, type EdgePart } from "../edge-part.ts";
+import { pickNumbers } from "../packed-column.ts";
 import type { Kernel } from "./kernel.ts";
 import { sumMessages } from "./sum-messages.ts";
 
@@ -30,7 +31,7 @@ export const neighborRound: Kernel<
   NumberLists,
   NeighborState
 > = {
-  ship: (numbers, places) => Float64Array.from(places, (place) => numbers[place] as number),
+  ship: pickNumbers,
   send(edges, views) {
     const numbers = joinOwners(views, edges);
     const { starts, values } = neighborsOf(edges, numbers);
@@ -88,7 +89,7 @@ export const triangleRound: Kernel<undefined, NeighborState, NeighborView, Float
       }
     }
     return {
-      numbers: Float64Array.from(places, (place) => numbers[place] as number),
+      numbers: pickNumbers(numbers, places),
       neighbors: { starts, values },
       isCarried,
     };
