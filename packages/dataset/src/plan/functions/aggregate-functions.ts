@@ -70,7 +70,9 @@ const firstMode: FunctionRow["sql"] = ([value], _, over) => {
   return `mode(${value?.sql})${filter}random() < 1${rest}`;
 };
 
-const sameNames = ["var_pop", "var_samp", "stddev_pop", "stddev_samp", "kurtosis"] as const;
+const sampleNames = ["var_samp", "stddev_samp"] as const;
+
+const momentNames = ["var_pop", "stddev_pop", "kurtosis"] as const;
 
 const pairNames = [
   "corr",
@@ -151,7 +153,8 @@ export const aggregates: readonly FunctionRow[] = [
     "never",
   ),
   aggregate("median", ["double", doubleType, "median($1)$over"]),
-  ...sameNames.map((name) => aggregate(name, ["double", doubleType, finite(engineName(name))])),
+  ...sampleNames.map((name) => aggregate(name, ["double", doubleType, `${name}($1)$over`])),
+  ...momentNames.map((name) => aggregate(name, ["double", doubleType, finite(engineName(name))])),
   ...pairNames.map((name) => aggregate(name, ["double double", doubleType, finite(name)])),
 ];
 
@@ -169,7 +172,7 @@ function engineName(name: string): string {
   return name === "kurtosis" ? "kurtosis_pop" : name;
 }
 
-/** The engine fails for NaN and infinite values, of which the result is NaN. A sample of one row has no variance. */
+/** Makes the result NaN if a value is NaN or infinite. The engine does that itself only for the variance of a sample. */
 function finite(name: string): FunctionRow["sql"] {
   return (args, _, over) => {
     const distinct = args[0]?.sql.startsWith("DISTINCT ") === true ? "DISTINCT " : "";
@@ -183,7 +186,8 @@ function finite(name: string): FunctionRow["sql"] {
     const count = `count(${distinct}${values.join(" + ")})${over}`;
     // A single row has no correlation.
     const single = name === "corr" ? `WHEN ${count} = 1 THEN NULL ` : "";
-    const isSample = name.endsWith("_samp") ? `${count} > 1 AND ` : "";
+    // A single row is no sample.
+    const isSample = name === "covar_samp" ? `${count} > 1 AND ` : "";
     return `CASE ${single}WHEN ${isSample}coalesce(bool_or(NOT (${isFinite}))${over}, false) THEN 'NaN'::DOUBLE ELSE ${result} END`;
   };
 }
