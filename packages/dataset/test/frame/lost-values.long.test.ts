@@ -114,6 +114,17 @@ test("a new column or field in a later Parquet file causes a warning, and mergeS
   expect((await merged.collect()).at(-1)).toMatchObject({ tax: 5 });
 });
 
+test.each([2, 20])("the first of %i later Parquet files with another type or column is named", async (count) => {
+  const later = (query: string): string[] => Array.from({ length: count }, () => query);
+  const drifting = tutti.read.parquet(await parquetFolder("SELECT 1 AS id", ...later("SELECT 'a' AS id")));
+  await expect(drifting.collect()).rejects.toThrow(/the type is INTEGER in \S+\/0, and VARCHAR in \S+\/1\n/);
+  const wider = tutti.read.parquet(
+    await parquetFolder("SELECT 1 AS id", ...later("SELECT 0.5::DOUBLE AS id, 1 AS tax")),
+  );
+  expect(await warningsOf(wider)).toEqual([expect.stringMatching(/\/1: .*"tax"/)]);
+  expect((await wider.collect()).at(-1)).toEqual({ id: 0.5 });
+});
+
 test("nanoseconds in Parquet cause a warning, unless a schema declares the column", async () => {
   const query = "SELECT TIMESTAMP_NS '2024-01-01 00:00:00.000000001' AS at";
   expect(await warningsOf(tutti.read.parquet(await parquetFolder(query)))).toEqual([

@@ -3,7 +3,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { plainName } from "../../files/location.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
-import type { EngineConnection } from "../connection/engine-connection.ts";
+import type { EngineColumn, EngineConnection } from "../connection/engine-connection.ts";
 import { fileList, type ScanFile } from "./scan-format.ts";
 import { warnOfUnread } from "./unread-columns.ts";
 
@@ -22,22 +22,55 @@ export interface ParquetLeaf {
 
 /** Reads the leaves from the footers of all files. Empty: a file is damaged. */
 export async function leavesOf(found: readonly ScanFile[], engine: EngineConnection): Promise<readonly ParquetLeaf[]> {
-  const sources = found.map(({ source }) => plainName(source));
-  // Nested fields may have the name of a column, so that a file has a list of types for a name.
-  const ofFiles = `SELECT file_name, name, string_agg(duckdb_type, ', ' ORDER BY column_id) AS type, max(precision) AS digits FROM parquet_schema(${fileList(sources)}) WHERE num_children IS NULL GROUP BY ALL`;
-  const first = `SELECT lower(name) FROM parquet_schema(${fileList(sources.slice(0, 1))})`;
-  const types = `SELECT name, type, min(file_name) AS file, max(digits) AS digits FROM (${ofFiles}) GROUP BY ALL`;
-  const query = `SELECT name, list(type ORDER BY file), list(file ORDER BY file), lower(name) IN (${first}), coalesce(max(digits), 0)::INTEGER FROM (${types}) GROUP BY name ORDER BY name`;
-  // A damaged file is reported when its rows are read, because a filter may exclude it.
-  const rows = (await engine.rows(query).catch(() => [])) as [string, string[], string[], boolean, number][];
   const paths = new Map(found.map(({ source, path }) => [plainName(source), plainName(path)]));
-  return rows.map(([name, all, files, isInFirst, digits]) => ({
-    name,
-    types: all,
-    files: files.map((file) => paths.get(file) ?? file),
-    isInFirst,
-    digits,
-  }));
+  const sources = [...paths.keys()];
+  // A damaged file is reported when its rows are read, because a filter may exclude it.
+  const fields = await fieldsOf(sources, engine).catch(() => []);
+  const firstNames = new Set(fields.flatMap(({ file, name }) => (file === sources[0] ? [name.toLowerCase()] : [])));
+  const byName = [...Map.groupBy(fields, ({ name }) => name)].sort(([left], [right]) => (left < right ? -1 : 1));
+  return byName.map(([name, named]) => {
+    const filesByType = new Map<string, string>();
+    // Nested fields may have the name of a column, so that a file has a list of types for a name.
+    for (const [file, own] of Map.groupBy(named, (field) => field.file)) {
+      const type = own.map((field) => field.type).join(", ");
+      if (!filesByType.has(type)) filesByType.set(type, paths.get(file) ?? file);
+    }
+    return {
+      name,
+      types: [...filesByType.keys()],
+      files: [...filesByType.values()],
+      isInFirst: firstNames.has(name.toLowerCase()),
+      digits: named.reduce((most, { digits }) => Math.max(most, digits), 0),
+    };
+  });
+}
+
+/** A leaf of one file. */
+interface StoredField {
+  readonly file: string;
+  readonly name: string;
+  readonly type: string;
+  readonly digits: number;
+}
+
+/** Up to this many files, reading all their leaves takes less than a query that finds the files with other schemas. */
+const fewFilesMax = 16;
+
+/** Returns the leaves of the first file, and at least of the first file with each schema, ordered by the names of the files. */
+async function fieldsOf(sources: readonly string[], engine: EngineConnection): Promise<readonly StoredField[]> {
+  const leavesIn = (files: readonly string[]): string =>
+    `FROM parquet_schema(${fileList(files)}) WHERE num_children IS NULL`;
+  let files = sources;
+  if (sources.length > fewFilesMax) {
+    const schema = "list((name, duckdb_type, precision) ORDER BY column_id)";
+    const schemas = `SELECT file_name, ${schema} AS leaves ${leavesIn(sources)} GROUP BY 1`;
+    const firsts = await engine.rows(`SELECT min(file_name) FROM (${schemas}) GROUP BY leaves`);
+    files = [...new Set([...sources.slice(0, 1), ...firsts.map(([file]) => file as string)])];
+  }
+  const rows = await engine.rows(`SELECT file_name, name, duckdb_type, precision, column_id ${leavesIn(files)}`);
+  return (rows as readonly (readonly [string, string, string, bigint | null, bigint])[])
+    .toSorted((left, right) => (left[0] === right[0] ? Number(left[4] - right[4]) : left[0] < right[0] ? -1 : 1))
+    .map(([file, name, type, digits]) => ({ file, name, type, digits: Number(digits ?? 0) }));
 }
 
 /** Types that hold all values of the types before them. */
@@ -74,6 +107,14 @@ export function hasSeveralTypes({ schema, paths }: ScanNode, leaves: readonly Pa
 const decimalDigitsMax = 38;
 /** Writers use different names for the element of a list. */
 const elementNames: ReadonlySet<string> = new Set(["element", "item", "array", "array_element"]);
+
+/** False if `warnOfLosses` would find nothing in a single file with these columns. The engine reads long decimals as doubles. */
+export function mayLoseDigits({ schema }: ScanNode, columns: readonly EngineColumn[]): boolean {
+  return columns.some(({ name, type }) => {
+    const declared = schema?.find((field) => field.name.toLowerCase() === name.toLowerCase());
+    return declared?.type.kind !== "double" && /DOUBLE|_NS/.test(String(type));
+  });
+}
 
 /** Warns of columns that the frame lacks, and of digits that its types cut. */
 export function warnOfLosses({ schema, options }: ScanNode, leaves: readonly ParquetLeaf[]): void {

@@ -3,11 +3,11 @@ import { timestampType } from "../../plan/data-type.ts";
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { plainName } from "../../files/location.ts";
-import type { EngineConnection } from "../connection/engine-connection.ts";
+import type { EngineColumn, EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngineType } from "../values/engine-type.ts";
 import { truncateNanos } from "../values/truncate-nanos.ts";
 import { partitionColumns, partitionNamed, withPartitions } from "./partition-columns.ts";
-import { hasSeveralTypes, leavesOf, warnOfLosses } from "./parquet-layout.ts";
+import { hasSeveralTypes, leavesOf, mayLoseDigits, warnOfLosses } from "./parquet-layout.ts";
 import { partitionSelect } from "./partition-select.ts";
 import { bytesForTask, fetchColumns, fetchFooters } from "./remote-parquet.ts";
 import {
@@ -29,19 +29,19 @@ export async function findParquet(
   const files = found.map(({ source }) => plainName(source));
   const isMerged = scan.options["mergeSchema"] === true;
   const hasStrays = partitions.some(({ stray }) => stray !== undefined);
-  const leaves = await leavesOf(found, engine);
+  // Streams often read a single file, where each query counts.
+  const single = files.length === 1 && !isMerged && !hasStrays ? await columnsOf(readCall(files), engine) : undefined;
+  const leaves = single === undefined || mayLoseDigits(scan, single) ? await leavesOf(found, engine) : [];
   const isDrifting = hasSeveralTypes(scan, leaves);
   warnOfLosses(
     scan,
     leaves.filter(({ name }) => partitionNamed(partitions, name) === undefined),
   );
   const isUnion = isMerged || isDrifting || hasStrays;
-  // Most writers leave NaN out of a column's statistics, from which the engine would conclude that it has none.
-  const options = [`union_by_name = ${isUnion}`, "can_have_nan = true"];
-  const call = (some: readonly string[], more: readonly string[] = ["hive_partitioning = false"]): string =>
-    `read_parquet(${[fileList(some), ...options, ...more].join(", ")})`;
-  const names = isUnion && !isMerged ? await namesOf(call(files.slice(0, 1)), engine) : undefined;
-  const present = (await engine.columns(`SELECT * FROM ${call(files)}`)).filter(
+  const call: RelationParts["call"] = (some, options) => readCall(some, { isUnion, options });
+  const first = isUnion && !isMerged ? await columnsOf(call(files.slice(0, 1)), engine) : undefined;
+  const names = first && new Set(first.map(({ name }) => name));
+  const present = ((isUnion ? undefined : single) ?? (await columnsOf(call(files), engine))).filter(
     ({ name }) => names === undefined || names.has(name) || partitionNamed(partitions, name) !== undefined,
   );
   const filled = partitions.length > 0 ? new Set<string>() : await columnsWithoutNull(scan, files, engine);
@@ -102,10 +102,10 @@ function inStoredOrder(columns: readonly FoundColumn[], stored: readonly FoundCo
 
 interface RelationParts {
   /** Returns the table function for some sources, with the options for partitions. */
-  readonly call: (sources: readonly string[], options: readonly string[]) => string;
+  readonly call: (sources: readonly string[], options?: readonly string[]) => string;
   readonly partitions: readonly PartitionColumn[];
   /** The columns that the files store. */
-  readonly present: Awaited<ReturnType<EngineConnection["columns"]>>;
+  readonly present: readonly EngineColumn[];
 }
 
 /** Returns the rows of files with their partition values, and with the virtual columns that other parts of a query read. */
@@ -122,8 +122,21 @@ function partitionedRelation(files: readonly ScanFile[], { call, partitions, pre
     : `(SELECT * FROM ${rows} UNION ALL BY NAME SELECT ${missing.join(", ")} WHERE false)`;
 }
 
-async function namesOf(relation: string, engine: EngineConnection): Promise<ReadonlySet<string>> {
-  return new Set((await engine.columns(`SELECT * FROM ${relation}`)).map(({ name }) => name));
+function readCall(
+  sources: readonly string[],
+  { isUnion = false, options = ["hive_partitioning = false"] }: ReadOptions = {},
+): string {
+  // Most writers leave NaN out of a column's statistics, from which the engine would conclude that it has none.
+  return `read_parquet(${[fileList(sources), `union_by_name = ${isUnion}`, "can_have_nan = true", ...options].join(", ")})`;
+}
+
+interface ReadOptions {
+  readonly isUnion?: boolean;
+  readonly options?: readonly string[] | undefined;
+}
+
+function columnsOf(relation: string, engine: EngineConnection): Promise<readonly EngineColumn[]> {
+  return engine.columns(`SELECT * FROM ${relation}`);
 }
 
 /** Returns the columns whose timestamps have 96 bits. Spark, Hive and Impala store instants in them. */
