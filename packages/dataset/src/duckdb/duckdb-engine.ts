@@ -297,7 +297,7 @@ export function createFrameEngine({
       withQuery(whole, options, async ({ plan }) => {
         await checkFiles(plan, options);
         const sql = (query: string): string => `CREATE TABLE ${sqlName(id)} AS ${query}`;
-        await reading(plan, () => execute(plan, (query, connection) => connection.run(sql(query)), options));
+        return await reading(plan, () => execute(plan, (query, connection) => connection.run(sql(query)), options));
       }),
     drop: (ids) =>
       withConnection(async (connection) => {

@@ -1,5 +1,17 @@
 import { randomUUID } from "node:crypto";
-import { glob, link, mkdir, open, readdir, realpath, rename, rm, stat, type FileHandle } from "node:fs/promises";
+import {
+  glob,
+  link,
+  mkdir,
+  open,
+  readdir,
+  realpath,
+  rename,
+  rm,
+  stat,
+  unlink,
+  type FileHandle,
+} from "node:fs/promises";
 import type { Dirent, Stats } from "node:fs";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FileAccess, FileKind, FileReader, FileWriter } from "./file-access.ts";
@@ -43,7 +55,8 @@ export const localFiles: FileAccess = {
       if ((thrown as NodeJS.ErrnoException).code === "EEXIST") return false;
       throw new DatasetError("write-failed", `${name} cannot be written: ${String(thrown)}`, { cause: thrown });
     } finally {
-      await rm(pending, { force: true });
+      // It is missing if it could not be opened.
+      await unlink(pending).catch(() => undefined);
     }
   },
   async makeDirectory(name) {

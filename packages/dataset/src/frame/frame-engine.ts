@@ -84,8 +84,8 @@ export interface FrameEngine {
   /** Parses a text, and finds out how it uses the inputs that are streams. undefined: the engine does not run streams. */
   readonly flowOf?: (text: TextPlan, streams: readonly number[]) => Promise<TextFlow>;
   readonly run: (plan: ResolvedPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;
-  /** Computes a result once and keeps it. Nodes of the kind `kept` read it by this id. */
-  readonly keep: (plan: ResolvedPlan, id: string, run: QueryRun) => Promise<void>;
+  /** Computes a result once and keeps it. Nodes of the kind `kept` read it by this id. Returns its number of rows, if that is known. */
+  readonly keep: (plan: ResolvedPlan, id: string, run: QueryRun) => Promise<number | undefined>;
   /** Releases kept results. Ignores unknown ids. */
   readonly drop: (ids: readonly string[]) => Promise<void>;
   /** Writes a result and returns its number of rows. */

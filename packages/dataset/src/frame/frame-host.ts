@@ -98,6 +98,8 @@ export interface FrameSession {
   readonly later: (schema: Schema, compute: (signal: AbortSignal | undefined) => Promise<RowsInMemory>) => PlanNode;
   /** Computes the cached frames and deferred rows that the plan reads and that do not exist yet. */
   readonly keep: (plan: ResolvedPlan, signal: AbortSignal | undefined) => Promise<void>;
+  /** Returns the number of rows of a kept result. undefined: it is not computed yet, or the engine does not tell. */
+  readonly keptRowCount: (attachment: string) => number | undefined;
   readonly release: (...attachments: readonly string[]) => Promise<void>;
   readonly close: () => Promise<void>;
 }
@@ -106,6 +108,12 @@ export interface FrameSession {
 interface HeldRows {
   rows: RowsInMemory | undefined;
   readonly compute?: (signal: AbortSignal | undefined) => Promise<RowsInMemory>;
+}
+
+/** A result that the engine keeps or still computes. */
+interface KeptResult {
+  readonly made: Promise<void>;
+  rowCount?: number | undefined;
 }
 
 /** Returns the columns of the rows in memory that a plan reads. To describe a text, the engine needs no rows. */
@@ -132,7 +140,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
   /** An entry is collected with the last plan that contains the attachment. */
   const rows = new WeakMap<Attachment, HeldRows>();
   const spools = createSpools();
-  const kept = new Map<string, Promise<void>>();
+  const kept = new Map<string, KeptResult>();
 
   const node = (shape: PlanShape): PlanNode => {
     host.checkOpen();
@@ -266,13 +274,15 @@ export function createFrameSession(host: FrameHost): FrameSession {
     for (const one of wanted) {
       if (!kept.has(one.attachment)) {
         const input = optimize(one.input);
-        const making = keep(one.input, signal).then(() =>
-          engine.keep(input, one.attachment, { signal, local: rowsOf(input) }),
-        );
-        kept.set(one.attachment, making);
-        making.catch(() => kept.delete(one.attachment));
+        const result: KeptResult = {
+          made: keep(one.input, signal).then(async () => {
+            result.rowCount = await engine.keep(input, one.attachment, { signal, local: rowsOf(input) });
+          }),
+        };
+        kept.set(one.attachment, result);
+        result.made.catch(() => kept.delete(one.attachment));
       }
-      await kept.get(one.attachment);
+      await kept.get(one.attachment)?.made;
     }
   };
 
@@ -306,6 +316,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
     presentRowsOf,
     knownSchemaOf: (plan) => environment.known.get(plan)?.schema,
     keep,
+    keptRowCount: (attachment) => kept.get(attachment)?.rowCount,
     release,
     local: (held) => hold({ rows: held }, held),
     later: (schema, compute) => hold({ rows: undefined, compute }, { schema, rowCount: 0 }),

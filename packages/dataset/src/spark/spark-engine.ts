@@ -141,6 +141,7 @@ export function createSparkEngine(session: SparkSession): SparkEngine {
         if (responseType.case === "checkpointCommandResult")
           kept.set(id, responseType.value.relation?.relationId ?? "");
       }
+      return undefined;
     },
     async drop(ids) {
       for (const id of ids) {

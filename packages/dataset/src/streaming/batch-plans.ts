@@ -21,6 +21,7 @@ export class BatchPlans {
   /** Results that the engine keeps only for the current batch. */
   readonly #kept: Set<string> = new Set();
   readonly #files: Set<string> = new Set();
+  #dropping: Promise<void> = Promise.resolve();
 
   constructor(session: FrameSession) {
     this.#session = session;
@@ -34,7 +35,15 @@ export class BatchPlans {
     return this.#session.node({ kind: "analyzed", plan });
   }
 
-  readonly rowsOf: RowsOfLeaf = (leaf) => this.#session.presentRowsOf(leaf).get(leaf.attachment.id);
+  readonly rowsOf: RowsOfLeaf = (leaf) => {
+    if (leaf.kind === "local") return this.#session.presentRowsOf(leaf).get(leaf.attachment.id);
+    const rowCount = this.#session.keptRowCount(leaf.attachment);
+    return rowCount === undefined ? undefined : { rowCount };
+  };
+
+  async count(plan: ResolvedPlan): Promise<number> {
+    return knownRowCount(plan, this.rowsOf) ?? (await this.frame(plan).count());
+  }
 
   /** Returns a plan without steps if it is known to have no rows. */
   simplified(plan: ResolvedPlan): ResolvedPlan {
@@ -82,11 +91,21 @@ export class BatchPlans {
     });
   }
 
+  /** Releases what the batch has kept. The engine drops it while the query goes on; the next call reports a failure of that. */
   async endBatch(): Promise<void> {
-    await this.#session.release(...this.#kept);
+    await this.#dropping;
+    this.#dropping = this.#session.release(...this.#kept);
+    this.#dropping.catch(() => undefined);
     this.#kept.clear();
     if (this.#files.size > 0) await (await this.#session.host.loadedEngine())?.releaseFiles?.([...this.#files]);
     this.#files.clear();
+  }
+
+  async close(): Promise<void> {
+    // The query has ended with an earlier failure, and the remaining results must still be dropped.
+    this.#dropping = this.#dropping.catch(() => undefined);
+    await this.endBatch();
+    await this.#dropping;
   }
 
   inMemory(rows: readonly object[], schema: Schema): ResolvedPlan {

@@ -1,9 +1,10 @@
 // Answers about the plans of a batch without a query, because even the smallest query takes milliseconds.
-import type { RowsInMemory } from "../frame/frame-engine.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 
-/** Returns the rows of a leaf. undefined: they are not computed yet. */
-export type RowsOfLeaf = (leaf: Extract<ResolvedPlan, { kind: "local" }>) => RowsInMemory | undefined;
+/** Returns the number of rows of a leaf, with their values if they are in memory. undefined: they are not computed yet. */
+export type RowsOfLeaf = (
+  leaf: Extract<ResolvedPlan, { kind: "local" | "kept" }>,
+) => { readonly rowCount: number; readonly columns?: readonly (readonly unknown[])[] } | undefined;
 
 /** Returns the number of rows of a plan. undefined: only a query can tell. */
 export function knownRowCount(plan: ResolvedPlan, rowsOf: RowsOfLeaf): number | undefined {
@@ -11,6 +12,7 @@ export function knownRowCount(plan: ResolvedPlan, rowsOf: RowsOfLeaf): number | 
   const noneIf = (condition: boolean): 0 | undefined => (condition ? 0 : undefined);
   switch (plan.kind) {
     case "local":
+    case "kept":
       return rowsOf(plan)?.rowCount;
     case "project":
       return knownRowCount(plan.input, rowsOf);
@@ -33,7 +35,7 @@ export function knownRowCount(plan: ResolvedPlan, rowsOf: RowsOfLeaf): number | 
 
 /** Returns the values of a column. undefined: only a query can tell. */
 export function knownValues(plan: ResolvedPlan, column: number, rowsOf: RowsOfLeaf): readonly unknown[] | undefined {
-  if (plan.kind === "local") return rowsOf(plan)?.columns[plan.columns[column] as number];
+  if (plan.kind === "local") return rowsOf(plan)?.columns?.[plan.columns[column] as number];
   const read = plan.kind === "project" ? plan.columns[column] : undefined;
   if (plan.kind === "project" && read?.kind === "column") return knownValues(plan.input, read.index, rowsOf);
   return knownRowCount(plan, rowsOf) === 0 ? [] : undefined;

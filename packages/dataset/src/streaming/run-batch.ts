@@ -178,7 +178,7 @@ export class BatchRunner {
 
   async close(): Promise<void> {
     this.#states.close();
-    await this.#plans.endBatch();
+    await this.#plans.close();
   }
 
   async #read(one: QuerySource, after: unknown, upTo: unknown): Promise<SourceRows> {

@@ -41,6 +41,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
   let hasLooked = false;
   let listingMs = 0;
   let isFrozen = false;
+  let root: string | undefined;
   const hasOwnLimit = filesPerBatch !== undefined || bytesPerBatch !== undefined;
 
   /** undefined: the directory is missing, which says nothing about its files. */
@@ -105,7 +106,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
     },
     async read(after = 0, upTo, batch) {
       const names = found.slice(after, upTo);
-      const basePath = names.some((name) => name.includes("=")) ? await findRoot(path) : undefined;
+      const basePath = names.some((name) => name.includes("=")) ? (root ??= await findRoot(path)) : undefined;
       return batch === undefined ? parts.read(names, basePath) : await readFiles(names, { ...parts, basePath, batch });
     },
     backlog: (after) => ({ lag: found.count - after, order: hasOwnLimit ? undefined : "none" }),

@@ -46,7 +46,7 @@ export class StateStore {
   readonly #parts: StateStoreParts;
   readonly #held: Map<string, readonly HeldSegment[]> = new Map();
   /** Directories that the previous batch has replaced. They are needed until it is in the log. */
-  #replaced: readonly string[] = [];
+  #replaced: string[] = [];
   /** Steps whose segments have another layout than the query. The next batch writes them again. */
   readonly #outdated: Set<string> = new Set();
 
@@ -97,7 +97,14 @@ export class StateStore {
 
   /** Stores the changes of a batch. Returns the whole state after it. */
   async store(batch: number, changes: readonly StateChange[]): Promise<StoredState> {
-    const replaced: string[] = [];
+    const removals = Promise.allSettled(this.#replaced.map((directory) => this.#remove(directory)));
+    this.#replaced = [];
+    const stored = await this.#apply(batch, changes).finally(() => removals);
+    for (const removal of await removals) if (removal.status === "rejected") throw removal.reason;
+    return stored;
+  }
+
+  async #apply(batch: number, changes: readonly StateChange[]): Promise<StoredState> {
     const stored: Record<string, readonly Segment[]> = {};
     for (const change of changes) {
       const before = this.#held.get(change.step) ?? [];
@@ -105,12 +112,10 @@ export class StateStore {
       this.#held.set(change.step, after);
       for (const one of before.filter((other) => !after.includes(other))) {
         this.#parts.plans.release(one.rows);
-        replaced.push(one.directory);
+        this.#replaced.push(one.directory);
       }
       stored[change.step] = after.map(({ directory, rowCount, level }) => ({ directory, rowCount, level }));
     }
-    for (const directory of this.#replaced) await this.#remove(directory);
-    this.#replaced = replaced;
     return stored;
   }
 
@@ -131,7 +136,7 @@ export class StateStore {
     }
     if (addsNothing) return before;
     const news = await plans.hold(added);
-    const newCount = await plans.frame(news).count();
+    const newCount = await plans.count(news);
     if (newCount === 0) {
       plans.release(news);
       return before;
@@ -146,11 +151,11 @@ export class StateStore {
   async #write(segment: Pick<Segment, "directory" | "level">, content: ResolvedPlan): Promise<HeldSegment> {
     const { plans, checkpoint } = this.#parts;
     const rows = await plans.hold(content);
+    if (checkpoint === undefined) return { ...segment, rows, rowCount: await plans.count(rows) };
     const frame = plans.frame({
       ...rows,
       schema: rows.schema.map(({ type }, index) => ({ name: `c${index}`, type, nullable: true })),
     });
-    if (checkpoint === undefined) return { ...segment, rows, rowCount: await frame.count() };
     const directory = directoryIn(checkpoint, segment.directory);
     const { rowCount } = await frame.write.mode("overwrite").parquet(directory);
     await syncTree(directory, checkpoint);
