@@ -57,8 +57,8 @@ export const componentRound: Kernel<undefined, ForestState, Float64Array, Float6
       const row = next[owner] as number;
       next[owner] = row + 1;
       grandparents[place] = notes[owner]?.payload[row] as number;
-      if (parents[place] !== state.parents[place] || grandparents[place] !== state.grandparents[place])
-        changedCount += 1;
+      // If no grandparent changes, the trees are stars and all neighbors have the same root, even if parents have changed.
+      if (grandparents[place] !== state.grandparents[place]) changedCount += 1;
     }
     return { parents, grandparents, changedCount };
   },
