@@ -54,7 +54,7 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     { name: "tidy", group: "quick", commands: [script("tidy")] },
     { name: "doctest", group: "quick", commands: [script("doctest")] },
     { name: "api", group: "quick", commands: [script("api")] },
-    { name: "long", group: "long", commands: [script("test:long")], tools: ["javac", "mvn"] },
+    { name: "long", group: "long", commands: [script("test:long")], tools: ["javac", "mvn", "openssl"] },
     { name: "tarballs", group: "packages", commands: [script("check:packages")] },
     { name: "start", group: "packages", commands: [script("start")] },
     ...samples,

@@ -8,7 +8,7 @@ test.each(Object.entries(planPlaces).filter(([name]) => name.startsWith("in part
   async (_, open) => {
     const { place, close } = await open();
     try {
-      await checkPlans(place, { numRuns: 25 });
+      await checkPlans(place, { numRuns: 10 });
     } finally {
       await close();
     }

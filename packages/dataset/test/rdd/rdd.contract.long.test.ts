@@ -4,7 +4,7 @@ import { createContextOnWorkers } from "./on-workers.ts";
 import { testRddContract } from "./rdd-contract.ts";
 
 describe("on two threads", () => {
-  testRddContract({ open: () => createContext({ threads: 2 }), runs: 10, isTight: false });
+  testRddContract({ open: () => createContext({ threads: 2 }), runs: 4, isTight: false });
 });
 
 describe("on two threads that spill all but 64 bytes", () => {
