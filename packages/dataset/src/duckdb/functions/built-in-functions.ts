@@ -60,6 +60,8 @@ const builtIns: Readonly<Record<string, BuiltIn>> = {
   tutti_js_subtract: onText(stringType, decimals.subtract, stringType, intType),
   tutti_js_divide: onText(stringType, decimals.divide, stringType, intType),
   tutti_js_multiply: onText(stringType, decimals.multiply, stringType, intType),
+  tutti_js_remainder: onText(stringType, decimals.remainder, stringType, intType),
+  tutti_js_pmod: onText(stringType, decimals.pmod, stringType, intType),
   tutti_js_sha: {
     params: [binaryType, intType],
     result: stringType,

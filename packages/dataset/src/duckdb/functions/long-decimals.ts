@@ -43,6 +43,18 @@ export function subtract(a: string, b: string, scale: number): string {
   return add(a, b.startsWith("-") ? b.slice(1) : `-${b}`, scale);
 }
 
+/** Returns a remainder with the sign of the dividend. `scale` is the larger scale of both. The divisor is not 0. */
+export function remainder(a: string, b: string, scale: number): string {
+  const atScale = ([unscaled, own]: readonly [bigint, number]): bigint => unscaled * 10n ** BigInt(scale - own);
+  return textOf(atScale(digitsOf(a)) % atScale(digitsOf(b)), scale);
+}
+
+/** Like `remainder`, but not negative for a positive divisor. */
+export function pmod(a: string, b: string, scale: number): string {
+  const rest = remainder(a, b, scale);
+  return rest.startsWith("-") ? remainder(add(rest, b, scale), b, scale) : rest;
+}
+
 /** Returns a non-negative decimal with exactly `scale` digits after the point. */
 export function rounded(text: string, scale: number, ties: "up" | "even"): string {
   const [unscaled, own] = digitsOf(text);

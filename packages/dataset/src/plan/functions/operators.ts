@@ -2,6 +2,7 @@ import { asDecimal } from "../coercion.ts";
 import {
   booleanType,
   boundedDecimal,
+  decimalPrecisionMax,
   doubleType,
   intervalType,
   isIntegral,
@@ -87,6 +88,27 @@ function quotient(args: readonly SqlArgument[], type: DataType): string {
   return guarded(b, `${asDouble(a)} / ${b.sql}`);
 }
 
+/** Computes a remainder in JavaScript, because the engine uses doubles if no decimal type holds both arguments. undefined: one does. */
+function longRemainder(name: "remainder" | "pmod", [a, b]: readonly SqlArgument[], type: DataType): string | undefined {
+  if (type.kind !== "decimal" || a === undefined || b === undefined) return undefined;
+  const wholeDigits = [a, b].map((arg) => asDecimal(arg.type)).map(({ precision, scale }) => precision - scale);
+  if (Math.max(...wholeDigits) + type.scale <= decimalPrecisionMax) return undefined;
+  return `CAST(tutti_js_${name}((${a.sql})::VARCHAR, ${orNull(b)}::VARCHAR, ${type.scale}) AS ${sqlType(type)})`;
+}
+
+const remainder: FunctionRow["sql"] = (args, type) =>
+  guarded(args[1], longRemainder("remainder", args, type) ?? `${args[0]?.sql} % ${args[1]?.sql}`);
+
+const tryRemainder: FunctionRow["sql"] = (args, type) =>
+  longRemainder("remainder", args, type) ?? `${args[0]?.sql} % ${orNull(args[1])}`;
+
+const positiveRemainder: FunctionRow["sql"] = (args, type) => {
+  const [a, b] = args;
+  const rest = `${a?.sql} % ${b?.sql}`;
+  const native = `CASE WHEN ${rest} < 0 THEN (${rest} + ${b?.sql}) % ${b?.sql} ELSE ${rest} END`;
+  return guarded(b, longRemainder("pmod", args, type) ?? native);
+};
+
 /** A type of at most 38 digits may have fewer digits after the point than the exact result, which the engine gives. */
 const arithmetic =
   (operator: "+" | "-" | "*"): FunctionRow["sql"] =>
@@ -126,30 +148,14 @@ export const operators: readonly FunctionRow[] = [
   defineFunction("subtract", ["sameNumeric sameNumeric", sumType, arithmetic("-")]),
   defineFunction("multiply", ["sameNumeric sameNumeric", productType, arithmetic("*")]),
   defineFunction("divide", ["sameNumeric sameNumeric", quotientType, quotient]),
-  defineFunction("remainder", [
-    "sameNumeric sameNumeric",
-    remainderType,
-    (args) => guarded(args[1], `${args[0]?.sql} % ${args[1]?.sql}`),
-  ]),
-  defineFunction("mod", [
-    "sameNumeric sameNumeric",
-    remainderType,
-    (args) => guarded(args[1], `${args[0]?.sql} % ${args[1]?.sql}`),
-  ]),
+  defineFunction("remainder", ["sameNumeric sameNumeric", remainderType, remainder]),
+  defineFunction("mod", ["sameNumeric sameNumeric", remainderType, remainder]),
   defineFunction("div", [
     "integral integral",
     { kind: "long" },
     (args) => `CAST(${guarded(args[1], `${args[0]?.sql}::BIGINT // ${args[1]?.sql}`)} AS BIGINT)`,
   ]),
-  defineFunction("pmod", [
-    "sameNumeric sameNumeric",
-    remainderType,
-    ([a, b]) =>
-      guarded(
-        b,
-        `CASE WHEN ${a?.sql} % ${b?.sql} < 0 THEN (${a?.sql} % ${b?.sql} + ${b?.sql}) % ${b?.sql} ELSE ${a?.sql} % ${b?.sql} END`,
-      ),
-  ]),
+  defineFunction("pmod", ["sameNumeric sameNumeric", remainderType, positiveRemainder]),
   defineFunction("try_add", ["sameNumeric sameNumeric", sumType, tried("add", "+")], { nulls: "always" }),
   defineFunction("try_subtract", ["sameNumeric sameNumeric", sumType, tried("subtract", "-")], { nulls: "always" }),
   defineFunction("try_multiply", ["sameNumeric sameNumeric", productType, tried("multiply", "*")], { nulls: "always" }),
@@ -165,7 +171,7 @@ export const operators: readonly FunctionRow[] = [
     ],
     { nulls: "always" },
   ),
-  defineFunction("try_mod", ["sameNumeric sameNumeric", remainderType, ([a, b]) => `${a?.sql} % ${orNull(b)}`], {
+  defineFunction("try_mod", ["sameNumeric sameNumeric", remainderType, tryRemainder], {
     nulls: "always",
   }),
   // The engine widens the type of a constant whose negation overflows.
