@@ -1,8 +1,7 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { checkCast } from "../../plan/cast-rules.ts";
-import { isIntegral, isSameType, typeText, type DataType, type Field, type Schema } from "../../plan/data-type.ts";
+import type { Field, Schema } from "../../plan/data-type.ts";
 import { sqlError, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
-import { compileCast } from "../../plan/functions/compile-cast.ts";
 import { suggest } from "../../plan/nearest-names.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { fileNameColumn } from "../../plan/resolved-plan.ts";
@@ -12,12 +11,12 @@ import { plainName } from "../../files/location.ts";
 import { chunksOfWhole } from "../../files/read-file.ts";
 import { otherFormatError } from "../../formats/file-signature.ts";
 import { findCsv } from "./csv-scan.ts";
+import { declaredValue, mayBeAbsent } from "./declared-value.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { findJson } from "./json-scan.ts";
 import { valueOfJson } from "./json-value.ts";
 import { findParquet } from "./parquet-scan.ts";
 import { withDeclaredNulls } from "./partition-columns.ts";
-import { sqlBadValue } from "./read-error.ts";
 import type { FoundColumn, FoundFormat, FoundScan, ScanFile, ScanTools } from "./scan-format.ts";
 import { findText } from "./text-scan.ts";
 import { valueOfText, type TextRule } from "./text-value.ts";
@@ -162,6 +161,13 @@ function columnFor(scan: ScanNode, { columns }: FoundColumns, field: Field): { r
   const column = columns.find((one) => one.name.toLowerCase() === field.name.toLowerCase());
   if (column !== undefined) return { column };
   const names = columns.map(({ name }) => name);
+  if (mayBeAbsent(scan, field)) {
+    // The message names no file, so that a stream does not warn for each batch.
+    warnOnce(
+      `column ${JSON.stringify(field.name)} is missing in Parquet files, and mergeSchema reads it as NULL; ${suggest(field.name, names)}`,
+    );
+    return { column: { ...field, sql: `NULL::${sqlType(field.type)}`, hasNoNull: false } };
+  }
   throw new DatasetError(
     "schema-mismatch",
     `${scan.paths.join(", ")} has no column ${JSON.stringify(field.name)}; ${suggest(field.name, names)}`,
@@ -195,42 +201,8 @@ function ruleOf(scan: ScanNode, column: FoundColumn): TextRule {
 }
 
 function castSql(scan: ScanNode, column: FoundColumn, field: Field): string {
-  const { sql, type } = column;
   if (column.format !== undefined) return valueIn(scan, column, field);
-  if (isSameType(type, field.type)) return sql;
-  try {
-    checkCast(type, field.type);
-  } catch (thrown) {
-    const what = thrown instanceof Error ? thrown.message.replace(/^\[[a-z-]+\] /, "") : "";
-    throw new DatasetError(
-      "schema-mismatch",
-      `column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")}: ${what}`,
-      {
-        cause: thrown,
-      },
-    );
-  }
-  const cast = compileCast(sql, { from: type, to: field.type, isTry: scan.options["mode"] === "permissive" });
-  return hasFraction(type) && isIntegral(field.type) ? exactly(cast, { scan, column, field }) : cast;
-}
-
-function hasFraction({ kind }: DataType): boolean {
-  return kind === "double" || kind === "float" || kind === "decimal";
-}
-
-/** A declared whole number does not cut the fraction of a stored one. */
-function exactly(
-  cast: string,
-  { scan, column, field }: { readonly scan: ScanNode; readonly column: FoundColumn; readonly field: Field },
-): string {
-  const bad = sqlBadValue(`${column.sql}::VARCHAR`, {
-    column: column.name,
-    type: typeText(field.type),
-    isGuessed: false,
-    paths: scan.paths,
-  });
-  const other = scan.options["mode"] === "permissive" ? "NULL" : bad;
-  return `CASE WHEN trunc(${column.sql}) <> ${column.sql} THEN ${other} ELSE ${cast} END`;
+  return declaredValue(column.sql, { scan, column: field.name, from: column.type, to: field.type });
 }
 
 /** True if a part of the files has the same columns and types as all files together. */

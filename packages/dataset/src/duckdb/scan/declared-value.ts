@@ -1,0 +1,76 @@
+/** Converts values that files store with a type, as Parquet does, to the types that a schema declares. */
+import { DatasetError } from "../../base/dataset-error.ts";
+import { checkCast } from "../../plan/cast-rules.ts";
+import { isIntegral, isSameType, typeText, type DataType, type Field } from "../../plan/data-type.ts";
+import { compileCast } from "../../plan/functions/compile-cast.ts";
+import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
+import { sqlBadValue } from "./read-error.ts";
+
+interface Conversion {
+  readonly scan: ScanNode;
+  /** The name of the column, for messages. */
+  readonly column: string;
+  readonly from: DataType;
+  readonly to: DataType;
+}
+
+/** Returns a stored value in its declared type. The rules for a column also hold for its elements and fields. */
+export function declaredValue(sql: string, conversion: Conversion): string {
+  const { from, to } = conversion;
+  if (isSameType(from, to)) return sql;
+  // An inner lambda hides the variable of an outer one, which its body does not need.
+  if (from.kind === "array" && to.kind === "array") {
+    const element = declaredValue("tutti_d", { ...conversion, from: from.element, to: to.element });
+    return `list_transform(${sql}, lambda tutti_d: ${element})`;
+  }
+  if (from.kind === "map" && to.kind === "map") {
+    const key = declaredValue("tutti_d['key']", { ...conversion, from: from.key, to: to.key });
+    const value = declaredValue("tutti_d['value']", { ...conversion, from: from.value, to: to.value });
+    return `map_from_entries(list_transform(map_entries(${sql}), lambda tutti_d: {'key': ${key}, 'value': ${value}}))`;
+  }
+  if (from.kind === "struct" && to.kind === "struct") {
+    const fields = to.fields.map((field) => declaredField(sql, field, { ...conversion, stored: from.fields }));
+    if (!fields.includes(undefined)) return `CASE WHEN ${sql} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
+  }
+  return castValue(sql, conversion);
+}
+
+/** True if a declared column or field is NULL where the files lack it. */
+export function mayBeAbsent({ format, options }: ScanNode, { nullable }: Field): boolean {
+  return nullable && format === "parquet" && options["mergeSchema"] === true;
+}
+
+/** Returns an argument of `struct_pack`. undefined: the stored struct lacks the field. */
+function declaredField(
+  struct: string,
+  field: Field,
+  { stored, ...conversion }: Conversion & { readonly stored: readonly Field[] },
+): string | undefined {
+  const own = stored.find(({ name }) => name.toLowerCase() === field.name.toLowerCase());
+  if (own === undefined)
+    return mayBeAbsent(conversion.scan, field) ? `${sqlName(field.name)} := NULL::${sqlType(field.type)}` : undefined;
+  const value = `struct_extract(${struct}, ${sqlText(own.name)})`;
+  return `${sqlName(field.name)} := ${declaredValue(value, { ...conversion, from: own.type, to: field.type })}`;
+}
+
+function castValue(sql: string, { scan, column, from, to }: Conversion): string {
+  try {
+    checkCast(from, to);
+  } catch (thrown) {
+    const what = thrown instanceof Error ? thrown.message.replace(/^\[[a-z-]+\] /, "") : "";
+    throw new DatasetError("schema-mismatch", `column ${JSON.stringify(column)} of ${scan.paths.join(", ")}: ${what}`, {
+      cause: thrown,
+    });
+  }
+  const isTry = scan.options["mode"] === "permissive";
+  const cast = compileCast(sql, { from, to, isTry });
+  if (!hasFraction(from) || !isIntegral(to)) return cast;
+  // A declared whole number does not cut the fraction of a stored one.
+  const bad = sqlBadValue(`${sql}::VARCHAR`, { column, type: typeText(to), isGuessed: false, paths: scan.paths });
+  return `CASE WHEN trunc(${sql}) <> ${sql} THEN ${isTry ? "NULL" : bad} ELSE ${cast} END`;
+}
+
+function hasFraction({ kind }: DataType): boolean {
+  return kind === "double" || kind === "float" || kind === "decimal";
+}
