@@ -46,7 +46,7 @@ export class StateStore {
   readonly #parts: StateStoreParts;
   readonly #held: Map<string, readonly HeldSegment[]> = new Map();
   /** Directories that the previous batch has replaced. They are needed until it is in the log. */
-  #replaced: string[] = [];
+  readonly #replaced: string[] = [];
   /** Steps whose segments have another layout than the query. The next batch writes them again. */
   readonly #outdated: Set<string> = new Set();
 
@@ -97,10 +97,11 @@ export class StateStore {
 
   /** Stores the changes of a batch. Returns the whole state after it. */
   async store(batch: number, changes: readonly StateChange[]): Promise<StoredState> {
-    const removals = Promise.allSettled(this.#replaced.map((directory) => this.#remove(directory)));
-    this.#replaced = [];
-    const stored = await this.#apply(batch, changes).finally(() => removals);
-    for (const removal of await removals) if (removal.status === "rejected") throw removal.reason;
+    const removals = this.#replaced.splice(0).map((directory) => this.#remove(directory));
+    const applying = this.#apply(batch, changes);
+    // Nothing may still run after a failure, because the query then releases its checkpoint.
+    await Promise.allSettled([applying, ...removals]);
+    const [stored] = await Promise.all([applying, ...removals]);
     return stored;
   }
 
