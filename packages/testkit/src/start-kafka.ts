@@ -135,7 +135,8 @@ export async function startKafka(
   const valuesIn = ({ source }: RegExp): readonly string[] => {
     const consumer = ["-cp", fetched.classPath, "org.apache.kafka.tools.consumer.ConsoleConsumer"];
     const wanted = ["--bootstrap-server", servers, "--include", source, "--from-beginning"];
-    const until = ["--isolation-level", "read_committed", "--timeout-ms", "5000"];
+    // The timeout includes joining the group, which takes long on a busy machine.
+    const until = ["--isolation-level", "read_committed", "--timeout-ms", "30000"];
     const { stdout } = spawnSync("java", [...javaOptions, ...consumer, ...wanted, ...until], {
       encoding: "utf8",
       maxBuffer: 1 << 28,

@@ -34,7 +34,8 @@ function dyingWriter(writer: RecordWriter): RecordWriter {
       await writer.transact(async (add) => {
         await fill(async (records) => {
           await add(records);
-          dieAt(records[0]?.topic === output ? "rows-added" : "number-added", current);
+          // The number of the batch is sent together with its last rows.
+          for (const { topic } of records) dieAt(topic === output ? "rows-added" : "number-added", current);
         });
         void whileCommitting();
       });
