@@ -1,11 +1,11 @@
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { createGraph } from "../src/graph/index.ts";
-import { createContext, struct, t, withJobName } from "../src/index.ts";
+import { struct, t, withJobName } from "../src/index.ts";
 import { linearRegression } from "../src/ml/index.ts";
 import { stream } from "../src/streaming/index.ts";
+import { openWithFolder } from "./open-with-folder.ts";
 
-const tutti = createContext({ partitionedPlans: "always" });
-afterAll(() => tutti.close());
+const { tutti, directory } = await openWithFolder({ partitionedPlans: "always" });
 
 async function labelsOf(run: () => Promise<unknown>): Promise<readonly (string | undefined)[]> {
   const labels: (string | undefined)[] = [];
@@ -17,6 +17,7 @@ async function labelsOf(run: () => Promise<unknown>): Promise<readonly (string |
 }
 
 const frame = tutti.createDataFrame([1, 2, 3].map((x) => ({ x, y: 2 * x })));
+await frame.write.parquet(`${directory}/in`);
 
 test.each<[string, () => Promise<unknown>]>([
   ["an RDD", async () => await tutti.range(10).count()],
@@ -26,16 +27,16 @@ test.each<[string, () => Promise<unknown>]>([
     "a stream",
     async () => {
       const rows = stream(tutti)
-        .schema(struct({ x: t.int }))
-        .from(
-          (async function* () {
-            yield { x: 1 };
-          })(),
-        );
+        .schema(struct({ x: t.double }))
+        .parquet(`${directory}/in`);
       const query = await rows
         .groupBy("x")
         .count()
-        .writeTo(() => undefined, { mode: "complete" });
+        .writeTo(() => undefined, {
+          mode: "complete",
+          trigger: "available-now",
+          checkpoint: `${directory}/checkpoint`,
+        });
       await query.finished;
     },
   ],
