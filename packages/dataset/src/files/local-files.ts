@@ -56,7 +56,9 @@ export const localFiles: FileAccess = {
       throw new DatasetError("write-failed", `${name} cannot be written: ${String(thrown)}`, { cause: thrown });
     } finally {
       // It is missing if it could not be opened.
-      await unlink(pending).catch(() => undefined);
+      await unlink(pending).catch((thrown: unknown) => {
+        if ((thrown as NodeJS.ErrnoException).code !== "ENOENT") throw thrown;
+      });
     }
   },
   async makeDirectory(name) {

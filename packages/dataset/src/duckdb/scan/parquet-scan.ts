@@ -41,7 +41,7 @@ export async function findParquet(
   const call: RelationParts["call"] = (some, options) => readCall(some, { isUnion, options });
   const first = isUnion && !isMerged ? await columnsOf(call(files.slice(0, 1)), engine) : undefined;
   const names = first && new Set(first.map(({ name }) => name));
-  const present = ((isUnion ? undefined : single) ?? (await columnsOf(call(files), engine))).filter(
+  const present = (single ?? (await columnsOf(call(files), engine))).filter(
     ({ name }) => names === undefined || names.has(name) || partitionNamed(partitions, name) !== undefined,
   );
   const filled = partitions.length > 0 ? new Set<string>() : await columnsWithoutNull(scan, files, engine);
