@@ -4,12 +4,17 @@ import { hideSecrets } from "../../base/hide-secrets.ts";
 import { plainName } from "../../files/location.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import type { EngineColumn, EngineConnection } from "../connection/engine-connection.ts";
+import { leavesOfSchema, schemaNodeColumns, type SchemaLeaf, type SchemaNode } from "./parquet-schema.ts";
 import { fileList, type ScanFile } from "./scan-format.ts";
 import { warnOfUnread } from "./unread-columns.ts";
 
 /** A column or a nested field of Parquet files that has no fields itself. */
 export interface ParquetLeaf {
+  /** The column's name, followed by the names of the fields: `address.city`. */
   readonly name: string;
+  readonly column: string;
+  /** True if it is inside a struct, a list or a map. */
+  readonly isNested: boolean;
   /** The engine's types for it. */
   readonly types: readonly string[];
   /** The first file with each of the types. */
@@ -26,31 +31,33 @@ export async function leavesOf(found: readonly ScanFile[], engine: EngineConnect
   const sources = [...paths.keys()];
   // A damaged file is reported when its rows are read, because a filter may exclude it.
   const fields = await fieldsOf(sources, engine).catch(() => []);
-  const firstNames = new Set(fields.flatMap(({ file, name }) => (file === sources[0] ? [name.toLowerCase()] : [])));
-  const byName = [...Map.groupBy(fields, ({ name }) => name)].sort(([left], [right]) => (left < right ? -1 : 1));
-  return byName.map(([name, named]) => {
-    const filesByType = new Map<string, string>();
-    // Nested fields may have the name of a column, so that a file has a list of types for a name.
-    for (const [file, own] of Map.groupBy(named, (field) => field.file)) {
-      const type = own.map((field) => field.type).join(", ");
-      if (!filesByType.has(type)) filesByType.set(type, paths.get(file) ?? file);
-    }
-    return {
-      name,
-      types: [...filesByType.keys()],
-      files: [...filesByType.values()],
-      isInFirst: firstNames.has(name.toLowerCase()),
-      digits: named.reduce((most, { digits }) => Math.max(most, digits), 0),
-    };
-  });
+  // The engine matches the columns of different files without regard to case.
+  const byName = [...Map.groupBy(fields, ({ name }) => name.toLowerCase())];
+  return byName
+    .sort(([left], [right]) => (left < right ? -1 : 1))
+    .map(([, named]) => {
+      const filesByType = new Map<string, string>();
+      // A file has several types for a name if the names of its columns differ only in case.
+      for (const [file, own] of Map.groupBy(named, (field) => field.file)) {
+        const type = own.map((field) => field.type).join(", ");
+        if (!filesByType.has(type)) filesByType.set(type, paths.get(file) ?? file);
+      }
+      const { name, column, isNested } = named[0] as StoredField;
+      return {
+        name,
+        column,
+        isNested,
+        types: [...filesByType.keys()],
+        files: [...filesByType.values()],
+        isInFirst: named.some(({ file }) => file === sources[0]),
+        digits: named.reduce((most, { digits }) => Math.max(most, digits), 0),
+      };
+    });
 }
 
 /** A leaf of one file. */
-interface StoredField {
+interface StoredField extends SchemaLeaf {
   readonly file: string;
-  readonly name: string;
-  readonly type: string;
-  readonly digits: number;
 }
 
 /** Up to this many files, reading all their leaves takes less than a query that finds the files with other schemas. */
@@ -58,19 +65,21 @@ const fewFilesMax = 16;
 
 /** Returns the leaves of the first file, and at least of the first file with each schema, ordered by the names of the files. */
 async function fieldsOf(sources: readonly string[], engine: EngineConnection): Promise<readonly StoredField[]> {
-  const leavesIn = (files: readonly string[]): string =>
-    `FROM parquet_schema(${fileList(files)}) WHERE num_children IS NULL`;
   let files = sources;
   if (sources.length > fewFilesMax) {
-    const schema = "list((name, duckdb_type, precision) ORDER BY column_id)";
-    const schemas = `SELECT file_name, ${schema} AS leaves ${leavesIn(sources)} GROUP BY 1`;
-    const firsts = await engine.rows(`SELECT min(file_name) FROM (${schemas}) GROUP BY leaves`);
+    const schema = `list((${schemaNodeColumns}) ORDER BY column_id)`;
+    const schemas = `SELECT file_name, ${schema} AS nodes FROM parquet_schema(${fileList(sources)}) GROUP BY 1`;
+    const firsts = await engine.rows(`SELECT min(file_name) FROM (${schemas}) GROUP BY nodes`);
     files = [...new Set([...sources.slice(0, 1), ...firsts.map(([file]) => file as string)])];
   }
-  const rows = await engine.rows(`SELECT file_name, name, duckdb_type, precision, column_id ${leavesIn(files)}`);
-  return (rows as readonly (readonly [string, string, string, bigint | null, bigint])[])
-    .toSorted((left, right) => (left[0] === right[0] ? Number(left[4] - right[4]) : left[0] < right[0] ? -1 : 1))
-    .map(([file, name, type, digits]) => ({ file, name, type, digits: Number(digits ?? 0) }));
+  const query = `SELECT file_name, column_id, ${schemaNodeColumns} FROM parquet_schema(${fileList(files)})`;
+  const rows = (await engine.rows(query)) as readonly (readonly [string, bigint, ...SchemaNode])[];
+  return [...Map.groupBy(rows, ([file]) => file)]
+    .sort(([left], [right]) => (left < right ? -1 : 1))
+    .flatMap(([file, own]) => {
+      const nodes = own.sort((left, right) => Number(left[1] - right[1])).map(([, , ...node]) => node);
+      return leavesOfSchema(nodes).map((leaf) => ({ ...leaf, file }));
+    });
 }
 
 /** Types that hold all values of the types before them. */
@@ -91,10 +100,10 @@ const nullType = '"NULL"';
  */
 export function hasSeveralTypes({ schema, paths }: ScanNode, leaves: readonly ParquetLeaf[]): boolean {
   const declared = new Set(schema?.map(({ name }) => name.toLowerCase()));
-  for (const { name, types, files } of leaves) {
+  for (const { name, column, types, files } of leaves) {
     const typed = types.filter((type) => type !== nullType);
     const fits = typed.length < 2 || widenings.some((wide) => typed.every((type) => wide.includes(type)));
-    if (fits || declared.has(name.toLowerCase())) continue;
+    if (fits || declared.has(column.toLowerCase())) continue;
     const [one, other] = typed.map((type) => `${type} in ${files[types.indexOf(type)]}`);
     throw new DatasetError(
       "schema-mismatch",
@@ -105,8 +114,6 @@ export function hasSeveralTypes({ schema, paths }: ScanNode, leaves: readonly Pa
 }
 
 const decimalDigitsMax = 38;
-/** Writers use different names for the element of a list. */
-const elementNames: ReadonlySet<string> = new Set(["element", "item", "array", "array_element"]);
 
 /** False if `warnOfLosses` would find nothing in a single file with these columns. The engine reads long decimals as doubles. */
 export function mayLoseDigits({ schema }: ScanNode, columns: readonly EngineColumn[]): boolean {
@@ -121,7 +128,7 @@ export function warnOfLosses({ schema, options }: ScanNode, leaves: readonly Par
   const warn = ({ name, files }: ParquetLeaf, what: string): void =>
     warnOnce(hideSecrets(`${files[0]}, column ${JSON.stringify(name)}: ${what}`));
   for (const leaf of leaves) {
-    const declared = schema?.find(({ name }) => name.toLowerCase() === leaf.name.toLowerCase());
+    const declared = schema?.find(({ name }) => !leaf.isNested && name.toLowerCase() === leaf.name.toLowerCase());
     const isRead = schema === undefined || (declared !== undefined && declared.type.kind !== "double");
     if (leaf.digits > decimalDigitsMax && isRead) {
       warn(
@@ -134,7 +141,7 @@ export function warnOfLosses({ schema, options }: ScanNode, leaves: readonly Par
     }
   }
   if (schema !== undefined || options["mergeSchema"] === true) return;
-  const added = leaves.filter(({ name, isInFirst }) => !isInFirst && !elementNames.has(name));
+  const added = leaves.filter(({ isInFirst }) => !isInFirst);
   for (const [file = "", own] of Map.groupBy(added, ({ files }) => files[0])) {
     warnOfUnread(
       file,

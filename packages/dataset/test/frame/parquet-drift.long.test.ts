@@ -1,0 +1,47 @@
+import { copyFile, mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { collectWarnings } from "@tutti/testkit";
+import { afterAll, describe, expect, test } from "vitest";
+import { createContext } from "../../src/index.ts";
+
+const tutti = createContext();
+const root = await mkdtemp(path.join(tmpdir(), "tutti-drift-"));
+afterAll(async () => {
+  await tutti.close();
+  await rm(root, { recursive: true });
+});
+
+describe.each([2, 20])("of %i Parquet files", (fileCount) => {
+  /** Returns a directory whose last file has other columns than the files before it. */
+  async function write(first: string, last: string): Promise<string> {
+    const directory = await mkdtemp(path.join(root, "case-"));
+    const nameOf = (index: number): string => path.join(directory, `${100 + index}.parquet`);
+    await tutti.sparkSql(`select ${first}`).write.parquet(nameOf(0), { singleFile: true });
+    for (let index = 1; index < fileCount - 1; index += 1) await copyFile(nameOf(0), nameOf(index));
+    await tutti.sparkSql(`select ${last}`).write.parquet(nameOf(fileCount - 1), { singleFile: true });
+    return directory;
+  }
+
+  test.each([
+    ["array(1) a, array(1.5d) b", "array(2) b, array(2.5d) a", { a: [2.5], b: [2] }],
+    ["1 a", "2.5d A", { a: 2.5 }],
+    ["1 id, named_struct('id', 1) s", "2L id, named_struct('id', 3) s", { id: 2n, s: { id: 3 } }],
+  ])("the last keeps its values if it changes %s to %s", async (first, last, wanted) => {
+    expect(await tutti.read.parquet(await write(first, last)).collect()).toContainEqual(wanted);
+  });
+
+  test("the last may add a list beside another list", async () => {
+    const directory = await write("array(1) xs", "array(2) xs, array('a') ys");
+    expect(await tutti.read.parquet(directory, { mergeSchema: true }).collect()).toContainEqual({ xs: [2], ys: ["a"] });
+    const warnings = await collectWarnings(async () => {
+      expect(await tutti.read.parquet(directory).collect()).toContainEqual({ xs: [2] });
+    });
+    expect(warnings).toEqual([expect.stringContaining("ys")]);
+  });
+
+  test("the error for types that do not fit names the nested field", async () => {
+    const directory = await write("array(named_struct('v', 1)) xs", "array(named_struct('v', 'a')) xs");
+    await expect(tutti.read.parquet(directory).collect()).rejects.toThrow(/column "xs.v"\nthe type is INTEGER in/);
+  });
+});
