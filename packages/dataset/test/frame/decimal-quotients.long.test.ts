@@ -88,3 +88,38 @@ test("NULL stays NULL if a decimal is rounded to more places before the point th
     select round(x, -3) as up, bround(x, -3) as even from values (1.5), (null) as given(x)`.collect();
   expect(rows.map(({ up, even }) => `${String(up)} ${String(even)}`)).toEqual(["0 0", "null null"]);
 });
+
+// The results of Spark.
+test.each([
+  ["bround(x, 1)", "decimal(38,2)", `${"9".repeat(36)}.99`, `1${"0".repeat(36)}.0`],
+  ["bround(x)", "decimal(38,38)", "0.5", "0"],
+  ["bround(x)", "decimal(38,38)", "0.51", "1"],
+  ["bround(x, -1)", "double", "25", "20"],
+  ["bround(x, -2)", "float", "-250", "-200"],
+  ["round(x, 3)", "double", "4.999999999999999e-4", "0"],
+  ["round(x, 2)", "float", "1.005", "1"],
+])("%s of the %s %s is %s", async (call, type, text, wanted) => {
+  const frame = tutti.createDataFrame([{ text }]).selectExpr(`cast(text as ${type}) as x`);
+  const [row] = await frame.select(expr(call).as("rounded")).collect();
+  expect(String(row?.rounded)).toBe(wanted);
+});
+
+test("bround of a decimal is exact, whatever its precision", async () => {
+  const cases = decimalType.chain((type) => {
+    const values = fc.array(digitsOf(type.precision), { minLength: 40, maxLength: 40 });
+    return fc.record({ type: fc.constant(type), cut: fc.nat(type.scale), values });
+  });
+  const property = fc.asyncProperty(cases, async ({ type: { precision, scale }, cut, values }) => {
+    const step = 10n ** BigInt(cut);
+    const all = values.flatMap((digits) => [digits, (digits / step) * step + step / 2n]);
+    const even = (digits: bigint): bigint => {
+      const [down, twice] = [sizeOf(digits) / step, 2n * (sizeOf(digits) % step)];
+      return (down + (twice === step ? down % 2n : BigInt(twice > step))) * (digits < 0n ? -1n : 1n);
+    };
+    const rows = all.map((digits) => ({ x: createDecimal(digits, scale) }));
+    const frame = tutti.createDataFrame(rows, struct({ x: t.decimal(precision, scale) }));
+    const found = await frame.select(expr(`bround(x, ${scale - cut})`).as("even")).collect();
+    expect(found.map((row) => row.even)).toMatchObject(all.map((digits) => ({ unscaled: even(digits) })));
+  });
+  await fc.assert(property, { numRuns: 60, seed: 52, endOnFailure: true });
+});

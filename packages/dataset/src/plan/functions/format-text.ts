@@ -2,7 +2,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { isIntegral, stringType, typeText } from "../data-type.ts";
 import { compileCast } from "./compile-cast.ts";
 import type { SqlArgument } from "./function-row.ts";
-import { roundHalfEven } from "./round-sql.ts";
+import { roundNumber } from "./round-sql.ts";
 import { sqlText } from "./sql-type.ts";
 
 /** Formats a number with commas between thousands. A tie goes to the even digit, as in Java's `DecimalFormat`. NULL: `digits` is negative. */
@@ -21,7 +21,7 @@ export function formatNumber([value, digits]: readonly SqlArgument[]): string {
 
 /** The engine formats doubles only, which have fewer digits. */
 function exactText(value: SqlArgument, digits: number): string {
-  const rounded = isIntegral(value.type) ? value.sql : roundHalfEven(value, String(digits));
+  const rounded = isIntegral(value.type) ? value.sql : roundNumber(value, String(digits), "even");
   const text = `((${rounded})::DECIMAL(38,${digits}))::VARCHAR`;
   const whole = `split_part(ltrim(t, '-'), '.', 1)`;
   const grouped = `ltrim(reverse(regexp_replace(reverse(CASE WHEN ${whole} = '' THEN '0' ELSE ${whole} END), '([0-9]{3})', '\\1,', 'g')), ',')`;

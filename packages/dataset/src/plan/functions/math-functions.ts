@@ -17,7 +17,7 @@ import { compileCast } from "./compile-cast.ts";
 import { rescaled, unscaled } from "./decimal-sql.ts";
 import { defineFunction, unlessNull, type FunctionRow, type SqlArgument } from "./function-row.ts";
 import { extremeOfList, hasInnerNulls } from "./nested-order.ts";
-import { roundHalfEven } from "./round-sql.ts";
+import { roundNumber } from "./round-sql.ts";
 import { sqlError, sqlType } from "./sql-type.ts";
 
 /** Functions of one double that Spark and the engine compute in the same way, by the same name. */
@@ -57,20 +57,13 @@ const roundType = ([arg, digits]: readonly Resolved[]): DataType => {
 };
 
 const round =
-  (halfEven: boolean): FunctionRow["sql"] =>
+  (ties: "up" | "even"): FunctionRow["sql"] =>
   ([value, digits], type) => {
-    const places = digits?.sql ?? "0";
-    const isWhole = digits === undefined || (typeof digits.literal === "number" && digits.literal >= 0);
-    if (halfEven && isWhole && value !== undefined && !isIntegral(value.type))
-      return `(${roundHalfEven(value, places)})::${sqlType(type)}`;
-    const name = halfEven ? "system.main.round_even" : "round";
-    if (value?.type.kind === "double" || value?.type.kind === "float") {
-      // Rounds the decimal text of a double, as Spark does: 2.675 is not 2.67499….
-      return `CASE WHEN isfinite(${value.sql}) AND abs(${value.sql}) < 1e15 AND ${places} BETWEEN 0 AND 15 THEN ${name}(CAST(${value.sql}::VARCHAR AS DECIMAL(38,18)), ${places})::${sqlType(type)} ELSE round(${value.sql}, ${places})::${sqlType(type)} END`;
-    }
-    const rounded = `${name}(${value?.sql}, ${places})::${sqlType(type)}`;
+    if (value === undefined) return "NULL";
+    const rounded = `(${roundNumber(value, digits?.sql ?? "0", ties)})::${sqlType(type)}`;
+    const keepsUnits = digits === undefined || (typeof digits.literal === "number" && digits.literal >= 0);
     // The engine returns 0 for NULL if it rounds away all digits of a decimal's type.
-    return value?.type.kind === "decimal" && !isWhole
+    return value.type.kind === "decimal" && !keepsUnits
       ? `CASE WHEN ${value.sql} IS NOT NULL THEN ${rounded} END`
       : rounded;
   };
@@ -180,8 +173,8 @@ export const mathFunctions: readonly FunctionRow[] = [
   defineFunction("atan2", ["double double", doubleType, "atan2($1 + 0.0::DOUBLE, $2 + 0.0::DOUBLE)"]),
   defineFunction("hypot", ["double double", doubleType, "tutti_hypot($1, $2)"]),
   double("rint", "system.main.round_even($1, 0)"),
-  defineFunction("round", ["numeric int?", roundType, round(false)]),
-  defineFunction("bround", ["numeric int?", roundType, round(true)]),
+  defineFunction("round", ["numeric int?", roundType, round("up")]),
+  defineFunction("bround", ["numeric int?", roundType, round("even")]),
   defineFunction("ceil", ["numeric int?", wholeType, toWhole("ceil")]),
   defineFunction("ceiling", ["numeric int?", wholeType, toWhole("ceil")]),
   defineFunction("floor", ["numeric int?", wholeType, toWhole("floor")]),
