@@ -6,12 +6,12 @@ import { isTypedArray } from "node:util/types";
  */
 export function deepCopy(value: unknown, copies?: Map<object, unknown>): unknown {
   if (typeof value !== "object" || value === null) return value;
+  const known = copies?.get(value);
+  if (known !== undefined) return known;
   if (Buffer.isBuffer(value)) return Buffer.from(value);
   if (isTypedArray(value)) return value.slice();
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === Date.prototype) return new Date(value as Date);
-  const known = copies?.get(value);
-  if (known !== undefined) return known;
   const copy = emptyLike(value, prototype);
   if (copy === undefined) return value;
   let seen = copies;

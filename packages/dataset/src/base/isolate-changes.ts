@@ -14,7 +14,12 @@ export function isolateChanges<T>(change: (value: unknown, other: T) => unknown,
   try {
     const result = change(value, other);
     changed = changedObjects();
-    return changed.length === 0 ? result : withCopiesOf(changed, result);
+    if (changed.length === 0) return result;
+    const after = isCopyable(result) ? contentsBelow(result) : new Map<object, Content>();
+    // No copy can replace an object that the result holds in a private field or a closure, so that object keeps its changes.
+    if (changed.some((one) => !after.has(one)) && hasNewHolder(result, before, after))
+      changed = changed.filter((one) => after.has(one));
+    return withCopiesOf(changed, result, after);
   } finally {
     for (const one of changed ?? changedObjects()) restore(one, before.get(one) as Content);
   }
@@ -44,17 +49,36 @@ function partsIn(content: Content): readonly object[] {
 }
 
 /** Returns the content of an object and of all objects that it reaches. */
-function contentsBelow(root: object): ReadonlyMap<object, Content> {
+function contentsBelow(root: object): Contents {
   const contents = new Map([[root, contentOf(root)]]);
   for (const content of contents.values())
     for (const part of partsIn(content)) if (!contents.has(part)) contents.set(part, contentOf(part));
   return contents;
 }
 
+type Contents = ReadonlyMap<object, Content>;
+
+/** True if a result has a new function, accessor or instance with hidden state. Those can reach objects that `contentsBelow` misses. */
+function hasNewHolder(result: unknown, before: Contents, after: Contents): boolean {
+  const holdersIn = (contents: Contents): readonly unknown[] =>
+    [...contents].flatMap(([owner, content]) =>
+      Array.isArray(content) ? [...content.filter(isHolder), ...gettersOf(owner)] : [],
+    );
+  const old = new Set(holdersIn(before));
+  return isHolder(result) || holdersIn(after).some((holder) => !old.has(holder));
+}
+
+function isHolder(value: unknown): boolean {
+  return typeof value === "function" || (typeof value === "object" && value !== null && !isCopyable(value));
+}
+
+function gettersOf(owner: object): readonly unknown[] {
+  const properties: readonly { readonly get?: unknown }[] = Object.values(Object.getOwnPropertyDescriptors(owner));
+  return properties.flatMap(({ get }) => get ?? []);
+}
+
 /** Copies the given objects in a value, and the objects that reach them. All others keep their identity. */
-function withCopiesOf(changed: readonly object[], value: unknown): unknown {
-  if (!isCopyable(value)) return value;
-  const contents = contentsBelow(value);
+function withCopiesOf(changed: readonly object[], value: unknown, contents: Contents): unknown {
   const owners = new Map([...contents.keys()].map((one) => [one, [] as object[]]));
   for (const [owner, content] of contents) for (const part of partsIn(content)) owners.get(part)?.push(owner);
   const copied = new Set(changed);

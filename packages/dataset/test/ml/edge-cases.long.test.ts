@@ -117,6 +117,45 @@ test("an update recognizes a constant as its state, and in a state that it chang
   expect(new Map(await counts.collect()).get(3)?.count).toBe(3);
 });
 
+test("a date or a typed array stays the same object in a state that an update changes", async () => {
+  const [never, none] = [new Date(0), new Float64Array(1)];
+  const states = await chain.pregel<{ count: number; at: Date; values: Float64Array }, number>({
+    start: () => ({ count: 0, at: never, values: none }),
+    send: ({ targetValue }, { toTarget }) => void (targetValue.count < 3 && toTarget(1)),
+    merge: Math.min,
+    update: (state) => ((state.count += state.at === never && state.values === none ? 1 : 100), state),
+  });
+  expect(new Map(await states.collect()).get(3)?.count).toBe(3);
+});
+
+interface Counter {
+  count: number;
+}
+
+class PrivateCounter implements Counter {
+  readonly #inner: Counter;
+  constructor(inner: Counter) {
+    this.#inner = inner;
+  }
+  get count(): number {
+    return this.#inner.count;
+  }
+}
+
+test.each<[string, (inner: Counter) => Counter]>([
+  ["a private field", (inner) => new PrivateCounter(inner)],
+  ["a closure", (inner) => Object.defineProperty({ count: 0 }, "count", { get: () => inner.count })],
+])("an update keeps its change if its result holds the state in %s", async (_, wrap) => {
+  const states = await chain.pregel<Counter, number>({
+    start: () => ({ count: 0 }),
+    send: ({ targetValue }, { toTarget }) => void (targetValue.count === 0 && toTarget(5)),
+    merge: Math.min,
+    update: (state, added) => ((state.count += added), wrap(state)),
+    roundsMax: 3,
+  });
+  expect(new Map(await states.collect()).get(3)?.count).toBe(5);
+});
+
 test("an update that changes a state which all vertices start with changes only its own", async () => {
   const make = () => ({
     list: [0],
