@@ -23,6 +23,13 @@ export const macros: readonly string[] = [
      when isinf(x) then case when x > 0 then 'Infinity' else '-Infinity' end
      when x = 0 or (abs(x) >= 1e-3 and abs(x) < 1e7) then case when contains(shortest, 'e') then x::DECIMAL(38,17)::VARCHAR else shortest end
      else tutti_scientific(shortest, x) end`,
+  // Writes a number without its exponent, with which the engine's cast to a decimal loses digits. No decimal needs more than 40 zeros.
+  `create macro tutti_plain_number(number) as case when contains(lower(number), 'e') then list_transform(
+     list_transform([regexp_extract(number, '^([+-]?)([0-9]*)[.]?([0-9]*)[eE](.*)', ['sign', 'whole', 'fraction', 'exponent'])], lambda m: {
+       'sign': m['sign'],
+       'digits': repeat('0', 40) || m['whole'] || m['fraction'] || repeat('0', 40),
+       'point': greatest(0, least(1e9, 40 + length(m['whole']) + m['exponent']::DOUBLE))::INTEGER }),
+     lambda n: n['sign'] || '0' || left(n['digits'], n['point']) || '.' || substr(n['digits'], n['point'] + 1))[1] else number end`,
   `create macro tutti_is_utc() as current_setting('TimeZone') in ('UTC', 'Etc/UTC')`,
   // Microseconds that clocks of an offset such as +01:00 or GMT+1 are ahead of UTC. NULL: the zone has a name.
   `create macro tutti_offset(zone) as case

@@ -64,6 +64,8 @@ function castValue(sql: string, { scan, column, from, to }: Conversion): string 
     });
   }
   const isTry = scan.options["mode"] === "permissive";
+  // A cast of a frame would fill a missing field with the stored one at its position.
+  if (to.kind === "struct") return `${isTry ? "TRY_CAST" : "CAST"}(${sql} AS ${sqlType(to)})`;
   const cast = compileCast(sql, { from, to, isTry });
   if (!hasFraction(from) || !isIntegral(to)) return cast;
   // A declared whole number does not cut the fraction of a stored one.

@@ -47,16 +47,22 @@ function numberSql(text: string, { decimal, thousands }: TextFormat): string {
 function usualValue(text: string, type: DataType, rule: TextRule): string | undefined {
   const { format, isJson, isGuessed } = rule;
   const number = numberSql(text, format);
-  const value = `TRY_CAST(${number} AS ${sqlType(type)})`;
+  const cast = `TRY_CAST(${number} AS ${sqlType(type)})`;
   if (isIntegral(type)) return wholeNumber(number, type);
   switch (type.kind) {
     case "float":
     case "double":
-    case "decimal":
+    case "decimal": {
+      // The engine loses digits of a decimal with an exponent.
+      const value =
+        type.kind === "decimal"
+          ? `CASE WHEN NOT contains(${number}, 'e') AND NOT contains(${number}, 'E') THEN ${cast} END`
+          : cast;
       if (isJson) return value;
       // Numbers of at most 15 digits whose first digit is no zero, unless a point follows. Among fractions, 12E4 is a number. The
       // engine takes 1_000 for a number, too.
       return `CASE WHEN strlen(${number}) <= 16 AND ${number} >= '-' AND ${number} < ':' AND NOT (${number} >= '0/' AND ${number} < '1') AND NOT (${number} >= '-0/' AND ${number} < '-1') AND NOT contains(${number}, '_') THEN ${value} END`;
+    }
     case "date":
       return format.date === undefined
         ? `CASE WHEN strlen(${text}) = 10 AND ${text} >= '0' AND ${text} < ':' THEN TRY_CAST(${text} AS DATE) END`

@@ -1,4 +1,5 @@
 import { isIntegral, isNumeric, typeText, type DataType, type DecimalType } from "../data-type.ts";
+import { castParts } from "./cast-parts.ts";
 import { repeatedLengthMax } from "./decimal-sql.ts";
 import { sqlErrorAbout, sqlName, sqlType } from "./sql-type.ts";
 
@@ -12,6 +13,8 @@ export function compileCast(
   const plain = `${cast}(${sql} AS ${target})`;
   if (from.kind === "string") return fromText(sql, to, isTry);
   if (to.kind === "string") return toText(sql, from);
+  const parts = castParts(sql, { from, to }, (part, types) => compileCast(part, { ...types, isTry }));
+  if (parts !== undefined) return parts;
   if (isIntegral(to)) {
     if (from.kind === "timestamp") return `${cast}(floor(epoch(${sql})) AS ${target})`;
     // The engine rounds, Spark truncates.
@@ -37,7 +40,7 @@ export function compileCast(
  * fifteen times as fast, and gives the same unless the error of the product reaches a tie. It also reports an overflow.
  */
 function fromDouble(sql: string, to: DecimalType, cast: string): string {
-  const exact = `${cast}(${sql}::VARCHAR AS ${sqlType(to)})`;
+  const exact = `${cast}(tutti_plain_number(${sql}::VARCHAR) AS ${sqlType(to)})`;
   if (sql.length > repeatedLengthMax) return exact;
   const digits = `abs(${sql} * 1e${to.scale})`;
   const needsText = `abs(${digits} - floor(${digits}) - 0.5) <= ${digits} * 1e-15 AND ${digits} < 1e${to.precision}`;
@@ -58,7 +61,10 @@ function fromText(sql: string, to: DataType, isTry: boolean): string {
     case "long":
       return guarded("[+-]?[0-9]+", `${cast}(${trimmed} AS ${sqlType(to)})`);
     case "decimal":
-      return guarded("[+-]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][+-]?[0-9]+)?", `${cast}(${trimmed} AS ${sqlType(to)})`);
+      return guarded(
+        "[+-]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][+-]?[0-9]+)?",
+        `${cast}(tutti_plain_number(${trimmed}) AS ${sqlType(to)})`,
+      );
     case "float":
     case "double": {
       const number =

@@ -1,0 +1,101 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { collectWarnings } from "@tutti/testkit";
+import fc from "fast-check";
+import { afterAll, expect, test } from "vitest";
+import { col, createContext, expr, struct, t } from "../../src/index.ts";
+
+const tutti = createContext();
+const root = await mkdtemp(path.join(tmpdir(), "tutti-casts-"));
+afterAll(async () => {
+  await tutti.close();
+  await rm(root, { recursive: true });
+});
+
+/** Rounds a number's text half up to the digits of a decimal. null: it does not fit. */
+function digitsOf(text: string, precision: number, scale: number): bigint | null {
+  const [, sign, whole, fraction = "", exponent = "0"] = /^(-?)(\d+)\.?(\d*)(?:e(.+))?$/i.exec(text) as string[];
+  const shift = scale - fraction.length + Number(exponent);
+  const [all, step] = [BigInt(whole + fraction), 10n ** BigInt(Math.abs(shift))];
+  const digits = shift >= 0 ? all * step : (all + step / 2n) / step;
+  return digits >= 10n ** BigInt(precision) ? null : sign === "-" ? -digits : digits;
+}
+
+test("a number with an exponent becomes the nearest decimal in casts, CSV and JSON", async () => {
+  const cases = fc.integer({ min: 1, max: 38 }).chain((precision) =>
+    fc.nat(precision).chain((scale) => {
+      const text = fc
+        .tuple(fc.stringMatching(/^-?(0|[1-9]\d{0,4})(\.\d{1,8})?[eE]$/), fc.integer({ min: -4, max: precision }))
+        .map(([digits, exponent]) => `${digits}${exponent - scale}`);
+      return fc.tuple(fc.constant(precision), fc.constant(scale), fc.array(text, { minLength: 50, maxLength: 50 }));
+    }),
+  );
+  const property = fc.asyncProperty(cases, async ([precision, scale, texts]) => {
+    const type = t.decimal(precision, scale);
+    const reader = tutti.read.schema(struct({ x: type.nullable() }));
+    const [csv, json] = ["csv", "json"].map((format) => path.join(root, `${precision}-${scale}.${format}`));
+    await writeFile(csv, `x\n${texts.join("\n")}\n`);
+    await writeFile(json, texts.map((text) => `{"x":${text}}\n`).join(""));
+    const given = tutti.createDataFrame(texts.map((text) => ({ text, double: Number(text) })));
+    for (const frame of [
+      given.select(col("text").tryCast(type).as("x")),
+      reader.csv(csv, { header: true, mode: "permissive" }),
+      reader.json(json, { mode: "permissive" }),
+      given.select(col("double").tryCast(type).as("x")),
+    ]) {
+      const found = (await frame.collect()).map(({ x }) => x?.unscaled ?? null);
+      expect(found).toEqual(texts.map((text) => digitsOf(text, precision, scale)));
+    }
+  });
+  await fc.assert(property, { numRuns: 20, seed: 53, endOnFailure: true });
+});
+
+test.each([
+  ["0e999999999999", "0.00"],
+  ["9e-999999999999", "0.00"],
+  ["1e999999999999", "null"],
+  [`0.${"0".repeat(60)}125e61`, "1.25"],
+  ["+.5E1", "5.00"],
+])("the string %s as a decimal is %s", async (text, wanted) => {
+  const [row] = await tutti
+    .createDataFrame([{ text }])
+    .select(col("text").tryCast(t.decimal(4, 2)).as("x"))
+    .collect();
+  expect(String(row.x)).toBe(wanted);
+});
+
+test.each([
+  ["array(1.5d, -2.7d, null)", "array<int>", t.array(t.int.nullable())],
+  ["array(array(1e7d), null)", "array<array<string>>", t.array(t.array(t.string).nullable())],
+  ["array(' 1 ', '2.5', '1_0')", "array<int>", t.array(t.int.nullable())],
+  ["array('yes', 'n')", "array<boolean>", t.array(t.boolean.nullable())],
+  ["map('1', 2.7d)", "map<int,int>", t.map(t.int, t.int.nullable())],
+  ["named_struct('a', 1.5d, 'b', 2)", "struct<x:int,y:int>", t.struct({ x: t.int.nullable(), y: t.int.nullable() })],
+  ["named_struct('a', 1.5d, 'b', 2)", "struct<a:int,y:int>", t.struct({ a: t.int.nullable(), y: t.int.nullable() })],
+  [
+    "array(null, named_struct('a', 1.5d))",
+    "array<struct<x:int>>",
+    t.array(t.struct({ x: t.int.nullable() }).nullable()),
+  ],
+])("a frame casts %s to %s as SQL does", async (value, text, type) => {
+  const frame = tutti.sparkSql(`select ${value} as v`);
+  const wanted = await tutti.sparkSql(`select try_cast(${value} as ${text}) as r`).collect();
+  expect(await frame.select(col("v").tryCast(type).as("r")).collect()).toEqual(wanted);
+  expect(await frame.select(expr(`try_cast(v as ${text})`).as("r")).collect()).toEqual(wanted);
+});
+
+test("a cast that only reorders the fields of a struct matches their names, and warns that Spark does not", async () => {
+  const frame = tutti.createDataFrame([{ s: { a: 1.5, b: 2.5 } }]);
+  const warnings = await collectWarnings(async () => {
+    const rows = await frame
+      .select(
+        col("s")
+          .cast(t.struct({ b: t.int, a: t.int }))
+          .as("r"),
+      )
+      .collect();
+    expect(rows).toEqual([{ r: { b: 2, a: 1 } }]);
+  });
+  expect(warnings).toEqual([expect.stringContaining("by position on Spark")]);
+});
