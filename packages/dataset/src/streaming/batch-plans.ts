@@ -69,6 +69,11 @@ export class BatchPlans {
     return { kind: "kept", attachment: this.#session.host.newKey(), input, schema: input.schema };
   }
 
+  /** Computes the parts of a plan that are computed only once. */
+  async compute(plan: ResolvedPlan, signal: AbortSignal): Promise<void> {
+    await this.#session.keep(plan, signal);
+  }
+
   /** Computes rows now, and keeps them in the engine until `release`. */
   async hold(rows: ResolvedPlan): Promise<KeptPlan> {
     const isOwn = rows.kind === "kept" && this.#kept.has(rows.attachment);

@@ -2,6 +2,7 @@ import type { BatchLog, BatchStart } from "./checkpoint/batch-log.ts";
 import type { QueryStop } from "./query-stop.ts";
 import { hasMoved, type QuerySource } from "./read-source.ts";
 import type { BatchRunner } from "./run-batch.ts";
+import { rowCountOf } from "./state/segments.ts";
 import type { StoredState } from "./state/state-store.ts";
 import type { StreamProgress } from "./stream-progress.ts";
 import type { StreamOptions } from "./stream-query.ts";
@@ -142,7 +143,5 @@ export class BatchSequence {
 
 /** Returns the number of stored rows of each step. */
 function rowCountsOf(state: StoredState): Readonly<Record<string, number>> {
-  return Object.fromEntries(
-    Object.entries(state).map(([step, segments]) => [step, segments.reduce((sum, one) => sum + one.rowCount, 0)]),
-  );
+  return Object.fromEntries(Object.entries(state).map(([step, segments]) => [step, rowCountOf(segments)]));
 }

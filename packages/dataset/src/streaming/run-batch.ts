@@ -21,7 +21,7 @@ import type { GroupUpdate, GroupUpdateInput } from "./state/group-step.ts";
 import { planBatch, type BatchPlan } from "./state/plan-batch.ts";
 import { callOf, filtered, literalFalse } from "./state/plan-parts.ts";
 import { matchLayouts, storedLayoutOf, type StateLayout, type StoredLayouts } from "./state/state-layout.ts";
-import { StateStore } from "./state/state-store.ts";
+import { StateStore, type StoredState } from "./state/state-store.ts";
 import { ownSourceName } from "./stream-leaves.ts";
 import { walkStream, type StreamPlan } from "./stream-plan.ts";
 import type { SourceProgress, StreamPhases } from "./stream-progress.ts";
@@ -145,11 +145,13 @@ export class BatchRunner {
       await write(deadLetters, plans.inMemory(rejected, deadLetterColumns.schema));
     const rows = new Map(Array.from(news, ([{ attachment }, one]) => [attachment, one.rows]));
     const planned = this.#plan(rows, { ...start, batch: number, closedMs: start.watermarkMs, signal: stop.signal });
-    await write(sink, plans.simplified(planned.rows));
+    // The sink and the state both read these rows, and must not call a function of the user twice for them.
+    for (const { added } of planned.changes) await plans.compute(added, stop.signal);
     stop.signal.throwIfAborted();
-    const writtenMs = performance.now();
+    const writing = write(sink, plans.simplified(planned.rows)).then(() => performance.now());
+    const state = await this.#store(batch, planned, writing);
+    const writtenMs = await writing;
     const { counts, lateRows, wakeAtMs, seen } = await this.#measure(planned, [...news.values()], start);
-    const state = await this.#states.store(number, planned.changes);
     await plans.endBatch();
     const reports = Array.from(news, ([{ name: kind, source }, { bad, backlog }], index): SourceProgress => {
       const name = kind === ownSourceName ? [source.location ?? kind].flat().join(", ") : kind;
@@ -179,6 +181,17 @@ export class BatchRunner {
   async close(): Promise<void> {
     this.#states.close();
     await this.#plans.close();
+  }
+
+  /** Stores the state. It counts only once the batch is in the log, so a small one need not wait for the sink. */
+  async #store({ number, stop }: Batch, { changes }: BatchPlan, writing: Promise<unknown>): Promise<StoredState> {
+    if (!this.#states.isSmall) await writing.then(() => stop.signal.throwIfAborted());
+    const storing = this.#states.store(number, changes);
+    // Nothing may still run after a failure, because the query then releases its checkpoint.
+    await Promise.allSettled([writing, storing]);
+    await writing;
+    stop.signal.throwIfAborted();
+    return await storing;
   }
 
   async #read(one: QuerySource, after: unknown, upTo: unknown): Promise<SourceRows> {

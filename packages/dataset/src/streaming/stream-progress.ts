@@ -52,7 +52,7 @@ export interface StreamPhases {
   readonly read: number;
   /** Computes the output and writes it. */
   readonly write: number;
-  /** Stores the state. */
+  /** Stores the state, as far as that has not happened during `write`. */
   readonly state: number;
   /** Writes the log of the checkpoint. */
   readonly log: number;

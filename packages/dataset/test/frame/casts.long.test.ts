@@ -4,7 +4,7 @@ import path from "node:path";
 import { collectWarnings } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { col, createContext, expr, struct, t } from "../../src/index.ts";
+import { col, createContext, expr, struct, t, type Type } from "../../src/index.ts";
 
 const tutti = createContext();
 const root = await mkdtemp(path.join(tmpdir(), "tutti-casts-"));
@@ -15,7 +15,7 @@ afterAll(async () => {
 
 /** Rounds a number's text half up to the digits of a decimal. null: it does not fit. */
 function digitsOf(text: string, precision: number, scale: number): bigint | null {
-  const [, sign, whole, fraction = "", exponent = "0"] = /^(-?)(\d+)\.?(\d*)(?:e(.+))?$/i.exec(text) as string[];
+  const [, sign, whole = "", fraction = "", exponent = "0"] = /^(-?)(\d+)\.?(\d*)(?:e(.+))?$/i.exec(text) as string[];
   const shift = scale - fraction.length + Number(exponent);
   const [all, step] = [BigInt(whole + fraction), 10n ** BigInt(Math.abs(shift))];
   const digits = shift >= 0 ? all * step : (all + step / 2n) / step;
@@ -34,7 +34,7 @@ test("a number with an exponent becomes the nearest decimal in casts, CSV and JS
   const property = fc.asyncProperty(cases, async ([precision, scale, texts]) => {
     const type = t.decimal(precision, scale);
     const reader = tutti.read.schema(struct({ x: type.nullable() }));
-    const [csv, json] = ["csv", "json"].map((format) => path.join(root, `${precision}-${scale}.${format}`));
+    const [csv, json] = [path.join(root, "numbers.csv"), path.join(root, "numbers.json")];
     await writeFile(csv, `x\n${texts.join("\n")}\n`);
     await writeFile(json, texts.map((text) => `{"x":${text}}\n`).join(""));
     const given = tutti.createDataFrame(texts.map((text) => ({ text, double: Number(text) })));
@@ -62,10 +62,10 @@ test.each([
     .createDataFrame([{ text }])
     .select(col("text").tryCast(t.decimal(4, 2)).as("x"))
     .collect();
-  expect(String(row.x)).toBe(wanted);
+  expect(String(row?.x)).toBe(wanted);
 });
 
-test.each([
+test.each<[string, string, Type<unknown>]>([
   ["array(1.5d, -2.7d, null)", "array<int>", t.array(t.int.nullable())],
   ["array(array(1e7d), null)", "array<array<string>>", t.array(t.array(t.string).nullable())],
   ["array(' 1 ', '2.5', '1_0')", "array<int>", t.array(t.int.nullable())],

@@ -21,7 +21,7 @@ export function firstToMerge(segments: readonly Pick<Segment, "rowCount" | "leve
   readonly first: number;
   readonly level: number;
 } {
-  const laterRows = segments.slice(1).reduce((sum, { rowCount }) => sum + rowCount, 0);
+  const laterRows = rowCountOf(segments.slice(1));
   if (laterRows * 2 >= (segments[0]?.rowCount ?? 0)) return { first: 0, level: 0 };
   let first = segments.length;
   for (let level = 0; ; level += 1) {
@@ -32,4 +32,8 @@ export function firstToMerge(segments: readonly Pick<Segment, "rowCount" | "leve
     if (count < fanOut) return { first, level };
     first = next;
   }
+}
+
+export function rowCountOf(segments: readonly Pick<Segment, "rowCount">[]): number {
+  return segments.reduce((sum, { rowCount }) => sum + rowCount, 0);
 }

@@ -8,7 +8,7 @@ import { knownRowCount } from "../known-rows.ts";
 import type { StateChange } from "./batch-inputs.ts";
 import type { StateLayout } from "./state-layout.ts";
 import { nullOf, projected, unionOf } from "./plan-parts.ts";
-import { firstToMerge, type Segment } from "./segments.ts";
+import { firstToMerge, rowCountOf, type Segment } from "./segments.ts";
 
 const defaultWholeRowsMax = 10_000;
 
@@ -72,6 +72,15 @@ export class StateStore {
       this.#outdated.add(step);
   }
 
+  /** True if the next batch writes the state of each step as a whole. */
+  get isSmall(): boolean {
+    return [...this.#held.values()].every((segments) => this.#isWhole(segments));
+  }
+
+  #isWhole(segments: readonly Segment[]): boolean {
+    return rowCountOf(segments) <= (this.#parts.wholeRowsMax ?? defaultWholeRowsMax);
+  }
+
   /** Returns all stored rows of a step. */
   rowsOf(step: string, schema: Schema): ResolvedPlan {
     const segments = (this.#held.get(step) ?? []).map(({ rows }): ResolvedPlan => ({ ...rows, schema }));
@@ -123,11 +132,11 @@ export class StateStore {
   async #next(batch: number, change: StateChange, before: readonly HeldSegment[]): Promise<readonly HeldSegment[]> {
     const { step, added, merged } = change;
     const directory = `${step}/${batch}`;
-    const rowCount = before.reduce((sum, one) => sum + one.rowCount, 0);
-    const { plans, checkpoint, wholeRowsMax = defaultWholeRowsMax } = this.#parts;
+    const rowCount = rowCountOf(before);
+    const { plans, checkpoint } = this.#parts;
     const isOutdated = this.#outdated.delete(step);
     const addsNothing = !isOutdated && knownRowCount(added, plans.rowsOf) === 0;
-    if (isOutdated || rowCount <= wholeRowsMax) {
+    if (isOutdated || this.#isWhole(before)) {
       const stored = this.rowsOf(step, added.schema);
       const all = merged(addsNothing ? stored : unionOf(stored, added), true);
       // Counting takes less than writing files, and most batches without rows remove nothing either.
