@@ -228,7 +228,9 @@ export class GraphHandle {
     const pairs = parts.vertices.zip(readKept<S>(parts, key)).flatMap(([{ ids }, state]) => {
       const { values, places } = read(state, tools());
       const own = tools().unpackColumn(ids) as ArrayLike<VertexId>;
-      return Array.from(values, (value, row) => [own[places?.[row] ?? row] as VertexId, value] as const);
+      const rows: (readonly [VertexId, unknown])[] = [];
+      for (let row = 0; row < values.length; row += 1) rows.push([own[places?.[row] ?? row] as VertexId, values[row]]);
+      return rows;
     });
     const anyId = (): Promise<unknown> =>
       parts.vertices.flatMap(({ ids, count }) => (count === 0 ? [] : [tools().unpackColumn(ids)[0]])).first();

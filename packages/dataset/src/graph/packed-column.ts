@@ -17,7 +17,7 @@ export function packColumn(values: readonly unknown[]): PackedColumn {
   if (!values.every((value) => typeof value === type)) return { kind: "mixed", values };
   switch (type) {
     case "number":
-      return { kind: "numbers", values: Float64Array.from(values as readonly number[]) };
+      return { kind: "numbers", values: new Float64Array(values as readonly number[]) };
     case "bigint": {
       const packed = BigInt64Array.from(values as readonly bigint[]);
       return values.every((value, index) => value === packed[index])

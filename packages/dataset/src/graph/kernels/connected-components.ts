@@ -9,6 +9,15 @@ import type { LabelState } from "./label-propagation.ts";
 // FastSV (Zhang, Azad and Hu, 2020). The vertices form trees, which hook onto each other and halve their height in each round.
 // A vertex is named by its address, `place * partCount + partition`, so that a pointer tells which partition to ask.
 
+function placeAt(address: number, partCount: number): number {
+  return Math.floor(address / partCount);
+}
+
+/** `%` would take several times as long, because addresses are doubles. */
+function partitionAt(address: number, partCount: number): number {
+  return address - placeAt(address, partCount) * partCount;
+}
+
 /** The trees. A parent never has a larger address than its child. */
 export interface ForestState {
   readonly parents: Float64Array;
@@ -26,7 +35,8 @@ interface Note<P> {
 /** Every vertex starts as a root. */
 export const componentStart: Kernel<undefined, undefined, unknown, unknown, ForestState> = {
   receive({ index, count, routes }) {
-    const parents = new Float64Array(count).map((_, place) => place * routes.length + index);
+    const parents = new Float64Array(count);
+    for (let place = 0; place < count; place += 1) parents[place] = place * routes.length + index;
     return { parents, grandparents: parents, changedCount: count };
   },
   summarize: ({ changedCount }) => changedCount,
@@ -53,7 +63,7 @@ export const componentRound: Kernel<undefined, ForestState, Float64Array, Float6
     const next = new Int32Array(notes.length);
     let changedCount = 0;
     for (let place = 0; place < parents.length; place += 1) {
-      const owner = (parents[place] as number) % notes.length;
+      const owner = partitionAt(parents[place] as number, notes.length);
       const row = next[owner] as number;
       next[owner] = row + 1;
       grandparents[place] = notes[owner]?.payload[row] as number;
@@ -79,7 +89,7 @@ function sendHooks(vertices: VertexPart, state: ForestState, messages: readonly 
   const hooks = routes.map((): number[] => []);
   for (let place = 0; place < parents.length; place += 1) {
     const [old, smallest] = [state.parents[place] as number, parents[place] as number];
-    if (smallest < (state.grandparents[place] as number)) hooks[old % routes.length]?.push(old, smallest);
+    if (smallest < (state.grandparents[place] as number)) hooks[partitionAt(old, routes.length)]?.push(old, smallest);
   }
   return notesOf(hooks, parents, vertices);
 }
@@ -92,12 +102,15 @@ function askForGrandparents(
   const parents = parentsIn(notes, vertices).slice();
   for (const { payload } of notes) {
     for (let at = 0; at < payload.length; at += 2) {
-      const place = Math.floor((payload[at] as number) / notes.length);
+      const place = placeAt(payload[at] as number, notes.length);
       parents[place] = Math.min(parents[place] as number, payload[at + 1] as number);
     }
   }
   const questions = notes.map((): number[] => []);
-  for (const parent of parents) questions[parent % notes.length]?.push(parent);
+  for (let place = 0; place < parents.length; place += 1) {
+    const parent = parents[place] as number;
+    questions[partitionAt(parent, notes.length)]?.push(parent);
+  }
   return notesOf(questions, parents, vertices);
 }
 
@@ -107,9 +120,12 @@ function answerWithParents(
   notes: readonly Note<Float64Array>[],
 ): Note<Float64Array>[] {
   const parents = parentsIn(notes, vertices);
-  const answers = notes.map(({ payload }) =>
-    payload.map((address) => parents[Math.floor(address / notes.length)] as number),
-  );
+  const answers = notes.map(({ payload }) => {
+    const answer = new Float64Array(payload.length);
+    for (let row = 0; row < payload.length; row += 1)
+      answer[row] = parents[placeAt(payload[row] as number, notes.length)] as number;
+    return answer;
+  });
   return notesOf(answers, parents, vertices);
 }
 
@@ -119,7 +135,7 @@ function notesOf(
   { index }: VertexPart,
 ): Note<Float64Array>[] {
   return payloads.map((payload, part) => ({
-    payload: Float64Array.from(payload),
+    payload: new Float64Array(payload),
     parents: part === index ? parents : undefined,
   }));
 }
@@ -140,7 +156,7 @@ export const componentLabels: Kernel<undefined, ForestState, unknown, RootIds, L
     ({ ids, routes }: VertexPart, { parents }: ForestState): RootIds[] => {
       const byOwner = routes.map(() => ({ roots: [] as number[], ids: [] as VertexId[] }));
       for (const [root, id] of smallestIds([{ roots: parents, ids }])) {
-        const own = byOwner[root % routes.length];
+        const own = byOwner[partitionAt(root, routes.length)];
         own?.roots.push(root);
         own?.ids.push(id);
       }
@@ -156,7 +172,10 @@ export const componentLabels: Kernel<undefined, ForestState, unknown, RootIds, L
   ],
   receive(_, { state, messages }) {
     const smallest = smallestIds(messages);
-    return { labels: packColumn(Array.from(state.parents, (root) => smallest.get(root))), changedCount: 0 };
+    const labels: unknown[] = [];
+    for (let place = 0; place < state.parents.length; place += 1)
+      labels.push(smallest.get(state.parents[place] as number));
+    return { labels: packColumn(labels), changedCount: 0 };
   },
 };
 
@@ -179,7 +198,8 @@ function isBelow(left: VertexId, right: VertexId): boolean {
 
 /** Returns a vertex of the same component for each vertex: union-find with path halving. */
 function joinEdges(edges: EdgePart): Int32Array {
-  const roots = new Int32Array(placeCountOf(edges)).map((_, place) => place);
+  const roots = new Int32Array(placeCountOf(edges));
+  for (let place = 0; place < roots.length; place += 1) roots[place] = place;
   const rootOf = (start: number): number => {
     let place = start;
     for (let above = roots[place] as number; above !== place; above = roots[place] as number) {
