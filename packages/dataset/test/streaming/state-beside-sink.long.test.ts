@@ -1,0 +1,44 @@
+import { existsSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { count, createContext, struct, t } from "../../src/index.ts";
+import { stream } from "../../src/streaming/index.ts";
+import { deliver, newFolder, runOnce, type Loose } from "./streams.ts";
+
+const tutti = createContext();
+const root = await mkdtemp(path.join(tmpdir(), "tutti-beside-sink-"));
+afterAll(async () => {
+  await tutti.close();
+  await rm(root, { recursive: true });
+});
+
+const Key = struct({ k: t.string });
+const keysIn = (folder: string): Loose => stream(tutti).schema(Key).json(path.join(folder, "in"));
+const counted = (keys: Loose): Loose => keys.groupBy("k").agg(() => ({ n: count() }));
+
+test("a batch whose sink fails after the state was stored counts once after a restart", async () => {
+  const folder = await newFolder(root);
+  const options = { mode: "update", checkpoint: path.join(folder, "checkpoint") } as const;
+  await deliver(path.join(folder, "in", "1.json"), [{ k: "a" }]);
+  await runOnce(counted(keysIn(folder)), options);
+  await deliver(path.join(folder, "in", "2.json"), [{ k: "a" }]);
+  const failLate = async (): Promise<void> => {
+    await expect
+      .poll(() => existsSync(path.join(options.checkpoint, "state", "1-aggregate", "1")), { timeout: 30_000 })
+      .toBe(true);
+    throw new Error("the sink is down");
+  };
+  await expect(runOnce(counted(keysIn(folder)), options, failLate)).rejects.toThrow("the sink is down");
+  expect((await runOnce(counted(keysIn(folder)), options)).rows).toEqual([{ k: "a", n: 2n }]);
+});
+
+test("a function before a step with state sees each row once", async () => {
+  const folder = await newFolder(root);
+  await deliver(path.join(folder, "in", "1.json"), [{ k: "a" }, { k: "b" }]);
+  const seen: unknown[] = [];
+  const mapped = keysIn(folder).mapBatchesAsync(async (rows: readonly unknown[]) => (seen.push(...rows), rows), Key);
+  await runOnce(counted(mapped), { mode: "update" });
+  expect(seen).toEqual([{ k: "a" }, { k: "b" }]);
+});
