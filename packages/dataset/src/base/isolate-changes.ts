@@ -62,7 +62,7 @@ type Contents = ReadonlyMap<object, Content>;
 function hasNewHolder(result: unknown, before: Contents, after: Contents): boolean {
   const holdersIn = (contents: Contents): readonly unknown[] =>
     [...contents].flatMap(([owner, content]) =>
-      Array.isArray(content) ? [...content.filter(isHolder), ...gettersOf(owner)] : [],
+      Array.isArray(content) ? gettersOf(owner).concat(content.filter(isHolder)) : [],
     );
   const old = new Set(holdersIn(before));
   return isHolder(result) || holdersIn(after).some((holder) => !old.has(holder));

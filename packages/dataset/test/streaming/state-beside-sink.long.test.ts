@@ -38,7 +38,7 @@ test("a function before a step with state sees each row once", async () => {
   const folder = await newFolder(root);
   await deliver(path.join(folder, "in", "1.json"), [{ k: "a" }, { k: "b" }]);
   const seen: unknown[] = [];
-  const mapped = keysIn(folder).mapBatchesAsync(async (rows: readonly unknown[]) => (seen.push(...rows), rows), Key);
-  await runOnce(counted(mapped), { mode: "update" });
+  const note = async (rows: readonly unknown[]) => (seen.push(...rows), rows);
+  await runOnce(counted(keysIn(folder).mapBatchesAsync(note, Key)), { mode: "update" });
   expect(seen).toEqual([{ k: "a" }, { k: "b" }]);
 });
