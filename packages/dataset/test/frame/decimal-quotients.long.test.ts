@@ -123,3 +123,19 @@ test("bround of a decimal is exact, whatever its precision", async () => {
   });
   await fc.assert(property, { numRuns: 60, seed: 52, endOnFailure: true });
 });
+
+test.each([
+  ["x / (y / 2)", "4.0"],
+  ["x * (y % 3)", "8"],
+  ["x % (y % 3)", "0"],
+  ["x / try_divide(y, 2)", "4.0"],
+  ["x * try_mod(y, 3)", "8"],
+  ["x / 16", "0.5"],
+  ["array_position(array(x, y), y) * 3", "6"],
+  ["-array_position(array(x, y), y)", "-2"],
+  ["array_append(array(x), y)", "[8, 4]"],
+  ["array_prepend(array(x), y) = array(4, 8)", "true"],
+])("%s is a single operand of the expression around it", async (text, wanted) => {
+  const frame = tutti.createDataFrame([{ x: 8, y: 4 }], struct({ x: t.int, y: t.int }));
+  expect(await frame.select(expr(`cast(${text} as string)`).as("r")).collect()).toEqual([{ r: wanted }]);
+});

@@ -86,7 +86,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
     [
       "array any",
       longType,
-      "coalesce(list_position($1, $2), 0)::BIGINT + CASE WHEN $1 IS NULL OR $2 IS NULL THEN NULL ELSE 0 END",
+      "(coalesce(list_position($1, $2), 0)::BIGINT + CASE WHEN $1 IS NULL OR $2 IS NULL THEN NULL ELSE 0 END)",
     ],
     { nulls: "any" },
   ),
@@ -129,7 +129,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
       "array any",
       "first",
       ([list, value], type) =>
-        `list_append(${list?.sql}, ${value?.sql})::${sqlType(type)} || CASE WHEN ${list?.sql} IS NULL THEN NULL ELSE [] END`,
+        `(list_append(${list?.sql}, ${value?.sql})::${sqlType(type)} || CASE WHEN ${list?.sql} IS NULL THEN NULL ELSE [] END)`,
     ],
     { nulls: (args) => args[0]?.nullable === true },
   ),
@@ -139,7 +139,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
       "array any",
       "first",
       ([list, value], type) =>
-        `list_prepend(${value?.sql}, ${list?.sql})::${sqlType(type)} || CASE WHEN ${list?.sql} IS NULL THEN NULL ELSE [] END`,
+        `(list_prepend(${value?.sql}, ${list?.sql})::${sqlType(type)} || CASE WHEN ${list?.sql} IS NULL THEN NULL ELSE [] END)`,
     ],
     { nulls: (args) => args[0]?.nullable === true },
   ),

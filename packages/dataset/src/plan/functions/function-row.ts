@@ -8,7 +8,10 @@ export interface FunctionRow {
   readonly params: readonly Parameter[];
   readonly result: (args: readonly Resolved[]) => DataType;
   readonly nullable: (args: readonly Resolved[]) => boolean;
-  /** `over` follows each aggregate of the engine in the SQL. It has the filter and the window. */
+  /**
+   * Returns a single operand: an operator must be in parentheses, because callers add none. `over` follows each aggregate of the engine
+   * in the SQL. It has the filter and the window.
+   */
   readonly sql: (args: readonly SqlArgument[], type: DataType, over: string) => string;
 }
 

@@ -27,7 +27,7 @@ const divideByZero = sqlError(
 
 /** Fails for a divisor of 0. A literal divisor needs no check at run time. */
 function guarded(divisor: SqlArgument | undefined, quotient: string): string {
-  if (typeof divisor?.literal === "number" && divisor.literal !== 0) return quotient;
+  if (typeof divisor?.literal === "number" && divisor.literal !== 0) return `(${quotient})`;
   return `CASE WHEN ${divisor?.sql} = 0 THEN ${divideByZero} ELSE ${quotient} END`;
 }
 
@@ -100,7 +100,7 @@ const remainder: FunctionRow["sql"] = (args, type) =>
   guarded(args[1], longRemainder("remainder", args, type) ?? `${args[0]?.sql} % ${args[1]?.sql}`);
 
 const tryRemainder: FunctionRow["sql"] = (args, type) =>
-  longRemainder("remainder", args, type) ?? `${args[0]?.sql} % ${orNull(args[1])}`;
+  longRemainder("remainder", args, type) ?? `(${args[0]?.sql} % ${orNull(args[1])})`;
 
 const positiveRemainder: FunctionRow["sql"] = (args, type) => {
   const [a, b] = args;
@@ -167,7 +167,7 @@ export const operators: readonly FunctionRow[] = [
       ([a, b], type) =>
         type.kind === "decimal" && a !== undefined && b !== undefined
           ? tryDivideDecimals([a, { ...b, sql: orNull(b) }], type)
-          : `${asDouble(a)} / ${orNull(b)}`,
+          : `(${asDouble(a)} / ${orNull(b)})`,
     ],
     { nulls: "always" },
   ),
