@@ -98,6 +98,12 @@ test.each([
   ["bround(x, -2)", "float", "-250", "-200"],
   ["round(x, 3)", "double", "4.999999999999999e-4", "0"],
   ["round(x, 2)", "float", "1.005", "1"],
+  ["round(x, 6)", "double", "8e17", "800000000000000000"],
+  ["round(x, 16)", "double", "0.30000000000000004", "0.3"],
+  ["bround(x, 18)", "double", "-459751000", "-459751000"],
+  ["bround(x, 20)", "double", "6.5e-20", "6e-20"],
+  ["bround(x, -3)", "double", "723906614272491500", "723906614272492000"],
+  ["cast(round(x, -17) as string)", "double", "-72", "0.0"],
 ])("%s of the %s %s is %s", async (call, type, text, wanted) => {
   const frame = tutti.createDataFrame([{ text }]).selectExpr(`cast(text as ${type}) as x`);
   const [row] = await frame.select(expr(call).as("rounded")).collect();

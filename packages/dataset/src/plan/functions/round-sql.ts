@@ -8,5 +8,17 @@ export function roundNumber({ sql, type }: SqlArgument, digits: string, ties: "u
   const double = `(${sql})::DOUBLE`;
   const exact = `${name}(TRY_CAST(${double}::VARCHAR AS DECIMAL(38,22)), ${digits})`;
   const fits = `abs(${double}) < 1e15 AND ${digits} BETWEEN -15 AND 15`;
-  return `CASE WHEN ${fits} THEN ${exact}::DOUBLE ELSE ${name}(${double}, ${digits}) END`;
+  return `CASE WHEN ${fits} THEN ${exact}::DOUBLE ELSE ${roundAnyDouble(double, digits, name)} END`;
+}
+
+/** Rounds a double of any size by moving the point in its text. The engine would multiply and divide, which changes the last digit. */
+function roundAnyDouble(double: string, digits: string, name: string): string {
+  // The shortest text has at most 17 digits, so from 1e15 on at most one is after the point.
+  if (Number(digits) >= 1 && Number(digits) <= 15) return double;
+  if (digits === "0") return `${name}(${double}, 0)`;
+  const exponent = `coalesce(TRY_CAST(split_part(r::VARCHAR, 'e', 2) AS BIGINT), 0) + ${digits}`;
+  const moved = `TRY_CAST(tutti_plain_number(split_part(r::VARCHAR, 'e', 1) || 'e' || (${exponent})) AS DECIMAL(38,19))`;
+  const rounded = `TRY_CAST(${name}(${moved}, 0) || 'e' || (0::BIGINT - ${digits}) AS DOUBLE)`;
+  const hasDigitsToCut = `abs(r) < pow(10, 17::BIGINT - ${digits})`;
+  return `list_transform([${double}], lambda r: CASE WHEN ${hasDigitsToCut} THEN ${rounded} ELSE r END)[1]`;
 }
