@@ -1,5 +1,7 @@
 import { DatasetError } from "../base/dataset-error.ts";
-import { decimal } from "../frame/rows/values.ts";
+import { isAfterMonthEnd } from "../base/month-end.ts";
+import { plainDecimal } from "../plan/parse/parse-literal.ts";
+import { decimal, type Decimal } from "../frame/rows/values.ts";
 import { fitsType } from "../frame/rows/rows-in-memory.ts";
 import { timestampOf } from "./json-timestamp.ts";
 import { typeText, type DataType, type Schema } from "../plan/data-type.ts";
@@ -15,7 +17,7 @@ export function jsonReader(fields: Schema, timeZone: string): (text: string) => 
 }
 
 /** Numbers of so many digits may not be exact in JavaScript. They become texts. */
-const longNumber = /\d{16}/;
+const longNumber = /\d{16}|[\d.]{16}[1-9]/;
 
 function parseJson(text: string): unknown {
   try {
@@ -52,20 +54,26 @@ function converterOf(type: DataType, timeZone: string): Convert {
   };
 }
 
+/** `Buffer.from` skips other characters. */
+const base64 = /^[\w+/\r\n-]*(?:={1,2}\s*)?$/;
+
 /** Converts what JSON has no values for. Other values stay, and are checked afterwards. */
 function conversionTo(type: DataType, timeZone: string): Convert {
   switch (type.kind) {
     case "long":
-      return (json) =>
-        typeof json === "number" || (typeof json === "string" && /^[+-]?\d+$/.test(json)) ? BigInt(json) : undefined;
+      return (json) => {
+        if (Number.isSafeInteger(json)) return BigInt(json as number);
+        const exact = exactNumber(json);
+        return exact?.scale === 0 ? exact.unscaled : undefined;
+      };
     case "float":
     case "double":
       return (json) => (typeof json === "string" ? numberOf(json) : json);
     case "decimal":
-      return (json) => (typeof json === "string" || typeof json === "number" ? decimal(String(json)) : undefined);
+      return exactNumber;
     case "date":
       return (json) =>
-        typeof json !== "string" || !/^\d{4}-\d\d-\d\d$/.test(json) || type.plain === true
+        typeof json !== "string" || !/^\d{4}-\d\d-\d\d$/.test(json) || type.plain === true || isAfterMonthEnd(json)
           ? json
           : new Date(`${json}T00:00:00Z`);
     case "timestamp":
@@ -73,7 +81,7 @@ function conversionTo(type: DataType, timeZone: string): Convert {
     case "timestampNtz":
       return (json) => timestampOf(`${String(json)}Z`, "UTC");
     case "binary":
-      return (json) => (typeof json === "string" ? Buffer.from(json, "base64") : undefined);
+      return (json) => (typeof json === "string" && base64.test(json) ? Buffer.from(json, "base64") : undefined);
     case "array": {
       const element = orNull(converterOf(type.element, timeZone), type.containsNull);
       return (json, at) =>
@@ -104,7 +112,10 @@ function structOf(fields: Schema, timeZone: string): Convert {
       throw new DatasetError("invalid-value", `${what} must be a JSON object, got ${shorten(json)}`);
     }
     return Object.fromEntries(
-      converters.map(([name, convert]) => [name, convert(json[name], at === "" ? name : `${at}.${name}`)]),
+      converters.map(([name, convert]) => [
+        name,
+        convert(Object.hasOwn(json, name) ? json[name] : undefined, at === "" ? name : `${at}.${name}`),
+      ]),
     );
   };
 }
@@ -118,6 +129,14 @@ function orNull(convert: Convert, isNullable: boolean): Convert {
       `field ${at} is missing or null; declare it with nullable() if it is optional`,
     );
   };
+}
+
+/** Returns the value of a number's text, without zeros at the end of its fraction. undefined: it is no number of at most 38 digits. */
+function exactNumber(json: unknown): Decimal | undefined {
+  if (typeof json !== "string" && typeof json !== "number") return undefined;
+  const [, sign, unsigned] = /^([+-]?)((?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?)$/.exec(String(json).toLowerCase()) ?? [];
+  const plain = unsigned === undefined ? undefined : plainDecimal(unsigned);
+  return plain === undefined ? undefined : decimal(`${sign}${plain.includes(".") ? plain.replace(/0+$/, "") : plain}`);
 }
 
 /** JSON has no values for these numbers. Texts with other numbers are long ones that were not parsed. */

@@ -121,11 +121,14 @@ function typeOfForm(part: string, form: unknown): DataType {
   );
 }
 
-const utf8 = new TextDecoder("utf-8", { fatal: true });
+/** A byte order mark is part of a string, but not of JSON. */
+const textDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const jsonDecoder = new TextDecoder("utf-8", { fatal: true });
 
 /** Returns a function that reads a part of records. Its errors name the record. */
 function readerOf(part: "key" | "value", form: unknown, timeZone: string): (record: StoredRecord) => unknown {
   if (form === "bytes") return (record) => record[part];
+  const utf8 = form === "text" ? textDecoder : jsonDecoder;
   const ofText = form === "text" ? (text: string) => text : jsonReader((form as Struct<unknown>).schema, timeZone);
   return (record) => {
     const bytes = record[part];

@@ -59,7 +59,8 @@ function areOffsets(partitions: unknown): boolean {
     typeof partitions === "object" &&
     partitions !== null &&
     Object.entries(partitions).every(
-      ([partition, offset]) => /^\d+$/.test(partition) && Number.isSafeInteger(Number(offset)) && Number(offset) >= 0,
+      ([partition, offset]) =>
+        /^\d+$/.test(partition) && /^\d+$/.test(String(offset)) && Number.isSafeInteger(Number(offset)),
     )
   );
 }

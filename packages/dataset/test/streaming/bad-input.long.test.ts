@@ -4,7 +4,7 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { openTopics } from "@tutti/topics";
 import { describe, expect, test } from "vitest";
-import { count, inputFileName, struct, t, timeWindow } from "../../src/index.ts";
+import { count, inputFileName, struct, t, timeWindow, type Type } from "../../src/index.ts";
 import { kafkaSource } from "../../src/kafka/index.ts";
 import { memorySink, stream, type DeadLetterShape } from "../../src/streaming/index.ts";
 import { openWithFolder } from "../open-with-folder.ts";
@@ -234,5 +234,44 @@ describe("topics", () => {
     await (await servers.openTopic("again")).sendAll([{ value: "a" }, { value: "b" }]);
     await expect(run("fail")).rejects.toThrow(/\[not-found\].*recreated/);
     expect(await run("skip")).toMatchObject([{ value: "a" }, { value: "b" }]);
+  });
+});
+
+describe("records of a topic", () => {
+  async function valuesOf(text: string, value: unknown): Promise<Loose> {
+    await using servers = await openTopics();
+    await (await servers.openTopic("values")).send({ value: text });
+    const source = kafkaSource({ servers, topic: "values", start: "earliest", value });
+    return (await runOnce(stream(tutti).from(source))).rows[0].value;
+  }
+
+  test("keep all digits of their numbers", async () => {
+    const [d, l] = [t.array(t.decimal(24, 9)), t.array(t.long)];
+    const text =
+      '{"d":[123456789.123456789,90071992547409.93,0.0000001,"1.5000000000"],"l":[9.007199254740993e15,1234567890123e6]}';
+    const value = await valuesOf(text, struct({ d, l, constructor: t.string.nullable() }));
+    expect(value.d.join(" ")).toBe("123456789.123456789 90071992547409.930000000 0.000000100 1.500000000");
+    expect(value.l).toEqual([9007199254740993n, 1234567890123000000n]);
+  });
+
+  test.each<[string, Type<unknown>]>([
+    ["2024-02-30", t.date],
+    ["2023-02-29T00:00:00Z", t.timestamp],
+    ["2024-04-31 10:00:00", t.timestamp],
+    ["not base64!", t.binary],
+  ])("with the value %s are malformed", async (x, type) => {
+    await expect(valuesOf(JSON.stringify({ x }), struct({ x: type }))).rejects.toThrow("field x must have the type");
+  });
+
+  test("keep a byte order mark in a string, and skip it before JSON", async () => {
+    expect(await valuesOf("\uFEFFa", "text")).toBe("\uFEFFa");
+    expect(await valuesOf('\uFEFF{"n":1}', Item)).toEqual({ n: 1 });
+  });
+
+  test("are not read from the offset null", () => {
+    const start = { values: { 0: null as never } };
+    expect(() => kafkaSource({ servers: "127.0.0.1:9092", topic: "values", start })).toThrow(
+      "the option start must be",
+    );
   });
 });

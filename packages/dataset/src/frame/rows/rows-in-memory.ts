@@ -10,6 +10,7 @@ import {
   type Field,
   type Schema,
 } from "../../plan/data-type.ts";
+import { isAfterMonthEnd } from "../../base/month-end.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { RowsInMemory } from "../frame-engine.ts";
 import { isDecimal, isInterval, isTimestamp } from "./values.ts";
@@ -177,7 +178,10 @@ export function fitsType(type: DataType): (value: unknown) => boolean {
     case "date":
       return (value) =>
         type.plain === true
-          ? typeof value === "string" && /^\d{4}-\d\d-\d\d$/.test(value) && !Number.isNaN(Date.parse(value))
+          ? typeof value === "string" &&
+            /^\d{4}-\d\d-\d\d$/.test(value) &&
+            !Number.isNaN(Date.parse(value)) &&
+            !isAfterMonthEnd(value)
           : isDay(value);
     case "timestamp":
     case "timestampNtz":

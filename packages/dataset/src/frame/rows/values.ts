@@ -1,5 +1,6 @@
 import { inspect } from "node:util";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { isAfterMonthEnd } from "../../base/month-end.ts";
 import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 
@@ -205,7 +206,7 @@ export function timestamp(moment: Date | bigint | string): Timestamp {
 function timestampOfText(text: string): Timestamp {
   const match = /^(.*?)(?:\.(\d{1,6})\d*)?(Z|[+-]\d\d:?\d\d)$/.exec(text);
   const seconds = Date.parse(`${match?.[1] ?? ""}${match?.[3] ?? ""}`);
-  if (match === null || Number.isNaN(seconds)) {
+  if (match === null || Number.isNaN(seconds) || isAfterMonthEnd(text)) {
     throw new DatasetError(
       "invalid-argument",
       `invalid timestamp ${shorten(text)}; expected ISO 8601, such as 2001-02-03T04:05:06.789Z`,

@@ -106,8 +106,8 @@ export function parseNumber(parser: Parser, sign: "" | "-"): Expression {
   return made({ tag: "decimal", text: sign + plain }, sign + plain);
 }
 
-/** Writes a number without its exponent. undefined: it has too many digits. */
-function plainDecimal(text: string): string | undefined {
+/** Writes an unsigned number in lower case without its exponent. undefined: it has too many digits. */
+export function plainDecimal(text: string): string | undefined {
   const [, whole = "", fraction = "", exponent = "0"] = /^(\d*)\.?(\d*)(?:e(.+))?$/.exec(text) ?? [];
   const scale = fraction.length - Number(exponent);
   if (Math.abs(scale) > decimalPrecisionMax) return undefined;
