@@ -99,3 +99,18 @@ test("a cast that only reorders the fields of a struct matches their names, and 
   });
   expect(warnings).toEqual([expect.stringContaining("by position on Spark")]);
 });
+
+// The results of Spark.
+test.each([
+  ["try_cast(array(1e300, double('nan'), 1d) as array<timestamp>)[2] is not null", "true"],
+  ["try_cast(1e300 as timestamp)", null],
+  ["map_concat(map(1, 1), map(2L, 2.5))", "{1 -> 1.0, 2 -> 2.5}"],
+  [`from_json('{"a":12345678901234567890.123}', 'a decimal(30,3)')`, "{12345678901234567890.123}"],
+  [
+    `from_json('{"s":"1.0000000000000001","d":0.30000000000000004,"o":{"a":[1]},"m":{"k":[1,123456789.123456789]},"l":1234567890123456789}', 's string, d double, m map<string,array<decimal(18,9)>>, l long')`,
+    "{1.0000000000000001, 0.30000000000000004, {k -> [1.000000000, 123456789.123456789]}, 1234567890123456789}",
+  ],
+  [`from_json('{"a":123456789.123456789}', 'array<struct<a:decimal(18,9)>>')`, "[{123456789.123456789}]"],
+])("%s is %s", async (value, wanted) => {
+  expect(await tutti.sparkSql(`select cast(${value} as string) as r`).collect()).toEqual([{ r: wanted }]);
+});

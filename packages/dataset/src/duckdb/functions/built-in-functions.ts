@@ -11,6 +11,7 @@ import {
   stringType,
   type DataType,
 } from "../../plan/data-type.ts";
+import { quoteDecimals } from "../../plan/functions/json-decimals.ts";
 import { enginePath } from "../../plan/functions/json-path.ts";
 import * as decimals from "./long-decimals.ts";
 import * as format from "./java-format.ts";
@@ -73,6 +74,7 @@ const builtIns: Readonly<Record<string, BuiltIn>> = {
   tutti_js_format_pattern: onText(stringType, format.formatByPattern, stringType, booleanType),
   tutti_js_format: onText(stringType, format.formatString, arrayOf(stringType, true), arrayOf(stringType, false)),
   tutti_js_json: onText(stringType, strictJson),
+  tutti_js_quote_decimals: onText(stringType, quoteDecimals, stringType),
   tutti_js_json_path: onText(stringType, (path: string) => enginePath(path)?.text),
   tutti_js_is_zone: onText(booleanType, text.isTimeZone),
   tutti_js_encode: onText(binaryType, text.encode, stringType),

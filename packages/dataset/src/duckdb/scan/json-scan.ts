@@ -1,5 +1,6 @@
 import { plainName } from "../../files/location.ts";
-import type { DataType, Schema } from "../../plan/data-type.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import { needsDigits } from "../../plan/functions/json-decimals.ts";
 import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { guessJsonSchema, guessSparkSchema } from "../../formats/json/guess-json-type.ts";
@@ -172,24 +173,6 @@ async function lookAt(file: ScanFile, { scan, copies, signal, isFirst }: LookOpt
     pointKeys: scan.schema === undefined ? keysWithPoint(sample.text) : new Set(),
     objectBytesMax: lineBytesOf(file, copies.traitsOf(file)),
   };
-}
-
-/** The engine reads numbers of JSON as doubles, which keep 15 digits. */
-const doubleDigits = 15;
-
-function needsDigits(type: DataType): boolean {
-  switch (type.kind) {
-    case "decimal":
-      return type.precision > doubleDigits;
-    case "array":
-      return needsDigits(type.element);
-    case "map":
-      return needsDigits(type.value);
-    case "struct":
-      return type.fields.some((field) => needsDigits(field.type));
-    default:
-      return false;
-  }
 }
 
 function isObject(value: unknown): value is object {

@@ -1,5 +1,15 @@
 import { commonType } from "../coercion.ts";
-import { arrayOf, booleanType, intType, longType, mapOf, nullType, stringType, type DataType } from "../data-type.ts";
+import {
+  arrayOf,
+  booleanType,
+  intType,
+  isSameType,
+  longType,
+  mapOf,
+  nullType,
+  stringType,
+  type DataType,
+} from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { defineFunction, fill, unlessNull, type FunctionRow, type SqlArgument } from "./function-row.ts";
 import { extremeOfList, sortedList } from "./nested-order.ts";
@@ -207,11 +217,13 @@ export const collectionFunctions: readonly FunctionRow[] = [
   }),
 ];
 
-function concatMaps(maps: readonly SqlArgument[]): string {
+function concatMaps(maps: readonly SqlArgument[], type: DataType): string {
   if (maps.length === 1) return `${maps[0]?.sql}`;
   const keys = `(${maps.map((map) => `map_keys(${map.sql})`).join(" || ")})`;
   const duplicate = sqlError("invalid-value", "mapConcat: duplicate map key");
-  return `CASE WHEN len(list_distinct(${keys})) < len(${keys}) THEN ${duplicate} ELSE map_concat(${maps.map((map) => map.sql).join(", ")}) END`;
+  // In the engine, a decimal may have a lower precision than its type.
+  const alike = maps.map((map) => (isSameType(map.type, type) ? `CAST(${map.sql} AS ${sqlType(type)})` : map.sql));
+  return `CASE WHEN len(list_distinct(${keys})) < len(${keys}) THEN ${duplicate} ELSE map_concat(${alike.join(", ")}) END`;
 }
 
 /** Spark's set functions tell -0.0 from 0.0, which are equal elsewhere. So lists with a zero are compared as strings. */

@@ -23,7 +23,7 @@ export function compileCast(
       : plain;
   }
   if (to.kind === "boolean" && isNumeric(from)) return `(${sql} <> 0)`;
-  if (to.kind === "timestamp" && isNumeric(from)) return `to_timestamp(${sql})`;
+  if (to.kind === "timestamp" && isNumeric(from)) return fromSeconds(sql, isTry);
   if (to.kind === "timestamp" && (from.kind === "date" || from.kind === "timestampNtz"))
     return `tutti_here((${sql})::TIMESTAMP)`;
   if (to.kind === "decimal" && (from.kind === "double" || from.kind === "float"))
@@ -33,6 +33,14 @@ export function compileCast(
   if (from.kind === "timestamp" && isNumeric(to)) return `${cast}(epoch(${sql}) AS ${target})`;
   if (to.kind === "decimal" && from.kind === "boolean") return `${cast}(${sql}::INTEGER AS ${target})`;
   return plain;
+}
+
+/** The seconds that fit into 64 bits as microseconds. */
+const secondsMax = 9_223_372_036_854;
+
+function fromSeconds(sql: string, isTry: boolean): string {
+  if (!isTry) return `to_timestamp(${sql})`;
+  return `to_timestamp(CASE WHEN abs((${sql})::DOUBLE) < ${secondsMax} THEN ${sql} END)`;
 }
 
 /**

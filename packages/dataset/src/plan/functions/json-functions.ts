@@ -4,6 +4,7 @@ import { parseType } from "../parse/parse-type.ts";
 import { compileCast } from "./compile-cast.ts";
 import { formatDate } from "./format-date.ts";
 import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { withQuotedDecimals } from "./json-decimals.ts";
 import { jsonAtPath, validJson } from "./json-path.ts";
 import { withoutRepeatedKeys } from "./repeated-json-keys.ts";
 import { sqlName, sqlText } from "./sql-type.ts";
@@ -126,7 +127,7 @@ function fromJson([text]: readonly SqlArgument[], type: DataType): string {
     json = `list_transform([${json}], lambda j: CASE json_type(j) WHEN 'OBJECT' THEN '[' || j || ']' WHEN 'ARRAY' THEN CASE WHEN list_has_all(['OBJECT', 'NULL'], json_type(j, '$[*]')) THEN j END END)[1]`;
   const structure = sqlText(JSON.stringify(jsonType(type)));
   const empty = `CASE WHEN trim(${text?.sql}) <> '' THEN json_transform('{}', ${structure}) END`;
-  const parsed = `json_transform(${withoutRepeatedKeys(json, type)}, ${structure})`;
+  const parsed = `json_transform(${withoutRepeatedKeys(withQuotedDecimals(json, type), type)}, ${structure})`;
   const value = type.kind === "struct" ? `coalesce(${parsed}, ${empty})` : parsed;
   const list = `list_transform([${value}], lambda j0: ${converted("j0", type, 1)})`;
   if (type.kind !== "array" || type.element.kind === "struct") return `list_extract(${list}, 1)`;

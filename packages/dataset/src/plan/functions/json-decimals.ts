@@ -1,0 +1,54 @@
+/** Keeps the digits of decimals in JSON, whose numbers the engine reads as doubles. */
+import type { DataType } from "../data-type.ts";
+import { sqlText } from "./sql-type.ts";
+
+const doubleDigits = 15;
+
+/** True if the type has a decimal with more digits than a double keeps. */
+export function needsDigits(type: DataType): boolean {
+  switch (type.kind) {
+    case "decimal":
+      return type.precision > doubleDigits;
+    case "array":
+      return needsDigits(type.element);
+    case "map":
+      return needsDigits(type.value);
+    case "struct":
+      return type.fields.some((field) => needsDigits(field.type));
+    default:
+      return false;
+  }
+}
+
+/** Returns SQL that applies `quoteDecimals` to valid JSON, if it has a long number. */
+export function withQuotedDecimals(json: string, type: DataType): string {
+  if (!needsDigits(type)) return json;
+  const quoted = `tutti_js_quote_decimals(q, ${sqlText(JSON.stringify(type))})`;
+  return `list_transform([${json}], lambda q: CASE WHEN regexp_matches(q, '[0-9.]{${doubleDigits + 1}}') THEN ${quoted} ELSE q END)[1]`;
+}
+
+/** Strings, keys with their colon, brackets and numbers. */
+const tokens = /("(?:[^"\\]|\\.)*")(\s*:)?|[[\]{}]|-?\d[\d.eE+-]*/g;
+
+/** Puts the numbers of valid JSON in quotes if the type declares them as decimals. */
+export function quoteDecimals(json: string, typeJson: string): string {
+  const containers: (DataType | undefined)[] = [];
+  let expected = JSON.parse(typeJson) as DataType | undefined;
+  return json.replaceAll(tokens, (token, text: string | undefined, colon: string | undefined) => {
+    if (text !== undefined) {
+      if (colon !== undefined) expected = memberType(containers.at(-1), JSON.parse(text) as string);
+      return token;
+    }
+    if (token === "[" || token === "{") containers.push(expected);
+    else if (token === "]" || token === "}") containers.pop();
+    else return expected?.kind === "decimal" ? `"${token}"` : token;
+    const container = containers.at(-1);
+    expected = container?.kind === "array" ? container.element : undefined;
+    return token;
+  });
+}
+
+function memberType(object: DataType | undefined, key: string): DataType | undefined {
+  if (object?.kind === "map") return object.value;
+  return object?.kind === "struct" ? object.fields.find(({ name }) => name === key)?.type : undefined;
+}
