@@ -63,14 +63,14 @@ function conversionTo(type: DataType, timeZone: string): Convert {
     case "long":
       return (json) => {
         if (Number.isSafeInteger(json)) return BigInt(json as number);
-        const exact = exactNumber(json);
+        const exact = exactNumber(json, 0);
         return exact?.scale === 0 ? exact.unscaled : undefined;
       };
     case "float":
     case "double":
       return (json) => (typeof json === "string" ? numberOf(json) : json);
     case "decimal":
-      return exactNumber;
+      return (json) => exactNumber(json, type.scale);
     case "date":
       return (json) =>
         typeof json !== "string" || !/^\d{4}-\d\d-\d\d$/.test(json) || type.plain === true || isAfterMonthEnd(json)
@@ -131,12 +131,14 @@ function orNull(convert: Convert, isNullable: boolean): Convert {
   };
 }
 
-/** Returns the value of a number's text, without zeros at the end of its fraction. undefined: it is no number of at most 38 digits. */
-function exactNumber(json: unknown): Decimal | undefined {
+/** Returns the value of a number's text, without trailing zeros past the scale. undefined: it is no number of at most 38 digits. */
+function exactNumber(json: unknown, scale: number): Decimal | undefined {
   if (typeof json !== "string" && typeof json !== "number") return undefined;
   const [, sign, unsigned] = /^([+-]?)((?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?)$/.exec(String(json).toLowerCase()) ?? [];
   const plain = unsigned === undefined ? undefined : plainDecimal(unsigned);
-  return plain === undefined ? undefined : decimal(`${sign}${plain.includes(".") ? plain.replace(/0+$/, "") : plain}`);
+  if (plain === undefined) return undefined;
+  const [whole, fraction = ""] = plain.split(".");
+  return decimal(`${sign}${whole}.${fraction.slice(0, scale)}${fraction.slice(scale).replace(/0+$/, "")}`);
 }
 
 /** JSON has no values for these numbers. Texts with other numbers are long ones that were not parsed. */
