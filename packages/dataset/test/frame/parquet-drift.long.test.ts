@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { collectWarnings } from "@tutti/testkit";
 import { afterAll, describe, expect, test } from "vitest";
-import { createContext } from "../../src/index.ts";
+import { createContext, struct, t } from "../../src/index.ts";
 
 const tutti = createContext();
 const root = await mkdtemp(path.join(tmpdir(), "tutti-drift-"));
@@ -38,6 +38,31 @@ describe.each([2, 20])("of %i Parquet files", (fileCount) => {
       expect(await tutti.read.parquet(directory).collect()).toContainEqual({ xs: [2] });
     });
     expect(warnings).toEqual([expect.stringContaining("ys")]);
+  });
+
+  test("a declared field is NULL in files that lack it, whichever comes first", async () => {
+    const [narrow, wide] = ["named_struct('a', 1) s", "named_struct('a', 2, 'b', 3) s"];
+    const reader = tutti.read.schema(struct({ s: t.struct({ a: t.int, b: t.int.nullable() }) }));
+    for (const directory of [await write(narrow, wide), await write(wide, narrow)]) {
+      const rows = await reader.parquet(directory).collect();
+      expect(rows).toContainEqual({ s: { a: 1, b: null } });
+      expect(rows).toContainEqual({ s: { a: 2, b: 3 } });
+    }
+  });
+
+  test("a field that is read although the first file lacks it causes no warning", async () => {
+    const directory = await write("named_struct('a', 1) s", "named_struct('b', 'x', 'a', 2.5d) s");
+    const warnings = await collectWarnings(async () => {
+      expect(await tutti.read.parquet(directory).collect()).toContainEqual({ s: { a: 2.5, b: "x" } });
+    });
+    expect(warnings).toEqual([]);
+  });
+
+  test("the error for a fraction in a declared integer suggests no mode, which Parquet lacks", async () => {
+    const frame = tutti.read
+      .schema(struct({ xs: t.array(t.int) }))
+      .parquet(await write("array(2.5d) xs", "array(1d) xs"));
+    await expect(frame.collect()).rejects.toThrow(/declare a type that fits(?!,)/);
   });
 
   test("the error for types that do not fit names the nested field", async () => {

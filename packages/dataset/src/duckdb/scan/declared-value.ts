@@ -1,5 +1,7 @@
 /** Converts values that files store with a type, as Parquet does, to the types that a schema declares. */
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { hideSecrets } from "../../base/hide-secrets.ts";
 import { checkCast } from "../../plan/cast-rules.ts";
 import { isIntegral, isSameType, typeText, type DataType, type Field } from "../../plan/data-type.ts";
 import { compileCast } from "../../plan/functions/compile-cast.ts";
@@ -31,7 +33,7 @@ export function declaredValue(sql: string, conversion: Conversion): string {
   }
   if (from.kind === "struct" && to.kind === "struct") {
     const fields = to.fields.map((field) => declaredField(sql, field, { ...conversion, stored: from.fields }));
-    if (!fields.includes(undefined)) return `CASE WHEN ${sql} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
+    return `CASE WHEN ${sql} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
   }
   return castValue(sql, conversion);
 }
@@ -41,15 +43,25 @@ export function mayBeAbsent({ format, options }: ScanNode, { nullable }: Field):
   return nullable && format === "parquet" && options["mergeSchema"] === true;
 }
 
-/** Returns an argument of `struct_pack`. undefined: the stored struct lacks the field. */
+/** Returns an argument of `struct_pack`. */
 function declaredField(
   struct: string,
   field: Field,
   { stored, ...conversion }: Conversion & { readonly stored: readonly Field[] },
-): string | undefined {
+): string {
   const own = stored.find(({ name }) => name.toLowerCase() === field.name.toLowerCase());
-  if (own === undefined)
-    return mayBeAbsent(conversion.scan, field) ? `${sqlName(field.name)} := NULL::${sqlType(field.type)}` : undefined;
+  if (own === undefined) {
+    const { scan, column } = conversion;
+    const what = `column ${JSON.stringify(column)} of ${scan.paths.join(", ")} has no field ${JSON.stringify(field.name)}`;
+    const available = `available: ${stored.map(({ name }) => JSON.stringify(name)).join(", ")}`;
+    // Programs that never read the field have worked if the struct has another one in its place.
+    const isReplaced = conversion.to.kind === "struct" && conversion.to.fields.length === stored.length;
+    if (!field.nullable && !isReplaced)
+      throw new DatasetError("schema-mismatch", `${what}, which is declared non-nullable; ${available}`);
+    if (!mayBeAbsent(scan, field))
+      warnOnce(hideSecrets(`${what}, so it is NULL; ${available}; to accept that, pass mergeSchema: true`));
+    return `${sqlName(field.name)} := NULL::${sqlType(field.type)}`;
+  }
   const value = `struct_extract(${struct}, ${sqlText(own.name)})`;
   return `${sqlName(field.name)} := ${declaredValue(value, { ...conversion, from: own.type, to: field.type })}`;
 }
@@ -64,12 +76,16 @@ function castValue(sql: string, { scan, column, from, to }: Conversion): string 
     });
   }
   const isTry = scan.options["mode"] === "permissive";
-  // A cast of a frame would fill a missing field with the stored one at its position.
-  if (to.kind === "struct") return `${isTry ? "TRY_CAST" : "CAST"}(${sql} AS ${sqlType(to)})`;
   const cast = compileCast(sql, { from, to, isTry });
   if (!hasFraction(from) || !isIntegral(to)) return cast;
   // A declared whole number does not cut the fraction of a stored one.
-  const bad = sqlBadValue(`${sql}::VARCHAR`, { column, type: typeText(to), isGuessed: false, paths: scan.paths });
+  const bad = sqlBadValue(`${sql}::VARCHAR`, {
+    column,
+    type: typeText(to),
+    isGuessed: false,
+    isStrict: scan.format === "parquet",
+    paths: scan.paths,
+  });
   return `CASE WHEN trunc(${sql}) <> ${sql} THEN ${isTry ? "NULL" : bad} ELSE ${cast} END`;
 }
 

@@ -113,6 +113,12 @@ export function hasSeveralTypes({ schema, paths }: ScanNode, leaves: readonly Pa
   return leaves.some(({ types }) => types.length > 1);
 }
 
+/** True if a later file adds a field to a declared column. The engine would drop it, because the first file lacks it. */
+export function addsDeclaredFields({ schema }: ScanNode, leaves: readonly ParquetLeaf[]): boolean {
+  const declared = new Set(schema?.map(({ name }) => name.toLowerCase()));
+  return leaves.some(({ column, isNested, isInFirst }) => isNested && !isInFirst && declared.has(column.toLowerCase()));
+}
+
 const decimalDigitsMax = 38;
 
 /** False if `warnOfLosses` would find nothing in a single file with these columns. The engine reads long decimals as doubles. */
@@ -124,7 +130,7 @@ export function mayLoseDigits({ schema }: ScanNode, columns: readonly EngineColu
 }
 
 /** Warns of columns that the frame lacks, and of digits that its types cut. */
-export function warnOfLosses({ schema, options }: ScanNode, leaves: readonly ParquetLeaf[]): void {
+export function warnOfLosses({ schema, options }: ScanNode, leaves: readonly ParquetLeaf[], isUnion: boolean): void {
   const warn = ({ name, files }: ParquetLeaf, what: string): void =>
     warnOnce(hideSecrets(`${files[0]}, column ${JSON.stringify(name)}: ${what}`));
   for (const leaf of leaves) {
@@ -141,7 +147,9 @@ export function warnOfLosses({ schema, options }: ScanNode, leaves: readonly Par
     }
   }
   if (schema !== undefined || options["mergeSchema"] === true) return;
-  const added = leaves.filter(({ isInFirst }) => !isInFirst);
+  // A union of the files' schemas has all fields of the first file's columns.
+  const whole = new Set(leaves.flatMap(({ column, isInFirst }) => (isUnion && isInFirst ? column.toLowerCase() : [])));
+  const added = leaves.filter(({ column, isInFirst }) => !isInFirst && !whole.has(column.toLowerCase()));
   for (const [file = "", own] of Map.groupBy(added, ({ files }) => files[0])) {
     warnOfUnread(
       file,

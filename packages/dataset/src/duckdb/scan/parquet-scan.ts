@@ -7,7 +7,7 @@ import type { EngineColumn, EngineConnection } from "../connection/engine-connec
 import { fromEngineType } from "../values/engine-type.ts";
 import { truncateNanos } from "../values/truncate-nanos.ts";
 import { partitionColumns, partitionNamed, withPartitions } from "./partition-columns.ts";
-import { hasSeveralTypes, leavesOf, mayLoseDigits, warnOfLosses } from "./parquet-layout.ts";
+import { addsDeclaredFields, hasSeveralTypes, leavesOf, mayLoseDigits, warnOfLosses } from "./parquet-layout.ts";
 import { partitionSelect } from "./partition-select.ts";
 import { bytesForTask, fetchColumns, fetchFooters } from "./remote-parquet.ts";
 import {
@@ -33,11 +33,12 @@ export async function findParquet(
   const single = files.length === 1 && !isMerged && !hasStrays ? await columnsOf(readCall(files), engine) : undefined;
   const leaves = single === undefined || mayLoseDigits(scan, single) ? await leavesOf(found, engine) : [];
   const isDrifting = hasSeveralTypes(scan, leaves);
+  const isUnion = isMerged || isDrifting || hasStrays || addsDeclaredFields(scan, leaves);
   warnOfLosses(
     scan,
     leaves.filter(({ name }) => partitionNamed(partitions, name) === undefined),
+    isUnion,
   );
-  const isUnion = isMerged || isDrifting || hasStrays;
   const call: RelationParts["call"] = (some, options) => readCall(some, { isUnion, options });
   const first = isUnion && !isMerged ? await columnsOf(call(files.slice(0, 1)), engine) : undefined;
   const names = first && new Set(first.map(({ name }) => name));

@@ -10,6 +10,8 @@ export interface BadValue {
   readonly type: string;
   /** True if the first rows suggested the type, and no schema declares it. */
   readonly isGuessed: boolean;
+  /** True if the format has no mode for malformed values. */
+  readonly isStrict?: boolean;
   /** The paths that the caller gave. */
   readonly paths: readonly string[];
   readonly value: string;
@@ -48,7 +50,7 @@ export function withPlace(error: DatasetError, place: ValuePlace): DatasetError 
 const numbers = /^(byte|short|int|long|decimal)/;
 
 function errorOf(
-  { column, type, isGuessed, paths, value }: BadValue,
+  { column, type, isGuessed, isStrict = false, paths, value }: BadValue,
   { place, cause }: { readonly place: ValuePlace | undefined; readonly cause: unknown },
 ): DatasetError {
   const isTooLarge = numbers.test(type) && /^\s*[+-]?\d+\s*$/.test(value);
@@ -56,7 +58,7 @@ function errorOf(
   const what = isTooLarge ? `the number ${shown} is out of range for ${type}` : `cannot parse ${shown} as ${type}`;
   const advice = isGuessed
     ? "the type was inferred from the first rows; declare another type with read.schema, or read CSV as strings with inferSchema: false"
-    : 'declare a type that fits, or read such values as NULL with mode: "permissive"';
+    : `declare a type that fits${isStrict ? "" : ', or read such values as NULL with mode: "permissive"'}`;
   return readError(isTooLarge ? "overflow" : "invalid-cast", {
     place: `${placeText(place, paths)}, column ${JSON.stringify(column)}`,
     what,
