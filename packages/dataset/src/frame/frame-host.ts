@@ -1,4 +1,5 @@
 import type { StreamReport } from "@tutti/runtime";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import {
   analyzePlan,
@@ -273,6 +274,10 @@ export function createFrameSession(host: FrameHost): FrameSession {
     });
     for (const one of wanted) {
       if (!kept.has(one.attachment)) {
+        if (one.isState === true)
+          warnOnce(
+            "the frame of a batch was read after its sink had returned, so the result ignores the rows of earlier batches; await the frame's action in the sink",
+          );
         const input = optimize(one.input);
         const result: KeptResult = {
           made: keep(one.input, signal).then(async () => {

@@ -1,4 +1,5 @@
 import type { AnyFunction } from "@tutti/runtime";
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { keyColumn } from "./computed-rows.ts";
@@ -76,6 +77,16 @@ export class Groups {
   }
 }
 
+const answerKeys: readonly string[] = ["state", "rows", "timeoutAt"];
+
+function warnOfShape(answer: object): void {
+  const kind = Array.isArray(answer) ? "an array" : answer instanceof Promise ? "a promise" : undefined;
+  const other = Object.keys(answer).find((key) => !answerKeys.includes(key));
+  warnOnce(
+    `mapWithState ignores ${kind ?? `the property ${JSON.stringify(other)}`} that its function returned; return { state, rows, timeoutAt }`,
+  );
+}
+
 /** Calls the function of the program for each group. */
 export function updateGroups(groups: readonly Group[], update: AnyFunction): readonly UpdatedGroup[] {
   return groups.map((group) => {
@@ -87,6 +98,7 @@ export function updateGroups(groups: readonly Group[], update: AnyFunction): rea
         `mapWithState: the function must return { state, rows, timeoutAt }, got ${shorten(answer)}`,
       );
     }
+    if (answer instanceof Promise || Object.keys(answer).some((key) => !answerKeys.includes(key))) warnOfShape(answer);
     return { group, state, rows: rows as readonly AnyRow[], timeoutAt };
   });
 }

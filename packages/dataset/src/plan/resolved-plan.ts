@@ -68,7 +68,13 @@ export type ResolvedPlanShape =
       /** Set for texts on streams. The engine and the optimizer ignore it. */
       readonly flow?: TextFlow;
     }
-  | { readonly kind: "kept"; readonly attachment: string; readonly input: ResolvedPlan }
+  | {
+      readonly kind: "kept";
+      readonly attachment: string;
+      readonly input: ResolvedPlan;
+      /** True for the state of a stream. Its input is empty, so its rows are lost once they are released. */
+      readonly isState?: boolean;
+    }
   /** The output of another stage, by the name that a fragment uses for it. */
   | { readonly kind: "input"; readonly name: string }
   | { readonly kind: "project"; readonly input: ResolvedPlan; readonly columns: readonly Resolved[] }

@@ -81,7 +81,7 @@ export class BatchPlans {
     await this.#session.keep(kept, undefined);
     this.#kept.delete(kept.attachment);
     // The input is computed. Without it, the plans of earlier batches can be collected.
-    return { ...kept, input: this.inMemory([], rows.schema) };
+    return { ...kept, input: this.inMemory([], rows.schema), isState: true };
   }
 
   /** Releases held rows at the end of the batch. */

@@ -1,6 +1,8 @@
+import { collectWarnings } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 import { createContext, struct, t, timestamp } from "../../src/index.ts";
 import { memorySink, stream } from "../../src/streaming/index.ts";
+import { runOnce } from "./streams.ts";
 
 const tutti = createContext();
 afterAll(() => tutti.close());
@@ -83,4 +85,15 @@ test("a wrong answer of the function ends the query with the reason", async () =
     .writeTo(memorySink());
   visits.add({ user: "ada", at: at(0) });
   await expect(query.finished).rejects.toThrow(/\[invalid-argument\].*must return \{ state, rows, timeoutAt \}.*5/);
+});
+
+test.each([
+  [[{ user: "ada", visits: 1 }], "an array"],
+  [{ row: { user: "ada", visits: 1 } }, 'the property "row"'],
+])("a function that returns %j is warned of", async (answer, what) => {
+  const visits = stream(tutti).schema(Visit).queue();
+  visits.add({ user: "ada", at: at(0) });
+  const totals = visits.frame.groupBy("user").mapWithState(() => answer as never, Total);
+  const warnings = await collectWarnings(async () => void (await runOnce(totals, { mode: "update" })));
+  expect(warnings).toEqual([expect.stringContaining(`mapWithState ignores ${what}`)]);
 });

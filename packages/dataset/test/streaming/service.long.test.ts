@@ -1,5 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { getEventListeners, on } from "node:events";
+import { rm } from "node:fs/promises";
+import path from "node:path";
 import { Writable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { connect } from "@tutti/coord";
@@ -152,6 +154,18 @@ describe("for await", () => {
   });
 });
 
+test.each([
+  [undefined, "the Writable was closed"],
+  [new Error("gone"), "gone"],
+])("a query fails if its Writable is destroyed during a write, with %s", async (error, message) => {
+  const queue = stream(tutti)
+    .schema(struct({ id: t.int }))
+    .queue();
+  queue.add({ id: 1 });
+  const writable: Writable = new Writable({ write: () => void writable.destroy(error) });
+  await expect(runOnce(queue.frame, {}, writable)).rejects.toThrow(message);
+});
+
 test("a Writable gets JSON lines", async () => {
   const queue = items().queue();
   queue.add({ n: 1 }, { n: 2 });
@@ -237,4 +251,21 @@ test("znodes: a large backlog gets through, a change during the first batch wake
   await all.promise;
   await ssc.stop();
   expect([names.length, names.includes("_batch")]).toEqual([60, false]);
+});
+
+test("a file that a glob skips for a while is not read again", async () => {
+  const folder = path.join(await newFolder(directory), "in");
+  await deliver(path.join(folder, "x", "1.json"), [{ id: 1 }]);
+  const sink = memorySink();
+  const query = await stream(tutti)
+    .schema(struct({ id: t.int }))
+    .json(path.join(folder, "*"))
+    .writeTo(sink);
+  await query.processAllAvailable();
+  await deliver(path.join(folder, "top.json"), [{ id: 2 }]);
+  await query.processAllAvailable();
+  await rm(path.join(folder, "top.json"));
+  await query.processAllAvailable();
+  await query.stop();
+  expect(sink.rows).toEqual([{ id: 1 }, { id: 2 }]);
 });

@@ -87,19 +87,29 @@ function isWritable(target: object): target is Writable {
 }
 
 function writableSink(writable: Writable): StreamSink {
+  /** Fails the write in progress. A destroyed stream does not call its callback. */
+  let fail: ((error: Error) => void) | undefined;
+  const onError = (error: Error): void => fail?.(error);
+  const onClose = (): void =>
+    fail?.(new DatasetError("write-failed", "writeTo: the Writable was closed during a write"));
   const write = (chunk: unknown): Promise<void> =>
-    new Promise((resolve, reject) => writable.write(chunk, (error) => (error ? reject(error) : resolve())));
-  // The callback of a write gets the same error.
-  const ignore = (): void => undefined;
+    new Promise((resolve, reject) => {
+      fail = reject;
+      writable.write(chunk, (error) => (error ? reject(error) : resolve()));
+    });
   return {
-    open: async () => void writable.on("error", ignore),
+    open: async () => void writable.on("error", onError).on("close", onClose),
     async write({ rows }) {
       for await (const batch of rows.batches()) {
         if (writable.writableObjectMode) for (const row of batch) await write(row);
         else await write(batch.map((row) => `${jsonText(row)}\n`).join(""));
       }
     },
-    close: async () => void (writable.destroyed || writable.off("error", ignore)),
+    async close() {
+      writable.off("close", onClose);
+      // A destroyed stream may not have emitted its error yet.
+      if (!writable.destroyed) writable.off("error", onError);
+    },
   };
 }
 

@@ -1,4 +1,5 @@
 import { entryName, locate } from "../../files/location.ts";
+import { missingAmong } from "../../files/missing-files.ts";
 import { readWhole } from "../../files/read-file.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
 
@@ -59,11 +60,11 @@ export class FoundFiles {
   }
 
   /** Forgets the files before a position that are gone, so that their names can be delivered again. */
-  async forgetRemoved(end: number, isPresent: (name: string) => boolean): Promise<void> {
+  async forgetRemoved(end: number, isListed: (name: string) => boolean): Promise<void> {
+    // A file can leave the listing for a while without being removed, if a glob's other matches change.
+    const missing = new Set(await missingAmong(this.slice(0, end).filter((name) => !isListed(name))));
     for (const { first, files: before, record } of [...this.#groups.values()]) {
-      const files = before.map((name, index) =>
-        name === null || first + index >= end || isPresent(name) ? name : null,
-      );
+      const files = before.map((name) => (name === null || !missing.has(name) ? name : null));
       const gone = before.filter((name, index): name is string => name !== files[index]);
       const removedCount = files.filter((name) => name === null).length;
       // The last record has the number of all files.

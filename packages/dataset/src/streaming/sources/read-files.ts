@@ -3,6 +3,7 @@ import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
 import { baseName, locate } from "../../files/location.ts";
+import { missingAmong } from "../../files/missing-files.ts";
 import { readWhole, writeWhole } from "../../files/read-file.ts";
 import type { AnyFrame } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -109,15 +110,6 @@ export async function withCopy<T>(
   } finally {
     await directory.remove();
   }
-}
-
-async function missingAmong(names: readonly string[]): Promise<readonly string[]> {
-  const missing: string[] = [];
-  for (const name of names) {
-    const place = locate(name);
-    if ((await place.files.look(place.path)) === undefined) missing.push(name);
-  }
-  return missing;
 }
 
 function isAboutContent(thrown: unknown): thrown is DatasetError {

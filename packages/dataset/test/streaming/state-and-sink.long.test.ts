@@ -2,8 +2,9 @@ import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { collectWarnings } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
-import { count, createContext, struct, t } from "../../src/index.ts";
+import { count, createContext, struct, t, type DataFrame } from "../../src/index.ts";
 import { stream } from "../../src/streaming/index.ts";
 import { deliver, newFolder, runOnce, type Loose } from "./streams.ts";
 
@@ -41,4 +42,21 @@ test("a function before a step with state sees each row once", async () => {
   const note = async (rows: readonly unknown[]) => (seen.push(...rows), rows);
   await runOnce(counted(keysIn(folder).mapBatchesAsync(note, Key)), { mode: "update" });
   expect(seen).toEqual([{ k: "a" }, { k: "b" }]);
+});
+
+test("a frame that is read after its sink has returned warns that it lacks the state", async () => {
+  const folder = await newFolder(root);
+  const frames: DataFrame[] = [];
+  const query = await stream(tutti)
+    .schema(Key)
+    .json(path.join(folder, "in"))
+    .dropDuplicates("k")
+    .writeTo((rows) => void frames.push(rows as never));
+  for (const name of ["1.json", "2.json"]) {
+    await deliver(path.join(folder, "in", name), [{ k: "a" }, { k: name }]);
+    await query.processAllAvailable();
+  }
+  await query.stop();
+  const warnings = await collectWarnings(async () => void (await frames[1]?.collect()));
+  expect(warnings).toEqual([expect.stringContaining("after its sink had returned")]);
 });
