@@ -89,10 +89,16 @@ function conversionTo(type: DataType, timeZone: string): Convert {
     }
     case "map": {
       const key = converterOf(type.key, timeZone);
+      const isNamed = !["byte", "short", "int", "boolean"].includes(type.key.kind);
       const value = orNull(converterOf(type.value, timeZone), type.valueContainsNull);
       return (json, at) =>
         isObject(json)
-          ? new Map(Object.entries(json).map(([name, one]) => [key(name, at), value(one, `${at}.${name}`)]))
+          ? new Map(
+              Object.entries(json).map(([name, one]) => [
+                key(isNamed ? name : keyOf(name), at),
+                value(one, `${at}.${name}`),
+              ]),
+            )
           : undefined;
     }
     case "struct":
@@ -129,6 +135,11 @@ function orNull(convert: Convert, isNullable: boolean): Convert {
       `field ${at} is missing or null; declare it with nullable() if it is optional`,
     );
   };
+}
+
+/** The keys of a JSON object are strings, also for integers and booleans. */
+function keyOf(name: string): unknown {
+  return /^(?:-?(?:0|[1-9]\d*)|true|false)$/.test(name) ? JSON.parse(name) : name;
 }
 
 /** Returns the value of a number's text, without trailing zeros past the scale. undefined: it is no number of at most 38 digits. */

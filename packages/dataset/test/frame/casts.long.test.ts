@@ -114,3 +114,19 @@ test.each([
 ])("%s is %s", async (value, wanted) => {
   expect(await tutti.sparkSql(`select cast(${value} as string) as r`).collect()).toEqual([{ r: wanted }]);
 });
+
+// The results of Spark.
+test.each([
+  [`from_json('{"v":"1,234.5"}', 'v decimal(9,2)').v`, "1234.50"],
+  ["round(-1d, -25)", "0.0"],
+  ["bround(-0.5d, -40)", "0.0"],
+])("%s is %s", async (value, text) => {
+  expect(await tutti.sparkSql(`select cast(${value} as string) as text`).collect()).toEqual([{ text }]);
+});
+
+test("an aggregate that two readers share does not fail for a group that both exclude", async () => {
+  const rows = await tutti.sparkSql`
+    with groups as (select id, max(if(id = 3, 1 / 0, 1)) as most from range(4) group by id)
+    select most from groups where id = 1 union all select most from groups where id = 2`.collect();
+  expect(rows).toEqual([{ most: 1 }, { most: 1 }]);
+});

@@ -263,6 +263,10 @@ describe("records of a topic", () => {
     await expect(valuesOf(JSON.stringify({ x }), struct({ x: type }))).rejects.toThrow("field x must have the type");
   });
 
+  test("can have maps whose keys are integers", async () => {
+    expect(await valuesOf('{"m":{"-1":2}}', struct({ m: t.map(t.int, t.int) }))).toEqual({ m: new Map([[-1, 2]]) });
+  });
+
   test("keep a byte order mark in a string, and skip it before JSON", async () => {
     expect(await valuesOf("\uFEFFa", "text")).toBe("\uFEFFa");
     expect(await valuesOf('\uFEFF{"n":1}', Item)).toEqual({ n: 1 });

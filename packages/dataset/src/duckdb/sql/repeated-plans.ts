@@ -52,11 +52,17 @@ function mayFail(plan: ResolvedPlan): boolean {
   const fails = (one: Resolved): boolean => {
     if (one.kind === "cast") return !one.isTry && one.input.kind !== "literal" && !isWidening(one.input.type, one.type);
     if (one.kind !== "call") return one.kind === "subquery" && one.mode !== "exists" && rowsMaxOf(one.plan) > 1;
-    return one.name === "divide" ? one.args[1]?.kind !== "literal" : !harmless.has(one.name);
+    return one.name === "divide" ? mayBeZero(one.args[1]) : !harmless.has(one.name);
   };
   let isFound = false;
   walkPlan(plan, (node) => (isFound ||= expressionsOf(node).some((expression) => someExpression(expression, fails))));
   return isFound;
+}
+
+function mayBeZero(divisor: Resolved | undefined): boolean {
+  if (divisor?.kind !== "literal") return true;
+  const { value } = divisor;
+  return Number(typeof value === "object" && value !== null && "text" in value ? value.text : value) === 0;
 }
 
 function isWidening(from: DataType, to: DataType): boolean {

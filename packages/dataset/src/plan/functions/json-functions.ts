@@ -173,8 +173,10 @@ function converted(value: string, type: DataType, depth: number): string {
     case "date":
     case "timestamp":
     case "timestampNtz":
-    case "decimal":
       return compileCast(`(${value} ->> '$')`, { from: stringType, to: type, isTry: true });
+    case "decimal":
+      // Spark drops the commas between thousands.
+      return compileCast(`replace(${value} ->> '$', ',', '')`, { from: stringType, to: type, isTry: true });
     case "double":
     case "float": {
       const number = compileCast(`(${value} ->> '$')`, { from: stringType, to: type, isTry: true });
