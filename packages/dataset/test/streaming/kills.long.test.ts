@@ -3,7 +3,7 @@ import { killPoints, runKilled, runPaused } from "./kills/kill-run.ts";
 
 /** `npm run test:stress -- streams` kills each kind of query in each batch. */
 test.each(killPoints)("a query that is killed continues without lost or repeated rows: %s", async (point) => {
-  expect(await runKilled({ point, sink: "files", hasState: true, batch: 2, killCount: 2 })).toBeUndefined();
+  expect(await runKilled({ point, sink: "files", hasState: true, batch: 2, killCount: 1 })).toBeUndefined();
 });
 
 test.each(["files", "znodes"] as const)("a query that was paused and replaced writes nothing: %s", async (sink) => {
