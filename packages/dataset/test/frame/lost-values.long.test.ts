@@ -107,7 +107,7 @@ test("1.800 stays a string in a CSV file with decimal commas, until an option de
 test("a new column or field in a later Parquet file causes a warning, and mergeSchema reads it", async () => {
   const queries = ["SELECT 1 AS id, {a: 1} AS s", "SELECT 2 AS id, {a: 1, b: 2} AS s, 5 AS tax"];
   expect(await warningsOf(tutti.read.parquet(await parquetFolder(...queries)))).toEqual([
-    expect.stringMatching(/\/1: .*"b", "tax".*mergeSchema: true/),
+    expect.stringMatching(/\/1: .*"s\.b", "tax".*mergeSchema: true/),
   ]);
   const merged = tutti.read.parquet(await parquetFolder(...queries), { mergeSchema: true });
   expect(await warningsOf(merged)).toEqual([]);
