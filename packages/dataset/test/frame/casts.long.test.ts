@@ -31,13 +31,13 @@ test("a number with an exponent becomes the nearest decimal in casts, CSV and JS
       return fc.tuple(fc.constant(precision), fc.constant(scale), fc.array(text, { minLength: 50, maxLength: 50 }));
     }),
   );
-  const property = fc.asyncProperty(cases, async ([precision, scale, texts]) => {
+  const property = fc.asyncProperty(cases, async ([precision, scale, numbers]) => {
     const type = t.decimal(precision, scale);
     const reader = tutti.read.schema(struct({ x: type.nullable() }));
     const [csv, json] = [path.join(root, "numbers.csv"), path.join(root, "numbers.json")];
-    await writeFile(csv, `x\n${texts.join("\n")}\n`);
-    await writeFile(json, texts.map((text) => `{"x":${text}}\n`).join(""));
-    const given = tutti.createDataFrame(texts.map((text) => ({ text, double: Number(text) })));
+    await writeFile(csv, `x\n${numbers.join("\n")}\n`);
+    await writeFile(json, numbers.map((text) => `{"x":${text}}\n`).join(""));
+    const given = tutti.createDataFrame(numbers.map((text) => ({ text, double: Number(text) })));
     for (const frame of [
       given.select(col("text").tryCast(type).as("x")),
       reader.csv(csv, { header: true, mode: "permissive" }),
@@ -45,7 +45,7 @@ test("a number with an exponent becomes the nearest decimal in casts, CSV and JS
       given.select(col("double").tryCast(type).as("x")),
     ]) {
       const found = (await frame.collect()).map(({ x }) => x?.unscaled ?? null);
-      expect(found).toEqual(texts.map((text) => digitsOf(text, precision, scale)));
+      expect(found).toEqual(numbers.map((text) => digitsOf(text, precision, scale)));
     }
   });
   await fc.assert(property, { numRuns: 20, seed: 53, endOnFailure: true });

@@ -15,7 +15,7 @@ const operators = [
   ...["length(cast(# as string))", "array_position(array(7, #), #)", "if(# > 5, 2, 3)", "if(# is null, 2, 3)"],
 ].map((text) => text.replaceAll("#", "(#)"));
 
-const textsOf = async (frame: DataFrame, expressions: readonly string[]): Promise<Record<string, unknown>> => {
+const stringsOf = async (frame: DataFrame, expressions: readonly string[]): Promise<Record<string, unknown>> => {
   const row = await frame
     .select(...expressions.map((text, index) => expr(`cast(${text} as string)`).as(`c${index}`)))
     .first();
@@ -33,7 +33,7 @@ test.each(["int", "double", "decimal(6,2)"])(
       const step = input.select(expr(inner).as("z"), "y");
       const stored = tutti.createDataFrame(await step.collect(), { schema: await step.schema() } as Struct<never>);
       const [nested, staged] = [inner, "z"].map((value) => operators.map((outer) => outer.replaceAll("#", value)));
-      expect(await textsOf(input, nested ?? []), inner).toEqual(await textsOf(stored as never, staged ?? []));
+      expect(await stringsOf(input, nested ?? []), inner).toEqual(await stringsOf(stored as never, staged ?? []));
     }
   },
 );

@@ -4,6 +4,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { checkCast } from "../../plan/cast-rules.ts";
 import { isIntegral, isSameType, typeText, type DataType, type Field } from "../../plan/data-type.ts";
+import { castParts } from "../../plan/functions/cast-parts.ts";
 import { compileCast } from "../../plan/functions/compile-cast.ts";
 import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
@@ -21,24 +22,15 @@ interface Conversion {
 export function declaredValue(sql: string, conversion: Conversion): string {
   const { from, to } = conversion;
   if (isSameType(from, to)) return sql;
-  // An inner lambda hides the variable of an outer one, which its body does not need.
-  if (from.kind === "array" && to.kind === "array") {
-    const element = declaredValue("tutti_d", { ...conversion, from: from.element, to: to.element });
-    return `list_transform(${sql}, lambda tutti_d: ${element})`;
-  }
-  if (from.kind === "map" && to.kind === "map") {
-    const key = declaredValue("tutti_d['key']", { ...conversion, from: from.key, to: to.key });
-    const value = declaredValue("tutti_d['value']", { ...conversion, from: from.value, to: to.value });
-    return `map_from_entries(list_transform(map_entries(${sql}), lambda tutti_d: {'key': ${key}, 'value': ${value}}))`;
-  }
   if (from.kind === "struct" && to.kind === "struct") {
     const fields = to.fields.map((field) => declaredField(sql, field, { ...conversion, stored: from.fields }));
     return `CASE WHEN ${sql} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
   }
-  return castValue(sql, conversion);
+  const parts = castParts(sql, conversion, (part, types) => declaredValue(part, { ...conversion, ...types }));
+  return parts ?? castValue(sql, conversion);
 }
 
-/** True if a declared column or field is NULL where the files lack it. */
+/** True if the files may lack a declared column or field, which is then NULL without a warning. */
 export function mayBeAbsent({ format, options }: ScanNode, { nullable }: Field): boolean {
   return nullable && format === "parquet" && options["mergeSchema"] === true;
 }
