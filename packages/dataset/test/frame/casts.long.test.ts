@@ -124,9 +124,9 @@ test.each([
   expect(await tutti.sparkSql(`select cast(${value} as string) as text`).collect()).toEqual([{ text }]);
 });
 
-test("an aggregate that two readers share does not fail for a group that both exclude", async () => {
+test("an aggregate that two readers share does not fail for a value that neither reads", async () => {
   const rows = await tutti.sparkSql`
     with groups as (select id, max(if(id = 3, 1 / 0, 1)) as most from range(4) group by id)
-    select most from groups where id = 1 union all select most from groups where id = 2`.collect();
-  expect(rows).toEqual([{ most: 1 }, { most: 1 }]);
+    select most from groups where id = 1 union all select id from groups`.collect();
+  expect(rows.map(({ most }) => Number(most)).sort((a, b) => a - b)).toEqual([0, 1, 1, 2, 3]);
 });
