@@ -35,12 +35,17 @@ const requirements: Readonly<Record<PeerName, readonly string[]>> = {
   DuckDB: [`duckdb==${peerVersions.DuckDB}`],
 };
 
-/** Installs an engine from PyPI, unless an earlier run has, and starts it. */
+/** Installs an engine from PyPI, unless an earlier run has. Returns the path of its Python. */
+export function installPeer(name: PeerName): string {
+  return fetchFromPypi(`peer-${name}`, requirements[name]);
+}
+
+/** Installs an engine and starts it. */
 export async function startPeer(name: PeerName, options: PeerOptions): Promise<Peer> {
   const { hello, ask, close } = await startPython<{ readonly processes: readonly number[] }>(
     path.join(import.meta.dirname, "peers-client.py"),
     [name, JSON.stringify(options)],
-    fetchFromPypi(`peer-${name}`, requirements[name]),
+    installPeer(name),
   );
   return {
     processIds: hello.processes,

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import { keepOutput } from "@tutti/testkit";
 
 /** A Python program that answers each line of JSON with a line of JSON. */
 export interface PythonProcess<H> {
@@ -15,12 +16,13 @@ export async function startPython<H>(
   args: readonly string[],
   python: string = process.env["PEERS_PYTHON"] ?? "python3",
 ): Promise<PythonProcess<H>> {
-  const child = spawn(python, [script, ...args], { stdio: ["pipe", "pipe", "ignore"] });
+  const child = spawn(python, [script, ...args], { stdio: "pipe" });
+  const output = keepOutput(child);
   const failed = new Promise<never>((_, reject) => child.once("error", reject));
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   const answer = async <A>(): Promise<A> => {
     const { value, done } = await Promise.race([lines.next(), failed]);
-    if (done === true) throw new Error(`${script} ${args.join(" ")} ended`);
+    if (done === true) throw new Error(`${[script, ...args].join(" ")} ended:\n${output()}`);
     return JSON.parse(value) as A;
   };
   return {

@@ -9,6 +9,7 @@ from pyspark.sql.functions import count, window
 spark = (
     SparkSession.builder.master("local[2]")
     .config("spark.sql.shuffle.partitions", "2")
+    .config("spark.driver.memory", "4g")
     .config("spark.ui.enabled", "false")
     .config("spark.sql.session.timeZone", "UTC")
     .getOrCreate()

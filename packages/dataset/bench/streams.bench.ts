@@ -1,14 +1,15 @@
-import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { cp, mkdir, mkdtemp, rm } from "node:fs/promises";
-import { createInterface } from "node:readline";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
 import { count, createContext, lit, struct, t, timestamp, timeWindow, type DataFrame } from "../src/index.ts";
 import { stream } from "../src/streaming/index.ts";
+import { installPeer, peerVersions } from "./peer-process.ts";
+import { startPython } from "./python-process.ts";
 
 const Event = struct({ at: t.timestamp, k: t.long });
+const reference = `Structured Streaming of Spark ${peerVersions.Spark}, local[2]`;
 
 interface Run {
   readonly directory: string;
@@ -17,23 +18,14 @@ interface Run {
   readonly isTimed: boolean;
 }
 
-/** Streams beside Spark's Structured Streaming, which needs a Python with `pyspark`: PYSPARK_PYTHON, or python3. */
+/** Streams beside Spark's Structured Streaming, which is installed from PyPI. */
 export const benchmark: Benchmark = {
   name: "streams",
   async open() {
     const folder = await mkdtemp(path.join(tmpdir(), "tutti-streams-bench-"));
     const tutti = createContext();
-    const python = process.env["PYSPARK_PYTHON"] ?? "python3";
-    const spark = spawn(python, [path.join(import.meta.dirname, "spark-streams.py")], {
-      stdio: ["pipe", "pipe", "ignore"],
-    });
-    const lines = createInterface({ input: spark.stdout })[Symbol.asyncIterator]();
-    const nextLine = async (): Promise<string> => {
-      const { value, done } = await lines.next();
-      if (done === true) throw new Error(`${python} cannot run pyspark; install it, or set PYSPARK_PYTHON`);
-      return value as string;
-    };
-    const sparkId = Number(await nextLine());
+    const script = path.join(import.meta.dirname, "spark-streams.py");
+    const spark = await startPython<number>(script, [], installPeer("Spark"));
 
     const runOurs = async ({ directory, checkpoint, filesPerBatch, isTimed }: Run): Promise<number> => {
       const latest = new Map<string, number>();
@@ -48,10 +40,7 @@ export const benchmark: Benchmark = {
       await query.finished;
       return [...latest.values()].reduce((sum, n) => sum + n, 0);
     };
-    const runSpark = async (run: Run): Promise<number> => {
-      spark.stdin.write(`${JSON.stringify(run)}\n`);
-      return Number(await nextLine());
-    };
+    const runSpark = (run: Run): Promise<number> => spark.ask<number>(run);
     const caseOf = (name: string, options: CaseOptions): BenchmarkCase => {
       const directory = path.join(folder, randomUUID());
       const { fileCount, rowCount, keyCount, unit, isTimed } = options;
@@ -60,7 +49,7 @@ export const benchmark: Benchmark = {
         name,
         unit,
         unitCount: unit === "batches" ? fileCount : fileCount * rowCount,
-        reference: "Structured Streaming of Spark, local[2]",
+        reference,
         async prepare() {
           await mkdir(directory);
           for (let file = 0; file < fileCount; file += 1) {
@@ -101,7 +90,7 @@ export const benchmark: Benchmark = {
         name: `batches of 1,000 rows, with ${keyCount.toLocaleString("en")} keys in the state`,
         unit: "batches",
         unitCount: batchCount,
-        reference: "Structured Streaming of Spark, local[2]",
+        reference,
         async prepare() {
           const at = timestamp(0n);
           for (let batch = 0; batch < batchCount; batch += 1) {
@@ -125,7 +114,7 @@ export const benchmark: Benchmark = {
       };
     };
     return {
-      processIds: [sparkId],
+      processIds: [spark.hello],
       cases: [
         caseOf("40 batches of 100 rows, with a checkpoint", {
           fileCount: 40,
@@ -144,7 +133,7 @@ export const benchmark: Benchmark = {
         ...[10_000, 100_000, 1_000_000].map(growthCase),
       ],
       async close() {
-        spark.stdin.end();
+        spark.close();
         await tutti.close();
         await rm(folder, { recursive: true });
       },
