@@ -139,6 +139,21 @@ describe("an executor with a launcher", () => {
     scaled.resolve();
   });
 
+  test.for(["scale", "close"])(
+    "gives up on closing while %s does not return, and still ends the workers",
+    async (method) => {
+      const [returned, closed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      const wait = async (name: string): Promise<void> => (name === method ? await returned.promise : undefined);
+      const launched = { scale: () => wait("scale"), close: () => wait("close").then(closed.resolve) };
+      const launch = { start: () => launched } as unknown as Launcher;
+      const executor = await startClusterExecutor({ launch, listen, workersMin: 0, workerWaitMs: 20 });
+      await executor.scale(0).catch(String);
+      await expect(executor.close()).rejects.toThrow(/close did not return within 20 ms/);
+      returned.resolve();
+      await closed.promise;
+    },
+  );
+
   test("waits for workers if workerWaitMs is Infinity", async () => {
     await using executor = await startClusterExecutor({ launch: launchHere(), listen, workerWaitMs: Infinity });
     expect(executor.slotCount).toBe(1);

@@ -5,7 +5,7 @@ import type { LaunchedWorkers } from "./launcher.ts";
 export interface WorkerScaler {
   /** Asks for a number of workers, and waits for them. A later call for fewer workers ends the wait. */
   scale(count: number): Promise<void>;
-  /** Rejects the calls that wait, and ends all workers. */
+  /** Rejects the calls that wait, and ends all workers. After a timeout, the workers still end if the launcher returns. */
   close(): Promise<void>;
 }
 
@@ -42,7 +42,11 @@ export function createWorkerScaler(
     },
     close() {
       for (const { end } of waits) end();
-      return (closed ??= requests.then(() => launched.close()));
+      return (closed ??= awaitLauncher(
+        "close",
+        requests.then(() => launched.close()),
+        timeoutMs,
+      ));
     },
   };
 }

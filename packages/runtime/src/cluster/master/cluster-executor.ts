@@ -62,7 +62,7 @@ export interface ClusterExecutorOptions extends ClusterSecurity {
   readonly workersMin?: number;
   /**
    * How long tasks wait while no worker is available, and how long the start waits for `workersMin`. It also limits each call of
-   * the launcher's `start` and `scale`. Default: 30,000; with `launch`, 300,000.
+   * the launcher's `start`, `scale` and `close`. Default: 30,000; with `launch`, 300,000.
    */
   readonly workerWaitMs?: number;
   /** How long a disconnected worker may take to reconnect before its tasks go to others. Default: 1,000. */
