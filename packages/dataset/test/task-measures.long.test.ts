@@ -27,10 +27,12 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
+type Task = TaskMeasures & { readonly stage: number; readonly rowCount: number };
+
 /** Runs jobs, and returns a function that sums a measure over their tasks, or over those of one stage. */
-async function measure(run: () => Promise<unknown>): Promise<(name: keyof TaskMeasures, stage?: number) => number> {
-  const tasks: (TaskMeasures & { readonly stage: number })[] = [];
-  const listener = (task: (typeof tasks)[number]): number => tasks.push(task);
+async function measure(run: () => Promise<unknown>): Promise<(name: keyof Task, stage?: number) => number> {
+  const tasks: Task[] = [];
+  const listener = (task: Task): number => tasks.push(task);
   tutti.events.on("taskFinished", listener);
   await run();
   tutti.events.off("taskFinished", listener);
@@ -58,6 +60,15 @@ test("the engine reports the bytes of files, but not those of the shuffle, as in
   const total = await measure(() => kinds.agg((c) => ({ sum: sum(c.id) })).collect());
   expect([total("inputBytes", 0), total("inputBytes", 1)]).toEqual([statSync(csv).size, 0]);
   expect(total("shuffleReadBytes", 1)).toBe(total("outputBytes", 0));
+});
+
+test("tasks aggregate before the shuffle, unless nearly all of their first keys differ", async () => {
+  const shuffledRows = async (keyCount: number): Promise<number> => {
+    const keys = tutti.rangeFrame(0, 100_000).groupBy((c) => c.id.mod(keyCount).as("key"));
+    const total = await measure(() => keys.agg((c) => ({ sum: sum(c.id) })).collect());
+    return total("rowCount", 0);
+  };
+  expect([await shuffledRows(10_000), await shuffledRows(25_000)]).toEqual([20_000, 100_000]);
 });
 
 test("RDDs that read through the engine report their input", async () => {

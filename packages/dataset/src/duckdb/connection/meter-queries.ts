@@ -1,6 +1,5 @@
 import path from "node:path";
 import type { TaskMeter } from "@tutti/runtime";
-import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { readWhole } from "../../files/read-file.ts";
 import { sqlText } from "./duckdb.ts";
 import type { EngineConnection } from "./engine-connection.ts";
@@ -11,25 +10,19 @@ interface Profile {
 }
 
 /**
- * Turns on the engine's profiler. Returns a function that reports the bytes of the connection's last query to `meter`. Call it
- * once, also after a failure.
+ * Turns on the engine's profiler, which writes a file into `directory`. Returns a function that reports the bytes of the
+ * connection's last query to `meter`. Call it once, also after a failure.
  */
 export async function meterQueries(
   connection: EngineConnection,
-  meter: TaskMeter | undefined,
-): Promise<(() => Promise<void>) | undefined> {
-  if (meter === undefined) return undefined;
-  const directory = await openFragmentDirectory();
+  meter: TaskMeter,
+  directory: string,
+): Promise<() => Promise<void>> {
   // The engine accepts this ending before the format is set. Without a file, it would print profiles.
-  const file = path.join(directory.path, "profile.txt");
-  try {
-    await connection.run(
-      `SET tracked_metrics = ['io.*', 'system.*']; SET profiling_output = ${sqlText(file)}; SET enable_profiling = 'json'`,
-    );
-  } catch (thrown) {
-    await directory.remove();
-    throw thrown;
-  }
+  const file = path.join(directory, "profile.txt");
+  await connection.run(
+    `SET tracked_metrics = ['io.*', 'system.*']; SET profiling_output = ${sqlText(file)}; SET enable_profiling = 'json'`,
+  );
   return async () => {
     // A query that did not run to its end has no profile.
     const { io, system } = await readWhole(file)
@@ -39,6 +32,5 @@ export async function meterQueries(
     meter.addSpilled(spilledBytes);
     // The engine also counts the spilled bytes that it reads again.
     meter.addInput(Math.max(0, (io?.total_bytes_read ?? 0) - spilledBytes));
-    await directory.remove();
   };
 }

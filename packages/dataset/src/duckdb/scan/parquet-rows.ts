@@ -3,6 +3,7 @@ import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts
 import { connectEngine, sqlName } from "../connection/duckdb.ts";
 import type { EngineColumn, EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
+import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { meterQueries } from "../connection/meter-queries.ts";
 import { createRowBuilder } from "../connection/row-builder.ts";
 import { plainName } from "../../files/location.ts";
@@ -84,10 +85,11 @@ export async function* readParquetRows(
   { path, columns, start, end }: ParquetRange,
   meter?: TaskMeter,
 ): AsyncGenerator<Record<string, unknown>[]> {
+  const directory = meter && (await openFragmentDirectory());
   const engine = await connectEngine();
   let report: (() => Promise<void>) | undefined;
   try {
-    report = await meterQueries(engine, meter);
+    report = meter && directory && (await meterQueries(engine, meter, directory.path));
     // The engine skips row groups outside of the range without reading them.
     const range = `where file_row_number >= ${start} and file_row_number < ${end}`;
     const result = await engine.open(`${selectRows(path, columns)} ${range}`);
@@ -104,6 +106,7 @@ export async function* readParquetRows(
   } finally {
     engine.close();
     await report?.();
+    await directory?.remove();
   }
 }
 

@@ -20,7 +20,7 @@ export async function* readFrameSplit(
   const connection = await connectEngine(timeZone);
   let report: (() => Promise<void>) | undefined;
   try {
-    report = await meterQueries(connection, meter);
+    report = meter && (await meterQueries(connection, meter, directory.path));
     if (rows.kind === "query")
       await connection.run(`CREATE OR REPLACE TEMP VIEW "${rows.leaf.name}" AS ${rows.leaf.query}`);
     const files =

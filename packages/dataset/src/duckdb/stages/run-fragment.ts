@@ -60,10 +60,10 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
       output: program.output,
     };
     const readsFiles = await openInputs(branch, task);
-    // The executor counts shuffled rows, which the engine reads from files, too.
-    const { meter } = context;
-    report = await meterQueries(connection, meter && (readsFiles ? meter : { ...meter, addInput: () => undefined }));
     const chosen = await chooseQuery(branch, connection);
+    // The executor counts shuffled rows, which the engine reads from files, too.
+    const meter = readsFiles ? context.meter : context.meter && { ...context.meter, addInput: () => undefined };
+    report = meter && (await meterQueries(connection, meter, directory.path));
     const isReduced = branch.unreduced !== undefined && chosen === branch;
     // Copies of remote files end with the task.
     const isHere = (context.partitionArgs as LeafPart | undefined)?.remote === undefined;
@@ -126,9 +126,8 @@ async function chooseQuery(
   const { unreduced } = branch;
   if (unreduced === undefined) return branch;
   const first = `SELECT * FROM (${unreduced.keys}) LIMIT ${probeRows}`;
-  const result = await connection.rows(
-    `SELECT count(*), (SELECT count(*) FROM (SELECT DISTINCT * FROM (${first}))) FROM (${first})`,
-  );
+  const groups = `SELECT *, count(*) AS tutti_rows FROM (${first}) GROUP BY ALL`;
+  const result = await connection.rows(`SELECT sum(tutti_rows), count(*) FROM (${groups})`);
   const [[rows = 0, keys = 0] = []] = result.map((row) => row.map(Number));
   return rows === probeRows && keys > rows * distinctShareMax ? unreduced : branch;
 }
