@@ -1,3 +1,14 @@
+import { nearestName } from "./nearest-name.ts";
+import { showValue } from "./show-value.ts";
+import { warnOnce } from "./warn-once.ts";
+
+/** The events of an emitter. The compiler rejects a list that lacks one. */
+export interface EventNames<Events> {
+  /** Names the emitter in warnings, such as "a session". */
+  readonly owner: string;
+  readonly names: Readonly<Record<keyof Events, true>>;
+}
+
 /** The part of an emitter that registers listeners, with any types of events. */
 interface Registry {
   on(event: never, listener: never, ...more: never[]): unknown;
@@ -24,9 +35,12 @@ export function runGuarded(run: () => void): void {
 
 /**
  * Isolates the listeners of a new emitter from each other. If one throws, the others still get the event, and `emit`
- * returns normally.
+ * returns normally. A listener for an event that does not exist causes a warning.
  */
-export function guardListeners<Emitter extends Registry>(emitter: Emitter): Emitter {
+export function guardListeners<Emitter extends Registry, Events>(
+  emitter: Emitter,
+  events: EventNames<Events>,
+): Emitter {
   const guarded = new WeakMap<Listener, Listener>();
   const guard = (listener: unknown): unknown => {
     // The emitter itself refuses values that are not functions.
@@ -42,8 +56,20 @@ export function guardListeners<Emitter extends Registry>(emitter: Emitter): Emit
   for (const name of ["on", "once", "off"] as const) {
     const register = emitter[name].bind(emitter) as Register;
     Object.defineProperty(emitter, name, {
-      value: (event: unknown, listener: unknown, ...more: unknown[]) => register(event, guard(listener), ...more),
+      value: (event: unknown, listener: unknown, ...more: unknown[]) => {
+        if (name !== "off") checkEvent(event, events);
+        return register(event, guard(listener), ...more);
+      },
     });
   }
   return emitter;
+}
+
+function checkEvent<Events>(event: unknown, { owner, names }: EventNames<Events>): void {
+  // `once` and `on` of node:events also listen to "error".
+  if (event === "error" || Object.hasOwn(names, String(event))) return;
+  const known = Object.keys(names);
+  const nearest = nearestName(String(event), known);
+  const hint = nearest === undefined ? "" : ` (did you mean ${nearest}?)`;
+  warnOnce(`${owner} has no event ${showValue(event)}${hint}, so its listener never runs; it has ${known.join(", ")}`);
 }

@@ -4,7 +4,7 @@ export { checkFlag } from "./check-flag.ts";
 export { checkOptions, type ForeignOption, type OptionNames, type OptionRules } from "./check-options.ts";
 export { ChurningMap } from "./churning-map.ts";
 export { copyBytes } from "./copy-bytes.ts";
-export { guardListeners, runGuarded } from "./guard-listeners.ts";
+export { guardListeners, runGuarded, type EventNames } from "./guard-listeners.ts";
 export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
 export { checkLoggerMethods, guardLogger, lineLogger, type LineLoggerOptions } from "./logger.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";

@@ -1,6 +1,6 @@
 // One file, because the order of a replica's effects is decided here and nowhere else.
-import { ChurningMap, copyBytes, guardListeners, showValue, warnOnce } from "@tutti/stdx";
-import { EventEmitter } from "eventemitter3";
+import { ChurningMap, copyBytes, showValue, warnOnce } from "@tutti/stdx";
+import type { EventEmitter } from "eventemitter3";
 import type { CoreEvent, Effects, Outcome, Send } from "../core/effects.ts";
 import { type NodeId, requestKey, unnamedClient, type ProposalRequest } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
@@ -35,6 +35,7 @@ import type {
   ReplicaEvents,
   ReplicaStatus,
 } from "./replica.ts";
+import { createReplicaEmitter } from "./replica-emitter.ts";
 import { ReplicaLinks } from "./replica-links.ts";
 import type { SnapshotLimits } from "./snapshot-schedule.ts";
 import { transferLeadership } from "./transfer-leadership.ts";
@@ -87,7 +88,7 @@ export class ReplicaDriver implements Replica {
   readonly #diskTimer: DiskTimer;
   readonly #core: ReplicaCore<ReplicaMessage>;
   readonly #links: ReplicaLinks;
-  readonly #emitter: EventEmitter<ReplicaEvents> = guardListeners(new EventEmitter<ReplicaEvents>());
+  readonly #emitter: EventEmitter<ReplicaEvents> = createReplicaEmitter();
   readonly #clock: Clock;
   readonly #context: CallContext;
   readonly #stopTicks: () => void;

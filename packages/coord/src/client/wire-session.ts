@@ -1,4 +1,4 @@
-import { createPrng, guardListeners } from "@tutti/stdx";
+import { createPrng, guardListeners, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import { errorCodes } from "../protocol/error-codes.ts";
@@ -20,6 +20,8 @@ import { PendingCall, type Reply, type WireCallOptions } from "./pending-call.ts
 import { probeServer } from "./probe-server.ts";
 import { type SaslClient, beginSaslClient } from "./sasl-client.ts";
 import { ShortWait } from "./short-wait.ts";
+
+const eventNames: EventNames<SessionEvents> = { owner: "a session", names: { state: true } };
 
 const int32Max = 0x7fff_ffff;
 /** A timer that is later than this was delayed because the process was blocked. */
@@ -45,7 +47,7 @@ export interface WireTarget {
 
 /** Executes the effects of `ConnectionLife`, and matches replies with calls. */
 export class WireSession {
-  readonly events: EventEmitter<SessionEvents> = guardListeners(new EventEmitter());
+  readonly events: EventEmitter<SessionEvents> = guardListeners(new EventEmitter(), eventNames);
   /** Prefix for all paths of the caller; empty for none. */
   readonly chroot: string;
   readonly watches: WatchRegistry = new WatchRegistry();

@@ -1,4 +1,4 @@
-import { checkOptions, guardListeners, warnOnce } from "@tutti/stdx";
+import { checkOptions, guardListeners, warnOnce, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { CallOptions, EventSource, NodeData, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
@@ -17,6 +17,11 @@ export interface CacheEvents {
   /** A node in the cache was added, changed or removed. */
   change: [change: CacheChange];
 }
+
+const eventNames: EventNames<CacheEvents> = {
+  owner: "a cache, a group or a list of instances",
+  names: { change: true },
+};
 
 /** The part of the tree that a cache has, and its limit. */
 export interface CacheOptions {
@@ -57,7 +62,7 @@ const depths = { node: 0, children: 1, tree: Number.POSITIVE_INFINITY } as const
 const readsMax = 200;
 
 class WatchedCache implements NodeCache {
-  readonly events: EventEmitter<CacheEvents> = guardListeners(new EventEmitter<CacheEvents>());
+  readonly events: EventEmitter<CacheEvents> = guardListeners(new EventEmitter<CacheEvents>(), eventNames);
   readonly nodes: Map<string, NodeData> = new Map<string, NodeData>();
   readonly ready: Promise<void>;
   readonly stopped: Promise<CoordError | undefined>;

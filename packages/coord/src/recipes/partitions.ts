@@ -1,4 +1,4 @@
-import { guardListeners, type OptionNames } from "@tutti/stdx";
+import { guardListeners, type OptionNames, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
@@ -29,6 +29,11 @@ export interface PartitionsEvents {
   /** The partition was lost or given back. Another member may own it now. */
   released: [partition: string];
 }
+
+const eventNames: EventNames<PartitionsEvents> = {
+  owner: "a set of partitions",
+  names: { acquired: true, released: true },
+};
 
 /** The partitions that this member owns. */
 export interface Partitions extends AsyncDisposable {
@@ -86,7 +91,7 @@ export async function joinPartitions(session: Session, path: string, given: Part
   }
   for (const name of partitions) checkNodeName(name, "partition");
   const group = await joinGroup(session, childPath(path, "members"), { id, ...claiming });
-  const events = guardListeners(new EventEmitter<PartitionsEvents>());
+  const events = guardListeners(new EventEmitter<PartitionsEvents>(), eventNames);
   const owned = new Map<string, Lease>();
   const holdings = new Map<string, Holding>();
   const onAcquired = (partition: string, lease: Lease): void => {

@@ -1,4 +1,4 @@
-import { checkOptions, guardListeners, showValue, warnOnce } from "@tutti/stdx";
+import { checkOptions, guardListeners, showValue, warnOnce, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { DataCodec } from "../client/codecs.ts";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
@@ -27,6 +27,11 @@ export interface SettingsEvents<Values> {
   /** A setting was changed to an invalid value. `values` keeps the last valid one. Without a listener, the process warns. */
   invalid: [problem: { readonly name: keyof Values; readonly error: CoordError }];
 }
+
+const eventNames: EventNames<SettingsEvents<unknown>> = {
+  owner: "a set of settings",
+  names: { change: true, invalid: true },
+};
 
 /** Shared settings that follow changes. */
 export interface Settings<Values> extends AsyncDisposable {
@@ -116,7 +121,10 @@ export async function openSettings<Values extends object>(
 }
 
 class SharedSettings<Values extends object> implements Settings<Values> {
-  readonly events: EventEmitter<SettingsEvents<Values>> = guardListeners(new EventEmitter<SettingsEvents<Values>>());
+  readonly events: EventEmitter<SettingsEvents<Values>> = guardListeners(
+    new EventEmitter<SettingsEvents<Values>>(),
+    eventNames,
+  );
   readonly values: Values;
   readonly ready: Promise<unknown>;
   readonly stopped: Promise<CoordError | undefined>;

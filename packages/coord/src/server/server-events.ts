@@ -1,3 +1,4 @@
+import type { EventNames } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
 import type { ServerEvents, EmitEvent } from "../ports/server-event.ts";
 import type { ServerMode } from "./server-mode.ts";
@@ -7,6 +8,21 @@ export interface CoordServerEvents extends ServerEvents {
   /** The role of the server has changed. */
   mode: [event: { readonly mode: ServerMode }];
 }
+
+export const serverEventNames: EventNames<CoordServerEvents> = {
+  owner: "a server",
+  names: {
+    mode: true,
+    connectionOpened: true,
+    connectionClosed: true,
+    connectionRefused: true,
+    sessionAttached: true,
+    sessionExpired: true,
+    sessionEnded: true,
+    authFailed: true,
+    audit: true,
+  },
+};
 
 /** Returns a function that emits events. Listeners run later, so that their exceptions cannot interrupt the server. */
 export function createEmit(events: EventEmitter<CoordServerEvents>): EmitEvent {

@@ -18,7 +18,7 @@ import {
 } from "./open-pipeline.ts";
 import { createEmbeddedChannel } from "./embedded-channel.ts";
 import { keepTime } from "./keep-time.ts";
-import { type CoordServerEvents, createEmit } from "./server-events.ts";
+import { type CoordServerEvents, createEmit, serverEventNames } from "./server-events.ts";
 import { modeOf, type ServerMode } from "./server-mode.ts";
 import { openPorts, type ServerPorts } from "./open-ports.ts";
 import type { ResolvedOptions } from "./server-options.ts";
@@ -62,7 +62,7 @@ export interface CoordServer extends AsyncDisposable, Dialable {
 /** Starts a standalone server in memory, or a server with a replicated log if there is a `membership`. */
 export async function startNode(options: ResolvedOptions, membership: Membership | undefined): Promise<CoordServer> {
   const startedMs = processClock.monotonicMs();
-  const events = guardListeners(new EventEmitter<CoordServerEvents>());
+  const events = guardListeners(new EventEmitter<CoordServerEvents>(), serverEventNames);
   const logger = options.logger === undefined ? undefined : guardLogger(options.logger);
   if (logger !== undefined) logEvents(events, logger);
   const opened: { ports?: ServerPorts } = {};

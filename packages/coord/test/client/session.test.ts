@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { collectWarnings } from "@tutti/testkit";
 import { afterEach, expect, test } from "vitest";
 import {
   type ByteChannel,
@@ -145,6 +147,20 @@ test("credentials are sent to the server, and calls after close fail with closed
   expect(await codeOf(stranger.get("/mine"))).toBe("no-auth");
   await session.close();
   expect(await codeOf(session.get("/mine"))).toBe("closed");
+});
+
+test("a listener for an event that does not exist causes a warning", async () => {
+  const server = await serve();
+  const session = await open(server.connectString);
+  const warnings = await collectWarnings(() => {
+    session.events.on("expired" as never, String);
+    server.events.once("sessionExpire" as never, String);
+    void once(session.events as never, "state");
+  });
+  expect(warnings).toEqual([
+    'a session has no event "expired", so its listener never runs; it has state',
+    expect.stringContaining('a server has no event "sessionExpire" (did you mean sessionExpired?)'),
+  ]);
 });
 
 test("a session continues at another server, keeps its nodes, and its watches report a resync", async () => {

@@ -1,5 +1,5 @@
-import { guardListeners } from "@tutti/stdx";
-import { EventEmitter } from "eventemitter3";
+import type { EventEmitter } from "eventemitter3";
+import { createJobEmitter } from "./job-emitter.ts";
 import type { CallLane } from "../calls/call-lane.ts";
 import { createCallLoop } from "../calls/call-loop.ts";
 import { createSubmitter } from "../calls/create-submitter.ts";
@@ -34,7 +34,7 @@ export interface ExecutorParts<Block, Code> {
 
 /** Makes an executor of its parts. */
 export function createExecutorFrom<Block, Code>(parts: ExecutorParts<Block, Code>): Executor {
-  const emitter = parts.emitter ?? guardListeners(new EventEmitter<JobEvents>());
+  const emitter = parts.emitter ?? createJobEmitter();
   const closing = new AbortController();
   const kept = new Map<string, readonly AttemptOutput<Block>[]>();
   const running = new Set<Promise<unknown>>();

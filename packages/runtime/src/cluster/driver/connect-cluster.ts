@@ -1,11 +1,10 @@
 import { hostname } from "node:os";
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { checkOptions, guardListeners, linkSignals, type OptionNames, withValidCallback } from "@tutti/stdx";
-import { EventEmitter } from "eventemitter3";
+import { checkOptions, linkSignals, type OptionNames, withValidCallback } from "@tutti/stdx";
+import { createJobEmitter } from "../../executor/job-emitter.ts";
 import { createCallLoop } from "../../calls/call-loop.ts";
 import { createSubmitter } from "../../calls/create-submitter.ts";
-import type { JobEvents } from "../../core/job-events.ts";
 import type { JobGraph } from "../../core/job.ts";
 import { checkJob } from "../../executor/check-job.ts";
 import type { Executor, JobResult, RunOptions } from "../../executor/executor.ts";
@@ -104,7 +103,7 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
   options = withValidCallback("connectCluster", options ?? {}, "onEvent");
   const { slotsMin = 1, masterWaitMs = 30_000, onEvent = () => undefined } = options;
   const driver = randomUUID();
-  const emitter = guardListeners(new EventEmitter<JobEvents>());
+  const emitter = createJobEmitter();
   const connection = createMasterConnection({ driver, emitter, masterWaitMs });
   const closing = new AbortController();
   const about = {

@@ -1,9 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { listenForLinks } from "@tutti/link";
-import { checkOptions, guardListeners, showValue, warnOnce, type OptionNames } from "@tutti/stdx";
-import { EventEmitter } from "eventemitter3";
+import { checkOptions, showValue, warnOnce, type OptionNames } from "@tutti/stdx";
+import { createJobEmitter } from "../../executor/job-emitter.ts";
 import type { SentFunction } from "../../calls/function-table.ts";
-import type { JobEvents } from "../../core/job-events.ts";
 import { createExecutorFrom } from "../../executor/base-executor.ts";
 import type { Executor } from "../../executor/executor.ts";
 import { RuntimeError } from "../../runtime-error.ts";
@@ -104,7 +103,7 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   const { workerGraceMs = defaultWorkerGraceMs } = options;
   const speculation = speculationOf(options.speculation);
   checkBind(listen.host, options);
-  const emitter = guardListeners(new EventEmitter<JobEvents>());
+  const emitter = createJobEmitter();
   // Every program counts its jobs from 1, so the outputs of an earlier program would pass for results of this one.
   const pool = createWorkerPool({ emitter, workerWaitMs, workerGraceMs, inheritsFrom: () => false });
   const warnings: string[] = [];

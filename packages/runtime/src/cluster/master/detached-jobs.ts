@@ -1,5 +1,5 @@
-import { guardListeners } from "@tutti/stdx";
-import { EventEmitter } from "eventemitter3";
+import type { EventEmitter } from "eventemitter3";
+import { createJobEmitter } from "../../executor/job-emitter.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import type { BlobName, JobOutcome, LoggedEnd, LoggedJob } from "../../core/master-state.ts";
 import { checkJob } from "../../executor/check-job.ts";
@@ -189,7 +189,7 @@ class Detached implements DetachedJobs {
   }
 
   #open(job: string): RunningDetached {
-    const emitter = guardListeners(new EventEmitter<JobEvents>());
+    const emitter = createJobEmitter();
     const running = { job, cancel: new AbortController(), emitter, stages: this.#parts.progress.follow(job, emitter) };
     this.#running.set(job, running);
     forwardEvents(emitter, (event) => {

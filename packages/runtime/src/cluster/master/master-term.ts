@@ -1,5 +1,5 @@
-import { guardListeners } from "@tutti/stdx";
-import { EventEmitter } from "eventemitter3";
+import type { EventEmitter } from "eventemitter3";
+import { createJobEmitter } from "../../executor/job-emitter.ts";
 import type { Link } from "@tutti/link";
 import type { Clock } from "../../clock.ts";
 import type { JobEvents, JobFailure } from "../../core/job-events.ts";
@@ -95,7 +95,7 @@ export function openMasterTerm(parts: TermParts): MasterTerm {
 class Term implements MasterTerm {
   readonly #parts: TermParts;
   readonly #pool: WorkerPool;
-  readonly #emitter: EventEmitter<JobEvents> = guardListeners(new EventEmitter());
+  readonly #emitter: EventEmitter<JobEvents> = createJobEmitter();
   /** Links of drivers and tools. The pool has those of workers. */
   readonly #links: Set<Link> = new Set();
   readonly #drivers: Map<string, DriverConnection> = new Map();
@@ -266,7 +266,7 @@ class Term implements MasterTerm {
       if (present.ended !== undefined) await this.#deliver(present);
       return;
     }
-    const emitter = guardListeners(new EventEmitter<JobEvents>());
+    const emitter = createJobEmitter();
     const logged = this.#ownedJobs().find(
       (one) => one.request === request && one.driver === connection.driver && !this.#taken.has(one.job),
     );

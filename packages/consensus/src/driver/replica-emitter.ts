@@ -1,0 +1,22 @@
+import { guardListeners, type EventNames } from "@tutti/stdx";
+import { EventEmitter } from "eventemitter3";
+import type { ReplicaEvents } from "./replica.ts";
+
+const eventNames: EventNames<ReplicaEvents> = {
+  owner: "a replica",
+  names: {
+    role: true,
+    leader: true,
+    commit: true,
+    members: true,
+    snapshot: true,
+    applyThrew: true,
+    slowDisk: true,
+    removed: true,
+    stopped: true,
+  },
+};
+
+export function createReplicaEmitter(): EventEmitter<ReplicaEvents> {
+  return guardListeners(new EventEmitter<ReplicaEvents>(), eventNames);
+}

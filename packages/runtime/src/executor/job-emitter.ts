@@ -1,0 +1,30 @@
+import { guardListeners, type EventNames } from "@tutti/stdx";
+import { EventEmitter } from "eventemitter3";
+import type { JobEvents } from "../core/job-events.ts";
+
+const eventNames: EventNames<JobEvents> = {
+  owner: "an executor or a context",
+  names: {
+    jobStarted: true,
+    stageStarted: true,
+    taskStarted: true,
+    taskStopped: true,
+    taskFinished: true,
+    taskFailed: true,
+    stageFinished: true,
+    workerJoined: true,
+    workerLost: true,
+    workerExcluded: true,
+    workerSpared: true,
+    workerReleased: true,
+    workerPaused: true,
+    keptLost: true,
+    callFinished: true,
+    callFailed: true,
+    jobFinished: true,
+  },
+};
+
+export function createJobEmitter(): EventEmitter<JobEvents> {
+  return guardListeners(new EventEmitter<JobEvents>(), eventNames);
+}
