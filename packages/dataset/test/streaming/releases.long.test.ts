@@ -1,5 +1,5 @@
 // oxlint-disable typescript/no-unsafe-assignment -- the plans are untyped, as in a JavaScript program
-import { readdir } from "node:fs/promises";
+import { cp, readdir } from "node:fs/promises";
 import { describe, expect, test } from "vitest";
 import { col, count, lower, max, min, struct, sum, t, timeWindow } from "../../src/index.ts";
 import { stream } from "../../src/streaming/index.ts";
@@ -144,6 +144,21 @@ describe("an output directory", () => {
     await deliver(`${folder}/out/.batch=1.killed/part-00000.parquet`, "half");
     await run("first");
     expect((await readdir(`${folder}/out`)).sort()).toEqual(["_tutti_query", "batch=0", "batch=1"]);
+  });
+
+  test("rejects an older copy of its checkpoint at each start, and continues with the latest", async () => {
+    const folder = await newFolder(directory);
+    const run = async (k: string, name: string): Promise<void> => {
+      await deliver(`${folder}/in/${k}.json`, [{ k }]);
+      const keys = stream(tutti).schema(Key).json(`${folder}/in`);
+      await runOnce(keys, { checkpoint: `${folder}/${name}` }, { directory: `${folder}/out` });
+    };
+    await run("a", "latest");
+    await cp(`${folder}/latest`, `${folder}/copy`, { recursive: true });
+    await run("b", "latest");
+    for (const k of ["c", "d"]) await expect(run(k, "copy")).rejects.toThrow(/\[output-exists\].*checkpoint is older/);
+    await run("e", "latest");
+    expect(await keysIn(`${folder}/out`)).toEqual(["a", "b", "c", "d", "e"]);
   });
 
   test("gets the rows of each run of a service on a queue, with their own column batch", async () => {

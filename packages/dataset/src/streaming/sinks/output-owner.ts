@@ -5,6 +5,7 @@ import { readWhole } from "../../files/read-file.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { SinkQuery } from "../stream-sink.ts";
+import { olderCheckpointProblem } from "./older-checkpoint.ts";
 
 /** Assigns the directories of an output to the batches of a query. */
 export interface OutputOwner {
@@ -53,6 +54,8 @@ export async function ownOutput(
   const stored = names.includes(ownerName) ? await readOwner() : undefined;
   const isOwn = stored === undefined ? !isReplayable || last <= startedBatch : stored === id;
   if (!isOwn && last !== -1) throw taken();
+  const problem = isReplayable ? olderCheckpointProblem(directory, last, { startedBatch, isReplayable }) : undefined;
+  if (problem !== undefined) throw new DatasetError("output-exists", problem);
   if (!isOwn) await files.remove(path.join(root, ownerName));
   for (const name of names.filter((one) => one.startsWith(stagingPrefix))) {
     const ageMs = Date.now() - ((await files.look(path.join(root, name)))?.modifiedMs ?? 0);
