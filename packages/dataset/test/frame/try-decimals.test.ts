@@ -44,3 +44,24 @@ test("the try functions return NULL for a decimal that overflows, and only then"
 test("the try functions do not hide an error of a decimal argument", async () => {
   await expect(valuesOf(["try_add(most + most, 1)"])).rejects.toMatchObject({ code: "overflow" });
 });
+
+test.each(["most / 0.1", "most * 100000", "avg(most)"])("%s fails with the code overflow", async (value) => {
+  await expect(valuesOf([value])).rejects.toMatchObject({ code: "overflow" });
+});
+
+test("try_sum and try_avg return NULL for decimals that overflow, and only then", async () => {
+  const most = `${"9".repeat(36)}.99`;
+  const rows = await tutti
+    .sparkSql(
+      `select try_sum(x) as total, try_avg(x) as mean, try_sum(distinct x) as once
+       from values (1, ${most}), (1, ${most}), (2, ${most}), (2, -${most}), (2, -0.02), (2, -0.02), (3, ${most}), (4, null)
+       as given(k, x) group by k order by k`,
+    )
+    .collect();
+  expect(rows.map((row) => Object.values(row).map(String))).toEqual([
+    ["null", "null", most],
+    ["-0.04", "-0.010000", "-0.02"],
+    [most, "null", most],
+    ["null", "null", "null"],
+  ]);
+});

@@ -1,3 +1,24 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { decimalPrecisionMax } from "../../plan/data-type.ts";
+
+type Operation = (a: string, b: string, scale: number) => string;
+
+/** Makes an operation throw `overflow` if no decimal type holds its result. */
+export function orOverflow(operation: Operation): Operation {
+  return (a, b, scale) => {
+    const result = operation(a, b, scale);
+    if (fits(result)) return result;
+    throw new DatasetError(
+      "overflow",
+      `a decimal must have at most ${decimalPrecisionMax} digits, got ${result}; use a try function to return NULL instead`,
+    );
+  };
+}
+
+function fits(text: string): boolean {
+  return text.length <= decimalPrecisionMax || text.replaceAll(/^[-0.]+|\./g, "").length <= decimalPrecisionMax;
+}
+
 /** Digits as an integer, and how many of them are after the point. */
 function digitsOf(text: string): readonly [unscaled: bigint, scale: number] {
   const [integral = "", fraction = ""] = text.split(".");

@@ -11,10 +11,18 @@ import {
   type DecimalType,
 } from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
-import { averageOfDecimals } from "./decimal-sql.ts";
-import { defineFunction, fill, type FunctionRow, type RowOptions, type SqlArgument } from "./function-row.ts";
+import { averageOfDecimals, tryLongArithmetic } from "./decimal-sql.ts";
+import {
+  defineFunction,
+  fill,
+  splitDistinct,
+  type FunctionRow,
+  type RowOptions,
+  type SqlArgument,
+} from "./function-row.ts";
 import { hasInnerNulls, orderKey } from "./nested-order.ts";
 import { sqlType } from "./sql-type.ts";
+import { isLongDecimal, trySumDecimals } from "./try-decimals.ts";
 
 /** A decimal with more digits, at most 38. It keeps its scale, unlike the result of an operator: Spark's `DecimalType.bounded`. */
 function longerDecimal({ precision, scale }: DecimalType, digits: number, scaleDigits: number): DecimalType {
@@ -95,7 +103,10 @@ export const aggregates: readonly FunctionRow[] = [
   aggregate("try_sum", [
     "numeric",
     sumType,
-    ([arg], type, over) => `try_cast(sum(${arg?.sql})${over} AS ${sqlType(type)})`,
+    ([arg], type, over) =>
+      arg !== undefined && isLongDecimal(arg.type)
+        ? trySumDecimals(arg, over)
+        : `try_cast(sum(${arg?.sql})${over} AS ${sqlType(type)})`,
   ]),
   aggregate("avg", ["numeric", averageType, average]),
   aggregate("min", ["any", "first", extreme("min")]),
@@ -135,11 +146,7 @@ export const aggregates: readonly FunctionRow[] = [
     ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collect("list($1)$over")],
     "never",
   ),
-  aggregate(
-    "collect_set",
-    ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collect("list(DISTINCT $1)$over")],
-    "never",
-  ),
+  aggregate("collect_set", ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collectSet], "never"),
   aggregate("listagg", [
     "string string?",
     stringType,
@@ -158,12 +165,22 @@ export const aggregates: readonly FunctionRow[] = [
   ...pairNames.map((name) => aggregate(name, ["double double", doubleType, finite(name)])),
 ];
 
+/** Only the lowering of Spark SQL calls it, for long decimals. Other averages do not overflow. */
+export const tryAverage: FunctionRow = aggregate("try_avg", [
+  "decimal",
+  averageType,
+  ([arg], type, over) =>
+    arg === undefined
+      ? "NULL"
+      : tryLongArithmetic("divide", [trySumDecimals(arg, over), `count(${arg.sql})${over}`], asDecimal(type)),
+]);
+
 /** Returns the least or greatest value, or the value in the row where a second argument is. */
 function extreme(which: "min" | "max"): FunctionRow["sql"] {
   return ([value, by], _, over) => {
     if (value === undefined || (by === undefined && !hasInnerNulls(value.type)))
       return `${which}(${value?.sql})${over}`;
-    const key = by ?? { ...value, sql: value.sql.replace(/^DISTINCT /, "") };
+    const key = by ?? { ...value, sql: splitDistinct(value.sql).value };
     return `arg_${which}_null(${value.sql}, ${orderKey(key.sql, key.type)})${over}`;
   };
 }
@@ -175,15 +192,21 @@ function engineName(name: string): string {
 /** Makes the result NaN if a value is NaN or infinite. The engine does that itself only for the variance of a sample. */
 function finite(name: string): FunctionRow["sql"] {
   return (args, _, over) => {
-    const distinct = args[0]?.sql.startsWith("DISTINCT ") === true ? "DISTINCT " : "";
-    const values = args.map(({ sql }) => sql.slice(distinct.length && sql.startsWith(distinct) ? distinct.length : 0));
+    const { distinct } = splitDistinct(args[0]?.sql ?? "");
+    const values = args.map(({ sql }) => splitDistinct(sql).value);
     const isFinite = values.map((sql) => `isfinite(${sql})`).join(" AND ");
     const others = values.slice(1);
     const first = `CASE WHEN ${isFinite} THEN ${values[0]} END`;
     const call = `${name}(${distinct}${[first, ...others].join(", ")})${over}`;
     // A vertical line has no slope.
     const result = name === "regr_slope" ? `nullif(${call}, 'NaN'::DOUBLE)` : call;
-    const count = `count(${distinct}${values.join(" + ")})${over}`;
+    const count =
+      distinct === ""
+        ? `count(${values.join(" + ")})${over}`
+        : countDistinctOf(
+            values.map((sql) => ({ sql })),
+            over,
+          );
     // A single row has no correlation.
     const single = name === "corr" ? `WHEN ${count} = 1 THEN NULL ` : "";
     // A single row is no sample.
@@ -198,6 +221,11 @@ function collect(template: string): FunctionRow["sql"] {
     `coalesce(list_filter(${fill(template, args, over)}, lambda e: e IS NOT NULL), []::${sqlType(type)})`;
 }
 
+function collectSet(args: readonly SqlArgument[], type: DataType, over: string): string {
+  const values = args.map((arg) => ({ ...arg, sql: splitDistinct(arg.sql).value }));
+  return collect("list(DISTINCT $1)$over")(values, type, over);
+}
+
 function countOf(args: readonly SqlArgument[], over: string): string {
   if (args.length === 0) return `count(*)${over}`;
   if (args.length === 1) return `count(${args[0]?.sql})${over}`;
@@ -205,7 +233,7 @@ function countOf(args: readonly SqlArgument[], over: string): string {
 }
 
 /** Counts distinct rows without NULL among the arguments. */
-function countDistinctOf(args: readonly SqlArgument[], over: string): string {
+function countDistinctOf(args: readonly Pick<SqlArgument, "sql">[], over: string): string {
   if (args.length === 1) return `count(DISTINCT ${args[0]?.sql})${over}`;
   const isWhole = args.map((arg) => `${arg.sql} IS NOT NULL`).join(" AND ");
   return `count(DISTINCT CASE WHEN ${isWhole} THEN row(${args.map((arg) => arg.sql).join(", ")}) END)${over}`;
@@ -213,8 +241,9 @@ function countDistinctOf(args: readonly SqlArgument[], over: string): string {
 
 /** Computes the skewness of the population. The engine has that of the sample. */
 function skewness([given]: readonly SqlArgument[], _: DataType, over: string): string {
-  const isFinite = `isfinite(${given?.sql})`;
-  const arg = { sql: `CASE WHEN ${isFinite} THEN ${given?.sql} END` };
+  const { distinct, value } = splitDistinct(given?.sql ?? "NULL");
+  const isFinite = `isfinite(${value})`;
+  const arg = { sql: `${distinct}CASE WHEN ${isFinite} THEN ${value} END` };
   const n = `(count(${arg.sql})${over})`;
   const sample = `(skewness(${arg.sql})${over}) * (${n} - 2) / system.main.sqrt(${n} * (${n} - 1))`;
   return `CASE WHEN bool_or(NOT ${isFinite})${over} THEN 'NaN'::DOUBLE WHEN ${n} = 0 THEN NULL WHEN ${n} = 1 OR stddev_pop(${arg.sql})${over} = 0 THEN NULL WHEN ${n} = 2 THEN 0.0::DOUBLE ELSE ${sample} END`;

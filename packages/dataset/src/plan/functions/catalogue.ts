@@ -1,4 +1,4 @@
-import { aggregates } from "./aggregate-functions.ts";
+import { aggregates, tryAverage } from "./aggregate-functions.ts";
 import { basicFunctions } from "./core-functions.ts";
 import { collectionFunctions } from "./collection-functions.ts";
 import { dateFunctions, sessionOfRow } from "./date-functions.ts";
@@ -34,7 +34,10 @@ const rows: readonly FunctionRow[] = groups.flat();
 
 /** All functions by name, including those that only the planner calls. */
 const byName: ReadonlyMap<string, FunctionRow> = new Map(
-  [...rows, averageOfParts, sessionOfRow, ...streamStates, ...loweredFunctions].map((row) => [row.name, row]),
+  [...rows, averageOfParts, tryAverage, sessionOfRow, ...streamStates, ...loweredFunctions].map((row) => [
+    row.name,
+    row,
+  ]),
 );
 
 /** Returns the function of a name, in Spark's spelling. */

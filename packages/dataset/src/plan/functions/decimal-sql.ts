@@ -118,6 +118,11 @@ export function longArithmetic(
   return `CAST(tutti_js_${name}((${a})::VARCHAR, (${b})::VARCHAR, ${type.scale}) AS ${sqlType(type)})`;
 }
 
+/** Like `longArithmetic`, but the result is NULL on overflow. */
+export function tryLongArithmetic(...[name, [a, b], type]: Parameters<typeof longArithmetic>): string {
+  return `TRY_CAST(tutti_js_try_${name}((${a})::VARCHAR, (${b})::VARCHAR, ${type.scale}) AS ${sqlType(type)})`;
+}
+
 /** Divides integers and rounds half away from zero. `signed` has the sign of `top` in less SQL, which the engine plans faster. */
 function roundedQuotient(top: string, bottom: string, signed: string): string {
   return `((${top} + sign(${signed}) * (abs(${bottom}) // 2)) // ${bottom})`;

@@ -115,6 +115,12 @@ export function unlessNull(sql: SqlRule, from: number = 0): FunctionRow["sql"] {
   };
 }
 
+/** Splits the SQL of an aggregate's first argument into its keyword, which may be empty, and its value. */
+export function splitDistinct(sql: string): { readonly distinct: string; readonly value: string } {
+  const distinct = sql.startsWith("DISTINCT ") ? "DISTINCT " : "";
+  return { distinct, value: sql.slice(distinct.length) };
+}
+
 /** Fills arguments into a template with `$1`, `$*` and `$over`. */
 export function fill(template: string, args: readonly SqlArgument[], over: string = ""): string {
   return template.replaceAll(/\$(\d+|\*|over)/g, (_, which: string) => {

@@ -3,9 +3,16 @@
  * too large, hides errors of the arguments, and rejects windows and subqueries in them.
  */
 import { asDecimal } from "../coercion.ts";
-import { decimalPrecisionMax, type DecimalType } from "../data-type.ts";
-import { divideDecimals, longArithmetic, narrowDigits, repeatedLengthMax } from "./decimal-sql.ts";
-import type { SqlArgument } from "./function-row.ts";
+import { decimalPrecisionMax, type DataType, type DecimalType } from "../data-type.ts";
+import {
+  divideDecimals,
+  narrowDigits,
+  repeatedLengthMax,
+  rescaled,
+  tryLongArithmetic,
+  unscaled,
+} from "./decimal-sql.ts";
+import { splitDistinct, type SqlArgument } from "./function-row.ts";
 import { sqlType } from "./sql-type.ts";
 
 type Operands = readonly [SqlArgument, SqlArgument];
@@ -34,6 +41,26 @@ export function tryDivideDecimals([a, b]: Operands, type: DecimalType): string {
   return exactOrLong("divide", [a, b], { exact, fits: `${sizeOf(a)} < ${sizeOf(b)} * 1e${wholeDigits - 1}`, type });
 }
 
+/** True for decimals whose sum can exceed the engine's 128 bits, where it fails. */
+export function isLongDecimal(type: DataType): type is DecimalType {
+  return type.kind === "decimal" && type.precision > decimalPrecisionMax - 10;
+}
+
+/** Returns the sum of long decimals. It adds the upper and the lower 19 digits separately, so that the engine never overflows. */
+export function trySumDecimals(arg: SqlArgument, over: string): string {
+  const { distinct, value } = splitDistinct(arg.sql);
+  const unit = `1${"0".repeat(decimalPrecisionMax / 2)}::HUGEINT`;
+  const sumOf = (operator: string): string => {
+    const part = (sql: string): string => `${unscaled({ sql, type: arg.type })} ${operator} ${unit}`;
+    if (distinct === "") return `sum(${part(value)})${over}`;
+    return `list_sum(list_transform(list(${arg.sql})${over}, lambda tutti_d: ${part("tutti_d")}))`;
+  };
+  const upper = `(${sumOf("//")} + ${sumOf("%")} // ${unit})`;
+  const digits = `CASE WHEN abs(${upper}) <= ${unit} THEN ${upper} * ${unit} + ${sumOf("%")} % ${unit} END`;
+  const type = { ...asDecimal(arg.type), precision: decimalPrecisionMax };
+  return rescaled(`TRY_CAST(${digits} AS DECIMAL(${decimalPrecisionMax},0))`, type);
+}
+
 interface Choice {
   /** SQL that fails on overflow. */
   readonly exact: string;
@@ -47,7 +74,7 @@ function exactOrLong(
   [a, b]: Operands,
   { exact, fits, type }: Choice,
 ): string {
-  const long = longArithmetic(name, [a.sql, b.sql], type).replace(/^CAST/, "TRY_CAST");
+  const long = tryLongArithmetic(name, [a.sql, b.sql], type);
   if (fits === undefined || a.sql.length + b.sql.length > repeatedLengthMax) return long;
   return `CASE WHEN ${fits} THEN ${exact} ELSE ${long} END`;
 }

@@ -2,6 +2,7 @@ import { DatasetError } from "../../../base/dataset-error.ts";
 import { callWith } from "../../analyze/resolve-call.ts";
 import { fieldOf } from "../../analyze/scope.ts";
 import { doubleType, intType, isNumeric, longType, stringType, unitsOf } from "../../data-type.ts";
+import { isLongDecimal } from "../../functions/try-decimals.ts";
 import type { Resolved, ResolvedSortKey } from "../../resolved-plan.ts";
 import {
   call,
@@ -66,7 +67,8 @@ export const aggregateRewrites: Rewrites = {
   try_sum: ofIntervals,
   avg: (args, name) =>
     args[0]?.type.kind === "timestamp" ? call(name, sqlCast(args[0], doubleType)) : ofIntervals(args, name),
-  try_avg: ofIntervals,
+  try_avg: (args, name) =>
+    args[0] !== undefined && isLongDecimal(args[0].type) ? callWith(name, args) : ofIntervals(args, name),
   median: ofIntervals,
   percentile: ofIntervals,
   approx_count_distinct: (args, name) => (args.length === 2 ? callWith(name, args.slice(0, 1)) : undefined),
