@@ -11,6 +11,7 @@ import { decimalPrecisionMax, type DataType } from "../../plan/data-type.ts";
 import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../../plan/resolved-plan.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { compileCast } from "../../plan/functions/compile-cast.ts";
+import { drawsAgain, needsVariable, variableAt, withVariables } from "./evaluate-once.ts";
 
 /** The SQL names that an expression can use: columns of the input, and of the queries around it. */
 export interface ExpressionScope {
@@ -42,7 +43,9 @@ export function compileExpression(expression: Resolved, scope: ExpressionScope):
       if (native !== undefined) return native;
       if (input.kind === "literal" && input.value === null) return `CAST(NULL AS ${sqlType(type)})`;
       const special = specialMoment(input, type);
-      return special ?? compileCast(compile(input), { from: input.type, to: type, isTry });
+      const cast = (sql: string): string => compileCast(sql, { from: input.type, to: type, isTry });
+      if (drawsAgain(input)) return withVariables(new Map([[0, compile(input)]]), cast(variableAt(0)));
+      return special ?? cast(compile(input));
     }
     case "call":
       return compileCall(expression, scope, "");
@@ -110,8 +113,15 @@ function columnSql(column: Extract<Resolved, { kind: "column" }>, scope: Express
 
 function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: ExpressionScope, over: string): string {
   const row = functionOf(call.name);
+  const values = new Map<number, string>();
+  const sqlOf = (arg: Resolved, index: number): string => {
+    const sql = compileExpression(arg, scope);
+    if (row?.kind !== "scalar" || !needsVariable(arg, call)) return sql;
+    values.set(index, sql);
+    return variableAt(index);
+  };
   const args = call.args.map((arg, index): SqlArgument => ({
-    sql: `${call.isDistinct && index === 0 ? "DISTINCT " : ""}${compileExpression(arg, scope)}`,
+    sql: `${call.isDistinct && index === 0 ? "DISTINCT " : ""}${sqlOf(arg, index)}`,
     type: arg.type,
     nullable: arg.nullable,
     ...(arg.kind === "literal" ? { literal: arg.value } : {}),
@@ -120,13 +130,13 @@ function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: Expressio
   if (row === undefined)
     throw new DatasetError("unknown-function", `the embedded engine does not support the function ${call.name}`);
   const long = scope.isWide ? longDecimals(call, args) : undefined;
-  if (long !== undefined) return long;
+  if (long !== undefined) return withVariables(values, long);
   const filter = call.filter === undefined ? "" : ` FILTER (WHERE ${compileExpression(call.filter, scope)})`;
   const sql = row.sql(scope.isWide ? widen(call, args) : args, call.type, `${filter}${over}`);
   // A pivot cell without rows is NULL: see onlyWhere.
   const isPivotCell =
     call.filter !== undefined && call.nullable && row.kind === "aggregate" && !row.nullable(call.args);
-  return isPivotCell ? `CASE WHEN count(*)${filter} > 0 THEN ${sql} END` : sql;
+  return isPivotCell ? `CASE WHEN count(*)${filter} > 0 THEN ${sql} END` : withVariables(values, sql);
 }
 
 /**

@@ -1,7 +1,9 @@
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
-import { conjunctsOf, someExpression } from "../../plan/walk-expression.ts";
+import { isNumbered } from "../../plan/physical/other-rows.ts";
+import { conjunctsOf, mapExpression, someExpression } from "../../plan/walk-expression.ts";
 import { isUnionAll, type SetOperation } from "../../plan/walk-plan.ts";
+import { columnsBelow } from "./columns-below.ts";
 import {
   asPredicate,
   compileExpression,
@@ -9,6 +11,7 @@ import {
   compileSortKey,
   type ExpressionScope,
 } from "./compile-expression.ts";
+import { drawsAgain } from "./evaluate-once.ts";
 import { repeatedPlans } from "./repeated-plans.ts";
 import { withPlainWindowKeys } from "./window-keys.ts";
 
@@ -103,11 +106,8 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
         return named(typedSql(plan, sqlText(plan, outer)), plan.schema.length);
       case "project":
         return project(withPlainWindowKeys(plan), outer);
-      case "filter": {
-        const input = base(plan.input, outer);
-        const predicate = compileCondition(asPredicate(plan.predicate), scopeOf(input, outer));
-        return { ...input, where: [...(input.where ?? []), predicate] };
-      }
+      case "filter":
+        return filter(plan, outer);
       case "aggregate":
         return aggregate(plan, outer);
       case "sort": {
@@ -140,11 +140,28 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
     }
   };
 
+  const filter = (plan: Extract<ResolvedPlan, { kind: "filter" }>, outer: ExpressionScope | undefined): Select => {
+    // The engine cannot number rows in a condition.
+    const below = columnsBelow(plan.input);
+    const condition = someExpression(plan.predicate, isNumbered)
+      ? mapExpression(plan.predicate, (one) => (isNumbered(one) ? below.add(one) : one))
+      : plan.predicate;
+    const input = base(below.input(), outer);
+    const predicate = compileCondition(asPredicate(condition), scopeOf(input, outer));
+    return {
+      ...input,
+      columns: input.columns.slice(0, plan.schema.length),
+      where: [...(input.where ?? []), predicate],
+    };
+  };
+
   const project = (plan: Extract<ResolvedPlan, { kind: "project" }>, outer: ExpressionScope | undefined): Select => {
     const made = select(plan.input, outer);
     const isWindow = plan.columns.some((column) => someExpression(column, (one) => one.kind === "window"));
-    // In the same query, windows are computed before the limit cuts the rows.
-    const isOpen = made.isPlain && !("groupBy" in made) && !("distinct" in made) && !(isWindow && "limit" in made);
+    const hasNumbers = plan.columns.some((column) => someExpression(column, isNumbered));
+    // In the same query, windows and row numbers are computed before the sort and the limit. A window would undo an earlier sort.
+    const isTooEarly = "limit" in made ? isWindow || hasNumbers : "orderBy" in made && hasNumbers && !isWindow;
+    const isOpen = made.isPlain && !("groupBy" in made) && !("distinct" in made) && !isTooEarly;
     const input = isOpen ? made : named(print(made), plan.input.schema.length);
     const scope = scopeOf(input, outer);
     const columns = plan.columns.map((column) => compileExpression(column, scope));
@@ -213,10 +230,13 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
   };
 
   const generate = (plan: Extract<ResolvedPlan, { kind: "generate" }>, outer: ExpressionScope | undefined): Select => {
-    const input = base(plan.input, outer);
-    const collection = compileExpression(plan.generator, scopeOf(input, outer));
-    const lists = listsOf(plan, collection);
-    return named(print({ ...input, columns: [...input.columns, ...lists], isPlain: false }), plan.schema.length);
+    // The lists repeat the collection.
+    const below = columnsBelow(plan.input);
+    const generator = drawsAgain(plan.generator) ? below.add(plan.generator) : plan.generator;
+    const input = base(below.input(), outer);
+    const lists = listsOf(plan, compileExpression(generator, scopeOf(input, outer)));
+    const columns = [...input.columns.slice(0, plan.input.schema.length), ...lists];
+    return named(print({ ...input, columns, isPlain: false }), plan.schema.length);
   };
 
   const sqlText = (plan: SqlPlan, outer: ExpressionScope | undefined): string => {

@@ -1,7 +1,7 @@
-import { columnAt } from "../../plan/analyze/scope.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isPlain } from "../../plan/rules/merge-projects.ts";
 import { mapExpression } from "../../plan/walk-expression.ts";
+import { columnsBelow } from "./columns-below.ts";
 
 type Project = Extract<ResolvedPlan, { kind: "project" }>;
 
@@ -10,13 +10,8 @@ type Project = Extract<ResolvedPlan, { kind: "project" }>;
  * error is volatile, such as a division.
  */
 export function withPlainWindowKeys(plan: Project): Project {
-  const schema = [...plan.input.schema];
-  const below = schema.map((_, index) => columnAt(schema, index));
-  const plain = (key: Resolved): Resolved => {
-    if (isPlain(key)) return key;
-    below.push(key);
-    return columnAt(schema, schema.push({ name: "key", type: key.type, nullable: key.nullable }) - 1);
-  };
+  const below = columnsBelow(plan.input);
+  const plain = (key: Resolved): Resolved => (isPlain(key) ? key : below.add(key));
   const change = (one: Resolved): Resolved =>
     one.kind === "window"
       ? {
@@ -26,6 +21,6 @@ export function withPlainWindowKeys(plan: Project): Project {
         }
       : one;
   const columns = plan.columns.map((column) => mapExpression(column, change));
-  if (schema.length === plan.input.schema.length) return plan;
-  return { ...plan, columns, input: { kind: "project", input: plan.input, columns: below, schema } };
+  const input = below.input();
+  return input === plan.input ? plan : { ...plan, columns, input };
 }

@@ -13,6 +13,7 @@ import type { LiteralValue } from "../expression.ts";
 import type { AggregateNode, PlanNode, ScanNode } from "../plan-node.ts";
 import { functionOf } from "../functions/catalogue.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { isNumbered } from "../physical/other-rows.ts";
 import { someExpression } from "../walk-expression.ts";
 import { indexOfName, type Scope } from "./scope.ts";
 import { withSideKeys } from "./side-keys.ts";
@@ -256,8 +257,7 @@ function checkRowByRow(what: string, expression: Resolved): void {
 function seesOtherRows(one: Resolved): boolean {
   if (one.kind === "window") return true;
   if (one.kind !== "call") return false;
-  const isNumbered = one.name === "monotonically_increasing_id" || (one.name === "rand" && one.args.length > 0);
-  return isNumbered || functionOf(one.name)?.kind === "aggregate";
+  return isNumbered(one) || functionOf(one.name)?.kind === "aggregate";
 }
 
 function scanOf(scan: ScanNode, schema: Schema | undefined): ResolvedPlan {

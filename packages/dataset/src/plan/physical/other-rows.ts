@@ -8,6 +8,17 @@ export function isNondeterministic(one: Resolved): boolean {
   return one.kind === "call" && nondeterministic.has(one.name);
 }
 
+/** True for a call that draws random numbers. */
+export function isRandomCall(one: Resolved): boolean {
+  return one.kind === "call" && ["rand", "randn", "shuffle"].includes(one.name);
+}
+
+/** True for a call whose result is computed from the position of its row. */
+export function isNumbered(one: Resolved): boolean {
+  if (one.kind !== "call") return false;
+  return one.name === "monotonically_increasing_id" || (one.name === "rand" && one.args.length > 0);
+}
+
 /** True if the expression needs more than its own row. */
 export function needsOtherRows(one: Resolved): boolean {
   return isNondeterministic(one) || one.kind === "window" || one.kind === "subquery" || one.kind === "inSubquery";

@@ -1,5 +1,7 @@
 import { callWith } from "../analyze/resolve-call.ts";
+import { isNumbered } from "../physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { someExpression } from "../walk-expression.ts";
 import { foldPlan, inputsOf, isUnionAll, mapPlan, subqueriesOf, type SetOperation } from "../walk-plan.ts";
 import { holdsSubquery } from "./merge-projects.ts";
 
@@ -42,7 +44,7 @@ function unionChain(union: SetOperation): Chain {
 }
 
 function isPlainFilter(plan: ResolvedPlan): plan is Filter {
-  return plan.kind === "filter" && !holdsSubquery(plan.predicate);
+  return plan.kind === "filter" && !holdsSubquery(plan.predicate) && !someExpression(plan.predicate, isNumbered);
 }
 
 /** Minimum length of a filter chain. `mergeFilters` merges shorter ones. */

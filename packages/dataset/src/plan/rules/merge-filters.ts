@@ -1,11 +1,14 @@
 import { callWith } from "../analyze/resolve-call.ts";
+import { isNumbered } from "../physical/other-rows.ts";
+import { someExpression } from "../walk-expression.ts";
 import type { Rule } from "./rule.ts";
 
-/** Filter(Filter(x)) becomes one filter. Always valid, because both conditions read the same columns. */
+/** Filter(Filter(x)) becomes one filter. Valid unless the outer condition numbers the rows that the inner one keeps. */
 export const mergeFilters: Rule = {
   name: "mergeFilters",
   rewrite(plan) {
     if (plan.kind !== "filter" || plan.input.kind !== "filter") return undefined;
+    if (someExpression(plan.predicate, isNumbered)) return undefined;
     const predicate = callWith("and", [plan.input.predicate, plan.predicate]);
     return { ...plan, input: plan.input.input, predicate };
   },

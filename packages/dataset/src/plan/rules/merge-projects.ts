@@ -1,4 +1,4 @@
-import { isNondeterministic } from "../physical/other-rows.ts";
+import { isNondeterministic, isRandomCall } from "../physical/other-rows.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { childrenOf, mapExpression, someExpression } from "../walk-expression.ts";
 import type { Rule } from "./rule.ts";
@@ -13,6 +13,8 @@ export const mergeProjects: Rule = {
     if (plan.kind !== "project" || plan.input.kind !== "project") return undefined;
     const { input: inner } = plan;
     if (plan.columns.some(holdsSubquery)) return undefined;
+    // The engine rejects a subquery in a lambda.
+    if (inner.columns.some(holdsSubquery) && plan.columns.some(holdsLambda)) return undefined;
     const uses = new Array<number>(inner.columns.length).fill(0);
     for (const column of plan.columns) countUses(column, uses);
     const isMovable = inner.columns.every(
@@ -36,13 +38,17 @@ export function holdsSubquery(expression: Resolved): boolean {
   return someExpression(expression, (one) => one.kind === "subquery" || one.kind === "inSubquery");
 }
 
+function holdsLambda(expression: Resolved): boolean {
+  return someExpression(expression, (one) => one.kind === "lambda");
+}
+
 export function isPlain({ kind }: Resolved): boolean {
   return kind === "column" || kind === "literal";
 }
 
 /** True if an expression depends on its own row alone, so that it may move past other nodes. */
 export function isSteady(expression: Resolved): boolean {
-  return !someExpression(expression, (one) => one.kind === "window" || isNondeterministic(one));
+  return !someExpression(expression, (one) => one.kind === "window" || isNondeterministic(one) || isRandomCall(one));
 }
 
 /** Counts the references to each column of the input in `uses`. */

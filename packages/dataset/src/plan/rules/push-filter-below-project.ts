@@ -1,3 +1,4 @@
+import { isNumbered } from "../physical/other-rows.ts";
 import { someExpression } from "../walk-expression.ts";
 import { holdsSubquery, replaceColumns } from "./merge-projects.ts";
 import type { Rule } from "./rule.ts";
@@ -16,10 +17,7 @@ export const pushFilterBelowProject: Rule = {
       (one) => one.kind === "column" && one.level === 0 && inner.columns[one.index]?.kind !== "column",
     );
     const countsRows = inner.columns.some((column) =>
-      someExpression(
-        column,
-        (one) => one.kind === "window" || (one.kind === "call" && one.name === "monotonically_increasing_id"),
-      ),
+      someExpression(column, (one) => one.kind === "window" || isNumbered(one)),
     );
     if (readsComputed || countsRows) return undefined;
     const pushed = replaceColumns(predicate, inner.columns);

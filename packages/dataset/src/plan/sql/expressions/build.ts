@@ -10,6 +10,7 @@ import {
   type DataType,
   type Schema,
 } from "../../data-type.ts";
+import { isRandomCall } from "../../physical/other-rows.ts";
 import type { Resolved } from "../../resolved-plan.ts";
 import { someExpression } from "../../walk-expression.ts";
 
@@ -81,10 +82,6 @@ export function mapElements(array: Resolved, variable: string, map: (element: Re
 
 export function isRandom(expression: Resolved): boolean {
   return someExpression(expression, isRandomCall);
-}
-
-export function isRandomCall(expression: Resolved): boolean {
-  return expression.kind === "call" && ["rand", "randn", "shuffle"].includes(expression.name);
 }
 
 /** Returns the value of a string literal. Throws `invalid-argument` for other expressions. */

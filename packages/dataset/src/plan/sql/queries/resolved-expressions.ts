@@ -6,7 +6,7 @@ import type { Resolved, ResolvedPlan } from "../../resolved-plan.ts";
 import { childrenOf, mapChildren, someExpression } from "../../walk-expression.ts";
 import { inputsOf, mapPlan } from "../../walk-plan.ts";
 import type { NamedValue } from "../expressions/analyze-sql-expression.ts";
-import { isRandomCall } from "../expressions/build.ts";
+import { isRandomCall } from "../../physical/other-rows.ts";
 
 /** True if two expressions compute the same value. */
 export function isSameExpression(a: Resolved, b: Resolved): boolean {
