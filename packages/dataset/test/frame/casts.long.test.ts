@@ -120,6 +120,11 @@ test.each([
   [`from_json('{"v":"1,234.5"}', 'v decimal(9,2)').v`, "1234.50"],
   ["round(-1d, -25)", "0.0"],
   ["bround(-0.5d, -40)", "0.0"],
+  ["round(4.9999999999999994e-11d, 10)", "0.0"],
+  ["round(4.99999999999e-16d, 15)", "0.0"],
+  ["bround(5.000000000000001e-9d, 8)", "1.0E-8"],
+  [`from_json('{"v":1.0049999999999999}', 'v decimal(5,2)').v`, "1.00"],
+  [`from_json('[1234567890123.00499]', 'array<decimal(15,2)>')[0]`, "1234567890123.00"],
 ])("%s is %s", async (value, text) => {
   expect(await tutti.sparkSql(`select cast(${value} as string) as text`).collect()).toEqual([{ text }]);
 });
@@ -130,3 +135,13 @@ test("an aggregate that two readers share does not fail for a value that neither
     select most from groups where id = 1 union all select id from groups`.collect();
   expect(rows.map(({ most }) => Number(most)).sort((a, b) => a - b)).toEqual([0, 1, 1, 2, 3]);
 });
+
+test.each(["id * 4611686018427387904L", "cast('x' as int)", "year(cast('x' as date))"])(
+  "an aggregate with two readers does not fail on %s in a group that neither needs",
+  async (value) => {
+    const query = `
+      with groups as (select id, max(case id when 3 then ${value} else 1 end) as most from range(4) group by id)
+      select most from groups where id = 1 union all select min(id) + 1 from groups`;
+    expect((await tutti.sparkSql(query).collect()).map(({ most }) => Number(most))).toEqual([1, 1]);
+  },
+);

@@ -1,7 +1,8 @@
 import { commonType } from "../../plan/coercion.ts";
-import { isSameType, type DataType } from "../../plan/data-type.ts";
+import { isIntegral, isSameType, type DataType } from "../../plan/data-type.ts";
+import type { LiteralValue } from "../../plan/expression.ts";
 import { isEscaping } from "../../plan/physical/correlation.ts";
-import { isNondeterministic } from "../../plan/physical/other-rows.ts";
+import { isNondeterministic, isRandomCall } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { rowsMaxOf } from "../../plan/row-bound.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
@@ -50,8 +51,9 @@ const harmless: ReadonlySet<string> = new Set(
 /** A shared node computes rows and columns that each reader on its own would have skipped, so an error in them would be new. */
 function mayFail(plan: ResolvedPlan): boolean {
   const fails = (one: Resolved): boolean => {
-    if (one.kind === "cast") return !one.isTry && one.input.kind !== "literal" && !isWidening(one.input.type, one.type);
+    if (one.kind === "cast") return !one.isTry && !isWidening(one.input.type, one.type) && !isValidLiteral(one);
     if (one.kind !== "call") return one.kind === "subquery" && one.mode !== "exists" && rowsMaxOf(one.plan) > 1;
+    if (one.name === "multiply" && isIntegral(one.type)) return one.args.some(({ kind }) => kind !== "literal");
     return one.name === "divide" ? mayBeZero(one.args[1]) : !harmless.has(one.name);
   };
   let isFound = false;
@@ -59,10 +61,20 @@ function mayFail(plan: ResolvedPlan): boolean {
   return isFound;
 }
 
+/** True for the cast of a literal that looks valid: a number or a date, and a short integer if the target is one. */
+function isValidLiteral({ input, type }: Extract<Resolved, { kind: "cast" }>): boolean {
+  if (input.kind !== "literal") return false;
+  if (isIntegral(type)) return /^-?\d{1,9}$/.test(textOfNumber(input.value));
+  return typeof input.value !== "string" || /^-?\d/.test(input.value);
+}
+
 function mayBeZero(divisor: Resolved | undefined): boolean {
-  if (divisor?.kind !== "literal") return true;
-  const { value } = divisor;
-  return Number(typeof value === "object" && value !== null && "text" in value ? value.text : value) === 0;
+  return divisor?.kind !== "literal" || Number(textOfNumber(divisor.value)) === 0;
+}
+
+function textOfNumber(value: LiteralValue): string {
+  if (typeof value !== "object") return String(value);
+  return value !== null && "text" in value ? value.text : "0";
 }
 
 function isWidening(from: DataType, to: DataType): boolean {
@@ -94,6 +106,6 @@ function numberPlans(partsFirst: readonly ResolvedPlan[]): ReadonlyMap<ResolvedP
 /** The engine's SQL and JavaScript functions may be random. */
 function mayVary(plan: ResolvedPlan): boolean {
   const varies = (one: Resolved): boolean =>
-    isNondeterministic(one) || (one.kind === "call" && ["shuffle", "js_call"].includes(one.name));
+    isNondeterministic(one) || isRandomCall(one) || (one.kind === "call" && one.name === "js_call");
   return plan.kind === "sql" || expressionsOf(plan).some((expression) => someExpression(expression, varies));
 }

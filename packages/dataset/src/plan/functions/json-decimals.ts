@@ -6,25 +6,35 @@ const doubleDigits = 15;
 
 /** True if the type has a decimal with more digits than a double keeps. */
 export function needsDigits(type: DataType): boolean {
+  return precisionOf(type) > doubleDigits;
+}
+
+/** Returns the greatest precision of the decimals in a type. 0: it has none. */
+function precisionOf(type: DataType): number {
   switch (type.kind) {
     case "decimal":
-      return type.precision > doubleDigits;
+      return type.precision;
     case "array":
-      return needsDigits(type.element);
+      return precisionOf(type.element);
     case "map":
-      return needsDigits(type.value);
+      return precisionOf(type.value);
     case "struct":
-      return type.fields.some((field) => needsDigits(field.type));
+      return Math.max(0, ...type.fields.map((field) => precisionOf(field.type)));
     default:
-      return false;
+      return 0;
   }
 }
 
-/** Returns SQL that applies `quoteDecimals` to valid JSON, if it has a long number. */
+/** Returns SQL that applies `quoteDecimals` to valid JSON, if it has a number that a double may change. */
 export function withQuotedDecimals(json: string, type: DataType): string {
-  if (!needsDigits(type)) return json;
+  const precision = precisionOf(type);
+  if (precision === 0) return json;
   const quoted = `tutti_js_quote_decimals(q, ${sqlText(JSON.stringify(type))})`;
-  return `list_transform([${json}], lambda q: CASE WHEN regexp_matches(q, '[0-9.]{${doubleDigits + 1}}') THEN ${quoted} ELSE q END)[1]`;
+  // A short decimal only changes if the double is a tie and the text is just below it, as in 1.0049999999999999.
+  const nines = doubleDigits - 2 - precision;
+  const isNearTie = nines > 0 ? `regexp_matches(q, '4[.9]{${nines}}') AND ` : "";
+  const isLong = `regexp_matches(q, '[0-9.]{${doubleDigits + 1}}')`;
+  return `list_transform([${json}], lambda q: CASE WHEN ${isNearTie}${isLong} THEN ${quoted} ELSE q END)[1]`;
 }
 
 /** Strings, keys with their colon, brackets and numbers. */

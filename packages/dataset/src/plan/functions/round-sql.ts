@@ -1,5 +1,8 @@
 import type { SqlArgument } from "./function-row.ts";
 
+/** With so many digits, all values below 1e-6 are rounded to 0. */
+const shortDigitsMax = 5;
+
 /** Rounds a number to a number of digits after the point, which may be negative. A tie goes away from zero, or to the even digit. */
 export function roundNumber({ sql, type }: SqlArgument, digits: string, ties: "up" | "even"): string {
   const name = ties === "even" ? "system.main.round_even" : "round";
@@ -7,14 +10,16 @@ export function roundNumber({ sql, type }: SqlArgument, digits: string, ties: "u
   // Spark widens a float, and rounds the shortest text of the double: 2.675 is not 2.67499….
   const double = `(${sql})::DOUBLE`;
   const exact = `${name}(TRY_CAST(${double}::VARCHAR AS DECIMAL(38,22)), ${digits})`;
-  const fits = `abs(${double}) < 1e15 AND ${digits} BETWEEN -15 AND 15`;
+  // A value below 1e-6 can have more than 22 digits after the point, so the cast would round it a first time.
+  const isShort = Number(digits) <= shortDigitsMax ? "" : ` AND (abs(${double}) >= 1e-6 OR ${double} = 0)`;
+  const fits = `abs(${double}) < 1e15${isShort} AND ${digits} BETWEEN -15 AND 15`;
   return `CASE WHEN ${fits} THEN ${exact}::DOUBLE ELSE ${roundAnyDouble(double, digits, name)} END`;
 }
 
 /** Rounds a double of any size by moving the point in its text. The engine would multiply and divide, which changes the last digit. */
 function roundAnyDouble(double: string, digits: string, name: string): string {
   // The shortest text has at most 17 digits, so from 1e15 on at most one is after the point.
-  if (Number(digits) >= 1 && Number(digits) <= 15) return double;
+  if (Number(digits) >= 1 && Number(digits) <= shortDigitsMax) return double;
   if (digits === "0") return `${name}(${double}, 0)`;
   const exponent = `coalesce(TRY_CAST(split_part(r::VARCHAR, 'e', 2) AS BIGINT), 0) + ${digits}`;
   const moved = `TRY_CAST(tutti_plain_number(split_part(r::VARCHAR, 'e', 1) || 'e' || (${exponent})) AS DECIMAL(38,19))`;
