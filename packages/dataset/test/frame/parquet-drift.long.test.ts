@@ -1,14 +1,16 @@
-import { copyFile, mkdtemp, rm } from "node:fs/promises";
+import { copyFile, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { collectWarnings } from "@tutti/testkit";
 import { afterAll, describe, expect, test } from "vitest";
-import { createContext, struct, t } from "../../src/index.ts";
+import { createContext, inputFileName, struct, t } from "../../src/index.ts";
 
 const tutti = createContext();
+const inStages = createContext({ partitionedPlans: "always", partitionCount: 4 });
 const root = await mkdtemp(path.join(tmpdir(), "tutti-drift-"));
 afterAll(async () => {
   await tutti.close();
+  await inStages.close();
   await rm(root, { recursive: true });
 });
 
@@ -42,12 +44,48 @@ describe.each([2, 20])("of %i Parquet files", (fileCount) => {
 
   test("a declared field is NULL in files that lack it, whichever comes first", async () => {
     const [narrow, wide] = ["named_struct('a', 1) s", "named_struct('a', 2, 'b', 3) s"];
-    const reader = tutti.read.schema(struct({ s: t.struct({ a: t.int, b: t.int.nullable() }) }));
+    const schema = struct({ s: t.struct({ a: t.long, b: t.long.nullable() }) });
     for (const directory of [await write(narrow, wide), await write(wide, narrow)]) {
-      const rows = await reader.parquet(directory).collect();
-      expect(rows).toContainEqual({ s: { a: 1, b: null } });
-      expect(rows).toContainEqual({ s: { a: 2, b: 3 } });
+      for (const { read } of [tutti, inStages]) {
+        const rows = await read.schema(schema).parquet(directory).collect();
+        expect(rows).toContainEqual({ s: { a: 1n, b: null } });
+        expect(rows).toContainEqual({ s: { a: 2n, b: 3n } });
+      }
     }
+  });
+
+  test.each([
+    ["123456789", "1f", t.int],
+    ["123456789", "1f", t.double],
+    ["9007199254740993L", "1d", t.long],
+    ["array(9007199254740993L)", "array(1d)", t.array(t.long)],
+    ["123456789012.34", "1f", t.decimal(20, 2)],
+    ["true", "2", t.string],
+    ["7", "1.5d", t.string],
+    ["date'2024-01-02'", "timestamp'2024-01-02 03:04:05'", t.string],
+  ])("%s and %s in a declared column have the values that each file has alone", async (first, last, type) => {
+    const directory = await write(`${first} v`, `${last} V`);
+    const rowsOf = (name: string, { read } = tutti): Promise<unknown[]> =>
+      read
+        .schema(struct({ v: type }))
+        .parquet(name)
+        .select("v", inputFileName().as("file"))
+        .collect();
+    const alone = await Promise.all(
+      (await readdir(directory)).sort().map((name) => rowsOf(path.join(directory, name))),
+    );
+    expect(await rowsOf(directory)).toEqual(alone.flat());
+    expect(await rowsOf(directory, inStages)).toEqual(alone.flat());
+  });
+
+  test("a column that the schema does not declare may have any types", async () => {
+    const directory = await write("1 id, 'a' other", "2 id, 5 other");
+    expect(
+      await tutti.read
+        .schema(struct({ id: t.int }))
+        .parquet(directory)
+        .collect(),
+    ).toContainEqual({ id: 2 });
   });
 
   test("a field that is read although the first file lacks it causes no warning", async () => {
@@ -69,4 +107,17 @@ describe.each([2, 20])("of %i Parquet files", (fileCount) => {
     const directory = await write("array(named_struct('v', 1)) xs", "array(named_struct('v', 'a')) xs");
     await expect(tutti.read.parquet(directory).collect()).rejects.toThrow(/column "xs.v"\nthe type is INTEGER in/);
   });
+});
+
+test("hundreds of files whose types alternate keep their values and their order", async () => {
+  const directory = await mkdtemp(path.join(root, "case-"));
+  const nameOf = (index: number): string => path.join(directory, `${100 + index}.parquet`);
+  for (const [index, values] of ["123456789, 1", "3f, 2f"].entries())
+    await tutti.sparkSql(`select explode(array(${values})) v`).write.parquet(nameOf(index), { singleFile: true });
+  for (let index = 2; index < 300; index += 1) await copyFile(nameOf(index % 2), nameOf(index));
+  const rows = await tutti.read
+    .schema(struct({ v: t.int }))
+    .parquet(directory)
+    .collect();
+  expect(rows.map(({ v }) => v)).toEqual(Array.from({ length: 150 }, () => [123456789, 1, 3, 2]).flat());
 });

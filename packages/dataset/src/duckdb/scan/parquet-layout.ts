@@ -2,6 +2,7 @@ import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { plainName } from "../../files/location.ts";
+import type { Schema } from "../../plan/data-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import type { EngineColumn, EngineConnection } from "../connection/engine-connection.ts";
 import { leavesOfSchema, schemaNodeColumns, type SchemaLeaf, type SchemaNode } from "./parquet-schema.ts";
@@ -21,6 +22,7 @@ export interface ParquetLeaf {
   readonly files: readonly string[];
   /** True if the first file of the scan has it. */
   readonly isInFirst: boolean;
+  readonly isInAll: boolean;
   /** The maximum precision if it is a decimal, else 0. */
   readonly digits: number;
 }
@@ -31,14 +33,16 @@ export async function leavesOf(found: readonly ScanFile[], engine: EngineConnect
   const sources = [...paths.keys()];
   // A damaged file is reported when its rows are read, because a filter may exclude it.
   const fields = await fieldsOf(sources, engine).catch(() => []);
+  const fileCount = new Set(fields.map(({ file }) => file)).size;
   // The engine matches the columns of different files without regard to case.
   const byName = [...Map.groupBy(fields, ({ name }) => name.toLowerCase())];
   return byName
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .map(([, named]) => {
       const filesByType = new Map<string, string>();
+      const byFile = Map.groupBy(named, (field) => field.file);
       // A file has several types for a name if the names of its columns differ only in case.
-      for (const [file, own] of Map.groupBy(named, (field) => field.file)) {
+      for (const [file, own] of byFile) {
         const type = own.map((field) => field.type).join(", ");
         if (!filesByType.has(type)) filesByType.set(type, paths.get(file) ?? file);
       }
@@ -50,6 +54,7 @@ export async function leavesOf(found: readonly ScanFile[], engine: EngineConnect
         types: [...filesByType.keys()],
         files: [...filesByType.values()],
         isInFirst: named.some(({ file }) => file === sources[0]),
+        isInAll: byFile.size === fileCount,
         digits: named.reduce((most, { digits }) => Math.max(most, digits), 0),
       };
     });
@@ -67,9 +72,7 @@ const fewFilesMax = 16;
 async function fieldsOf(sources: readonly string[], engine: EngineConnection): Promise<readonly StoredField[]> {
   let files = sources;
   if (sources.length > fewFilesMax) {
-    const schema = `list((${schemaNodeColumns}) ORDER BY column_id)`;
-    const schemas = `SELECT file_name, ${schema} AS nodes FROM parquet_schema(${fileList(sources)}) GROUP BY 1`;
-    const firsts = await engine.rows(`SELECT min(file_name) FROM (${schemas}) GROUP BY nodes`);
+    const firsts = await engine.rows(`SELECT min(file_name) FROM (${schemasSql(sources)}) GROUP BY nodes`);
     files = [...new Set([...sources.slice(0, 1), ...firsts.map(([file]) => file as string)])];
   }
   const query = `SELECT file_name, column_id, ${schemaNodeColumns} FROM parquet_schema(${fileList(files)})`;
@@ -80,6 +83,20 @@ async function fieldsOf(sources: readonly string[], engine: EngineConnection): P
       const nodes = own.sort((left, right) => Number(left[1] - right[1])).map(([, , ...node]) => node);
       return leavesOfSchema(nodes).map((leaf) => ({ ...leaf, file }));
     });
+}
+
+/** Groups the files that have the same schema. */
+export async function filesBySchema(
+  sources: readonly string[],
+  engine: EngineConnection,
+): Promise<readonly (readonly string[])[]> {
+  const rows = await engine.rows(`SELECT list(file_name) FROM (${schemasSql(sources)}) GROUP BY nodes`);
+  return rows.map(([files]) => files as readonly string[]);
+}
+
+function schemasSql(sources: readonly string[]): string {
+  const nodes = `list((${schemaNodeColumns}) ORDER BY column_id)`;
+  return `SELECT file_name, ${nodes} AS nodes FROM parquet_schema(${fileList(sources)}) GROUP BY 1`;
 }
 
 /** Types that hold all values of the types before them. */
@@ -96,14 +113,13 @@ const nullType = '"NULL"';
 
 /**
  * True if a column has different types in different files. The engine would read all files in the types of the first one, and round
- * what does not fit. Throws if no type holds all values, unless a schema declares one.
+ * what does not fit. Without a declared schema, throws if no type holds all values.
  */
 export function hasSeveralTypes({ schema, paths }: ScanNode, leaves: readonly ParquetLeaf[]): boolean {
-  const declared = new Set(schema?.map(({ name }) => name.toLowerCase()));
-  for (const { name, column, types, files } of leaves) {
-    const typed = types.filter((type) => type !== nullType);
-    const fits = typed.length < 2 || widenings.some((wide) => typed.every((type) => wide.includes(type)));
-    if (fits || declared.has(column.toLowerCase())) continue;
+  for (const leaf of schema === undefined ? leaves : []) {
+    const { name, types, files } = leaf;
+    const typed = typesOfValues(leaf);
+    if (typed.length < 2 || widenings.some((wide) => typed.every((type) => wide.includes(type)))) continue;
     const [one, other] = typed.map((type) => `${type} in ${files[types.indexOf(type)]}`);
     throw new DatasetError(
       "schema-mismatch",
@@ -111,6 +127,21 @@ export function hasSeveralTypes({ schema, paths }: ScanNode, leaves: readonly Pa
     );
   }
   return leaves.some(({ types }) => types.length > 1);
+}
+
+function typesOfValues({ types }: ParquetLeaf): readonly string[] {
+  return types.filter((type) => type !== nullType);
+}
+
+/** Returns the declared columns whose values have different types in different files. */
+export function driftingFields({ schema = [] }: ScanNode, leaves: readonly ParquetLeaf[]): Schema {
+  const drifting = columnNames(leaves.filter((leaf) => typesOfValues(leaf).length > 1));
+  return schema.filter(({ name }) => drifting.has(name.toLowerCase()));
+}
+
+/** Returns the lowercase names of the columns that have these leaves. */
+export function columnNames(leaves: readonly ParquetLeaf[]): ReadonlySet<string> {
+  return new Set(leaves.map(({ column }) => column.toLowerCase()));
 }
 
 /** True if a later file adds a field to a declared column. The engine would drop it, because the first file lacks it. */

@@ -1,13 +1,20 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { timestampType } from "../../plan/data-type.ts";
-import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
+import { sqlName } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { plainName } from "../../files/location.ts";
 import type { EngineColumn, EngineConnection } from "../connection/engine-connection.ts";
-import { fromEngineType } from "../values/engine-type.ts";
-import { truncateNanos } from "../values/truncate-nanos.ts";
 import { partitionColumns, partitionNamed, withPartitions } from "./partition-columns.ts";
-import { addsDeclaredFields, hasSeveralTypes, leavesOf, mayLoseDigits, warnOfLosses } from "./parquet-layout.ts";
+import { columnsOf, readCall, storedColumns } from "./parquet-columns.ts";
+import { openConversion } from "./parquet-conversion.ts";
+import {
+  addsDeclaredFields,
+  columnNames,
+  driftingFields,
+  hasSeveralTypes,
+  leavesOf,
+  mayLoseDigits,
+  warnOfLosses,
+} from "./parquet-layout.ts";
 import { partitionSelect } from "./partition-select.ts";
 import { bytesForTask, fetchColumns, fetchFooters } from "./remote-parquet.ts";
 import {
@@ -34,11 +41,8 @@ export async function findParquet(
   const leaves = single === undefined || mayLoseDigits(scan, single) ? await leavesOf(found, engine) : [];
   const isDrifting = hasSeveralTypes(scan, leaves);
   const isUnion = isMerged || isDrifting || hasStrays || addsDeclaredFields(scan, leaves);
-  warnOfLosses(
-    scan,
-    leaves.filter(({ name }) => partitionNamed(partitions, name) === undefined),
-    isUnion,
-  );
+  const ownLeaves = leaves.filter(({ name }) => partitionNamed(partitions, name) === undefined);
+  warnOfLosses(scan, ownLeaves, isUnion);
   const call: RelationParts["call"] = (some, options) => readCall(some, { isUnion, options });
   const first = isUnion && !isMerged ? await columnsOf(call(files.slice(0, 1)), engine) : undefined;
   const names = first && new Set(first.map(({ name }) => name));
@@ -46,22 +50,17 @@ export async function findParquet(
     ({ name }) => names === undefined || names.has(name) || partitionNamed(partitions, name) !== undefined,
   );
   const filled = partitions.length > 0 ? new Set<string>() : await columnsWithoutNull(scan, files, engine);
-  const instants = present.some(({ type }) => String(type) === "TIMESTAMP")
-    ? await instantColumns(files.slice(0, 1), engine)
-    : new Set<string>();
-  const stored = present.map(({ name, type: engineType }): FoundColumn => {
-    const sql = sqlName(name);
-    const hasNoNull = filled.has(name);
-    if (instants.has(name)) return { name, type: timestampType, sql: `timezone('UTC', ${sql})`, hasNoNull };
-    const type = fromEngineType(engineType);
-    const isExact = String(engineType).replace("TIMESTAMP WITH TIME ZONE", "TIMESTAMPTZ") === sqlType(type);
-    return {
-      name,
-      type,
-      sql: isExact ? sql : `CAST(${truncateNanos(sql, engineType)} AS ${sqlType(type)})`,
-      hasNoNull,
-    };
-  });
+  const uneven = columnNames(leaves.filter(({ isNested, isInAll }) => isNested && !isInAll));
+  const converted = driftingFields(scan, ownLeaves);
+  const convert =
+    converted.length === 0 ? undefined : await openConversion(converted, { scan, sources: files, engine });
+  const stored = (await storedColumns(present, { source: files[0] ?? "", engine, uneven })).map(
+    (column): FoundColumn => {
+      const { name } = column;
+      const type = converted.find((field) => field.name.toLowerCase() === name.toLowerCase())?.type;
+      return { ...column, ...(type && { type, sql: sqlName(name) }), hasNoNull: filled.has(name) };
+    },
+  );
   const remoteFiles = new Map(
     found.flatMap((file) =>
       file.remote === undefined ? [] : [[plainName(file.path), { ...file, remote: file.remote }]],
@@ -74,13 +73,13 @@ export async function findParquet(
     files: [...sources.keys()],
     ...(!isUnion && { partitions }),
     columns: inStoredOrder(withPartitions(stored, partitions), stored),
-    relationOf: (some) =>
-      partitions.length === 0
-        ? call(some.map(sourceOf))
-        : partitionedRelation(
-            some.flatMap((name) => byName.get(name) ?? []),
-            { call, partitions, present },
-          ),
+    relationOf(some) {
+      if (partitions.length === 0 && convert === undefined) return call(some.map(sourceOf));
+      const own = some.flatMap((name) => byName.get(name) ?? []);
+      const relationOf = (same: readonly ScanFile[]): string =>
+        partitionedRelation(same, { call, partitions, present });
+      return convert === undefined ? relationOf(own) : convert(own, relationOf);
+    },
     sourceOf,
     isCopied: found.some(({ remote }) => remote !== undefined),
     ...(remoteFiles.size === found.length && {
@@ -113,7 +112,7 @@ interface RelationParts {
 function partitionedRelation(files: readonly ScanFile[], { call, partitions, present }: RelationParts): string {
   const sources = files.map(({ source }) => plainName(source));
   const { items, options, fileName } = partitionSelect(partitions, { files, stored: present });
-  const rows = `(SELECT *, ${fileName} AS filename, file_row_number, ${items.join(", ")} FROM ${call(sources, options)})`;
+  const rows = `(SELECT ${["*", `${fileName} AS filename`, "file_row_number", ...items].join(", ")} FROM ${call(sources, options)})`;
   // Only stray files store a partition column, and these files may not be among them.
   const missing = present
     .filter(({ name }) => partitionNamed(partitions, name)?.stray !== undefined)
@@ -121,29 +120,6 @@ function partitionedRelation(files: readonly ScanFile[], { call, partitions, pre
   return missing.length === 0
     ? rows
     : `(SELECT * FROM ${rows} UNION ALL BY NAME SELECT ${missing.join(", ")} WHERE false)`;
-}
-
-function readCall(
-  sources: readonly string[],
-  { isUnion = false, options = ["hive_partitioning = false"] }: ReadOptions = {},
-): string {
-  // Most writers leave NaN out of a column's statistics, from which the engine would conclude that it has none.
-  return `read_parquet(${[fileList(sources), `union_by_name = ${isUnion}`, "can_have_nan = true", ...options].join(", ")})`;
-}
-
-interface ReadOptions {
-  readonly isUnion?: boolean;
-  readonly options?: readonly string[] | undefined;
-}
-
-function columnsOf(relation: string, engine: EngineConnection): Promise<readonly EngineColumn[]> {
-  return engine.columns(`SELECT * FROM ${relation}`);
-}
-
-/** Returns the columns whose timestamps have 96 bits. Spark, Hive and Impala store instants in them. */
-async function instantColumns(files: readonly string[], engine: EngineConnection): Promise<ReadonlySet<string>> {
-  const rows = await engine.rows(`SELECT name FROM parquet_schema(${fileList(files)}) WHERE type = 'INT96'`);
-  return new Set(rows.map(([name]) => name as string));
 }
 
 /**
