@@ -29,10 +29,10 @@ export function createFileRelease(
     },
     async releaseFiles(list) {
       const names = new Set(list);
-      scans.forget(names);
       const remote = await remoteCopies.detach(names);
       // A remote file can have a second copy, in UTF-8.
       const local = await copies.detach((name) => names.has(name) || remote.includes(path.dirname(name)));
+      scans.forget(names);
       if (remote.length + local.length === 0) return;
       const remove = async (): Promise<void> => {
         for (const directory of [...remote, ...local]) await localFiles.remove(directory);

@@ -81,6 +81,7 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
     const version = scanVersion(files);
     const known = scans.get(key);
     if (known?.version === version) return known.found;
+    const clearsBefore = clearCount;
     const found = await findScan(scan, only ?? files, {
       ...tools,
       engine,
@@ -88,7 +89,8 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
       partitions: only && prunableColumns(scan, files),
     });
     if (scans.size >= scansMax) scans.clear();
-    scans.set(key, { version, found, files });
+    // Otherwise the result may name a copy that was released meanwhile.
+    if (clearCount === clearsBefore) scans.set(key, { version, found, files });
     return found;
   };
 
