@@ -95,6 +95,49 @@ test("a line that is no JSON is an error with its line, NULL, or left out", asyn
   expect(await read(text, { mode: "permissive" })).toEqual([{ a: 1n }, { a: null }, { a: 2n }]);
 });
 
+test.each([
+  ["[1.5, 2]", "[2, null]", t.array(t.long.nullable())],
+  ['["x"]', '[1.5, "NaN"]', t.array(t.double)],
+  ['["2024-02-30"]', '["2024-02-29"]', t.array(t.date)],
+  ['{"b": 1.5}', '{"other": 1}', t.struct({ b: t.int.nullable() })],
+  ['{"b": {"c": "maybe"}}', '{"b": {"c": true}}', t.struct({ b: t.struct({ c: t.boolean }) })],
+  ['{"b": 5}', '{"b": ["x", {}]}', t.map(t.string, t.array(t.string))],
+  ['{"x": 5}', '{"1": 5}', t.map(t.int, t.int)],
+  ['[{"b": [true]}]', "[]", t.array(t.struct({ b: t.array(t.int) }))],
+])("dropMalformed leaves out a row with the nested value %s, and keeps %s", async (bad, good, type) => {
+  const reader = tutti.read.schema(struct({ a: type }));
+  const [badLine, goodLine] = [`{"a":${bad}}\n`, `{"a":${good}}\n`];
+  await expect(reader.json(await file(badLine)).collect()).rejects.toThrow(/invalid-(cast|value)|unreadable/);
+  expect(await reader.json(await file(badLine + goodLine), { mode: "dropMalformed" }).collect()).toEqual(
+    await reader.json(await file(goodLine)).collect(),
+  );
+});
+
+test.each([
+  ["lines", (row: string) => `${row}\n${row}\n`],
+  ["an array", (row: string) => `[${row},\n${row}]`],
+  ["objects of several lines", (row: string) => `${row}\n${row}`.replaceAll(", ", ",\n")],
+])("numbers that are declared as strings keep their digits in %s", async (_name, form) => {
+  const row =
+    '{"a": 12345678901234567890.12, "b": [10.10, 7], "o": {"x":1234567890123456789}, "d": 1e2, "m": 0.1234567890123456789}';
+  const schema = struct({ a: t.string, b: t.array(t.string), o: t.string, d: t.double, m: t.decimal(20, 19) });
+  const wanted = {
+    a: "12345678901234567890.12",
+    b: ["10.10", "7"],
+    o: '{"x":1234567890123456789}',
+    d: 100,
+    m: decimal("0.1234567890123456789"),
+  };
+  const name = await file(form(row));
+  expect(await tutti.read.schema(schema).json(name).collect()).toEqual([wanted, wanted]);
+  expect(
+    await tutti.read
+      .schema(struct({ a: t.string }))
+      .json(name)
+      .first(),
+  ).toEqual({ a: wanted.a });
+});
+
 test("an object of many megabytes is read", async () => {
   const long = "x".repeat(40_000_000);
   const rows = await read(`{"a":1,"b":"y"}\n{"a":2,"b":"${long}"}\n`);

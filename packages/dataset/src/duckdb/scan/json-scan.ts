@@ -5,12 +5,13 @@ import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { guessJsonSchema, guessSparkSchema } from "../../formats/json/guess-json-type.ts";
 import { invalidKeys } from "../../formats/json/json-keys.ts";
+import { hasFractionAsString } from "../../formats/json/quote-numbers.ts";
 import { isJson, readJsonStart } from "../../formats/json/json-values.ts";
 import { lineOfRow, type RowPosition, type RowSyntax } from "../../formats/text/line-of-row.ts";
 import { textFormatOf } from "../../formats/text/text-format.ts";
 import { readTextLines } from "../../formats/text/text.ts";
 import { readSample } from "../../formats/text/text-sample.ts";
-import { rawType } from "./json-value.ts";
+import { hasRawType, memberOf, rawType } from "./json-value.ts";
 import { warnOfLateKeys, type JsonSource } from "./late-json-keys.ts";
 import { keysWithPoint, warnOfLateIntegers, withLateFractions } from "./late-json-numbers.ts";
 import { lineBytesOf } from "./line-bytes.ts";
@@ -158,10 +159,14 @@ async function lookAt(file: ScanFile, { scan, copies, signal, isFirst }: LookOpt
   // Other values are a column of their own.
   const isPlain = scan.schema === undefined && objects.length === 0 && values.length > 0;
   const rows = isPlain ? values.map((json) => ({ json })) : objects;
-  const hasLongNumbers = scan.schema?.some(({ type }) => needsDigits(type)) === true;
+  const type = scan.schema && ({ kind: "struct", fields: scan.schema } as const);
+  const hasLongNumbers = type !== undefined && (needsDigits(type) || hasFractionAsString(objects, type, sample.text));
   const needsCopy = sample.encoding !== "utf-8" || sample.isMarked || hasLongNumbers;
   const source = needsCopy
-    ? await copies.copyOf(file, { encoding: sample.encoding, quotesNumbers: hasLongNumbers })
+    ? await copies.copyOf(file, {
+        encoding: sample.encoding,
+        quotesNumbers: hasLongNumbers ? { type, form } : undefined,
+      })
     : file.source;
   return {
     ...file,
@@ -224,16 +229,14 @@ function readJson(
   const shared = [`format = '${form}'`, ...size, ...options];
   if (mode === "dropMalformed" && form === "newline_delimited") {
     // Only whole objects say which of them are malformed.
-    const pathOf = (name: string): string => sqlText(`$.${JSON.stringify(name)}`);
     const valueOf = ({ name, type }: Schema[number]): string =>
-      rawType(type) === "VARCHAR" ? `(json->>${pathOf(name)})` : `TRY_CAST(json->${pathOf(name)} AS ${rawType(type)})`;
+      rawType(type) === "VARCHAR"
+        ? `(${memberOf("json", name)}->>'$')`
+        : `TRY_CAST(${memberOf("json", name)} AS ${rawType(type)})`;
     const columns = schema.map((field) => `${valueOf(field)} AS ${sqlName(field.name)}`);
     const fitting = schema
       .filter(({ type }) => rawType(type) !== "VARCHAR")
-      .map(
-        (field) =>
-          ` AND ((json->>${pathOf(field.name)}) IS NULL OR json_type(json, ${pathOf(field.name)}) = '${field.type.kind === "array" ? "ARRAY" : "OBJECT"}')`,
-      );
+      .map(({ name, type }) => ` AND ${hasRawType(memberOf("json", name), type)}`);
     const objects = `read_json_objects(${[fileList(sources), ...shared, "ignore_errors = true"].join(", ")})`;
     return `(SELECT ${[...columns, ...items].join(", ")} FROM ${objects} WHERE json IS NOT NULL${fitting.join("")})`;
   }

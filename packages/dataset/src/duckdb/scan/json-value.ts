@@ -1,6 +1,6 @@
 import { type DataType } from "../../plan/data-type.ts";
-import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
-import { valueOfText, type TextRule } from "./text-value.ts";
+import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
+import { isValidText, valueOfText, type TextRule } from "./text-value.ts";
 
 /** The type in which the engine reads a value of JSON. It must not convert numbers, because it rounds them. */
 export function rawType(type: DataType): string {
@@ -55,4 +55,59 @@ export function valueOfJson(sql: string, type: DataType, rule: TextRule, depth: 
     default:
       return valueOfText(sql, type, rule);
   }
+}
+
+/** Returns a condition that is true if a value of JSON has the raw type at every depth. `TRY_CAST` makes only the wrong parts NULL. */
+export function hasRawType(json: string, type: DataType, depth: number = 0): string {
+  const item = `item${depth}`;
+  const all = (list: string, condition: string): string => everySql(list, item, condition);
+  const orNull = (condition: string): string => `(coalesce(json_type(${json}), 'NULL') = 'NULL' OR ${condition})`;
+  const within = (inner: string, one: DataType): string => hasRawType(inner, one, depth + 1);
+  switch (type.kind) {
+    case "array":
+      return orNull(
+        `json_type(${json}) = 'ARRAY' AND ${all(`json_extract(${json}, '$[*]')`, within(item, type.element))}`,
+      );
+    case "map": {
+      const keys = all(`json_keys(${json})`, `TRY_CAST(${item} AS ${sqlType(type.key)}) IS NOT NULL`);
+      return orNull(
+        `json_type(${json}) = 'OBJECT' AND ${keys} AND ${all(`json_extract(${json}, '$.*')`, within(item, type.value))}`,
+      );
+    }
+    case "struct": {
+      const fields = type.fields.map((field) => within(memberOf(json, field.name), field.type));
+      return orNull([`json_type(${json}) = 'OBJECT'`, ...fields].join(" AND "));
+    }
+    default:
+      return type.kind === "double" || type.kind === "boolean"
+        ? orNull(`TRY_CAST(${json} AS ${sqlType(type)}) IS NOT NULL`)
+        : "true";
+  }
+}
+
+/** Returns the value of a key in a JSON object. */
+export function memberOf(json: string, key: string): string {
+  return `json_extract(${json}, ${sqlText(`$.${JSON.stringify(key)}`)})`;
+}
+
+/** Returns a condition that is true if `valueOfJson` can convert all parts of a value in its raw type. */
+export function isValidJson(sql: string, type: DataType, rule: TextRule, depth: number = 0): string {
+  const item = `item${depth}`;
+  const within = (inner: string, one: DataType): string =>
+    isSafeWithin(one) ? "true" : isValidJson(inner, one, rule, depth + 1);
+  switch (type.kind) {
+    case "array":
+      return everySql(sql, item, within(item, type.element));
+    case "map":
+      return everySql(`map_values(${sql})`, item, within(item, type.value));
+    case "struct":
+      return `(${type.fields.map((field) => within(`(${sql}).${sqlName(field.name)}`, field.type)).join(" AND ")})`;
+    default:
+      return isValidText(sql, type, rule);
+  }
+}
+
+/** Returns a condition that is true if a list is NULL, or if all its items meet a condition. */
+function everySql(list: string, item: string, condition: string): string {
+  return `coalesce(list_bool_and(list_transform(${list}, lambda ${item}: ${condition})), true)`;
 }

@@ -14,12 +14,12 @@ import { findCsv } from "./csv-scan.ts";
 import { declaredValue, mayBeAbsent } from "./declared-value.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { findJson } from "./json-scan.ts";
-import { valueOfJson } from "./json-value.ts";
+import { isValidJson, valueOfJson } from "./json-value.ts";
 import { findParquet } from "./parquet-scan.ts";
 import { withDeclaredNulls } from "./partition-columns.ts";
 import type { FoundColumn, FoundFormat, FoundScan, ScanFile, ScanTools } from "./scan-format.ts";
 import { findText } from "./text-scan.ts";
-import { valueOfText, type TextRule } from "./text-value.ts";
+import { isValidText, valueOfText, type TextRule } from "./text-value.ts";
 
 /** Lists the files of a scan. The internal option `basePath` of streams names the directory below which partitions count. */
 export async function filesOfScan(
@@ -153,7 +153,7 @@ function conditionsOf(scan: ScanNode, found: FoundColumns): string[] {
   return (scan.schema ?? schemaOfScan(found)).flatMap((field) => {
     const { column } = columnFor(scan, found, field);
     if (column.format === undefined || field.type.kind === "string") return [];
-    return [`(trim(coalesce(${column.sql}::VARCHAR, '')) = '' OR ${valueIn(scan, column, field)} IS NOT NULL)`];
+    return (scan.format === "json" ? isValidJson : isValidText)(column.sql, field.type, ruleOf(scan, column));
   });
 }
 

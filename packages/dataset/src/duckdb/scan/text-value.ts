@@ -29,6 +29,11 @@ export function valueOfText(text: string, type: DataType, rule: TextRule): strin
   return usual === undefined ? careful : `coalesce(${usual}, CASE WHEN ${text} <> '' THEN ${careful} END)`;
 }
 
+/** Returns a condition that is true if a string is empty or has a value of the type. The rule must have `isTry`. */
+export function isValidText(text: string, type: DataType, rule: TextRule): string {
+  return `(trim(coalesce(${text}::VARCHAR, '')) = '' OR ${valueOfText(text, type, rule)} IS NOT NULL)`;
+}
+
 /** SQL for a number in the engine's spelling. See `plainNumber`. */
 function numberSql(text: string, { decimal, thousands }: TextFormat): string {
   let sql = text;

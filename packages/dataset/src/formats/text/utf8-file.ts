@@ -1,5 +1,6 @@
 import { openWriter } from "../../files/read-file.ts";
 import { completeLinesOf, contentOf } from "../compression/decompressed.ts";
+import { createRowQuoter, type JsonRows } from "../json/quote-numbers.ts";
 import { createDecoder } from "./text-encoding.ts";
 
 export interface Utf8Options {
@@ -8,8 +9,8 @@ export interface Utf8Options {
   readonly lineEndsOutside?: string | undefined;
   /** Makes lines of spaces blank, except in values between quotes. */
   readonly clearsSpaces?: boolean;
-  /** Puts the long numbers of JSON in quotes, so that readers keep their digits. */
-  readonly quotesNumbers?: boolean;
+  /** Puts the numbers of JSON in quotes that are declared as decimals or strings, so that readers keep their digits. */
+  readonly quotesNumbers?: JsonRows | undefined;
   /** Writes the complete lines of a truncated `.gz` file, instead of throwing. */
   readonly isTruncated?: boolean;
 }
@@ -32,13 +33,13 @@ export async function writeUtf8(source: string, target: string, options: Utf8Opt
 /** Changes a text that comes in chunks. It may hold a part of a chunk back until the next one. */
 type Cleaner = (chunk: string, isLast: boolean) => string;
 
-function cleanerOf({ lineEndsOutside, clearsSpaces = false, quotesNumbers = false }: Utf8Options): Cleaner {
-  if (quotesNumbers) return createNumberQuoter();
+function cleanerOf({ lineEndsOutside, clearsSpaces = false, quotesNumbers }: Utf8Options): Cleaner {
+  if (quotesNumbers !== undefined) return byWholeLines(createRowQuoter(quotesNumbers));
   return lineEndsOutside === undefined ? (text) => text : createLineCleaner(lineEndsOutside, clearsSpaces);
 }
 
-/** Puts numbers of 16 and more characters in quotes. Holds a line back until its end has come. */
-function createNumberQuoter(): Cleaner {
+/** Holds a line back until its end has come. */
+function byWholeLines(change: (lines: string) => string): Cleaner {
   let rest = "";
   return (chunk, isLast) => {
     const end = isLast ? chunk.length : chunk.lastIndexOf("\n") + 1;
@@ -48,9 +49,7 @@ function createNumberQuoter(): Cleaner {
     }
     const text = rest + chunk.slice(0, end);
     rest = chunk.slice(end);
-    return text.replaceAll(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]{15,}/g, (found) =>
-      found.startsWith('"') ? found : `"${found}"`,
-    );
+    return change(text);
   };
 }
 

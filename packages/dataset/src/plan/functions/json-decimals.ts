@@ -42,20 +42,42 @@ const tokens = /("(?:[^"\\]|\\.)*")(\s*:)?|[[\]{}]|-?\d[\d.eE+-]*/g;
 
 /** Puts the numbers of valid JSON in quotes if the type declares them as decimals. */
 export function quoteDecimals(json: string, typeJson: string): string {
+  return createNumberQuoter(JSON.parse(typeJson) as DataType, ["decimal"])(json);
+}
+
+const validNumber = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
+
+/**
+ * Returns a function that puts numbers in quotes if their declared type has one of these kinds. It takes a sequence of JSON values of
+ * the type, in pieces that split no token. Malformed JSON stays malformed.
+ */
+export function createNumberQuoter(type: DataType, kinds: readonly DataType["kind"][]): (json: string) => string {
   const containers: (DataType | undefined)[] = [];
-  let expected = JSON.parse(typeJson) as DataType | undefined;
-  return json.replaceAll(tokens, (token, text: string | undefined, colon: string | undefined) => {
-    if (text !== undefined) {
-      if (colon !== undefined) expected = memberType(containers.at(-1), JSON.parse(text) as string);
+  let expected: DataType | undefined = type;
+  return (json) =>
+    json.replaceAll(tokens, (token, text: string | undefined, colon: string | undefined) => {
+      if (text !== undefined) {
+        if (colon !== undefined) expected = memberType(containers.at(-1), keyOf(text));
+        return token;
+      }
+      if (token === "[" || token === "{") containers.push(expected);
+      else if (token === "]" || token === "}") containers.pop();
+      else
+        return expected !== undefined && kinds.includes(expected.kind) && validNumber.test(token)
+          ? `"${token}"`
+          : token;
+      const container = containers.at(-1);
+      expected = containers.length === 0 ? type : container?.kind === "array" ? container.element : undefined;
       return token;
-    }
-    if (token === "[" || token === "{") containers.push(expected);
-    else if (token === "]" || token === "}") containers.pop();
-    else return expected?.kind === "decimal" ? `"${token}"` : token;
-    const container = containers.at(-1);
-    expected = container?.kind === "array" ? container.element : undefined;
-    return token;
-  });
+    });
+}
+
+function keyOf(quoted: string): string {
+  try {
+    return quoted.includes("\\") ? (JSON.parse(quoted) as string) : quoted.slice(1, -1);
+  } catch {
+    return quoted;
+  }
 }
 
 function memberType(object: DataType | undefined, key: string): DataType | undefined {
