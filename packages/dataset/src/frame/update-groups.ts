@@ -3,7 +3,7 @@ import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { keyColumn } from "./computed-rows.ts";
-import { jsonText } from "./rows/json-rows.ts";
+import { jsonTextWith } from "./rows/json-rows.ts";
 import type { Timestamp } from "./rows/values.ts";
 
 type AnyRow = Record<string, unknown>;
@@ -56,7 +56,7 @@ export class Groups {
     const values = this.#keyNames.map((_, index) => stored[`key${index}`]);
     const state = (stored["state"] ?? undefined) as AnyRow | undefined;
     const timeoutAt = stored["timeoutAt"] as Timestamp | null;
-    const isKnown = this.#groups.has(jsonText(values));
+    const isKnown = this.#groups.has(jsonTextWith(values, String));
     const hasTimedOut =
       timeoutAt !== null && this.#nowMs !== undefined && timeoutAt.epochMicros <= BigInt(this.#nowMs) * 1000n;
     if (state === undefined || (!isKnown && !hasTimedOut)) return;
@@ -66,7 +66,7 @@ export class Groups {
   }
 
   #groupOf(values: readonly unknown[]): Group {
-    const text = jsonText(values);
+    const text = jsonTextWith(values, String);
     const known = this.#groups.get(text);
     if (known !== undefined) return known;
     const key = Object.fromEntries(this.#keyNames.map((name, index) => [name, values[index]]));

@@ -72,14 +72,17 @@ function conversionTo(type: DataType, timeZone: string): Convert {
     case "decimal":
       return (json) => exactNumber(json, type.scale);
     case "date":
-      return (json) =>
-        typeof json !== "string" || !/^\d{4}-\d\d-\d\d$/.test(json) || type.plain === true || isAfterMonthEnd(json)
-          ? json
-          : new Date(`${json}T00:00:00Z`);
+      return (json) => {
+        // Sinks write a date as its midnight in UTC.
+        const day =
+          typeof json === "string" ? /^(\d{4}-\d\d-\d\d)(?:T00:00:00(?:\.0+)?Z)?$/.exec(json)?.[1] : undefined;
+        if (day === undefined || type.plain === true || isAfterMonthEnd(day)) return day ?? json;
+        return new Date(`${day}T00:00:00Z`);
+      };
     case "timestamp":
       return (json) => timestampOf(json, timeZone);
     case "timestampNtz":
-      return (json) => timestampOf(`${String(json)}Z`, "UTC");
+      return (json) => timestampOf(String(json).replace(/Z?$/, "Z"), "UTC");
     case "binary":
       return (json) => (typeof json === "string" && base64.test(json) ? Buffer.from(json, "base64") : undefined);
     case "array": {

@@ -1,5 +1,5 @@
 import { DatasetError } from "../base/dataset-error.ts";
-import { jsonText } from "../frame/rows/json-rows.ts";
+import { outputJson } from "../frame/rows/json-rows.ts";
 import { isTimestamp } from "../frame/rows/values.ts";
 import { shorten } from "../base/shorten.ts";
 import { isTopicName } from "./record-places.ts";
@@ -48,7 +48,7 @@ export function recordOfRow(row: AnyRow, options: RecordTarget): NewRecord {
     );
   }
   if (!isRecord)
-    return { topic: target, key: bytesOf(key === undefined ? null : row[key]), value: Buffer.from(jsonText(row)) };
+    return { topic: target, key: bytesOf(key === undefined ? null : row[key]), value: Buffer.from(outputJson(row)) };
   return {
     topic: target,
     partition: (row["partition"] ?? undefined) as number | undefined,
@@ -63,7 +63,7 @@ export function recordOfRow(row: AnyRow, options: RecordTarget): NewRecord {
 function bytesOf(value: unknown): Uint8Array | null {
   if (value === null || value === undefined) return null;
   if (value instanceof Uint8Array) return value;
-  return Buffer.from(typeof value === "string" ? value : jsonText(value));
+  return Buffer.from(typeof value === "string" ? value : outputJson(value));
 }
 
 function millisecondsOf(value: unknown): number | undefined {

@@ -3,7 +3,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { AnyFrame } from "../frame/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import { jsonText } from "../frame/rows/json-rows.ts";
+import { outputJson } from "../frame/rows/json-rows.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import { olderCheckpointProblem } from "../streaming/sinks/older-checkpoint.ts";
 import type { SinkQuery } from "../streaming/stream-sink.ts";
@@ -57,7 +57,7 @@ export function znodeSink<R extends object>(
 }
 
 function sinkOfQuery<R extends object>(client: ZnodeClient, path: string, options: ZnodeSinkOptions<R>): ZnodeSink {
-  const { name, value = jsonText, requestBytesMax = 1_000_000 } = options;
+  const { name, value = outputJson, requestBytesMax = 1_000_000 } = options;
   const marker = `${path}/${markerName}`;
   let version = -1;
   let last = -1;

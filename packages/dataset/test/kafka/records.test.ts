@@ -1,3 +1,4 @@
+import { collectWarnings } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { decimal, struct, t, timestamp } from "../../src/index.ts";
 import { kafkaSink, kafkaSource } from "../../src/kafka/index.ts";
@@ -44,6 +45,21 @@ test("JSON values are read by the declared fields", () => {
     },
     { value: null },
   ]);
+});
+
+test("dates and local timestamps are read as they were written", () => {
+  const Row = struct({ day: t.date, plain: t.plainDate, days: t.array(t.date), local: t.timestampNtz });
+  const [day, local] = [new Date("2024-02-11"), timestamp("2024-02-11T01:02:03.123456Z")];
+  const { value } = recordOfRow({ day, plain: day, days: [day], local }, { topic: "orders" });
+  expect(recordRows({ value: Row }).rowsOf([recordWith(value ?? null)])).toMatchObject([
+    { value: { day, plain: "2024-02-11", days: [day], local } },
+  ]);
+});
+
+test("a number that JSON lacks causes a warning when it is written as null", async () => {
+  const write = (row: Record<string, unknown>) => collectWarnings(() => recordOfRow(row, { topic: "orders" }));
+  expect(await write({ id: 1, note: null })).toEqual([]);
+  expect(await write({ id: 1, rates: new Map([["a", [NaN]]]) })).toEqual([expect.stringContaining("NaN or infinity")]);
 });
 
 test("a record that cannot be read is named with the reason", () => {

@@ -31,6 +31,27 @@ test("a function keeps a state for each key, and forgets it on request", async (
   await query.stop();
 });
 
+test("NULL, NaN and both infinities are different keys", async () => {
+  const keys = [null, NaN, Infinity, -Infinity];
+  const readings = stream(tutti)
+    .schema(struct({ x: t.double.nullable() }))
+    .queue();
+  const sink = memorySink<{ user: string; visits: number }>();
+  const query = await readings.frame
+    .groupBy("x")
+    .mapWithState(({ key, rows, state }) => {
+      const visits = (state?.visits ?? 0) + rows.length;
+      return { state: { visits }, rows: [{ user: String(key.x), visits }] };
+    }, Total)
+    .writeTo(sink, { mode: "update" });
+  for (const visits of [1, 2]) {
+    readings.add(...keys.map((x) => ({ x })));
+    await query.processAllAvailable();
+    expect(new Set(sink.lastRows)).toEqual(new Set(keys.map((x) => ({ user: String(x), visits }))));
+  }
+  await query.stop();
+});
+
 test("a key times out when the watermark has passed its time, unless rows arrive before", async () => {
   const visits = stream(tutti).schema(Visit).queue();
   const sink = memorySink<{ user: string; visits: number }>();

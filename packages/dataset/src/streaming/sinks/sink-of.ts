@@ -2,7 +2,7 @@ import type { Writable } from "node:stream";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { RowOf, Shape } from "../../frame/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import { jsonText } from "../../frame/rows/json-rows.ts";
+import { outputJson } from "../../frame/rows/json-rows.ts";
 import { shorten } from "../../base/shorten.ts";
 import { instanceOf } from "../per-query.ts";
 import type { AnyTableSink } from "../../frame/tables/table-sink.ts";
@@ -102,7 +102,7 @@ function writableSink(writable: Writable): StreamSink {
     async write({ rows }) {
       for await (const batch of rows.batches()) {
         if (writable.writableObjectMode) for (const row of batch) await write(row);
-        else await write(batch.map((row) => `${jsonText(row)}\n`).join(""));
+        else await write(batch.map((row) => `${outputJson(row)}\n`).join(""));
       }
     },
     async close() {
