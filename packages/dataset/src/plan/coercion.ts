@@ -24,7 +24,7 @@ const integralWidth: readonly TypeKind[] = ["byte", "short", "int", "long"];
 export function commonType(a: DataType, b: DataType): DataType | undefined {
   if (a.kind === "null") return b;
   if (b.kind === "null") return a;
-  if (isSameType(a, b)) return "asNumber" in b ? b : a;
+  if (isSameType(a, b)) return "asNumber" in b ? b : withNullsOf(a, b);
   if (isNumeric(a) && isNumeric(b)) return commonNumeric(a, b);
   const kinds = [a.kind, b.kind];
   if (kinds.includes("date") && kinds.includes("timestamp")) return timestampType;
@@ -40,6 +40,29 @@ export function commonType(a: DataType, b: DataType): DataType | undefined {
     return key && value && { kind: "map", key, value, valueContainsNull: a.valueContainsNull || b.valueContainsNull };
   }
   return a.kind === "struct" && b.kind === "struct" ? commonStruct(a.fields, b.fields) : undefined;
+}
+
+/** Allows NULL in each part of a result's type in which one of the values that have this type allows it. */
+export function withNullsOfValues(type: DataType, values: readonly { readonly type: DataType }[]): DataType {
+  if (type.kind !== "array" && type.kind !== "map" && type.kind !== "struct") return type;
+  return values.reduce<DataType>((all, one) => (isSameType(all, one.type) ? withNullsOf(all, one.type) : all), type);
+}
+
+/** Allows NULL in the parts of a type in which an equal type allows it. */
+function withNullsOf(a: DataType, b: DataType): DataType {
+  if (a === b) return a;
+  if (a.kind === "array" && b.kind === "array")
+    return { ...a, element: withNullsOf(a.element, b.element), containsNull: a.containsNull || b.containsNull };
+  if (a.kind === "map" && b.kind === "map") {
+    const [key, value] = [withNullsOf(a.key, b.key), withNullsOf(a.value, b.value)];
+    return { ...a, key, value, valueContainsNull: a.valueContainsNull || b.valueContainsNull };
+  }
+  if (a.kind !== "struct" || b.kind !== "struct") return a;
+  const fields = a.fields.map((field, index) => {
+    const other = b.fields[index] ?? field;
+    return { ...field, type: withNullsOf(field.type, other.type), nullable: field.nullable || other.nullable };
+  });
+  return { ...a, fields };
 }
 
 function commonStruct(

@@ -129,6 +129,40 @@ test.each([
   expect(await tutti.sparkSql(`select cast(${value} as string) as text`).collect()).toEqual([{ text }]);
 });
 
+// The results of Spark.
+test.each([
+  ["cast(if(id = 0, array(named_struct('a', 1)), array(null)) as array<struct<a:string>>)", "[null]"],
+  ["cast(array(array(named_struct('a', id)), array(null)) as array<array<struct<a:string>>>)", "[[{1}], [null]]"],
+  ["cast(map(0, array(struct(id)), 1, array(null)) as map<int,array<struct<a:string>>>)", "{0 -> [{1}], 1 -> [null]}"],
+  ["cast(coalesce(if(id = 0, map(1, struct(id)), null), map(1, null)) as map<int,struct<a:string>>)", "{1 -> null}"],
+])("%s keeps a NULL that only a later alternative has", async (value, text) => {
+  expect(await tutti.sparkSql(`select cast(${value} as string) as text from range(1, 2)`).collect()).toEqual([
+    { text },
+  ]);
+});
+
+test.each([
+  ["select if(id = 1, cast(s.big as int), 3) r from $ order by id limit 1", 3],
+  ["select cast(s.inner.big as int) r from $ where id % 2 = 1", 3],
+  ["select cast(s.big as int) r from (select * from $ order by id desc limit 1)", 3],
+  ["select max(cast(s.huge as string)) r from $", "1.0E30"],
+  ["select max(concat(s.huge, 'x')) r from $", "1.0E30x"],
+])("%s casts a field only in the rows that need it", async (query, wanted) => {
+  const rows = `(values (0, named_struct('big', 5000000000, 'huge', 1e30d, 'inner', named_struct('big', 5000000000))),
+    (1, named_struct('big', 3L, 'huge', 0d, 'inner', named_struct('big', 3L)))) t(id, s)`;
+  const file = path.join(await mkdtemp(path.join(root, "fields-")), "rows");
+  await tutti.sparkSql(`select * from ${rows}`).write.parquet(file);
+  for (const frame of [tutti.read.parquet(file), tutti.read.parquet(file).cache()]) {
+    frame.createOrReplaceTempView("fields");
+    expect(await tutti.sparkSql(query.replace("$", "fields")).collect()).toEqual([{ r: wanted }]);
+  }
+});
+
+test("a column of VALUES is cast only in the rows that need it", async () => {
+  const query = "select if(id = 1, cast(v as int), 0) r from values (0, 5000000000), (1, 3) t(id, v)";
+  expect(await tutti.sparkSql(query).collect()).toEqual([{ r: 0 }, { r: 3 }]);
+});
+
 test("an aggregate that two readers share does not fail for a value that neither reads", async () => {
   const rows = await tutti.sparkSql`
     with groups as (select id, max(if(id = 3, 1 / 0, 1)) as most from range(4) group by id)

@@ -45,7 +45,7 @@ export function compileExpression(expression: Resolved, scope: ExpressionScope):
       const special = specialMoment(input, type);
       const cast = (sql: string): string => compileCast(sql, { from: input.type, to: type, isTry });
       if (drawsAgain(input)) return withVariables(new Map([[0, compile(input)]]), cast(variableAt(0)));
-      return special ?? cast(compile(input));
+      return special ?? cast(compileCastable(input, scope));
     }
     case "call":
       return compileCall(expression, scope, "");
@@ -111,11 +111,23 @@ function columnSql(column: Extract<Resolved, { kind: "column" }>, scope: Express
   return sql;
 }
 
+/** Functions whose SQL casts no argument. The engine can apply them to the statistics of a field. */
+const neverCasting: ReadonlySet<string> = new Set("get_field isnull isnotnull in eq ne lt le gt ge".split(" "));
+
+/**
+ * Compiles a value that SQL may cast. The engine moves the cast of a struct's field into the scan, where it fails on rows that a filter
+ * or a condition excludes. It moves nothing out of `coalesce`.
+ */
+function compileCastable(value: Resolved, scope: ExpressionScope): string {
+  const sql = compileExpression(value, scope);
+  return value.kind === "call" && value.name === "get_field" ? `coalesce(${sql}, NULL)` : sql;
+}
+
 function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: ExpressionScope, over: string): string {
   const row = functionOf(call.name);
   const values = new Map<number, string>();
   const sqlOf = (arg: Resolved, index: number): string => {
-    const sql = compileExpression(arg, scope);
+    const sql = neverCasting.has(call.name) ? compileExpression(arg, scope) : compileCastable(arg, scope);
     if (row?.kind !== "scalar" || !needsVariable(arg, call)) return sql;
     values.set(index, sql);
     return variableAt(index);

@@ -1,5 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { adaptLiteral, castTo, commonType, implicitCast } from "../coercion.ts";
+import { adaptLiteral, castTo, commonType, implicitCast, withNullsOfValues } from "../coercion.ts";
 import { isIntegral, isNumeric, typeText, unitsOf, type DataType } from "../data-type.ts";
 import type { Expression } from "../expression.ts";
 import { functionNames, functionOf } from "../functions/catalogue.ts";
@@ -38,7 +38,8 @@ export function callWith(name: string, given: readonly Resolved[]): Resolved {
     );
   }
   const args = meetArguments(row, name.endsWith("divide") ? withOwnDigits(given) : given);
-  return { kind: "call", name, args, isDistinct: false, type: row.result(args), nullable: row.nullable(args) };
+  const type = withNullsOfValues(row.result(args), args);
+  return { kind: "call", name, args, isDistinct: false, type, nullable: row.nullable(args) };
 }
 
 /** Beside a decimal, a 64-bit literal counts with the digits that it has, because they set the scale of a quotient. */

@@ -1,4 +1,4 @@
-import { commonType } from "../coercion.ts";
+import { withNullsOfValues, commonType } from "../coercion.ts";
 import {
   arrayOf,
   booleanType,
@@ -60,6 +60,10 @@ const held = ([holder]: readonly Resolved[]): DataType =>
 
 const sameArrays = (args: readonly Resolved[]): DataType =>
   args.reduce<DataType>((type, arg) => commonType(type, arg.type) ?? type, nullType);
+
+/** Returns the type of an array to which the last argument is added. As in Spark, it allows NULL. */
+const withLastArgument = (args: readonly Resolved[]): DataType =>
+  arrayOf(withNullsOfValues(elementType(args), args.slice(-1)), true);
 
 const whole = (name: string, sql: string | FunctionRow["sql"]): FunctionRow =>
   defineFunction(name, ["array", "first", sql]);
@@ -137,7 +141,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
     "array_append",
     [
       "array any",
-      "first",
+      withLastArgument,
       ([list, value], type) =>
         `(list_append(${list?.sql}, ${value?.sql})::${sqlType(type)} || CASE WHEN ${list?.sql} IS NULL THEN NULL ELSE [] END)`,
     ],
@@ -147,13 +151,15 @@ export const collectionFunctions: readonly FunctionRow[] = [
     "array_prepend",
     [
       "array any",
-      "first",
+      withLastArgument,
       ([list, value], type) =>
         `(list_prepend(${value?.sql}, ${list?.sql})::${sqlType(type)} || CASE WHEN ${list?.sql} IS NULL THEN NULL ELSE [] END)`,
     ],
     { nulls: (args) => args[0]?.nullable === true },
   ),
-  defineFunction("array_insert", ["array int any", "first", "tutti_array_insert($1, $2, $3)"], { nulls: "always" }),
+  defineFunction("array_insert", ["array int any", withLastArgument, "tutti_array_insert($1, $2, $3)"], {
+    nulls: "always",
+  }),
   whole("array_compact", "list_filter($1, lambda e: e IS NOT NULL)"),
   defineFunction(
     "array_repeat",

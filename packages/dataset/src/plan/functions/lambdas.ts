@@ -1,5 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { commonType, implicitCast } from "../coercion.ts";
+import { withNullsOfValues, commonType, implicitCast } from "../coercion.ts";
 import { arrayOf, booleanType, mapOf, typeText, type DataType } from "../data-type.ts";
 import type { Expression } from "../expression.ts";
 import type { Resolved } from "../resolved-plan.ts";
@@ -125,7 +125,7 @@ function aggregate(lambda: Lambda, [array, start]: readonly Resolved[], analysis
     type: start.type,
     nullable: true,
   };
-  return call("aggregate", [array, start, made], { type: start.type, nullable: true });
+  return call("aggregate", [array, start, made], { type: withNullsOfValues(start.type, [cast]), nullable: true });
 }
 
 /** Adds the lambda that converts the result of `aggregate`. */

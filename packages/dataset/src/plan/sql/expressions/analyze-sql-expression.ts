@@ -1,6 +1,7 @@
 import { DatasetError } from "../../../base/dataset-error.ts";
 import type { ExpressionContext } from "../../analyze/analyze-expression.ts";
 import { numberedNames } from "../../column-names.ts";
+import { withNullsOfValues } from "../../coercion.ts";
 import { booleanType, typeText } from "../../data-type.ts";
 import type { Expression, WindowBound, WindowSpec } from "../../expression.ts";
 import { functionOf } from "../../functions/catalogue.ts";
@@ -118,7 +119,7 @@ function analyzeNode(expression: Expression, context: ExpressionContext, analyze
     kind: "case",
     branches: branches.map((branch, index) => ({ ...branch, value: values[index] ?? branch.value })),
     ...(otherwise && { otherwise: values.at(-1) ?? otherwise }),
-    type: values[0]?.type ?? booleanType,
+    type: withNullsOfValues(values[0]?.type ?? booleanType, values),
     nullable: otherwise === undefined || values.some(({ nullable }) => nullable),
   };
 }

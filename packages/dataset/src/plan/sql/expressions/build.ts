@@ -1,5 +1,6 @@
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { callWith } from "../../analyze/resolve-call.ts";
+import { withNullsOfValues } from "../../coercion.ts";
 import {
   arrayOf,
   booleanType,
@@ -46,7 +47,7 @@ export function when(condition: Resolved, value: Operand, otherwise?: Operand): 
     kind: "case",
     branches: [{ when: condition, value: first }],
     ...(last && { otherwise: last }),
-    type: first.type,
+    type: withNullsOfValues(first.type, [last ?? first]),
     nullable: first.nullable || (last?.nullable ?? true),
   };
 }

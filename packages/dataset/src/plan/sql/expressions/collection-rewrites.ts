@@ -43,8 +43,7 @@ const withElement =
     const element = widerTypeOf(`the elements and the value of ${name}`, [{ type: array.type.element }, value]);
     const type = arrayOf(element);
     const cast = args.map((arg, index) => sqlCast(arg, index === 0 ? type : index === position ? element : intType));
-    const made = callWith(name, cast);
-    return made.type.kind === "array" ? { ...made, type } : made;
+    return callWith(name, cast);
   };
 
 const withKey: Rewrite = (args, name) => {

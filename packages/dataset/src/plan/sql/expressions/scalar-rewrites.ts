@@ -1,4 +1,5 @@
 import { DatasetError } from "../../../base/dataset-error.ts";
+import { withNullsOfValues } from "../../coercion.ts";
 import {
   booleanType,
   doubleType,
@@ -141,7 +142,7 @@ function decode([subject, ...rest]: readonly Resolved[]): Resolved | undefined {
     kind: "case",
     branches,
     ...(otherwise && { otherwise }),
-    type: results[0]?.type ?? nullType,
+    type: withNullsOfValues(results[0]?.type ?? nullType, results),
     nullable: true,
   };
 }
