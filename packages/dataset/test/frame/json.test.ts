@@ -1,7 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { decimal, struct, t, timestamp, type JsonReadOptions } from "../../src/index.ts";
+import { decimal, struct, t, timestamp, type JsonReadOptions, type Type } from "../../src/index.ts";
 import { openWithFolder } from "../open-with-folder.ts";
 
 const { tutti, directory } = await openWithFolder();
@@ -103,14 +103,17 @@ test.each([
   ['{"b": {"c": "maybe"}}', '{"b": {"c": true}}', t.struct({ b: t.struct({ c: t.boolean }) })],
   ['{"b": 5}', '{"b": ["x", {}]}', t.map(t.string, t.array(t.string))],
   ['{"x": 5}', '{"1": 5}', t.map(t.int, t.int)],
+  ['{"x": 5, "x": 6}', '{"x": 5}', t.map(t.string, t.int)],
+  ['{"i": 1, "b": "maybe"}', '{"i": 1, "b": false}', t.struct({ i: t.int, b: t.boolean })],
+  ["3", '{"*": [1], "a/~b": 2}', t.struct({ "*": t.array(t.int), "a/~b": t.int })],
   ['[{"b": [true]}]', "[]", t.array(t.struct({ b: t.array(t.int) }))],
 ])("dropMalformed leaves out a row with the nested value %s, and keeps %s", async (bad, good, type) => {
   const reader = tutti.read.schema(struct({ a: type }));
   const [badLine, goodLine] = [`{"a":${bad}}\n`, `{"a":${good}}\n`];
   await expect(reader.json(await file(badLine)).collect()).rejects.toThrow(/invalid-(cast|value)|unreadable/);
-  expect(await reader.json(await file(badLine + goodLine), { mode: "dropMalformed" }).collect()).toEqual(
-    await reader.json(await file(goodLine)).collect(),
-  );
+  const wanted = await reader.json(await file(goodLine)).collect();
+  for (const text of [badLine + goodLine, `[${badLine},${goodLine}]`])
+    expect(await reader.json(await file(text), { mode: "dropMalformed" }).collect()).toEqual(wanted);
 });
 
 test.each([
@@ -119,13 +122,21 @@ test.each([
   ["objects of several lines", (row: string) => `${row}\n${row}`.replaceAll(", ", ",\n")],
 ])("numbers that are declared as strings keep their digits in %s", async (_name, form) => {
   const row =
-    '{"a": 12345678901234567890.12, "b": [10.10, 7], "o": {"x":1234567890123456789}, "d": 1e2, "m": 0.1234567890123456789}';
-  const schema = struct({ a: t.string, b: t.array(t.string), o: t.string, d: t.double, m: t.decimal(20, 19) });
+    '{"a": 12345678901234567890.12, "b": [1.5, 7], "o": {"x":1234567890123456789}, "d": 1e2, "l": 9007199254740993.0, "m"\t: 0.1234567890123456789}';
+  const schema = struct({
+    a: t.string,
+    b: t.array(t.string),
+    o: t.string,
+    d: t.double,
+    l: t.long,
+    m: t.decimal(20, 19),
+  });
   const wanted = {
     a: "12345678901234567890.12",
-    b: ["10.10", "7"],
+    b: ["1.5", "7"],
     o: '{"x":1234567890123456789}',
     d: 100,
+    l: 9007199254740993n,
     m: decimal("0.1234567890123456789"),
   };
   const name = await file(form(row));
@@ -136,6 +147,24 @@ test.each([
       .json(name)
       .first(),
   ).toEqual({ a: wanted.a });
+});
+
+test("nested values of all types are read as they were written", async () => {
+  const leaves = { b: t.boolean, x: t.double, f: t.float, i: t.int, s: t.string, d: t.date, y: t.binary };
+  const values = { b: false, x: 10.5, f: 0.5, i: 1, s: "true", d: new Date("2024-02-29"), y: new Uint8Array([1, 2]) };
+  const names = Object.keys(leaves) as (keyof typeof leaves)[];
+  const pairs = names.flatMap((one, index) => names.slice(index).map((other) => [one, other] as const));
+  const ofPairs = <T>(make: (one: keyof typeof leaves, other: keyof typeof leaves) => T): Record<string, T> =>
+    Object.fromEntries(pairs.map(([one, other]) => [one + other, make(one, other)]));
+  const schema = struct(
+    ofPairs((one, other) => t.array(t.struct({ p: leaves[one], q: t.map(t.string, leaves[other] as Type<unknown>) }))),
+  );
+  const row = ofPairs((one, other) => [{ p: values[one], q: new Map([["k", values[other]]]) }]);
+  const name = path.join(directory, "nested");
+  await tutti.createDataFrame([row], schema).write.json(name);
+  for (const mode of ["failFast", "permissive", "dropMalformed"] as const)
+    expect(await tutti.read.schema(schema).json(name, { mode }).collect()).toEqual([row]);
+  expect(await read('{"s":{"b":false,"x":10.5,"i":1}}')).toEqual([{ s: { b: false, x: 10.5, i: 1n } }]);
 });
 
 test("an object of many megabytes is read", async () => {

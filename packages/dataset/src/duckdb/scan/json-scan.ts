@@ -5,7 +5,7 @@ import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { guessJsonSchema, guessSparkSchema } from "../../formats/json/guess-json-type.ts";
 import { invalidKeys } from "../../formats/json/json-keys.ts";
-import { hasFractionAsString } from "../../formats/json/quote-numbers.ts";
+import { hasRoundedNumber } from "../../formats/json/quote-numbers.ts";
 import { isJson, readJsonStart } from "../../formats/json/json-values.ts";
 import { lineOfRow, type RowPosition, type RowSyntax } from "../../formats/text/line-of-row.ts";
 import { textFormatOf } from "../../formats/text/text-format.ts";
@@ -160,7 +160,7 @@ async function lookAt(file: ScanFile, { scan, copies, signal, isFirst }: LookOpt
   const isPlain = scan.schema === undefined && objects.length === 0 && values.length > 0;
   const rows = isPlain ? values.map((json) => ({ json })) : objects;
   const type = scan.schema && ({ kind: "struct", fields: scan.schema } as const);
-  const hasLongNumbers = type !== undefined && (needsDigits(type) || hasFractionAsString(objects, type, sample.text));
+  const hasLongNumbers = type !== undefined && (needsDigits(type) || hasRoundedNumber(objects, type, sample.text));
   const needsCopy = sample.encoding !== "utf-8" || sample.isMarked || hasLongNumbers;
   const source = needsCopy
     ? await copies.copyOf(file, {
@@ -227,7 +227,10 @@ function readJson(
   const sources = files.map(({ source }) => plainName(source));
   const { items, options } = partitionSelect(partitions, { files, stored: schema });
   const shared = [`format = '${form}'`, ...size, ...options];
-  if (mode === "dropMalformed" && form === "newline_delimited") {
+  const isNested = schema.some(({ type }) => rawType(type) !== "VARCHAR");
+  const isTolerant = (mode === "permissive" || mode === "dropMalformed") && form === "newline_delimited";
+  if (isTolerant) shared.push("ignore_errors = true");
+  if (mode === "dropMalformed" && (isTolerant || (isNested && !isPlain))) {
     // Only whole objects say which of them are malformed.
     const valueOf = ({ name, type }: Schema[number]): string =>
       rawType(type) === "VARCHAR"
@@ -237,11 +240,10 @@ function readJson(
     const fitting = schema
       .filter(({ type }) => rawType(type) !== "VARCHAR")
       .map(({ name, type }) => ` AND ${hasRawType(memberOf("json", name), type)}`);
-    const objects = `read_json_objects(${[fileList(sources), ...shared, "ignore_errors = true"].join(", ")})`;
+    const objects = `read_json_objects(${[fileList(sources), ...shared].join(", ")})`;
     return `(SELECT ${[...columns, ...items].join(", ")} FROM ${objects} WHERE json IS NOT NULL${fitting.join("")})`;
   }
   const columns = schema.map(({ name, type }) => `${sqlName(name)}: ${sqlText(rawType(type))}`);
-  const isTolerant = (mode === "permissive" || mode === "dropMalformed") && form === "newline_delimited";
   const rows = `read_json(${[
     fileList(sources),
     "auto_detect = false",
@@ -249,7 +251,6 @@ function readJson(
     `columns = {${columns.join(", ") || "tutti_none: 'VARCHAR'"}}`,
     ...(isPlain ? ["records = 'false'"] : []),
     ...shared,
-    ...(isTolerant ? ["ignore_errors = true"] : []),
   ].join(", ")})`;
   return items.length === 0 ? rows : `(SELECT *, ${items.join(", ")} FROM ${rows})`;
 }

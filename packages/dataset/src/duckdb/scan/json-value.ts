@@ -39,8 +39,7 @@ function isSafeWithin(type: DataType): boolean {
 export function valueOfJson(sql: string, type: DataType, rule: TextRule, depth: number = 0): string {
   if (isSafe(type)) return sql;
   const item = `item${depth}`;
-  const within = (inner: string, one: DataType): string =>
-    isSafeWithin(one) ? inner : valueOfJson(inner, one, rule, depth + 1);
+  const within = (inner: string, one: DataType): string => valueOfJson(inner, one, rule, depth + 1);
   switch (type.kind) {
     case "array":
       return `list_transform(${sql}, lambda ${item}: ${within(item, type.element)})`;
@@ -62,14 +61,17 @@ export function hasRawType(json: string, type: DataType, depth: number = 0): str
   const item = `item${depth}`;
   const all = (list: string, condition: string): string => everySql(list, item, condition);
   const orNull = (condition: string): string => `(coalesce(json_type(${json}), 'NULL') = 'NULL' OR ${condition})`;
-  const within = (inner: string, one: DataType): string => hasRawType(inner, one, depth + 1);
+  const within = (inner: string, one: DataType): string =>
+    isSafe(type) || rawType(one) !== "VARCHAR" ? hasRawType(inner, one, depth + 1) : "true";
   switch (type.kind) {
     case "array":
       return orNull(
         `json_type(${json}) = 'ARRAY' AND ${all(`json_extract(${json}, '$[*]')`, within(item, type.element))}`,
       );
     case "map": {
-      const keys = all(`json_keys(${json})`, `TRY_CAST(${item} AS ${sqlType(type.key)}) IS NOT NULL`);
+      const names = `list_transform(json_keys(${json}), lambda ${item}: TRY_CAST(${item} AS ${sqlType(type.key)}))`;
+      // `list_unique` does not count NULL.
+      const keys = `list_unique(${names}) = len(json_keys(${json}))`;
       return orNull(
         `json_type(${json}) = 'OBJECT' AND ${keys} AND ${all(`json_extract(${json}, '$.*')`, within(item, type.value))}`,
       );
@@ -85,16 +87,16 @@ export function hasRawType(json: string, type: DataType, depth: number = 0): str
   }
 }
 
-/** Returns the value of a key in a JSON object. */
+/** Returns the value of a key in a JSON object. Unlike a path, a JSON Pointer has no wildcards. */
 export function memberOf(json: string, key: string): string {
-  return `json_extract(${json}, ${sqlText(`$.${JSON.stringify(key)}`)})`;
+  return `json_extract(${json}, ${sqlText(`/${key.replaceAll("~", "~0").replaceAll("/", "~1")}`)})`;
 }
 
 /** Returns a condition that is true if `valueOfJson` can convert all parts of a value in its raw type. */
 export function isValidJson(sql: string, type: DataType, rule: TextRule, depth: number = 0): string {
+  if (isSafe(type)) return "true";
   const item = `item${depth}`;
-  const within = (inner: string, one: DataType): string =>
-    isSafeWithin(one) ? "true" : isValidJson(inner, one, rule, depth + 1);
+  const within = (inner: string, one: DataType): string => isValidJson(inner, one, rule, depth + 1);
   switch (type.kind) {
     case "array":
       return everySql(sql, item, within(item, type.element));

@@ -134,6 +134,7 @@ function declaredValue(text: string, type: DataType, { format, isJson }: TextRul
   if (pattern !== undefined && (type.kind === "date" || type.kind === "timestamp" || type.kind === "timestampNtz")) {
     return momentOf(text, pattern, sqlType(type));
   }
+  if (isJson && type.kind === "binary") return `try(from_base64(${text}))`;
   const isNumber = isIntegral(type) || ["float", "double", "decimal"].includes(type.kind);
   const plain = isNumber ? numberSql(text, format) : text;
   const cast = compileCast(plain, { from: { kind: "string" }, to: type, isTry: true });

@@ -1,4 +1,4 @@
-/** The engine parses a number with a fraction to a double before it reads it as a decimal or a string. In quotes, its digits stay. */
+/** The engine parses a number with a fraction to a double before it reads it as a decimal, a long or a string. In quotes, its digits stay. */
 import { arrayOf, type DataType } from "../../plan/data-type.ts";
 import { createNumberQuoter } from "../../plan/functions/json-decimals.ts";
 import type { JsonForm } from "./json-values.ts";
@@ -10,27 +10,24 @@ export interface JsonRows {
   readonly form: JsonForm;
 }
 
-const exactKinds: readonly DataType["kind"][] = ["decimal", "string"];
+const exactKinds: readonly DataType["kind"][] = ["decimal", "long", "string"];
 
-/** Returns a function that quotes the decimals and strings among the numbers of a file. Call it with whole lines, in their order. */
+/** Returns a function that quotes the long numbers of a file that have these types. Call it with whole lines, in their order. */
 export function createRowQuoter({ type, form }: JsonRows): (lines: string) => string {
   if (form !== "newline_delimited")
     return createNumberQuoter(form === "array" ? arrayOf(type, true) : type, exactKinds);
   // Each line starts anew, because the one before it may be malformed.
   return (lines) =>
-    lines.replaceAll(/[^\n]+/g, (line) =>
-      /\d[.eE]|\d{16}/.test(line) ? createNumberQuoter(type, exactKinds)(line) : line,
-    );
+    lines.replaceAll(/[^\n]+/g, (line) => (/[\d.]{16}/.test(line) ? createNumberQuoter(type, exactKinds)(line) : line));
 }
 
-/** True if a row has a number with a fraction in a place that is declared as a string. `text` is the JSON of the rows. */
-export function hasFractionAsString(rows: readonly object[], type: DataType, text: string): boolean {
-  // The double of a long number is whole, even if the number is not.
-  let hasLongFraction: boolean | undefined;
-  const isFraction = (value: number): boolean =>
-    !Number.isInteger(value) || (Math.abs(value) >= 1e15 && (hasLongFraction ??= /\d{15}\.|\d[eE]\+?\d\d/.test(text)));
+/** True if a double may have rounded a number of these rows that is declared as a long or a string. `text` is their JSON. */
+export function hasRoundedNumber(rows: readonly object[], type: DataType, text: string): boolean {
+  // The engine keeps the digits of integers.
+  if (!/(?=[\d.]{16})(?<![\d.])\d+\./.test(text)) return false;
   const has = (value: unknown, declared: DataType): boolean => {
-    if (typeof value === "number") return declared.kind === "string" && isFraction(value);
+    if (typeof value === "number")
+      return exactKinds.includes(declared.kind) && declared.kind !== "decimal" && String(value).length >= 16;
     if (typeof value !== "object" || value === null) return false;
     if (declared.kind === "struct")
       return declared.fields.some((field) => has(Reflect.get(value, field.name), field.type));

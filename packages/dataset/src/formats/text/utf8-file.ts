@@ -9,7 +9,7 @@ export interface Utf8Options {
   readonly lineEndsOutside?: string | undefined;
   /** Makes lines of spaces blank, except in values between quotes. */
   readonly clearsSpaces?: boolean;
-  /** Puts the numbers of JSON in quotes that are declared as decimals or strings, so that readers keep their digits. */
+  /** Puts the long numbers of JSON in quotes, so that readers keep their digits. */
   readonly quotesNumbers?: JsonRows | undefined;
   /** Writes the complete lines of a truncated `.gz` file, instead of throwing. */
   readonly isTruncated?: boolean;

@@ -37,8 +37,8 @@ export function withQuotedDecimals(json: string, type: DataType): string {
   return `list_transform([${json}], lambda q: CASE WHEN ${isNearTie}${isLong} THEN ${quoted} ELSE q END)[1]`;
 }
 
-/** Strings, keys with their colon, brackets and numbers. */
-const tokens = /("(?:[^"\\]|\\.)*")(\s*:)?|[[\]{}]|-?\d[\d.eE+-]*/g;
+/** Strings, brackets, colons and numbers. */
+const tokens = /"(?:[^"\\]|\\.)*"|[[\]{}:]|-?\d[\d.eE+-]*/g;
 
 /** Puts the numbers of valid JSON in quotes if the type declares them as decimals. */
 export function quoteDecimals(json: string, typeJson: string): string {
@@ -48,24 +48,22 @@ export function quoteDecimals(json: string, typeJson: string): string {
 const validNumber = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 
 /**
- * Returns a function that puts numbers in quotes if their declared type has one of these kinds. It takes a sequence of JSON values of
+ * Returns a function that puts long numbers in quotes if their declared type has one of these kinds. It takes a sequence of JSON values of
  * the type, in pieces that split no token. Malformed JSON stays malformed.
  */
 export function createNumberQuoter(type: DataType, kinds: readonly DataType["kind"][]): (json: string) => string {
   const containers: (DataType | undefined)[] = [];
   let expected: DataType | undefined = type;
+  let lastString = '""';
+  const isQuoted = (number: string): boolean =>
+    number.length > doubleDigits && expected !== undefined && kinds.includes(expected.kind) && validNumber.test(number);
   return (json) =>
-    json.replaceAll(tokens, (token, text: string | undefined, colon: string | undefined) => {
-      if (text !== undefined) {
-        if (colon !== undefined) expected = memberType(containers.at(-1), keyOf(text));
-        return token;
-      }
+    json.replaceAll(tokens, (token) => {
+      if (token.startsWith('"')) lastString = token;
+      if (token === ":") expected = memberType(containers.at(-1), keyOf(lastString));
       if (token === "[" || token === "{") containers.push(expected);
       else if (token === "]" || token === "}") containers.pop();
-      else
-        return expected !== undefined && kinds.includes(expected.kind) && validNumber.test(token)
-          ? `"${token}"`
-          : token;
+      else return isQuoted(token) ? `"${token}"` : token;
       const container = containers.at(-1);
       expected = containers.length === 0 ? type : container?.kind === "array" ? container.element : undefined;
       return token;
