@@ -119,6 +119,9 @@ test.each([
 test.each([
   [`from_json('{"v":"1,234.5"}', 'v decimal(9,2)').v`, "1234.50"],
   ["round(-1d, -25)", "0.0"],
+  ["double(round(1.2345, 1 + 1))", "1.23"],
+  ["nanvl(1d, rand() / 0)", "1.0"],
+  ["(select count(*) from range(100) where id >= 50 and monotonically_increasing_id() < 60)", "50"],
   ["bround(-0.5d, -40)", "0.0"],
   ["round(4.9999999999999994e-11d, 10)", "0.0"],
   ["round(4.99999999999e-16d, 15)", "0.0"],

@@ -1,5 +1,8 @@
+import { callWith } from "../../plan/analyze/resolve-call.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
+import { isNumbered } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { conjunctsOf, mapExpression, someExpression } from "../../plan/walk-expression.ts";
 
 interface ColumnsBelow {
   /** Adds a column to the input, and returns a reference to it. */
@@ -19,4 +22,20 @@ export function columnsBelow(input: ResolvedPlan): ColumnsBelow {
     },
     input: () => (schema.length === input.schema.length ? input : { kind: "project", input, columns, schema }),
   };
+}
+
+type Filter = Extract<ResolvedPlan, { kind: "filter" }>;
+
+/**
+ * Moves row numbers out of a filter's condition, where the engine cannot compute them. As in Spark, only rows that pass the earlier
+ * conjuncts get a number. The new input may have more columns.
+ */
+export function withNumbersBelow(plan: Filter): Pick<Filter, "input" | "predicate"> {
+  if (!someExpression(plan.predicate, isNumbered)) return plan;
+  const conjuncts = conjunctsOf(plan.predicate);
+  const count = conjuncts.findLastIndex((one) => someExpression(one, isNumbered));
+  const all = (some: readonly Resolved[]): Resolved => some.reduce((left, right) => callWith("and", [left, right]));
+  const below = columnsBelow(count === 0 ? plan.input : { ...plan, predicate: all(conjuncts.slice(0, count)) });
+  const predicate = mapExpression(all(conjuncts.slice(count)), (one) => (isNumbered(one) ? below.add(one) : one));
+  return { input: below.input(), predicate };
 }

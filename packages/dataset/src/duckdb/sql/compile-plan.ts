@@ -1,9 +1,9 @@
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
 import { isNumbered } from "../../plan/physical/other-rows.ts";
-import { conjunctsOf, mapExpression, someExpression } from "../../plan/walk-expression.ts";
+import { conjunctsOf, someExpression } from "../../plan/walk-expression.ts";
 import { isUnionAll, type SetOperation } from "../../plan/walk-plan.ts";
-import { columnsBelow } from "./columns-below.ts";
+import { columnsBelow, withNumbersBelow } from "./columns-below.ts";
 import {
   asPredicate,
   compileExpression,
@@ -141,13 +141,9 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
   };
 
   const filter = (plan: Extract<ResolvedPlan, { kind: "filter" }>, outer: ExpressionScope | undefined): Select => {
-    // The engine cannot number rows in a condition.
-    const below = columnsBelow(plan.input);
-    const condition = someExpression(plan.predicate, isNumbered)
-      ? mapExpression(plan.predicate, (one) => (isNumbered(one) ? below.add(one) : one))
-      : plan.predicate;
-    const input = base(below.input(), outer);
-    const predicate = compileCondition(asPredicate(condition), scopeOf(input, outer));
+    const plain = withNumbersBelow(plan);
+    const input = base(plain.input, outer);
+    const predicate = compileCondition(asPredicate(plain.predicate), scopeOf(input, outer));
     return {
       ...input,
       columns: input.columns.slice(0, plan.schema.length),

@@ -26,7 +26,7 @@ export function drawsAgain(expression: Resolved): boolean {
 
 /** True if the value of an argument must be computed before the SQL of a scalar function uses it. */
 export function needsVariable(arg: Resolved, { name, args, type }: Extract<Resolved, { kind: "call" }>): boolean {
-  if (arg.kind === "lambda" || lazy.has(name)) return false;
+  if (arg.kind === "lambda" || lazy.has(name) || (name === "nanvl" && arg === args[1])) return false;
   const hasParts = isNested(type) || args.some((one) => isNested(one.type));
   if (operators.has(name) && !hasParts && type.kind !== "decimal") return false;
   return drawsAgain(arg) || ((hasParts || args.some(drawsAgain)) && holdsSubquery(arg));

@@ -50,7 +50,9 @@ const wholeType = ([arg, digits]: readonly Resolved[]): DataType => {
 const roundType = ([arg, digits]: readonly Resolved[]): DataType => {
   if (arg?.type.kind !== "decimal") return arg?.type ?? doubleType;
   const { precision, scale } = arg.type;
-  const wanted = digits?.kind === "literal" && typeof digits.value === "number" ? digits.value : 0;
+  // Only the engine computes other constants, so the type keeps room for all digits.
+  const given = digits?.kind === "literal" ? digits.value : digits && scale;
+  const wanted = typeof given === "number" ? given : 0;
   if (wanted >= scale) return roundedDecimal(precision + 1, scale);
   const integral = precision - scale + 1;
   return roundedDecimal(Math.max(integral + Math.max(wanted, 0), 1), Math.max(wanted, 0));
