@@ -97,6 +97,16 @@ export function mapOf(key: DataType, value: DataType, valueContainsNull: boolean
   return { kind: "map", key, value, valueContainsNull };
 }
 
+/** Allows NULL in fields, at any depth. */
+export function allowingNull(fields: Schema): Schema {
+  const loosened = (type: DataType): DataType => {
+    if (type.kind === "struct") return { ...type, fields: allowingNull(type.fields) };
+    if (type.kind === "array") return { ...type, element: loosened(type.element), containsNull: true };
+    return type.kind === "map" ? { ...type, value: loosened(type.value), valueContainsNull: true } : type;
+  };
+  return fields.map((field) => ({ ...field, type: loosened(field.type), nullable: true }));
+}
+
 const integralKinds: readonly TypeKind[] = ["byte", "short", "int", "long"];
 
 export function isIntegral({ kind }: DataType): boolean {

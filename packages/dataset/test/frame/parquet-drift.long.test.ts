@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { collectWarnings } from "@tutti/testkit";
 import { afterAll, describe, expect, test } from "vitest";
-import { createContext, inputFileName, struct, t } from "../../src/index.ts";
+import { createContext, expr, inputFileName, struct, t, type Context } from "../../src/index.ts";
 
 const tutti = createContext();
 const inStages = createContext({ partitionedPlans: "always", partitionCount: 4 });
@@ -107,6 +107,63 @@ describe.each([2, 20])("of %i Parquet files", (fileCount) => {
     const directory = await write("array(named_struct('v', 1)) xs", "array(named_struct('v', 'a')) xs");
     await expect(tutti.read.parquet(directory).collect()).rejects.toThrow(/column "xs.v"\nthe type is INTEGER in/);
   });
+});
+
+/** Writes a file for each select list, in the directories `p=0`, `p=1` and so on. */
+async function writeEach(...lists: readonly string[]): Promise<string> {
+  const directory = await mkdtemp(path.join(root, "case-"));
+  for (const [index, list] of lists.entries())
+    await tutti.sparkSql(`select ${list}`).write.parquet(path.join(directory, `p=${index}`));
+  return directory;
+}
+
+test.each([
+  ["named_struct('a', 1, 'b', 2) v", "named_struct('a', 2) v", "v.b = 7", "named_struct('a', 3, 'b', 7) v"],
+  [
+    "array(named_struct('a', 1, 'b', 2)) v",
+    "array(named_struct('a', 2)) v",
+    "v[0].b = 7",
+    "array(named_struct('a', 3, 'b', 7)) v",
+  ],
+  ["named_struct('a', 1) v", "named_struct('A', 2) v", "v.a = 2", "named_struct('a', 3) v"],
+  ["named_struct('a', 1) v", "named_struct('b', 2) v", "v.a = 3", "named_struct('a', 3) v"],
+  ["named_struct('a', 1) v", "named_struct('a', 2, 'b', 5) v", "v = named_struct('a', 2)", "named_struct('a', 3) v"],
+  ["1 k, 1 v", "2L k", "v = 3", "3 k, 3 v"],
+  ["1L v", "2000000000 v", "v + v = 4000000000", "1 v"],
+  ["7L file_row_number", "8L file_row_number", "file_row_number = 8", "9L file_row_number"],
+])("files with %s and %s have the same rows in stages, for %s", async (first, second, condition, third) => {
+  const directory = await writeEach(first, second, third);
+  const rowsIn = async (context: Context): Promise<unknown[]> =>
+    await context.read.parquet(directory).filter(expr(condition)).collect();
+  const wanted = await rowsIn(tutti);
+  expect(wanted).toHaveLength(1);
+  for (const partitionCount of [2, 4]) {
+    await using context = createContext({ partitionedPlans: "always", partitionCount });
+    expect(await rowsIn(context)).toEqual(wanted);
+  }
+});
+
+test("a file's value is converted only if the query reads it", async () => {
+  const directory = await writeEach("1 v, date'2024-01-02' d", "5000000000 v, int(null) d", "3 v, 3 d");
+  const frame = tutti.read.schema(struct({ v: t.int, d: t.plainDate.nullable(), p: t.int })).parquet(directory);
+  expect(await frame.filter("p = 0").collect()).toEqual([{ v: 1, d: "2024-01-02", p: 0 }]);
+  expect(await frame.filter("p < 2").select("d").collect()).toEqual([{ d: "2024-01-02" }, { d: null }]);
+  await expect(frame.select("d").collect()).rejects.toThrow(/\[schema-mismatch\].*p=2.*cannot cast int to date/);
+});
+
+test("a field can be read although a file lacks another, which is declared non-nullable", async () => {
+  const directory = await writeEach("named_struct('a', 1) s", "named_struct('a', 2L, 'b', 3) s");
+  const frame = tutti.read.schema(struct({ s: t.struct({ a: t.long, b: t.int }) })).parquet(directory);
+  const warnings = await collectWarnings(async () => {
+    expect(await frame.select((c) => c.s.field("a").as("a")).collect()).toEqual([{ a: 1n }, { a: 2n }]);
+  });
+  expect(warnings).toEqual([expect.stringMatching(/p=0.*has no field "b"/)]);
+});
+
+test("a column named filename is NULL in a file that lacks it", async () => {
+  const directory = await writeEach("1 v, 'a.txt' filename", "2L v");
+  const frame = tutti.read.schema(struct({ v: t.long, filename: t.string.nullable() })).parquet(directory);
+  expect((await frame.collect()).map(({ filename }) => filename)).toEqual(["a.txt", null]);
 });
 
 test("hundreds of files whose types alternate keep their values and their order", async () => {

@@ -12,21 +12,21 @@ interface ColumnOptions {
   /** The first of the files. */
   readonly source: string;
   readonly engine: EngineConnection;
-  /** Lowercase names of the columns with a nested field that some files lack. */
-  readonly uneven?: ReadonlySet<string>;
+  /** Lowercase names of the columns whose types differ between the files. */
+  readonly drifting?: ReadonlySet<string>;
 }
 
 /** Maps the engine's columns of Parquet files to our types. */
 export async function storedColumns(
   present: readonly EngineColumn[],
-  { source, engine, uneven }: ColumnOptions,
+  { source, engine, drifting }: ColumnOptions,
 ): Promise<readonly StoredColumn[]> {
   const instants = present.some(({ type }) => String(type) === "TIMESTAMP")
     ? await instantColumns(source, engine)
     : new Set<string>();
   return present.map(({ name, type: engineType }) => {
-    // A task may read only files that lack the field.
-    const sql = uneven?.has(name.toLowerCase()) ? `CAST(${sqlName(name)} AS ${String(engineType)})` : sqlName(name);
+    // A task may read only files with another type.
+    const sql = drifting?.has(name.toLowerCase()) ? `CAST(${sqlName(name)} AS ${String(engineType)})` : sqlName(name);
     if (instants.has(name)) return { name, type: timestampType, sql: `timezone('UTC', ${sql})` };
     const type = fromEngineType(engineType);
     const isExact = String(engineType).replace("TIMESTAMP WITH TIME ZONE", "TIMESTAMPTZ") === sqlType(type);

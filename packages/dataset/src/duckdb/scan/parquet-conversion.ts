@@ -1,53 +1,118 @@
 /**
  * Reads declared columns whose types differ between Parquet files. The engine would first convert all values to a common type, in which
- * a float in one file rounds the integers of the others.
+ * a float in one file rounds the integers of the others. So each schema of the files gets its own variant of such a column, which is NULL
+ * in the rows of other files. The variants are converted above the scan, so that rows which a filter excludes cause no error.
  */
+import { DatasetError } from "../../base/dataset-error.ts";
 import { plainName } from "../../files/location.ts";
-import type { Schema } from "../../plan/data-type.ts";
-import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
+import type { DataType, Field, Schema } from "../../plan/data-type.ts";
+import { sqlError, sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { declaredValue } from "./declared-value.ts";
-import { columnsOf, readCall, storedColumns } from "./parquet-columns.ts";
+import { columnsOf, readCall, storedColumns, type StoredColumn } from "./parquet-columns.ts";
 import { filesBySchema } from "./parquet-layout.ts";
-import type { ScanFile } from "./scan-format.ts";
+import { hidesVirtualColumn, type ScanFile } from "./scan-format.ts";
 
-/** Returns the rows of files, with converted columns. `relationOf` reads files that have the same schema. */
-export type Conversion = (files: readonly ScanFile[], relationOf: (same: readonly ScanFile[]) => string) => string;
+/** Converts some columns of each file directly to their declared types. */
+export interface Conversion {
+  /** Returns a column of the relation in its declared type. undefined: the column is not converted. */
+  readonly valueOf: (name: string) => { readonly type: DataType; readonly sql: string } | undefined;
+  /** Returns the rows of files. `rowsOf` reads files that have the same schema. */
+  readonly relationOf: (files: readonly ScanFile[], rowsOf: (same: readonly ScanFile[]) => string) => string;
+}
 
 interface ConversionParts {
   readonly scan: ScanNode;
-  readonly sources: readonly string[];
+  readonly files: readonly ScanFile[];
   readonly engine: EngineConnection;
+}
+
+/** A column of the files that have one schema. */
+interface Variant {
+  readonly field: Field;
+  readonly stored: StoredColumn;
+  /** The number of the schema. */
+  readonly group: number;
+  /** The first of the files, for messages. */
+  readonly path: string;
+  /** Its name in the relation. */
+  readonly alias: string;
 }
 
 /** The time to plan a union grows faster than the number of its parts. */
 const runsMax = 100;
 
-/** Converts some columns of each file directly to their declared types. */
-export async function openConversion(fields: Schema, { scan, sources, engine }: ConversionParts): Promise<Conversion> {
-  const groups = new Map<string, { readonly select: string }>();
-  for (const same of await filesBySchema(sources, engine)) {
-    const [source = ""] = same;
-    const stored = await storedColumns(await columnsOf(readCall([source]), engine), { source, engine });
-    const items = stored.flatMap(({ name, type: from, sql }) => {
-      const to = fields.find((field) => field.name.toLowerCase() === name.toLowerCase())?.type;
-      return to === undefined ? [] : `${declaredValue(sql, { scan, column: name, from, to })} AS ${sqlName(name)}`;
-    });
-    const group = { select: items.length === 0 ? "*" : `* REPLACE (${items.join(", ")})` };
-    for (const one of same) groups.set(one, group);
+/** undefined: there are no fields to convert. */
+export async function openConversion(
+  fields: Schema,
+  { scan, files: all, engine }: ConversionParts,
+): Promise<Conversion | undefined> {
+  if (fields.length === 0) return undefined;
+  const paths = new Map(all.map(({ source, path }) => [plainName(source), plainName(path)]));
+  const groups = new Map<string, number>();
+  const variants: Variant[] = [];
+  let isSortable = true;
+  for (const [group, sources] of (await filesBySchema([...paths.keys()], engine)).entries()) {
+    for (const one of sources) groups.set(one, group);
+    const [source = ""] = sources;
+    const columns = await storedColumns(await columnsOf(readCall([source]), engine), { source, engine });
+    isSortable &&= !hidesVirtualColumn(columns);
+    for (const stored of columns) {
+      const field = fields.find(({ name }) => isSameName(name, stored.name));
+      const [path = source, alias] = [paths.get(source), `tutti_variant${variants.length}`];
+      if (field !== undefined) variants.push({ field, stored, group, path, alias });
+    }
   }
-  const groupOf = (file: ScanFile | undefined): { readonly select: string } | undefined =>
-    file && groups.get(plainName(file.source));
-  return (files, relationOf) => {
-    const unionOf = (parts: readonly (readonly ScanFile[])[]): string =>
-      parts.map((same) => `SELECT ${groupOf(same[0])?.select} FROM ${relationOf(same)}`).join(" UNION ALL BY NAME ");
-    // Runs of neighbours keep the order of the rows without a sort.
-    const starts = files.flatMap((file, index) => (groupOf(file) === groupOf(files[index - 1]) ? [] : index));
-    if (starts.length <= runsMax)
-      return `(${unionOf(starts.map((start, index) => files.slice(start, starts[index + 1])))})`;
-    const names = files.map(({ source }) => sqlText(plainName(source)));
-    const rows = unionOf([...Map.groupBy(files, groupOf).values()]);
-    return `(SELECT * FROM (${rows}) ORDER BY list_position([${names.join(", ")}], filename), file_row_number)`;
+  const groupOf = (file: ScanFile | undefined): number | undefined => file && groups.get(plainName(file.source));
+  return {
+    valueOf(name) {
+      const own = variants.filter(({ field }) => isSameName(field.name, name));
+      return (
+        own[0] && { type: own[0].field.type, sql: `coalesce(${own.map((one) => converted(one, scan)).join(", ")})` }
+      );
+    },
+    relationOf(files, rowsOf) {
+      const unionOf = (parts: readonly (readonly ScanFile[])[]): string =>
+        parts
+          .map((same) => `SELECT ${selectList(variants, groupOf(same[0]))} FROM ${rowsOf(same)}`)
+          .join(" UNION ALL BY NAME ");
+      // Runs of neighbours keep the order of the rows without a sort.
+      const starts = files.flatMap((file, index) => (groupOf(file) === groupOf(files[index - 1]) ? [] : index));
+      if (starts.length <= runsMax || !isSortable)
+        return `(${unionOf(starts.map((start, index) => files.slice(start, starts[index + 1])))})`;
+      const names = files.map(({ source }) => sqlText(plainName(source)));
+      const rows = unionOf([...Map.groupBy(files, groupOf).values()]);
+      return `(SELECT * FROM (${rows}) ORDER BY list_position([${names.join(", ")}], filename), file_row_number)`;
+    },
   };
+}
+
+function isSameName(left: string, right: string): boolean {
+  return left.toLowerCase() === right.toLowerCase();
+}
+
+/** Returns the columns of the files with one schema, in which the variants replace the converted columns. */
+function selectList(variants: readonly Variant[], group: number | undefined): string {
+  const replaced = variants.filter((one) => one.group === group).map(({ stored }) => sqlName(stored.name));
+  const items = variants.map(
+    (one) => `${one.group === group ? one.stored.sql : `NULL::${sqlType(one.stored.type)}`} AS ${one.alias}`,
+  );
+  return [replaced.length === 0 ? "*" : `* EXCLUDE (${replaced.join(", ")})`, ...items].join(", ");
+}
+
+/** Returns a variant in its declared type. If its type cannot be converted, reading a value other than NULL is an error. */
+function converted({ field, stored, path, alias }: Variant, scan: ScanNode): string {
+  try {
+    return declaredValue(alias, {
+      scan: { ...scan, paths: [path] },
+      column: field.name,
+      from: stored.type,
+      to: field.type,
+    });
+  } catch (thrown) {
+    if (!(thrown instanceof DatasetError)) throw thrown;
+    const error = sqlError(thrown.code, thrown.message.replace(/^\[[a-z-]+\] /, ""));
+    return `CASE WHEN ${alias} IS NOT NULL THEN ${error} ELSE NULL::${sqlType(field.type)} END`;
+  }
 }

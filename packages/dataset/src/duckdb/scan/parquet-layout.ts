@@ -22,6 +22,7 @@ export interface ParquetLeaf {
   readonly files: readonly string[];
   /** True if the first file of the scan has it. */
   readonly isInFirst: boolean;
+  /** True if all files have it, and spell a nested name in the same case. */
   readonly isInAll: boolean;
   /** The maximum precision if it is a decimal, else 0. */
   readonly digits: number;
@@ -54,7 +55,7 @@ export async function leavesOf(found: readonly ScanFile[], engine: EngineConnect
         types: [...filesByType.keys()],
         files: [...filesByType.values()],
         isInFirst: named.some(({ file }) => file === sources[0]),
-        isInAll: byFile.size === fileCount,
+        isInAll: byFile.size === fileCount && (!isNested || named.every((field) => field.name === name)),
         digits: named.reduce((most, { digits }) => Math.max(most, digits), 0),
       };
     });
@@ -90,7 +91,9 @@ export async function filesBySchema(
   sources: readonly string[],
   engine: EngineConnection,
 ): Promise<readonly (readonly string[])[]> {
-  const rows = await engine.rows(`SELECT list(file_name) FROM (${schemasSql(sources)}) GROUP BY nodes`);
+  const rows = await engine.rows(
+    `SELECT list(file_name ORDER BY file_name) FROM (${schemasSql(sources)}) GROUP BY nodes ORDER BY 1`,
+  );
   return rows.map(([files]) => files as readonly string[]);
 }
 

@@ -1,4 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { allowingNull } from "../../plan/data-type.ts";
 import { sqlName } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { plainName } from "../../files/location.ts";
@@ -50,16 +51,18 @@ export async function findParquet(
     ({ name }) => names === undefined || names.has(name) || partitionNamed(partitions, name) !== undefined,
   );
   const filled = partitions.length > 0 ? new Set<string>() : await columnsWithoutNull(scan, files, engine);
-  const uneven = columnNames(leaves.filter(({ isNested, isInAll }) => isNested && !isInAll));
-  const converted = driftingFields(scan, ownLeaves);
-  const convert =
-    converted.length === 0 ? undefined : await openConversion(converted, { scan, sources: files, engine });
-  const stored = (await storedColumns(present, { source: files[0] ?? "", engine, uneven })).map(
-    (column): FoundColumn => {
-      const { name } = column;
-      const type = converted.find((field) => field.name.toLowerCase() === name.toLowerCase())?.type;
-      return { ...column, ...(type && { type, sql: sqlName(name) }), hasNoNull: filled.has(name) };
-    },
+  // Without a union, a cast drops the fields that the first file lacks.
+  const uneven = columnNames(ownLeaves.filter(({ isInFirst, isInAll }) => !isInAll && (isInFirst || isUnion)));
+  const drifting = columnNames(
+    leaves.filter(({ types, isNested, isInAll }) => types.length > 1 || (isNested && !isInAll)),
+  );
+  const conversion = await openConversion(allowingNull(driftingFields(scan, ownLeaves)), {
+    scan,
+    files: found,
+    engine,
+  });
+  const stored = (await storedColumns(present, { source: files[0] ?? "", engine, drifting })).map(
+    (column): FoundColumn => ({ ...column, ...conversion?.valueOf(column.name), hasNoNull: filled.has(column.name) }),
   );
   const remoteFiles = new Map(
     found.flatMap((file) =>
@@ -71,14 +74,15 @@ export async function findParquet(
   const byName = new Map(found.map((file) => [plainName(file.path), file]));
   return {
     files: [...sources.keys()],
-    ...(!isUnion && { partitions }),
+    ...(!isUnion && uneven.size === 0 && { partitions }),
+    uneven,
     columns: inStoredOrder(withPartitions(stored, partitions), stored),
     relationOf(some) {
-      if (partitions.length === 0 && convert === undefined) return call(some.map(sourceOf));
+      if (partitions.length === 0 && conversion === undefined) return call(some.map(sourceOf));
       const own = some.flatMap((name) => byName.get(name) ?? []);
       const relationOf = (same: readonly ScanFile[]): string =>
         partitionedRelation(same, { call, partitions, present });
-      return convert === undefined ? relationOf(own) : convert(own, relationOf);
+      return conversion?.relationOf(own, relationOf) ?? relationOf(own);
     },
     sourceOf,
     isCopied: found.some(({ remote }) => remote !== undefined),
@@ -112,7 +116,10 @@ interface RelationParts {
 function partitionedRelation(files: readonly ScanFile[], { call, partitions, present }: RelationParts): string {
   const sources = files.map(({ source }) => plainName(source));
   const { items, options, fileName } = partitionSelect(partitions, { files, stored: present });
-  const rows = `(SELECT ${["*", `${fileName} AS filename`, "file_row_number", ...items].join(", ")} FROM ${call(sources, options)})`;
+  const virtual = Object.entries({ filename: fileName, file_row_number: "file_row_number" }).flatMap(([name, sql]) =>
+    present.some((column) => column.name.toLowerCase() === name) ? [] : `${sql} AS ${name}`,
+  );
+  const rows = `(SELECT ${["*", ...virtual, ...items].join(", ")} FROM ${call(sources, options)})`;
   // Only stray files store a partition column, and these files may not be among them.
   const missing = present
     .filter(({ name }) => partitionNamed(partitions, name)?.stray !== undefined)

@@ -8,7 +8,7 @@ import type { EngineConnection } from "../connection/engine-connection.ts";
 import { compilePlan } from "../sql/compile-plan.ts";
 import { dependsOnlyOn, type FilteredScan } from "./prune-partitions.ts";
 import { wholeBytesMax } from "./remote-parquet.ts";
-import { fileList, type FoundScan, type RowSpan } from "./scan-format.ts";
+import { fileList, hidesVirtualColumn, type FoundScan, type RowSpan } from "./scan-format.ts";
 
 /** Each span is a relation of its own in the query. */
 const spansMax = 256;
@@ -31,9 +31,12 @@ export async function withoutRowGroups(
   const large = found.listed.filter(
     ({ path, bytes, remote }) => remote !== undefined && bytes > wholeBytesMax && names.has(path),
   );
-  // A stored column hides the virtual column of the same name.
-  const hidesRows = found.columns.some(({ name }) => /^(filename|file_row_number)$/i.test(name));
-  if (input.scan.format !== "parquet" || found.partitions === undefined || large.length === 0 || hidesRows)
+  if (
+    input.scan.format !== "parquet" ||
+    found.partitions === undefined ||
+    large.length === 0 ||
+    hidesVirtualColumn(found.columns)
+  )
     return found;
   const bounds = input.schema.flatMap((field) => [field, field]).map((field) => ({ ...field, nullable: true }));
   const schema = [...groupFields, ...bounds];

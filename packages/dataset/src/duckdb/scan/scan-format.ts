@@ -94,6 +94,8 @@ export interface FoundFormat {
   readonly columns: readonly FoundColumn[];
   /** undefined: files must not be pruned, because the columns or types of the relation depend on all of them. */
   readonly partitions?: readonly PartitionColumn[];
+  /** Lowercase names of the columns that are right only if all files are read together. undefined: there are none. */
+  readonly uneven?: ReadonlySet<string>;
   /** Returns SQL for the rows of some of the files, to stand after FROM. */
   readonly relationOf: (files: readonly string[]) => string;
   /** Finds the place of a row, by the name of its file or of the copy. undefined: the format has no lines, or the file is not one of these. */
@@ -134,4 +136,9 @@ export interface FoundColumn {
 /** Returns a list of files for a table function. Escapes what the engine would take for a pattern. */
 export function fileList(paths: readonly string[]): string {
   return `[${paths.map((path) => sqlText(path.replaceAll(/[*?[]/g, "[$&]"))).join(", ")}]`;
+}
+
+/** True if a stored column hides the engine's column with the name of the file or the number of the row. */
+export function hidesVirtualColumn(columns: readonly { readonly name: string }[]): boolean {
+  return columns.some(({ name }) => /^(filename|file_row_number)$/i.test(name));
 }

@@ -205,9 +205,10 @@ function castSql(scan: ScanNode, column: FoundColumn, field: Field): string {
   return declaredValue(column.sql, { scan, column: field.name, from: column.type, to: field.type });
 }
 
-/** True if a part of the files has the same columns and types as all files together. */
-export function isSplittable({ format, options }: ScanNode): boolean {
-  return format !== "parquet" || options["mergeSchema"] !== true;
+/** True if a part of the files has the same types for these fields as all files together. */
+export function isSplittable({ format, options }: ScanNode, { uneven }: FoundScan, fields: Schema): boolean {
+  if (format === "parquet" && options["mergeSchema"] === true) return false;
+  return !fields.some(({ name }) => uneven?.has(name.toLowerCase()) === true);
 }
 
 /** Returns a text that changes if a file of the scan changes. */

@@ -2,7 +2,7 @@ import type { EngineConnection } from "../connection/engine-connection.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import { compileLiteral } from "../sql/compile-expression.ts";
 import { isSplittable, scanSql, selectFrom } from "../scan/scan.ts";
-import { fileList, type FoundScan, type RowSpan } from "../scan/scan-format.ts";
+import { fileList, hidesVirtualColumn, type FoundScan, type RowSpan } from "../scan/scan-format.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 
 type ScanPlan = Extract<ResolvedPlan, { kind: "scan" }>;
@@ -32,8 +32,9 @@ export async function splitScan(plan: ScanPlan, found: FoundScan, options: Split
     query: scanSql(scan, found, { fields, files: own }),
     files: own,
   });
-  if (files.length === 0 || !isSplittable(scan)) return [partOf(files)];
-  if (scan.format !== "parquet" || files.length >= options.count) return evenly(files, options.count).map(partOf);
+  if (files.length === 0 || !isSplittable(scan, found, fields)) return [partOf(files)];
+  if (scan.format !== "parquet" || files.length >= options.count || hidesVirtualColumn(found.columns))
+    return evenly(files, options.count).map(partOf);
   const ranges = await rowRangesOf(found, options);
   if (ranges.length === 0) return [partOf(files)];
   return ranges.map(({ file, from, to }) => {

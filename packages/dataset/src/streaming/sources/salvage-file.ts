@@ -9,7 +9,7 @@ import { rowsInMemory } from "../../frame/rows/rows-in-memory.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import type { FrameSession } from "../../frame/frame-host.ts";
 import { createFrameReader, type CsvReadOptions } from "../../frame/frame-reader.ts";
-import { intType, typeText, type DataType, type Schema } from "../../plan/data-type.ts";
+import { allowingNull, intType, typeText, type Schema } from "../../plan/data-type.ts";
 import { errorIn } from "../read-source.ts";
 import { withCopy, type DamagedFile } from "./read-files.ts";
 
@@ -52,7 +52,8 @@ export async function salvageFile(file: DamagedFile, format: TextFormat): Promis
     one.fault === undefined ? [numbered(String(one.content), index)] : [],
   );
   const { session, schema } = format;
-  const loose = [{ name: numberColumn, type: intType, nullable: true }, ...nullable(schema)];
+  // The reader fails for a missing value, instead of dropping its row.
+  const loose = [{ name: numberColumn, type: intType, nullable: true }, ...allowingNull(schema)];
   const read = await withCopy(file, { name: "records", content: `${head}${lines.join("")}` }, (copy, basePath) => {
     const reader = createFrameReader(session, loose, basePath);
     const frame: DataFrame = reader[format.format === "csv" ? "csv" : "json"](copy, {
@@ -74,16 +75,6 @@ export async function salvageFile(file: DamagedFile, format: TextFormat): Promis
     batch.reject({ place: `${name}, ${place}`, content: record, error });
   }
   return loaded;
-}
-
-/** Allows NULL at any depth. The reader fails for a missing value, instead of dropping its row. */
-function nullable(schema: Schema): Schema {
-  const loosened = (type: DataType): DataType => {
-    if (type.kind === "struct") return { ...type, fields: nullable(type.fields) };
-    if (type.kind === "array") return { ...type, element: loosened(type.element), containsNull: true };
-    return type.kind === "map" ? { ...type, value: loosened(type.value), valueContainsNull: true } : type;
-  };
-  return schema.map((field) => ({ ...field, type: loosened(field.type), nullable: true }));
 }
 
 /** Decompresses a file, and converts it to UTF-8 if it has another encoding. undefined: that fails. */
