@@ -149,6 +149,13 @@ test.each([
   ).toEqual({ a: wanted.a });
 });
 
+test("long integers beside long doubles are read from the file itself, not from a copy", async () => {
+  const name = await file('{"micros":1700000000000000,"id":1700000000000000000,"x":0.30000000000000004}');
+  const frame = tutti.read.schema(struct({ micros: t.long, id: t.string, x: t.double })).json(name);
+  expect(await frame.explain({ sql: true })).toContain(`read_json(['${name}']`);
+  expect(await frame.first()).toEqual({ micros: 1700000000000000n, id: "1700000000000000000", x: 0.1 + 0.2 });
+});
+
 test("nested values of all types are read as they were written", async () => {
   const leaves = { b: t.boolean, x: t.double, f: t.float, i: t.int, s: t.string, d: t.date, y: t.binary };
   const values = { b: false, x: 10.5, f: 0.5, i: 1, s: "true", d: new Date("2024-02-29"), y: new Uint8Array([1, 2]) };

@@ -23,11 +23,12 @@ export function createRowQuoter({ type, form }: JsonRows): (lines: string) => st
 
 /** True if a double may have rounded a number of these rows that is declared as a long or a string. `text` is their JSON. */
 export function hasRoundedNumber(rows: readonly object[], type: DataType, text: string): boolean {
-  // The engine keeps the digits of integers.
-  if (!/(?=[\d.]{16})(?<![\d.])\d+\./.test(text)) return false;
+  // The engine keeps the digits of integers. But the double of a long number is whole, even if the number has a point.
+  let hasLongWholePart: boolean | undefined;
+  const isRounded = (value: number): boolean =>
+    String(value).length >= 16 && (!Number.isInteger(value) || (hasLongWholePart ??= /\d{15}\./.test(text)));
   const has = (value: unknown, declared: DataType): boolean => {
-    if (typeof value === "number")
-      return exactKinds.includes(declared.kind) && declared.kind !== "decimal" && String(value).length >= 16;
+    if (typeof value === "number") return (declared.kind === "long" || declared.kind === "string") && isRounded(value);
     if (typeof value !== "object" || value === null) return false;
     if (declared.kind === "struct")
       return declared.fields.some((field) => has(Reflect.get(value, field.name), field.type));
