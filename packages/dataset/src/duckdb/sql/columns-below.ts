@@ -1,7 +1,7 @@
-import { callWith } from "../../plan/analyze/resolve-call.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
 import { isNumbered } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { joinConditions } from "../../plan/sql/expressions/build.ts";
 import { conjunctsOf, mapExpression, someExpression } from "../../plan/walk-expression.ts";
 
 interface ColumnsBelow {
@@ -34,8 +34,11 @@ export function withNumbersBelow(plan: Filter): Pick<Filter, "input" | "predicat
   if (!someExpression(plan.predicate, isNumbered)) return plan;
   const conjuncts = conjunctsOf(plan.predicate);
   const count = conjuncts.findLastIndex((one) => someExpression(one, isNumbered));
-  const all = (some: readonly Resolved[]): Resolved => some.reduce((left, right) => callWith("and", [left, right]));
-  const below = columnsBelow(count === 0 ? plan.input : { ...plan, predicate: all(conjuncts.slice(0, count)) });
-  const predicate = mapExpression(all(conjuncts.slice(count)), (one) => (isNumbered(one) ? below.add(one) : one));
+  const below = columnsBelow(
+    count === 0 ? plan.input : { ...plan, predicate: joinConditions("and", conjuncts.slice(0, count)) },
+  );
+  const predicate = mapExpression(joinConditions("and", conjuncts.slice(count)), (one) =>
+    isNumbered(one) ? below.add(one) : one,
+  );
   return { input: below.input(), predicate };
 }
