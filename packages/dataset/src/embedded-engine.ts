@@ -8,7 +8,7 @@ import type { TaskMeter } from "@tutti/runtime";
 import type { FrameEngineOptions } from "./duckdb/stages/engine-options.ts";
 import type { ParquetRange } from "./duckdb/scan/parquet-rows.ts";
 import type { SplitWork } from "./duckdb/stages/split-work.ts";
-import type { FrameEngine } from "./frame/frame-engine.ts";
+import type { FrameEngine } from "./frame/session/frame-engine.ts";
 import type { ColumnBatch } from "./plan/column-batch.ts";
 import type { Schema } from "./plan/data-type.ts";
 

@@ -25,8 +25,8 @@ export type { StorageLevel } from "./rdd/storage-level.ts";
 export type { SortKey } from "./rdd/sort-order.ts";
 export type { Widen } from "./rdd/widen.ts";
 export type { PartitionedPlans } from "./engine-settings.ts";
-export type { SqlDialect } from "./frame/frame-host.ts";
-export type { Catalog, FrameSource, SqlParameters } from "./frame/frame-source.ts";
+export type { SqlDialect } from "./frame/session/frame-host.ts";
+export type { Catalog, FrameSource, SqlParameters } from "./frame/session/frame-source.ts";
 export type {
   CollectOptions,
   Columns,
@@ -39,12 +39,12 @@ export type {
   QueryProgress,
   ShowOptions,
 } from "./frame/data-frame.ts";
-export type { Column } from "./frame/column.ts";
-export type { Literal, Row, RowOf, Shape } from "./frame/column-types.ts";
-export type { Gaps } from "./frame/gaps.ts";
-export type { StateColumns, StateGroup, StateUpdate, UpdateState } from "./frame/keyed-state.ts";
-export type { GroupedFrame, OpenPivotedFrame, PivotedFrame } from "./frame/grouped-frame.ts";
-export type { FrameStatistics } from "./frame/frame-statistics.ts";
+export type { Column } from "./frame/columns/column.ts";
+export type { Literal, Row, RowOf, Shape } from "./frame/columns/column-types.ts";
+export type { Gaps } from "./frame/statistics/gaps.ts";
+export type { StateColumns, StateGroup, StateUpdate, UpdateState } from "./frame/computed/keyed-state.ts";
+export type { GroupedFrame, OpenPivotedFrame, PivotedFrame } from "./frame/groups/grouped-frame.ts";
+export type { FrameStatistics } from "./frame/statistics/frame-statistics.ts";
 export type {
   CsvReadOptions,
   FrameReader,
@@ -53,8 +53,8 @@ export type {
   ParquetReadOptions,
   FileReadOptions,
   TextReadOptions,
-} from "./frame/frame-reader.ts";
-export type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame/frame-writer.ts";
+} from "./frame/io/frame-reader.ts";
+export type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame/io/frame-writer.ts";
 export type {
   AnyTableSource,
   CsvBatch,
@@ -91,10 +91,10 @@ export type {
 export type { FilterOperator, FilterValue, TableFilter } from "./frame/tables/table-filter.ts";
 export type { ModuleFunction, Secrets, TableTask, TaskCode } from "./frame/tables/task-code.ts";
 export type { SaveMode } from "./files/save-mode.ts";
-export type { OrderKey } from "./frame/order-key.ts";
-export { struct, t, type Int, type LongType, type ShapeOf, type Struct, type Type } from "./frame/schema.ts";
+export type { OrderKey } from "./frame/columns/order-key.ts";
+export { struct, t, type Int, type LongType, type ShapeOf, type Struct, type Type } from "./frame/columns/schema.ts";
 export { decimal, interval, timestamp, type Decimal, type Interval, type Timestamp } from "./frame/rows/values.ts";
-export { window, type Window } from "./frame/window.ts";
+export { window, type Window } from "./frame/columns/window.ts";
 export type { DataType, Field, Schema } from "./plan/data-type.ts";
 export {
   ascii,
@@ -405,4 +405,4 @@ export {
   transformValues,
   zipWith,
 } from "./frame/functions/special-functions.ts";
-export type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./frame/map-async.ts";
+export type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./frame/computed/map-async.ts";

@@ -1,8 +1,8 @@
 import { DatasetError } from "../base/dataset-error.ts";
-import type { ExplainDetail, FrameEngine, QueryRun, SaveTarget, StagedRows } from "../frame/frame-engine.ts";
+import type { ExplainDetail, FrameEngine, QueryRun, SaveTarget, StagedRows } from "../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
 import { throwIfAborted } from "../base/aborted.ts";
-import { deadlineOf } from "../frame/query-signal.ts";
+import { deadlineOf } from "../frame/session/query-signal.ts";
 import { checkDistinct } from "../plan/column-names.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";

@@ -2,24 +2,24 @@ import type { AnyFunction } from "@tutti/runtime";
 import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Rdd } from "../rdd/rdd.ts";
-import type { RowsInMemory } from "./frame-engine.ts";
+import type { RowsInMemory } from "./session/frame-engine.ts";
 import { rowsInMemory } from "./rows/rows-in-memory.ts";
-import { statefulPlan, type StatefulParts } from "./stateful-plan.ts";
-import type { Struct } from "./schema.ts";
+import { statefulPlan, type StatefulParts } from "./computed/stateful-plan.ts";
+import type { Struct } from "./columns/schema.ts";
 import { checkCount, checkFunction, checkFraction, checkSeed } from "../base/check-argument.ts";
 import { parseDuration } from "../plan/parse/parse-duration.ts";
 import type { PlanNode, PlanShape } from "../plan/plan-node.ts";
 import { shorten } from "../base/shorten.ts";
 import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";
-import { createColumn, isColumn, toExpression, toSortKey } from "./column-handle.ts";
+import { createColumn, isColumn, toExpression, toSortKey } from "./columns/column-handle.ts";
 import type { DataFrame, JoinOptions } from "./data-frame.ts";
 import { FrameActions } from "./frame-actions.ts";
-import { createFrameStatistics } from "./frame-statistics-handle.ts";
-import { createFrameWriter } from "./frame-writer-handle.ts";
-import type { FrameSession } from "./frame-host.ts";
+import { createFrameStatistics } from "./statistics/frame-statistics-handle.ts";
+import { createFrameWriter } from "./io/frame-writer-handle.ts";
+import type { FrameSession } from "./session/frame-host.ts";
 import { planOf } from "./frame-plan.ts";
 import { columnOrConstant } from "./functions/string-arguments.ts";
-import { createGaps } from "./gaps-handle.ts";
+import { createGaps } from "./statistics/gaps-handle.ts";
 import {
   batchStep,
   rowStep,
@@ -27,15 +27,15 @@ import {
   type AsyncStep,
   type MapAsyncOptions,
   type MapBatchesAsyncOptions,
-} from "./map-async.ts";
-import { computedPlan } from "./computed-rows.ts";
-import { createGroupedFrame, type GroupedHandle } from "./grouped-frame-handle.ts";
-import { layoutOf, withLayout } from "./row-layout.ts";
+} from "./computed/map-async.ts";
+import { computedPlan } from "./computed/computed-rows.ts";
+import { createGroupedFrame, type GroupedHandle } from "./groups/grouped-frame-handle.ts";
+import { layoutOf, withLayout } from "./io/row-layout.ts";
 import { crossJoinOptions, joinCondition, joinOptions } from "./join-arguments.ts";
-import { readsStream } from "./stream-batches.ts";
+import { readsStream } from "./session/stream-batches.ts";
 import { callWith, checkTexts, itemExpression, namedColumns } from "./frame-arguments.ts";
 import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNames } from "./frame-options.ts";
-import { sparkFilter, sparkSelect } from "./spark-sql-clauses.ts";
+import { sparkFilter, sparkSelect } from "./sql/spark-sql-clauses.ts";
 
 const dayMs = 86_400_000;
 

@@ -1,11 +1,22 @@
 import type * as Arrow from "apache-arrow";
 import type { StreamTarget } from "../streaming/sinks/sink-of.ts";
 import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";
-import type { Column } from "./column.ts";
-import type { AnyFrame, Detached, Flat, Named, Plain, Row, RowOf, Shape, Valued, ValueIn } from "./column-types.ts";
-import type { Gaps } from "./gaps.ts";
-import type { OrderKey } from "./order-key.ts";
-import type { FrameStatistics } from "./frame-statistics.ts";
+import type { Column } from "./columns/column.ts";
+import type {
+  AnyFrame,
+  Detached,
+  Flat,
+  Named,
+  Plain,
+  Row,
+  RowOf,
+  Shape,
+  Valued,
+  ValueIn,
+} from "./columns/column-types.ts";
+import type { Gaps } from "./statistics/gaps.ts";
+import type { OrderKey } from "./columns/order-key.ts";
+import type { FrameStatistics } from "./statistics/frame-statistics.ts";
 import type { FrameResults } from "./frame-results.ts";
 import type { FrameTransformations } from "./frame-transformations.ts";
 

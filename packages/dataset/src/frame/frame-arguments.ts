@@ -2,9 +2,9 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { Expression } from "../plan/expression.ts";
 import type { NamedExpression } from "../plan/plan-node.ts";
 import { shorten } from "../base/shorten.ts";
-import { isColumn, toExpression, toNamedExpression } from "./column-handle.ts";
-import { columnsProxy } from "./columns-proxy.ts";
-import { buildColumns } from "./discarded-conditions.ts";
+import { isColumn, toExpression, toNamedExpression } from "./columns/column-handle.ts";
+import { columnsProxy } from "./columns/columns-proxy.ts";
+import { buildColumns } from "./columns/discarded-conditions.ts";
 
 export function checkTexts(operation: string, texts: readonly unknown[]): void {
   const wrong = texts.find((text) => typeof text !== "string");

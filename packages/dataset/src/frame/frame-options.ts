@@ -1,6 +1,6 @@
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { ArrowOptions, CollectOptions, ExplainOptions, QueryOptions, ShowOptions } from "./data-frame.ts";
-import type { TableOptions } from "./frame-writer.ts";
+import type { TableOptions } from "./io/frame-writer.ts";
 
 export interface UnpivotNames {
   readonly variable?: string;

@@ -1,11 +1,11 @@
 import type * as Arrow from "apache-arrow";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { Schema } from "../plan/data-type.ts";
-import type { JsonOf, Plain, RowOf, Shape } from "./column-types.ts";
-import type { FrameSource } from "./frame-source.ts";
-import type { FrameWriter } from "./frame-writer.ts";
-import type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./map-async.ts";
-import type { Struct } from "./schema.ts";
+import type { JsonOf, Plain, RowOf, Shape } from "./columns/column-types.ts";
+import type { FrameSource } from "./session/frame-source.ts";
+import type { FrameWriter } from "./io/frame-writer.ts";
+import type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./computed/map-async.ts";
+import type { Struct } from "./columns/schema.ts";
 import type {
   QueryOptions,
   CollectOptions,

@@ -1,6 +1,6 @@
-import type { Detached, Flat, UnlessGeneric, Shape, Valued } from "./column-types.ts";
-import type { GroupedFrame } from "./grouped-frame.ts";
-import type { Struct } from "./schema.ts";
+import type { Detached, Flat, UnlessGeneric, Shape, Valued } from "./columns/column-types.ts";
+import type { GroupedFrame } from "./groups/grouped-frame.ts";
+import type { Struct } from "./columns/schema.ts";
 import type {
   Columns,
   Item,

@@ -2,10 +2,10 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { shorten } from "../base/shorten.ts";
 import type { JoinKind, JoinNode } from "../plan/plan-node.ts";
-import { isColumn, toExpression } from "./column-handle.ts";
-import { columnsProxy } from "./columns-proxy.ts";
+import { isColumn, toExpression } from "./columns/column-handle.ts";
+import { columnsProxy } from "./columns/columns-proxy.ts";
 import type { JoinOptions } from "./data-frame.ts";
-import { buildColumns } from "./discarded-conditions.ts";
+import { buildColumns } from "./columns/discarded-conditions.ts";
 import { checkTexts } from "./frame-arguments.ts";
 
 const kinds: readonly JoinKind[] = ["inner", "left", "right", "full", "semi", "anti"];

@@ -1,5 +1,5 @@
 import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
-import type { Struct } from "../frame/schema.ts";
+import type { Struct } from "../frame/columns/schema.ts";
 import type { RddHost } from "../rdd/rdd-handle.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import { checkRunOptions } from "./graph-options.ts";

@@ -1,4 +1,4 @@
-import type { AnyFrame } from "../frame/column-types.ts";
+import type { AnyFrame } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { recordOfRow, type RecordTarget } from "./record-of-row.ts";
 import { bytesOf, type AddRecords, type NewRecord } from "./topic-log.ts";

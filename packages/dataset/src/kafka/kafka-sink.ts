@@ -1,6 +1,6 @@
 import { createBackoff, warnOnce, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { AnyFrame } from "../frame/column-types.ts";
+import type { AnyFrame } from "../frame/columns/column-types.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import { olderCheckpointProblem } from "../streaming/sinks/older-checkpoint.ts";
 import type { SinkQuery } from "../streaming/stream-sink.ts";

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { Struct } from "../frame/schema.ts";
+import type { Struct } from "../frame/columns/schema.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { StreamSource } from "../streaming/stream-source.ts";

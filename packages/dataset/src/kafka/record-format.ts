@@ -1,5 +1,5 @@
 import { DatasetError } from "../base/dataset-error.ts";
-import type { Int, Struct } from "../frame/schema.ts";
+import type { Int, Struct } from "../frame/columns/schema.ts";
 import { timestamp, type Timestamp } from "../frame/rows/values.ts";
 import {
   arrayOf,

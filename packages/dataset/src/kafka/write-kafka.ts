@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { AnyFrame } from "../frame/column-types.ts";
+import type { AnyFrame } from "../frame/columns/column-types.ts";
 import { planOf } from "../frame/frame-plan.ts";
 import { addRows } from "./add-rows.ts";
 import { writerOptionsIn } from "./compression.ts";

@@ -1,5 +1,5 @@
 import type { ActionOptions } from "../rdd/actions.ts";
-import type { Flat, NullIn, Numeric, Shape } from "../frame/column-types.ts";
+import type { Flat, NullIn, Numeric, Shape } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import type { SparseVector } from "./steps/vector.ts";
 

@@ -3,7 +3,7 @@ import { checkCount, checkFunction, checkPlainData, checkSeed } from "../base/ch
 import { DatasetError } from "../base/dataset-error.ts";
 import { partName, writeDirectory } from "../files/output-directory.ts";
 import { jsonOf } from "../formats/text/json-text.ts";
-import type { Struct } from "../frame/schema.ts";
+import type { Struct } from "../frame/columns/schema.ts";
 import type { ActionOptions, Histogram, RddCollectOptions, SavedFiles } from "./actions.ts";
 import { addToSketch, emptySketch, estimateDistinct, mergeSketches } from "./distinct-sketch.ts";
 import { binOf, boundsOf, checkBounds } from "./histogram.ts";

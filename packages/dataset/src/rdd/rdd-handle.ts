@@ -9,7 +9,7 @@ import { planWholeFiles } from "../formats/text/whole-file.ts";
 import { addNotes, type AccumulatorState } from "./accumulator.ts";
 import type { ActionOptions } from "./actions.ts";
 import { sourcesOf, type Lineage, type SourceNode } from "./lineage.ts";
-import type { Struct } from "../frame/schema.ts";
+import type { Struct } from "../frame/columns/schema.ts";
 import type { Rdd } from "./rdd.ts";
 import { planJob, type ActionSink, type PlanOptions } from "./plan-job.ts";
 

@@ -1,6 +1,6 @@
-import type { Shape } from "../frame/column-types.ts";
+import type { Shape } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import type { Struct } from "../frame/schema.ts";
+import type { Struct } from "../frame/columns/schema.ts";
 import type { Rdd } from "./rdd.ts";
 import type { SortKey } from "./sort-order.ts";
 import type { Key } from "./key.ts";

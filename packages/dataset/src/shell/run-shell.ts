@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import { addAbortSignal, type Readable } from "node:stream";
 import { exitCodes } from "@tutti/stdx/server";
 import { createContext } from "../context.ts";
-import type { FrameSource } from "../frame/frame-source.ts";
+import type { FrameSource } from "../frame/session/frame-source.ts";
 import { runPrompt } from "./prompt.ts";
 import { runStatement, type Shell } from "./run-statement.ts";
 import { help, parseShellOptions, type ShellOptions } from "./shell-options.ts";

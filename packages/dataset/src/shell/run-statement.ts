@@ -1,4 +1,4 @@
-import type { FrameSource } from "../frame/frame-source.ts";
+import type { FrameSource } from "../frame/session/frame-source.ts";
 import { sqlTokens } from "../plan/parse/sql-tokens.ts";
 import { printResult } from "./print-result.ts";
 import type { ShellOptions } from "./shell-options.ts";

@@ -1,7 +1,7 @@
-import { createColumn, isColumn, literalOf, toExpression } from "../frame/column-handle.ts";
-import type { Column } from "../frame/column.ts";
+import { createColumn, isColumn, literalOf, toExpression } from "../frame/columns/column-handle.ts";
+import type { Column } from "../frame/columns/column.ts";
 import type { AnyType, Args } from "../frame/functions/udf.ts";
-import { dataTypeOf, type Type } from "../frame/schema.ts";
+import { dataTypeOf, type Type } from "../frame/columns/schema.ts";
 
 /** Functions of the cluster. */
 export interface ClusterFunctions {

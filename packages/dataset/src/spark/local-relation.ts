@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { create, toBinary } from "@bufbuild/protobuf";
-import type { RowsInMemory } from "../frame/frame-engine.ts";
+import type { RowsInMemory } from "../frame/session/frame-engine.ts";
 import type { RelationInit } from "./relation.ts";
 import { rowsToArrow } from "./rows-to-arrow.ts";
 import type { SessionFields, SparkSession } from "./session.ts";

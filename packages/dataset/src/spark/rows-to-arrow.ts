@@ -1,7 +1,7 @@
 import * as arrow from "@uwdata/flechette";
 import type { DataType } from "../plan/data-type.ts";
 import { arrowLayout, entryOf, type ArrowLayout } from "../frame/rows/arrow-layout.ts";
-import type { RowsInMemory } from "../frame/frame-engine.ts";
+import type { RowsInMemory } from "../frame/session/frame-engine.ts";
 
 type ArrowType = ReturnType<typeof arrow.int32>;
 

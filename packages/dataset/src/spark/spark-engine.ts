@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { FrameEngine, QueryRun, SaveTarget, TableTarget } from "../frame/frame-engine.ts";
+import type { FrameEngine, QueryRun, SaveTarget, TableTarget } from "../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
 import { numberedNames } from "../plan/column-names.ts";
 import type { DataType, Schema } from "../plan/data-type.ts";

@@ -1,7 +1,7 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { DatasetError } from "../base/dataset-error.ts";
-import { spellingOptions } from "../frame/frame-writer-handle.ts";
-import type { SaveTarget, TableTarget } from "../frame/frame-engine.ts";
+import { spellingOptions } from "../frame/io/frame-writer-handle.ts";
+import type { SaveTarget, TableTarget } from "../frame/session/frame-engine.ts";
 import type { RowLayout } from "../plan/plan-node.ts";
 import type { SaveMode } from "../files/save-mode.ts";
 import { sourceColumn, tableIdentifier } from "./expression-message.ts";

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { warnOnce } from "@tutti/stdx";
-import { struct, t, type Struct } from "../frame/schema.ts";
+import { struct, t, type Struct } from "../frame/columns/schema.ts";
 import type { BadRecord, SourceBatch } from "./stream-source.ts";
 
 /** The columns of the rows that a dead-letter target receives. */

@@ -1,7 +1,7 @@
 import { warnOnce } from "@tutti/stdx";
-import type { ComputedRows } from "../frame/computed-rows.ts";
-import type { FrameSession } from "../frame/frame-host.ts";
-import { Groups, updateGroups } from "../frame/update-groups.ts";
+import type { ComputedRows } from "../frame/computed/computed-rows.ts";
+import type { FrameSession } from "../frame/session/frame-host.ts";
+import { Groups, updateGroups } from "../frame/computed/update-groups.ts";
 import { columnAt } from "../plan/analyze/scope.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { fixTime } from "../plan/physical/fix-time.ts";

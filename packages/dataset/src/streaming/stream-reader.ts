@@ -1,5 +1,5 @@
 import { DatasetError } from "../base/dataset-error.ts";
-import type { AnyFrame, Row, RowOf, Shape } from "../frame/column-types.ts";
+import type { AnyFrame, Row, RowOf, Shape } from "../frame/columns/column-types.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import {
@@ -9,11 +9,11 @@ import {
   type FrameReader,
   type JsonReadOptions,
   type ParquetReadOptions,
-} from "../frame/frame-reader.ts";
-import type { FrameSession } from "../frame/frame-host.ts";
+} from "../frame/io/frame-reader.ts";
+import type { FrameSession } from "../frame/session/frame-host.ts";
 import { planOf } from "../frame/frame-plan.ts";
-import type { FrameSource } from "../frame/frame-source.ts";
-import { t, struct, type Struct } from "../frame/schema.ts";
+import type { FrameSource } from "../frame/session/frame-source.ts";
+import { t, struct, type Struct } from "../frame/columns/schema.ts";
 import type { Timestamp } from "../frame/rows/values.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { shorten } from "../base/shorten.ts";

@@ -1,7 +1,7 @@
-import type { RowOf, Shape } from "../frame/column-types.ts";
+import type { RowOf, Shape } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import { oneByOne } from "../frame/one-by-one.ts";
-import { streamBatches } from "../frame/stream-batches.ts";
+import { oneByOne } from "../frame/rows/one-by-one.ts";
+import { streamBatches } from "../frame/session/stream-batches.ts";
 import type { StreamOptions } from "./stream-query.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { deepStrictEqual } from "node:assert";
 import { createContext, type Context } from "../context.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import { struct, t, type Struct } from "../frame/schema.ts";
+import { struct, t, type Struct } from "../frame/columns/schema.ts";
 import type { AnyTableSink } from "../frame/tables/table-sink.ts";
 import type { AnyTableSource } from "../frame/tables/table-source.ts";
 

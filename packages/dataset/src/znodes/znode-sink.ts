@@ -1,7 +1,7 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import type { AnyFrame } from "../frame/column-types.ts";
+import type { AnyFrame } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { outputJson } from "../frame/rows/json-rows.ts";
 import { perQuery } from "../streaming/per-query.ts";

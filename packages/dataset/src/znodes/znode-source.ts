@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { DatasetError } from "../base/dataset-error.ts";
-import { struct, t, type Int, type Struct } from "../frame/schema.ts";
+import { struct, t, type Int, type Struct } from "../frame/columns/schema.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { timestamp, type Timestamp } from "../frame/rows/values.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInProcessExecutor } from "@tutti/runtime";
 import { afterAll, expect, test } from "vitest";
-import { createFrameSource } from "../../src/frame/frame-source.ts";
+import { createFrameSource } from "../../src/frame/session/frame-source.ts";
 import { struct, t } from "../../src/index.ts";
 import { createHandle, createRdd } from "../../src/rdd/create-rdd.ts";
 import type { RddHost } from "../../src/rdd/rdd-handle.ts";

@@ -1,5 +1,5 @@
 import { DatasetError } from "../../src/base/dataset-error.ts";
-import type { FrameEngine, QueryRun } from "../../src/frame/frame-engine.ts";
+import type { FrameEngine, QueryRun } from "../../src/frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../../src/plan/column-batch.ts";
 import type { Schema } from "../../src/plan/data-type.ts";
 import type { LiteralValue } from "../../src/plan/expression.ts";

@@ -3,7 +3,7 @@ import { count, createContext, sum } from "../../src/index.ts";
 import { planOf } from "../../src/frame/frame-plan.ts";
 import { rowsMaxOf } from "../../src/plan/row-bound.ts";
 import { openSession } from "../rules/check-plans.ts";
-import type { AnyFrame } from "../../src/frame/column-types.ts";
+import type { AnyFrame } from "../../src/frame/columns/column-types.ts";
 
 const tutti = createContext();
 const session = openSession({ kind: "whole" });

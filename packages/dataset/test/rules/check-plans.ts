@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect } from "vitest";
 import { createFrameEngine } from "../../src/duckdb/duckdb-engine.ts";
 import { createFrame } from "../../src/frame/data-frame-handle.ts";
-import { createFrameSession, type FrameSession } from "../../src/frame/frame-host.ts";
+import { createFrameSession, type FrameSession } from "../../src/frame/session/frame-host.ts";
 import { planOf } from "../../src/frame/frame-plan.ts";
 import { rowsInMemory } from "../../src/frame/rows/rows-in-memory.ts";
 import type { DataFrame, Row } from "../../src/index.ts";

@@ -19,7 +19,7 @@ import {
   type Row,
   type ShapeOf,
 } from "../../src/index.ts";
-import type { AnyFrame } from "../../src/frame/column-types.ts";
+import type { AnyFrame } from "../../src/frame/columns/column-types.ts";
 import { sessionOf } from "../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../src/frame/frame-plan.ts";
 import { startQuery } from "../../src/streaming/start-query.ts";

@@ -1,5 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { jsFunctionOf } from "../../frame/js-functions.ts";
+import { jsFunctionOf } from "../../frame/session/js-functions.ts";
 import { signatureOf } from "../../plan/functions/js-call.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { childrenOf } from "../../plan/walk-expression.ts";

@@ -1,7 +1,7 @@
 import { DuckDBScalarFunction } from "@duckdb/node-api";
 import { runCallback } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { JsFunction } from "../../frame/js-functions.ts";
+import type { JsFunction } from "../../frame/session/js-functions.ts";
 import { fitsType } from "../../frame/rows/rows-in-memory.ts";
 import { typeText } from "../../plan/data-type.ts";
 import { shorten } from "../../base/shorten.ts";

@@ -1,5 +1,5 @@
 import type { EngineConnection } from "../connection/engine-connection.ts";
-import type { QueryRun } from "../../frame/frame-engine.ts";
+import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";

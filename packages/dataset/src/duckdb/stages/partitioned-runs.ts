@@ -1,5 +1,5 @@
 import type { Executor, JobGraph } from "@tutti/runtime";
-import type { QueryRun, StagedRows } from "../../frame/frame-engine.ts";
+import type { QueryRun, StagedRows } from "../../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { DataType } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";

@@ -2,8 +2,8 @@ import { version } from "@duckdb/node-api";
 import type { AnyFunction, Executor, JobGraph, SliceDivision, Stage, StageInput } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { jobLabel } from "../../base/job-label.ts";
-import type { QueryRun } from "../../frame/frame-engine.ts";
-import { jsFunctionOf, type JsFunction } from "../../frame/js-functions.ts";
+import type { QueryRun } from "../../frame/session/frame-engine.ts";
+import { jsFunctionOf, type JsFunction } from "../../frame/session/js-functions.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type {

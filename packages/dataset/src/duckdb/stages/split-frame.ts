@@ -1,4 +1,4 @@
-import type { QueryRun } from "../../frame/frame-engine.ts";
+import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import { cutPlan } from "../../plan/physical/cut-plan.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type { FrameSplit } from "../../rdd/frame-split.ts";

@@ -1,6 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { Row } from "../../frame/column-types.ts";
+import type { Row } from "../../frame/columns/column-types.ts";
 import type { Schema } from "../../plan/data-type.ts";
 
 /** Copies the rows of a batch, because a source may reuse its objects. Rejects rows whose values would be read as NULL. */

@@ -1,5 +1,5 @@
 import { throwIfAborted } from "../../base/aborted.ts";
-import type { QueryRun } from "../../frame/frame-engine.ts";
+import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import type { Split } from "../../frame/tables/table-source.ts";
 import type { SplitStore } from "./split-store.ts";
 

@@ -3,7 +3,7 @@ import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import type { RemoteCopies } from "../../files/remote-copies.ts";
-import type { QueryRun } from "../../frame/frame-engine.ts";
+import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import { openSource, sourceOfScan, type CheckedTable } from "../../frame/tables/source-scan.ts";
 import { filterText } from "../../frame/tables/table-filter.ts";
 import type { AnyTableSource, ScanRequest, Split, TableScan } from "../../frame/tables/table-source.ts";

@@ -5,7 +5,7 @@ import { shorten } from "../../base/shorten.ts";
 import type { FileWriter } from "../../files/file-access.ts";
 import { openSharedDirectory, type FragmentDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
-import type { Row } from "../../frame/column-types.ts";
+import type { Row } from "../../frame/columns/column-types.ts";
 import { rowsInMemory } from "../../frame/rows/rows-in-memory.ts";
 import type { CsvBatch, ReadSplit } from "../../frame/tables/table-source.ts";
 import type { Schema } from "../../plan/data-type.ts";

@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { objectBuilder } from "../../base/object-builder.ts";
-import type { Row } from "../../frame/column-types.ts";
-import type { SinkTarget, StagedRows } from "../../frame/frame-engine.ts";
+import type { Row } from "../../frame/columns/column-types.ts";
+import type { SinkTarget, StagedRows } from "../../frame/session/frame-engine.ts";
 import type { WriteRows } from "../../frame/tables/table-sink.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";

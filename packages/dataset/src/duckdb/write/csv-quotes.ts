@@ -1,4 +1,4 @@
-import type { SaveTarget } from "../../frame/frame-engine.ts";
+import type { SaveTarget } from "../../frame/session/frame-engine.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 
 type Options = SaveTarget["options"];

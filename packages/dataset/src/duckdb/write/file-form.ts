@@ -1,4 +1,4 @@
-import type { SaveTarget } from "../../frame/frame-engine.ts";
+import type { SaveTarget } from "../../frame/session/frame-engine.ts";
 import type { DataType, Field, Schema } from "../../plan/data-type.ts";
 import type { FileFormat } from "../../plan/plan-node.ts";
 import { encodingOf } from "../../formats/text/text-encoding.ts";

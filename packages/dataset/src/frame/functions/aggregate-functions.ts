@@ -1,6 +1,6 @@
-import { createColumn, toColumnExpression } from "../column-handle.ts";
-import type { Column } from "../column.ts";
-import type { AverageOf, Numeric, SumOf } from "../column-types.ts";
+import { createColumn, toColumnExpression } from "../columns/column-handle.ts";
+import type { Column } from "../columns/column.ts";
+import type { AverageOf, Numeric, SumOf } from "../columns/column-types.ts";
 import { call } from "./core-functions.ts";
 import { columnOf, type ColumnOrName } from "./signature.ts";
 

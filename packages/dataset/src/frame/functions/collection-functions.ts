@@ -1,6 +1,6 @@
-import type { Column } from "../column.ts";
-import type { NullIn } from "../column-types.ts";
-import type { Int } from "../schema.ts";
+import type { Column } from "../columns/column.ts";
+import type { NullIn } from "../columns/column-types.ts";
+import type { Int } from "../columns/schema.ts";
 import type { Interval } from "../rows/values.ts";
 import {
   define,

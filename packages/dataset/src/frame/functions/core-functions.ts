@@ -2,9 +2,9 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { parseExpression } from "../../plan/parse/parse-expression.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Expression } from "../../plan/expression.ts";
-import { createColumn, toExpression } from "../column-handle.ts";
-import type { Column } from "../column.ts";
-import type { AnyFrame, Literal, LiteralValue, NullIn, OperandValue, Valued } from "../column-types.ts";
+import { createColumn, toExpression } from "../columns/column-handle.ts";
+import type { Column } from "../columns/column.ts";
+import type { AnyFrame, Literal, LiteralValue, NullIn, OperandValue, Valued } from "../columns/column-types.ts";
 import { planOf } from "../frame-plan.ts";
 import { callWithNames } from "./string-arguments.ts";
 

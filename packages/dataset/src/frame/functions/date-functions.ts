@@ -2,8 +2,8 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { parseDuration } from "../../plan/parse/parse-duration.ts";
 import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
-import type { Column } from "../column.ts";
-import type { Int } from "../schema.ts";
+import type { Column } from "../columns/column.ts";
+import type { Int } from "../columns/schema.ts";
 import type { Interval, Timestamp } from "../rows/values.ts";
 import {
   define,

@@ -1,9 +1,9 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import { createColumn } from "../column-handle.ts";
-import type { Column } from "../column.ts";
-import type { SumOf } from "../column-types.ts";
-import type { Int } from "../schema.ts";
+import { createColumn } from "../columns/column-handle.ts";
+import type { Column } from "../columns/column.ts";
+import type { SumOf } from "../columns/column-types.ts";
+import type { Int } from "../columns/schema.ts";
 import { call } from "./core-functions.ts";
 import {
   columnOf,

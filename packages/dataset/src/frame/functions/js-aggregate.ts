@@ -1,9 +1,9 @@
-import type { Column } from "../column.ts";
-import type { Plain, Valued } from "../column-types.ts";
-import { t, type Type } from "../schema.ts";
+import type { Column } from "../columns/column.ts";
+import type { Plain, Valued } from "../columns/column-types.ts";
+import { t, type Type } from "../columns/schema.ts";
 import { inline } from "./collection-functions.ts";
 import { call } from "./core-functions.ts";
-import { createColumn, toExpression } from "../column-handle.ts";
+import { createColumn, toExpression } from "../columns/column-handle.ts";
 import { udf, type Args, type AnyType, type Values } from "./udf.ts";
 import { checkFunction } from "../../base/check-argument.ts";
 

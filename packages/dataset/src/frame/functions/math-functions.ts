@@ -1,5 +1,5 @@
-import type { Column } from "../column.ts";
-import type { Int } from "../schema.ts";
+import type { Column } from "../columns/column.ts";
+import type { Int } from "../columns/schema.ts";
 import type { Decimal, Interval } from "../rows/values.ts";
 import {
   define,

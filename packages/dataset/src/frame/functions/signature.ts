@@ -1,7 +1,7 @@
-import type { Column } from "../column.ts";
-import type { Moment, NullIn, Numeric, Valued } from "../column-types.ts";
-import type { Int } from "../schema.ts";
-import { createColumn, toColumnExpression } from "../column-handle.ts";
+import type { Column } from "../columns/column.ts";
+import type { Moment, NullIn, Numeric, Valued } from "../columns/column-types.ts";
+import type { Int } from "../columns/schema.ts";
+import { createColumn, toColumnExpression } from "../columns/column-handle.ts";
 import { call } from "./core-functions.ts";
 import { callWithNames } from "./string-arguments.ts";
 

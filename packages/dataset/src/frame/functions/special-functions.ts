@@ -1,9 +1,9 @@
 import type { Expression } from "../../plan/expression.ts";
 import type { DataType, Schema } from "../../plan/data-type.ts";
-import { createColumn, toExpression } from "../column-handle.ts";
-import type { Column } from "../column.ts";
-import type { Literal, NullIn, OperandValue, Valued } from "../column-types.ts";
-import { dataTypeOf, type Struct, type Type } from "../schema.ts";
+import { createColumn, toExpression } from "../columns/column-handle.ts";
+import type { Column } from "../columns/column.ts";
+import type { Literal, NullIn, OperandValue, Valued } from "../columns/column-types.ts";
+import { dataTypeOf, type Struct, type Type } from "../columns/schema.ts";
 import { call } from "./core-functions.ts";
 import type { ColumnOrName, Like } from "./signature.ts";
 import { callWithNames, columnWithName } from "./string-arguments.ts";

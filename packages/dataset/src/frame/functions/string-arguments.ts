@@ -1,8 +1,8 @@
 import type { Expression, StringRole } from "../../plan/expression.ts";
 import { functionOf } from "../../plan/functions/catalogue.ts";
 import { parameterAt } from "../../plan/functions/function-row.ts";
-import { createColumn, isColumn, toExpression } from "../column-handle.ts";
-import type { Column } from "../column.ts";
+import { createColumn, isColumn, toExpression } from "../columns/column-handle.ts";
+import type { Column } from "../columns/column.ts";
 
 /** Functions that take values of any type, and whose first arguments are columns: how many. */
 const leadingColumns: Readonly<Record<string, number>> = {

@@ -1,7 +1,7 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { Column } from "../column.ts";
+import type { Column } from "../columns/column.ts";
 import { createInterval, type Interval, type Timestamp } from "../rows/values.ts";
 import { callWithNames, columnWithName } from "./string-arguments.ts";
 import { microsOf, type TimeWindow } from "./date-functions.ts";

@@ -5,11 +5,11 @@ import type { JsSignature } from "../../plan/functions/js-call.ts";
 import type { Expression } from "../../plan/expression.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import { createColumn, isColumn, literalOf, toExpression } from "../column-handle.ts";
-import type { Column } from "../column.ts";
-import type { Plain, Valued } from "../column-types.ts";
-import { registerJsFunction, type JsFunction } from "../js-functions.ts";
-import type { Type } from "../schema.ts";
+import { createColumn, isColumn, literalOf, toExpression } from "../columns/column-handle.ts";
+import type { Column } from "../columns/column.ts";
+import type { Plain, Valued } from "../columns/column-types.ts";
+import { registerJsFunction, type JsFunction } from "../session/js-functions.ts";
+import type { Type } from "../columns/schema.ts";
 import type { Like } from "./signature.ts";
 
 export type AnyType = Type<unknown>;

@@ -12,7 +12,7 @@ import {
 } from "../../plan/data-type.ts";
 import { isAfterMonthEnd } from "../../base/month-end.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { RowsInMemory } from "../frame-engine.ts";
+import type { RowsInMemory } from "../session/frame-engine.ts";
 import { isDecimal, isInterval, isTimestamp } from "./values.ts";
 
 type AnyRow = Readonly<Record<string, unknown>>;

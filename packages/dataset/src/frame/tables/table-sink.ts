@@ -1,6 +1,6 @@
 import type { SaveMode } from "../../files/save-mode.ts";
 import type { Schema } from "../../plan/data-type.ts";
-import type { Row } from "../column-types.ts";
+import type { Row } from "../columns/column-types.ts";
 import type { Secrets, TableTask, TaskCode } from "./task-code.ts";
 
 /**

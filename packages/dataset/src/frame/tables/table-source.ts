@@ -1,6 +1,6 @@
 import type { Schema } from "../../plan/data-type.ts";
-import type { Row, Shape } from "../column-types.ts";
-import type { Struct } from "../schema.ts";
+import type { Row, Shape } from "../columns/column-types.ts";
+import type { Struct } from "../columns/schema.ts";
 import type { TableFilter } from "./table-filter.ts";
 import type { Secrets, TableTask, TaskCode } from "./task-code.ts";
 

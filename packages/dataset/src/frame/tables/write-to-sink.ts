@@ -6,9 +6,9 @@ import { shorten } from "../../base/shorten.ts";
 import { withoutOrigins } from "../../plan/analyze/aliases.ts";
 import { indexOfName } from "../../plan/analyze/scope.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
-import type { QueryRun } from "../frame-engine.ts";
-import type { FrameSession } from "../frame-host.ts";
-import { layoutOf } from "../row-layout.ts";
+import type { QueryRun } from "../session/frame-engine.ts";
+import type { FrameSession } from "../session/frame-host.ts";
+import { layoutOf } from "../io/row-layout.ts";
 import { callStore } from "./store-error.ts";
 import type { AnyTableSink, TableWrite, WriteJob } from "./table-sink.ts";
 

@@ -1,5 +1,5 @@
-import type { Column } from "../../frame/column.ts";
-import { t } from "../../frame/schema.ts";
+import type { Column } from "../../frame/columns/column.ts";
+import { t } from "../../frame/columns/schema.ts";
 import { arrayOf, doubleType } from "../../plan/data-type.ts";
 import { arrayMax, arrayPosition, get, tryElementAt } from "../../frame/functions/collection-functions.ts";
 import { col, when } from "../../frame/functions/core-functions.ts";

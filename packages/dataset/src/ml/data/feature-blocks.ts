@@ -1,5 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";

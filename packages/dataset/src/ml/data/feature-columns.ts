@@ -1,9 +1,9 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { get, size } from "../../frame/functions/collection-functions.ts";
 import { col, lit, when } from "../../frame/functions/core-functions.ts";
 import { nullIf, raiseError } from "../../frame/functions/special-functions.ts";
-import { t } from "../../frame/schema.ts";
+import { t } from "../../frame/columns/schema.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { FeatureShape } from "../steps/feature-row.ts";
 import { smallTermsMax, type Step, type StepInput } from "../steps/step.ts";

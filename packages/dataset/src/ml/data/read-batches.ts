@@ -1,5 +1,5 @@
 import { serialize } from "node:v8";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import type { FrameActions } from "../../frame/frame-actions.ts";

@@ -1,11 +1,11 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { arrayPosition } from "../../frame/functions/collection-functions.ts";
 import { col, lit, when } from "../../frame/functions/core-functions.ts";
 import { array, coalesce, concat, raiseError } from "../../frame/functions/special-functions.ts";
-import { t } from "../../frame/schema.ts";
+import { t } from "../../frame/columns/schema.ts";
 import { shorten } from "../../base/shorten.ts";
 import { isNumeric } from "../../plan/data-type.ts";
 import { doubleOf } from "./feature-columns.ts";

@@ -1,7 +1,7 @@
 import { warnOnce } from "@tutti/stdx";
 import { checkFunction, checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Shape } from "../../frame/column-types.ts";
+import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { shorten } from "../../base/shorten.ts";

@@ -1,14 +1,14 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
-import type { Shape } from "../../frame/column-types.ts";
+import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
-import { t } from "../../frame/schema.ts";
+import { t } from "../../frame/columns/schema.ts";
 import { doubleOf, numberColumn } from "../data/feature-columns.ts";
 import { emptyFrame } from "../data/read-moments.ts";
 import type { FeaturesAndLabel, FitOptions, HasColumns } from "../stage.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { count, sum } from "../../frame/functions/aggregate-functions.ts";
 import { arrayPosition, size, tryElementAt } from "../../frame/functions/collection-functions.ts";
 import { col, when } from "../../frame/functions/core-functions.ts";

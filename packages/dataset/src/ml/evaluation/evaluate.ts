@@ -1,6 +1,6 @@
 import { warnOnce } from "@tutti/stdx";
 import type { OptionChecker } from "../../base/option-checker.ts";
-import type { Shape } from "../../frame/column-types.ts";
+import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { size } from "../../frame/functions/collection-functions.ts";
 import { col } from "../../frame/functions/core-functions.ts";

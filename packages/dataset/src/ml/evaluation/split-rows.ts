@@ -1,10 +1,10 @@
-import type { Shape } from "../../frame/column-types.ts";
+import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { count } from "../../frame/functions/aggregate-functions.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { rowNumber } from "../../frame/functions/group-functions.ts";
 import { rand } from "../../frame/functions/math-functions.ts";
-import { window } from "../../frame/window.ts";
+import { window } from "../../frame/columns/window.ts";
 import { doubleOf } from "../data/feature-columns.ts";
 import { addColumns } from "../steps/step-chain.ts";
 

@@ -1,5 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Shape } from "../../frame/column-types.ts";
+import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { shorten } from "../../base/shorten.ts";

@@ -5,7 +5,7 @@ import { checkModelData, createModel, type ModelData } from "../create-model.ts"
 import { doubleOf } from "../data/feature-columns.ts";
 import { checkUnseen, labelIndex, loadLabels, readLabels } from "../data/read-labels.ts";
 import { vectorOutput, type SparseOptions, type VectorOf } from "../data/vector-output.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import type { Labels, Unseen } from "../steps/label-steps.ts";
 import { kernelOf, smallTermsMax } from "../steps/step.ts";
 import type { Estimator, FitOptions, Model } from "../stage.ts";

@@ -1,5 +1,5 @@
 import type { OptionChecker } from "../../base/option-checker.ts";
-import type { Int } from "../../frame/schema.ts";
+import type { Int } from "../../frame/columns/schema.ts";
 import { checkModelData, createModel, type ModelData } from "../create-model.ts";
 import { checkUnseen, labelIndex, loadLabels, readLabels } from "../data/read-labels.ts";
 import { intType } from "../../plan/data-type.ts";

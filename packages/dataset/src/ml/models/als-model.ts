@@ -1,4 +1,4 @@
-import type { Shape } from "../../frame/column-types.ts";
+import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import type { ConvergenceData, ModelData } from "../create-model.ts";
 import type { HasColumns, Model } from "../stage.ts";

@@ -1,10 +1,10 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { col, when } from "../../frame/functions/core-functions.ts";
 import { array } from "../../frame/functions/special-functions.ts";
 import { toJson } from "../../frame/functions/string-functions.ts";
-import { t } from "../../frame/schema.ts";
+import { t } from "../../frame/columns/schema.ts";
 import { numberPattern } from "../steps/label-steps.ts";
 import type { RatingId } from "./read-ratings.ts";
 

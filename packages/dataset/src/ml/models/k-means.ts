@@ -1,6 +1,6 @@
 import { checkCount, checkFraction, checkSeed } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { lit, when } from "../../frame/functions/core-functions.ts";
 import { arrayMin } from "../../frame/functions/collection-functions.ts";
 import { array, namedStruct } from "../../frame/functions/special-functions.ts";

@@ -1,4 +1,4 @@
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { exp } from "../../frame/functions/math-functions.ts";
 import { sharesColumn, softmaxColumns } from "../data/class-columns.ts";
 import { doubleOf, featureStep, linearColumn, shapesOf, widthOf, type FeatureList } from "../data/feature-columns.ts";

@@ -2,7 +2,7 @@ import { checkCount, checkFraction } from "../../base/check-argument.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { col } from "../../frame/functions/core-functions.ts";
-import { t } from "../../frame/schema.ts";
+import { t } from "../../frame/columns/schema.ts";
 import { doubleType } from "../../plan/data-type.ts";
 import {
   checkRidge,

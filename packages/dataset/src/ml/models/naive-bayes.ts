@@ -1,6 +1,6 @@
 import { checkFraction } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import {

@@ -1,4 +1,4 @@
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { reduce, zipWith } from "../../frame/functions/special-functions.ts";

@@ -3,7 +3,7 @@ import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { denseRank } from "../../frame/functions/group-functions.ts";
-import { window } from "../../frame/window.ts";
+import { window } from "../../frame/columns/window.ts";
 import { shorten } from "../../base/shorten.ts";
 import { numberColumn } from "../data/feature-columns.ts";
 import { emptyFrame } from "../data/read-moments.ts";

@@ -1,12 +1,12 @@
 import { serialize } from "node:v8";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { createFrame, sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame, NamedColumns } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { col } from "../../frame/functions/core-functions.ts";
 import { batchUdf } from "../../frame/functions/udf.ts";
-import { t, type Type } from "../../frame/schema.ts";
+import { t, type Type } from "../../frame/columns/schema.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";

@@ -1,4 +1,4 @@
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import type { DataType } from "../../plan/data-type.ts";
 import type { StepArgs, StepName } from "./step-kernels.ts";
 

@@ -1,7 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { when } from "../../frame/functions/core-functions.ts";
 import { doubleType } from "../../plan/data-type.ts";
 import { checkRidge, createModel, featuresOf, numbersOf, numbersOfFeatures, someNumbersOf } from "../create-model.ts";

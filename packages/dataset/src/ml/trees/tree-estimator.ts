@@ -1,6 +1,6 @@
 import type { ForeignOption, OptionNames } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { doubleType } from "../../plan/data-type.ts";
 import { checkWeights, weighClasses, type ClassWeightOptions, type WeightOptions } from "../data/weights.ts";
 import type { Step } from "../steps/step.ts";

@@ -1,4 +1,4 @@
-import type { Column } from "../../frame/column.ts";
+import type { Column } from "../../frame/columns/column.ts";
 import { when } from "../../frame/functions/core-functions.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";

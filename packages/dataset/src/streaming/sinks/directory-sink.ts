@@ -3,14 +3,14 @@ import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, isRemote, locate } from "../../files/location.ts";
 import { syncDirectory, syncTree } from "../../files/sync-files.ts";
-import type { Shape } from "../../frame/column-types.ts";
-import type { WriteOptions } from "../../frame/frame-writer.ts";
+import type { Shape } from "../../frame/columns/column-types.ts";
+import type { WriteOptions } from "../../frame/io/frame-writer.ts";
 import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { fileLocation } from "../file-location.ts";
 import type { StreamBatch, StreamSink } from "../stream-sink.ts";
 import { ownOutput, stagingPrefix, type OutputOwner } from "./output-owner.ts";
-import { checkWriteValues, writeOptionValues } from "../../frame/frame-writer-handle.ts";
+import { checkWriteValues, writeOptionValues } from "../../frame/io/frame-writer-handle.ts";
 
 /** A directory for the output of a stream. Each batch is a directory `batch=N` in it. */
 export interface DirectoryTarget extends Pick<WriteOptions, "compression" | "header" | "separator"> {

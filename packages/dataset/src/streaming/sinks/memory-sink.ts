@@ -1,4 +1,4 @@
-import type { AnyFrame } from "../../frame/column-types.ts";
+import type { AnyFrame } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 
 /** Keeps the output of a stream in memory, for tests. `R`: the type of its rows. */

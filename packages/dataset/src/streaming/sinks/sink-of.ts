@@ -1,6 +1,6 @@
 import type { Writable } from "node:stream";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { RowOf, Shape } from "../../frame/column-types.ts";
+import type { RowOf, Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { outputJson } from "../../frame/rows/json-rows.ts";
 import { shorten } from "../../base/shorten.ts";

@@ -5,7 +5,7 @@ import { localFiles } from "../../files/local-files.ts";
 import { baseName, locate } from "../../files/location.ts";
 import { missingAmong } from "../../files/missing-files.ts";
 import { readWhole, writeWhole } from "../../files/read-file.ts";
-import type { AnyFrame } from "../../frame/column-types.ts";
+import type { AnyFrame } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { withRemedy } from "../bad-records.ts";
 import type { SourceBatch } from "../stream-source.ts";

@@ -1,4 +1,4 @@
-import type { ComputedRows } from "../../frame/computed-rows.ts";
+import type { ComputedRows } from "../../frame/computed/computed-rows.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Attachment } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";

@@ -1,4 +1,4 @@
-import type { GroupedRows } from "../../frame/computed-rows.ts";
+import type { GroupedRows } from "../../frame/computed/computed-rows.ts";
 import { timestampType, type Schema } from "../../plan/data-type.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { computedRowsOf, isStreamLeaf } from "../../frame/computed-rows.ts";
+import { computedRowsOf, isStreamLeaf } from "../../frame/computed/computed-rows.ts";
 import { isIntegral, typeText, type DataType } from "../../plan/data-type.ts";
 import { signatureOf } from "../../plan/functions/js-call.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";

@@ -1,0 +1,231 @@
+import type { Int } from "./schema.ts";
+import type { Decimal, Interval, Timestamp } from "../rows/values.ts";
+
+declare const valueType: unique symbol;
+declare const nameType: unique symbol;
+declare const frameMark: unique symbol;
+
+/** Column types of a frame by name. Integers with at most 32 bits are {@link Int}. */
+export type Shape = { readonly [name: string]: unknown };
+
+/** Rows of a frame without declared columns. */
+export type Row = { readonly [name: string]: unknown };
+
+/** An expression with a value in each row. `V`: its type in JavaScript; `never`: unknown to the compiler. */
+export interface Valued<V> {
+  readonly [valueType]: V;
+}
+
+/** An expression with a name. */
+export interface Named<V, N extends string> extends Valued<V> {
+  readonly [nameType]: N;
+}
+
+export type ValueIn<E> = E extends Valued<infer V> ? V : never;
+
+/** Any frame, for functions that only read it. */
+export interface AnyFrame {
+  readonly [frameMark]: true;
+}
+
+/** `null` where a value may be NULL. */
+export type NullIn<V> = [V] extends [never] ? null : null extends V ? null : never;
+
+/** Values that can be used as expressions. */
+export type Literal = string | number | bigint | boolean | Date | Decimal | Timestamp | Interval | Uint8Array | null;
+
+export type Numeric = number | bigint | Decimal;
+export type Moment = Date | Timestamp;
+
+type Kin<V> = V extends Numeric ? Numeric : V extends Moment ? Moment : V extends boolean ? boolean : V;
+
+/** Values that can be compared with a value of type `V`. */
+export type Operand<V> = [V] extends [never]
+  ? Literal | Valued<unknown>
+  : Kin<NonNullable<V>> | Valued<Kin<NonNullable<V>> | null>;
+
+/** The value type of an operand. */
+export type OperandValue<B> = B extends Valued<infer V> ? V : LiteralValue<B>;
+
+/** The column type of a literal. Integers are {@link Int}. */
+export type LiteralValue<B> = B extends number
+  ? IsIntegral<B> extends true
+    ? Int
+    : number
+  : B extends string
+    ? string
+    : B extends bigint
+      ? bigint
+      : B extends boolean
+        ? boolean
+        : B;
+
+/** `null` if either operand can be NULL. */
+export type EitherNull<V, B> = NullIn<V> | (B extends Valued<infer W> ? NullIn<W> : B extends null ? null : never);
+
+export type NumericOperand<V> = [V] extends [never] ? Numeric | Valued<unknown> : Numeric | Valued<Numeric | null>;
+
+/**
+ * Values that can be added to a value of type `V`: numbers to numbers, and intervals to dates, timestamps and
+ * intervals.
+ */
+export type Addend<V> = [V] extends [never]
+  ? Numeric | Interval | Valued<unknown>
+  : NonNullable<V> extends Date
+    ? Interval | number | Valued<Interval | Int | null>
+    : NonNullable<V> extends Timestamp | Interval
+      ? Interval | Valued<Interval | null>
+      : Numeric | Valued<Numeric | null>;
+
+/**
+ * Values that can be subtracted from a value of type `V`: like {@link Addend}, and dates or timestamps from each other.
+ */
+export type Subtrahend<V> = [V] extends [never]
+  ? Addend<V> | Moment
+  : NonNullable<V> extends Moment
+    ? Addend<V> | Moment | Valued<Moment | null>
+    : Addend<V>;
+
+/** The type of a difference. The difference of two dates or timestamps is an interval. */
+export type Difference<V, B> = [V] extends [never]
+  ? Added<V, B>
+  : NonNullable<V> extends Moment
+    ? B extends Moment
+      ? Interval | NullIn<V>
+      : B extends Valued<infer W>
+        ? [W] extends [never]
+          ? never
+          : NonNullable<W> extends Moment
+            ? Interval | EitherNull<V, B>
+            : Added<V, B>
+        : Added<V, B>
+    : Added<V, B>;
+
+/** The type of a sum. */
+export type Added<V, B> = NonNullable<V> extends Moment | Interval ? V | EitherNull<V, B> : Arithmetic<V, B>;
+
+/** The type of an arithmetic expression: the wider of both operand types. */
+export type Arithmetic<V, B> = [V] extends [never]
+  ? never
+  : B extends Valued<infer W>
+    ? [W] extends [never]
+      ? never
+      : Wider<NonNullable<V>, NonNullable<W>> | NullIn<V> | NullIn<W>
+    : WithLiteral<NonNullable<V>, B> | NullIn<V>;
+
+/** The type of a quotient: a decimal for decimals, otherwise a double. */
+export type Quotient<V, B> = [V] extends [never]
+  ? never
+  : B extends Valued<infer W>
+    ? [W] extends [never]
+      ? never
+      : QuotientOf<NonNullable<V>, NonNullable<W>> | NullIn<V> | NullIn<W>
+    : QuotientOf<NonNullable<V>, B> | NullIn<V>;
+
+type QuotientOf<A, B> =
+  Wider<A, B extends number ? (IsIntegral<B> extends true ? Int : B) : B> extends Decimal ? Decimal : number;
+
+type IsDouble<A> = A extends Int ? false : A extends number ? true : false;
+
+type Wider<A, B> = true extends IsDouble<A> | IsDouble<B>
+  ? number
+  : Extract<A | B, Decimal> extends never
+    ? Extract<A | B, bigint> extends never
+      ? Int
+      : bigint
+    : Decimal;
+
+/** An integer literal takes the type of the column, and a fraction makes a double. */
+type WithLiteral<A, B> = B extends Int
+  ? Wider<A, B>
+  : B extends number
+    ? number extends B
+      ? IsDouble<A> extends true
+        ? number
+        : A | number
+      : IsIntegral<B> extends true
+        ? A
+        : number
+    : B extends bigint | Decimal
+      ? Wider<A, B>
+      : never;
+
+type IsIntegral<B extends number> = B extends Int ? true : `${B}` extends `${bigint}` ? true : false;
+
+/** The type of a sum over rows: 64 bits for integers, a decimal for decimals, a double for doubles. */
+export type SumOf<V> = [V] extends [never]
+  ? never
+  : NonNullable<V> extends Int | bigint
+    ? bigint
+    : NonNullable<V> extends Decimal
+      ? Decimal
+      : number;
+
+export type AverageOf<V> = [V] extends [never] ? never : NonNullable<V> extends Decimal ? Decimal : number;
+
+/** The type of a value in rows. Integers are plain numbers, and unknown types are `unknown`. */
+export type Plain<V> = [V] extends [never] ? unknown : PlainValue<V>;
+
+type PlainValue<V> = V extends Int
+  ? number
+  : V extends string | number | bigint | boolean | null | undefined | Date | Uint8Array | Decimal | Timestamp | Interval
+    ? V
+    : V extends ReadonlyMap<infer K, infer W>
+      ? ReadonlyMap<PlainValue<K>, PlainValue<W>>
+      : V extends readonly (infer E)[]
+        ? readonly PlainValue<E>[]
+        : V extends object
+          ? { readonly [K in keyof V]: PlainValue<V[K]> }
+          : V;
+
+/** Rows of a frame. */
+export type RowOf<S> = string extends keyof S ? Row : { -readonly [K in keyof S]: Plain<S[K]> };
+
+/** Shows an intersection as a single object type. */
+export type Flat<T> = { readonly [K in keyof T]: T[K] } & {};
+
+/**
+ * Like {@link Flat}, but built from a list of entries, so that it does not refer to `T`. Otherwise the type of a frame would nest those of
+ * all earlier steps, and the compiler would give up on long pipelines.
+ */
+export type Detached<T> = Flat<string extends keyof T ? T : Rebuilt<T> extends infer U extends T ? U : T>;
+
+/** Matches any `this` unless `S` is generic. The compiler cannot see through {@link Detached} then, so a second overload has `Flat`. */
+export type UnlessGeneric<S> = S extends object ? unknown : never;
+
+type Rebuilt<T> = [T[keyof T] & undefined] extends [never] ? FromEntries<Entries<T, keyof T>> : WithOptional<T>;
+type WithOptional<T, O extends keyof T = OptionalKeys<T, keyof T>> = FromEntries<Entries<T, Exclude<keyof T, O>>> &
+  Partial<FromEntries<Entries<Required<T>, O>>>;
+type OptionalKeys<T, K extends keyof T> = K extends unknown ? (T extends Record<K, unknown> ? never : K) : never;
+type Entry<K, V> = { readonly key: K; readonly value: V };
+type Entries<T, K extends keyof T> = K extends unknown ? Entry<K, T[K]> : never;
+type FromEntries<E extends Entry<PropertyKey, unknown>> = { readonly [P in E as P["key"]]: P["value"] };
+
+/** A struct `V` that has the fields `F` after a change of the fields `K`. Unknown if `V` is, or if a field is nested. */
+export type ChangedStruct<V, K extends string, F> = [V] extends [never]
+  ? never
+  : [Extract<K, `${string}.${string}`>] extends [never]
+    ? Flat<F> | NullIn<V>
+    : never;
+
+/** A value after `collectJson`. */
+export type JsonOf<V> = V extends bigint
+  ? number | string
+  : V extends Int
+    ? number
+    : V extends number
+      ? number | null
+      : V extends Date | Timestamp | Decimal | Interval | Uint8Array
+        ? string
+        : V extends ReadonlyMap<unknown, infer W>
+          ? Record<string, JsonOf<W>>
+          : V extends readonly (infer E)[]
+            ? JsonOf<E>[]
+            : V extends object
+              ? { -readonly [K in keyof V]: JsonOf<V[K]> }
+              : V;
+
+/** Column types of rows from the program: numbers are doubles, and dates are instants. */
+export type ShapeOfRows<R> = { readonly [K in keyof R]: Stored<R[K]> };
+
+type Stored<V> = V extends undefined ? null : V extends Date ? Timestamp : V extends boolean ? boolean : V;

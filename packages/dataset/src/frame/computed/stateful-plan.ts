@@ -1,0 +1,65 @@
+import type { AnyFunction } from "@tutti/runtime";
+import { checkFunction } from "../../base/check-argument.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { PlanNode } from "../../plan/plan-node.ts";
+import { shorten } from "../../base/shorten.ts";
+import { computedPlan, keyColumn } from "./computed-rows.ts";
+import type { FrameSession } from "../session/frame-host.ts";
+import type { GroupParts } from "../groups/grouped-frame-handle.ts";
+import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import type { Struct } from "../columns/schema.ts";
+import { Groups, updateGroups } from "./update-groups.ts";
+
+export interface StatefulParts {
+  readonly update: unknown;
+  readonly columns: unknown;
+  readonly read: (plan: PlanNode, signal: AbortSignal | undefined) => AsyncIterable<Record<string, unknown>>;
+}
+
+/** Creates the plan of `mapWithState`. In a single run, the function is called once for each key, without a state. */
+export function statefulPlan(
+  session: FrameSession,
+  { input, keys, groupingSets, pivot }: GroupParts,
+  { update, columns, read }: StatefulParts,
+): PlanNode {
+  checkFunction("mapWithState", update);
+  const { state, rows } = (columns ?? {}) as Partial<Record<"state" | "rows", Struct<unknown>>>;
+  if (!Array.isArray(state?.schema) || !Array.isArray(rows?.schema))
+    throw new DatasetError(
+      "invalid-argument",
+      `mapWithState: columns must be { state: struct(…), rows: struct(…) }, got ${shorten(columns)}`,
+    );
+  if (groupingSets.length !== 1 || pivot !== undefined || keys.length === 0)
+    throw new DatasetError(
+      "invalid-plan",
+      "mapWithState requires groupBy with at least one key, and does not support pivot, rollup or cube",
+    );
+  const keyed = session.node({
+    kind: "withColumns",
+    input,
+    columns: keys.map((expression, index) => ({ name: keyColumn(index), expression })),
+  });
+  const named = session.node({ kind: "project", input, columns: keys });
+  const { schema } = rows;
+  const plan = session.later(schema, async (signal) => {
+    const groups = new Groups(await columnNames(session, named), undefined);
+    for await (const row of read(keyed, signal)) groups.add(row);
+    const updated = updateGroups(groups.all, update as AnyFunction);
+    return rowsInMemory(
+      updated.flatMap((one) => one.rows),
+      schema,
+    );
+  });
+  return computedPlan(plan, {
+    kind: "groups",
+    input: keyed,
+    keyCount: keys.length,
+    keys: named,
+    state: state.schema,
+    update: update as AnyFunction,
+  });
+}
+
+async function columnNames(session: FrameSession, plan: PlanNode): Promise<readonly string[]> {
+  return (await session.analyze(plan)).schema.map(({ name }) => name);
+}

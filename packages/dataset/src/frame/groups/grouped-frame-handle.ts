@@ -1,0 +1,86 @@
+import { warnOfSurplusArguments } from "../../base/surplus-arguments.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { Expression, LiteralValue } from "../../plan/expression.ts";
+import { functionOf } from "../../plan/functions/catalogue.ts";
+import type { AggregateNode, PlanNode, PlanShape } from "../../plan/plan-node.ts";
+import { shorten } from "../../base/shorten.ts";
+import { literalOf } from "../columns/column-handle.ts";
+import { namedColumns } from "../frame-arguments.ts";
+
+export interface GroupParts {
+  readonly input: PlanNode;
+  readonly keys: readonly Expression[];
+  readonly groupingSets: readonly (readonly number[])[];
+  readonly pivot?: NonNullable<AggregateNode["pivot"]>;
+}
+
+/** The implementation of groups. */
+export interface GroupedHandle {
+  agg(make: unknown): unknown;
+  count(): unknown;
+  sum(...names: readonly string[]): unknown;
+  avg(...names: readonly string[]): unknown;
+  min(...names: readonly string[]): unknown;
+  max(...names: readonly string[]): unknown;
+  pivot(name: string, values?: readonly unknown[]): GroupedHandle;
+  mapWithState(update: unknown, columns: unknown): unknown;
+}
+
+/** The functions of a frame that its groups use. */
+export interface GroupHost {
+  readonly derive: (shape: PlanShape) => unknown;
+  readonly mapWithState: (parts: GroupParts, update: unknown, columns: unknown) => unknown;
+}
+
+export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedHandle {
+  const { derive } = host;
+  const aggregate = (aggregates: readonly Expression[]): unknown => derive({ kind: "aggregate", ...parts, aggregates });
+  const ofNames =
+    (name: string) =>
+    (...names: readonly string[]): unknown => {
+      if (names.length === 0)
+        throw new DatasetError("invalid-argument", `${name} on grouped data requires at least one column name`);
+      return aggregate(names.map((one) => ({ kind: "call", name, args: [{ kind: "column", path: [one] }] })));
+    };
+  const methods: GroupedHandle = {
+    agg: (make) => {
+      checkNotFunctionNames(make);
+      const columns = namedColumns("agg", make);
+      if (columns.length === 0) throw new DatasetError("invalid-argument", "agg requires at least one aggregate");
+      return aggregate(columns.map(({ name, expression }) => ({ kind: "alias", input: expression, name })));
+    },
+    count: () => aggregate([{ kind: "alias", name: "count", input: { kind: "call", name: "count", args: [] } }]),
+    sum: ofNames("sum"),
+    avg: ofNames("avg"),
+    min: ofNames("min"),
+    max: ofNames("max"),
+    pivot: (name, values) => {
+      const column: Expression = { kind: "column", path: [name] };
+      if (values === undefined) return createGroupedFrame({ ...parts, pivot: { column } }, host);
+      if (!Array.isArray(values) || values.length === 0) {
+        throw new DatasetError("invalid-argument", `pivot: values must be a non-empty array, got ${shorten(values)}`);
+      }
+      const literals = values.map((value): LiteralValue => literalOf(value));
+      return createGroupedFrame({ ...parts, pivot: { column, values: literals } }, host);
+    },
+    mapWithState: (update, columns) => host.mapWithState(parts, update, columns),
+  };
+  return warnOfSurplusArguments("groups", methods, {
+    counts: { sum: Infinity, avg: Infinity, min: Infinity, max: Infinity },
+    hints: { agg: "return all aggregates in one object", count: "to count the values of a column, use agg" },
+  });
+}
+
+/** Rejects `agg({ price: "max" })` of PySpark and pandas, whose strings would be constants. */
+function checkNotFunctionNames(given: unknown): void {
+  const values: unknown[] = typeof given === "object" && given !== null ? Object.values(given) : [];
+  const isFunctionName = (value: unknown): boolean =>
+    typeof value === "string" &&
+    (functionOf(value.toLowerCase())?.kind === "aggregate" ||
+      /^(mean|average|std|stddev|var|variance|size|nunique)$/i.test(value));
+  if (!values.every((value) => typeof value === "string") || !values.some(isFunctionName)) return;
+  throw new DatasetError(
+    "invalid-argument",
+    `agg: the aggregates must be columns, as in agg(() => ({ highest: max("price") })), got ${shorten(given)}`,
+  );
+}

@@ -1,0 +1,81 @@
+import type { Literal, Flat, Shape } from "../columns/column-types.ts";
+import type { Columns, DataFrame, NamedColumns, ShapeOfColumns } from "../data-frame.ts";
+import type { StateColumns, UpdateState } from "../computed/keyed-state.ts";
+
+type NamesOf<S, V> = { [K in keyof S & string]: NonNullable<S[K]> extends V ? K : never }[keyof S & string];
+type NumericName<S> = string extends keyof S ? string : NamesOf<S, number | bigint | object>;
+
+/** Groups of a frame's rows. `K`: the keys. */
+export interface GroupedFrame<S extends Shape, K> {
+  /** Returns one row for each group, with the keys and these aggregates. */
+  agg<const R extends NamedColumns>(aggregates: (c: Columns<S>) => R): DataFrame<Flat<K & ShapeOfColumns<R>>>;
+  /** Returns the number of rows of each group as `count`. */
+  count(): DataFrame<Flat<K & { readonly count: bigint }>>;
+  /** `sum`, `avg`, `min` and `max` aggregate columns under names such as `sum(price)`. */
+  sum(...names: readonly NumericName<S>[]): DataFrame;
+  /** Returns the average of each named column, as `avg(name)`. */
+  avg(...names: readonly NumericName<S>[]): DataFrame;
+  /** Returns the minimum of each named column, as `min(name)`. */
+  min(...names: readonly (keyof S & string)[]): DataFrame;
+  /** Returns the maximum of each named column, as `max(name)`. */
+  max(...names: readonly (keyof S & string)[]): DataFrame;
+  /**
+   * Calls a function for each group, which can keep a state for its key. On a stream, it is called for the keys of each batch, and for
+   * those whose `timeoutAt` has passed. In a single run, it is called once for each key. It runs in this process. Spark: `flatMapGroupsWithState` and
+   * `transformWithState`.
+   *
+   * ```ts
+   * import { createContext, struct, t } from "@tutti/dataset";
+   *
+   * const tutti = createContext();
+   * const visits = tutti.createDataFrame([{ user: "ada", page: "/" }, { user: "ada", page: "/docs" }]);
+   * const totals = visits.groupBy("user").mapWithState(
+   *   ({ key, rows, state }) => {
+   *     const pages = (state?.pages ?? 0) + rows.length;
+   *     return { state: { pages }, rows: [{ user: key.user, pages }] };
+   *   },
+   *   { state: struct({ pages: t.int }), rows: struct({ user: t.string, pages: t.int }) },
+   * );
+   * console.log(await totals.collect()); // => [ { user: 'ada', pages: 2 } ]
+   * await tutti.close();
+   * ```
+   */
+  mapWithState<T extends Shape, R extends Shape>(
+    update: UpdateState<S, K, T, R>,
+    columns: StateColumns<T, R>,
+  ): DataFrame<R>;
+  /**
+   * The aggregates once for each value that a column has, in a column of its name, in order. A query for the values runs before the
+   * first action. The compiler does not know the names of the columns.
+   */
+  pivot(name: keyof S & string): OpenPivotedFrame<S>;
+  /** The same for these values. */
+  pivot<const V extends readonly Literal[]>(name: keyof S & string, values: V): PivotedFrame<S, K, V>;
+}
+
+type PivotName<V> = V extends string ? V : V extends number | bigint | boolean ? `${V}` : string;
+
+/** Groups with a column for each value that occurs. */
+export interface OpenPivotedFrame<S extends Shape> {
+  /** With a single aggregate, columns have the names of the values; with several, `value_name`. */
+  agg(aggregates: (c: Columns<S>) => NamedColumns): DataFrame;
+}
+
+/** Groups with a column for each given value. */
+export interface PivotedFrame<S extends Shape, K, V extends readonly unknown[]> {
+  /** With a single aggregate, columns have the names of the values; with several, `value_name`. */
+  agg<const R extends NamedColumns>(
+    aggregates: (c: Columns<S>) => R,
+  ): DataFrame<
+    Flat<
+      K & {
+        readonly [
+          N in IsOne<keyof R> extends true ? PivotName<V[number]> : `${PivotName<V[number]>}_${keyof R & string}`
+        ]: ShapeOfColumns<R>[keyof R] | null;
+      }
+    >
+  >;
+}
+
+type IsOne<K> = [K] extends [UnionToIntersection<K>] ? true : false;
+type UnionToIntersection<K> = (K extends unknown ? (key: K) => void : never) extends (key: infer I) => void ? I : never;

@@ -1,0 +1,264 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FileFormat } from "../../plan/plan-node.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import { shorten } from "../../base/shorten.ts";
+import { optionChecker } from "../../base/option-checker.ts";
+import { isFileContent } from "../../files/spool.ts";
+import { encodingOf } from "../../formats/text/text-encoding.ts";
+import { textFormatOf } from "../../formats/text/text-format.ts";
+import type { Row, Shape } from "../columns/column-types.ts";
+import type { DataFrame } from "../data-frame.ts";
+import { createFrame } from "../data-frame-handle.ts";
+import type { FrameSession } from "../session/frame-host.ts";
+import type { Struct } from "../columns/schema.ts";
+import { planOfSource } from "../tables/source-scan.ts";
+import type { TableSource } from "../tables/table-source.ts";
+
+/** Decides how malformed rows and values are handled. */
+export type MalformedMode =
+  /** They are errors. The default here, so that no row is lost unnoticed. Spark's default is `permissive`. */
+  | "failFast"
+  /** Malformed values are NULL. Short rows are filled with NULL. */
+  | "permissive"
+  /** Malformed rows are left out. */
+  | "dropMalformed";
+
+/** Which files of a directory are read. */
+export interface FileReadOptions {
+  /**
+   * True if the data files of a Delta Lake, Iceberg or Hudi table are read without its log, including deleted and outdated rows. Also
+   * ignores `_spark_metadata`. Default: false, which rejects such tables.
+   */
+  readonly rawFiles?: boolean;
+}
+
+/** How text files are decoded. */
+export interface TextReadOptions extends FileReadOptions {
+  /**
+   * Encoding of the files, such as `windows-1252` or `utf-16le`. Default: UTF-8 or UTF-16, which are detected. A byte-order mark in a
+   * file is stronger than this option.
+   */
+  readonly encoding?: string;
+}
+
+/** How CSV files are read. */
+export interface CsvReadOptions extends TextReadOptions {
+  /** True if the first line has the names of the columns. Default: true (Spark: false). */
+  readonly header?: boolean;
+  /** Between values. Default: detected as comma, semicolon, tab or `|`. Spark: `sep`. */
+  readonly separator?: string;
+  /** Around values that contain separators. Default: `"`. Empty: quotes are part of the text. */
+  readonly quote?: string;
+  /** Before a quote in a quoted value. Default: the quote itself, or a backslash if the file has one there. */
+  readonly escape?: string;
+  /** Spark needs it for quoted values with line breaks. The embedded engine reads them with either value. */
+  readonly multiLine?: boolean;
+  /** Lines that begin with this character are skipped. Default: no line is. */
+  readonly comment?: string;
+  /** Number of lines to skip before the header, or before the first row. Default: 0. */
+  readonly skipRows?: number;
+  /** A text that means NULL, besides nothing between two separators. */
+  readonly nullValue?: string;
+  /** Between a number and its fraction. Default: a point. */
+  readonly decimal?: "." | ",";
+  /** Between groups of three digits, such as `,` in `1,234.50`. Default: numbers have no groups. */
+  readonly thousands?: string;
+  /** Without a schema: whether types are guessed from the first rows. Default: true (Spark: false). Otherwise all columns are text. */
+  readonly inferSchema?: boolean;
+  /** Form of dates, `dd/MM/yyyy` as in Spark or `%d/%m/%Y` as in C. Default: ISO 8601. Without it, other forms stay text. */
+  readonly dateFormat?: string;
+  /** Form of timestamps, as for `dateFormat`. */
+  readonly timestampFormat?: string;
+  /** The handling of malformed rows and values. Spark: `mode`. */
+  readonly mode?: MalformedMode;
+}
+
+/** How JSON and JSON lines are read. */
+export interface JsonReadOptions extends TextReadOptions {
+  /** Spark needs it for objects and arrays over several lines. The embedded engine reads them with either value. */
+  readonly multiLine?: boolean;
+  /** Form of dates, as for CSV. Default: ISO 8601. */
+  readonly dateFormat?: string;
+  /** Form of timestamps, as for CSV. */
+  readonly timestampFormat?: string;
+  /** The handling of malformed rows and values. Spark: `mode`. */
+  readonly mode?: MalformedMode;
+}
+
+/** How Parquet files become a frame. */
+export interface ParquetReadOptions extends FileReadOptions {
+  /** True if the frame has the columns of all files, and not only those of the first. Default: false. */
+  readonly mergeSchema?: boolean;
+}
+
+type Paths = string | readonly string[] | Uint8Array | AsyncIterable<Uint8Array | string>;
+
+/**
+ * Reads files as frames. A path names a file, a directory or a glob; a name that exists is never taken for a glob. Hidden files are
+ * skipped, and `.gz` and `.zst` are decompressed. Directories `name=value` below the path become columns, and files that a filter on
+ * them excludes are not opened. Nothing is read before an action, or before a schema is asked for.
+ *
+ * Instead of a path, a method takes the content of one file as a buffer or a stream. That is copied to a temporary file at once.
+ */
+export interface FrameReader<S extends Shape = Row> {
+  /** Declares the columns. Their types are then known to the compiler, and every value is checked while it is read. */
+  schema<R extends Shape>(struct: Struct<R>): FrameReader<R>;
+  /** Reads Parquet files: a path, a directory, a glob, or a list of them. */
+  parquet(paths: Paths, options?: ParquetReadOptions): DataFrame<S>;
+  /** Reads CSV files: a path, a directory, a glob, or a list of them. */
+  csv(paths: Paths, options?: CsvReadOptions): DataFrame<S>;
+  /** Reads one JSON object a line, or an array of objects. */
+  json(paths: Paths, options?: JsonReadOptions): DataFrame<S>;
+  /** Reads one row a line, in the column `value`. */
+  text(paths: Paths, options?: TextReadOptions): DataFrame<{ readonly value: string }>;
+  /** Reads a table of a database or a table format, such as those of `@tutti/connectors`. Each query reads it again. */
+  from<Part>(source: TableSource<Part>): DataFrame<S>;
+}
+
+/** `basePath`: the paths are single files, and the `name=value` directories below this directory are columns. */
+export function createFrameReader(session: FrameSession, schema?: Schema, basePath?: string): FrameReader {
+  const scan = <F>(format: FileFormat, paths: Paths, given?: object): F => {
+    const isContent = isFileContent(paths);
+    const names = isContent ? [] : checkPaths(format, paths);
+    const options = {
+      ...checkReadOptions(`read.${format}`, { format, options: given ?? {} }),
+      ...(basePath !== undefined && { basePath }),
+      // Other machines do not see the temporary file.
+      ...(isContent && { isSpooled: true }),
+    };
+    const { encoding } = options as { readonly encoding?: string };
+    return createFrame<F>(
+      session,
+      session.node({
+        kind: "scan",
+        format,
+        paths: isContent ? session.spool(paths, { ending: format, encoding: encoding && encodingOf(encoding) }) : names,
+        options,
+        ...(format === "text" ? { schema: textSchema } : schema === undefined ? {} : { schema }),
+      }),
+    );
+  };
+  return {
+    schema: <R extends Shape>(struct: Struct<R>) => {
+      if (!Array.isArray(struct?.schema)) {
+        throw new DatasetError("invalid-argument", `schema: expected a struct({ … }), got ${shorten(struct)}`);
+      }
+      return createFrameReader(session, struct.schema) as unknown as FrameReader<R>;
+    },
+    parquet: (paths, options) => scan("parquet", paths, options),
+    csv: (paths, options) => scan("csv", paths, options),
+    json: (paths, options) => scan("json", paths, options),
+    text: (paths, options) => scan("text", paths, options),
+    from(source, ...rest: readonly unknown[]) {
+      // `sources.map(read.from)` passes an index.
+      if (typeof rest[0] === "object")
+        throw new DatasetError(
+          "invalid-argument",
+          "read.from takes no options; pass them to the source, as in deltaTable(path, options)",
+        );
+      const input = planOfSource(session, source);
+      return createFrame(session, schema === undefined ? input : session.node({ kind: "conform", input, schema }));
+    },
+  };
+}
+
+const textSchema: Schema = [{ name: "value", type: { kind: "string" }, nullable: false }];
+
+/** Returns true if a value is allowed for an option. */
+type OptionCheck = readonly [isAllowed: (value: unknown) => boolean, wanted: string];
+
+const flag: OptionCheck = [(value) => typeof value === "boolean", "a boolean"];
+const text: OptionCheck = [(value) => typeof value === "string", "a string"];
+const character: OptionCheck = [(value) => typeof value === "string" && /^[^\r\n]$/u.test(value), "a single character"];
+const characterOrNone: OptionCheck = [
+  (value) => value === "" || character[0](value),
+  "a single character or an empty string",
+];
+const modes: readonly unknown[] = ["failFast", "permissive", "dropMalformed"];
+
+const textOptions: Readonly<Record<string, OptionCheck>> = { encoding: text, rawFiles: flag };
+const valueOptions: Readonly<Record<string, OptionCheck>> = {
+  ...textOptions,
+  multiLine: flag,
+  dateFormat: text,
+  timestampFormat: text,
+  mode: [(value) => modes.includes(value), `one of ${modes.join(", ")}`],
+};
+
+const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCheck>>>> = {
+  parquet: { mergeSchema: flag, rawFiles: flag },
+  csv: {
+    header: flag,
+    separator: [(value) => typeof value === "string" && /^[^\r\n]{1,4}$/u.test(value), "one to four characters"],
+    quote: characterOrNone,
+    escape: characterOrNone,
+    comment: characterOrNone,
+    skipRows: [(value) => Number.isSafeInteger(value) && Number(value) >= 0, "a non-negative integer"],
+    nullValue: text,
+    decimal: [(value) => value === "." || value === ",", '"." or ","'],
+    thousands: character,
+    inferSchema: flag,
+    ...valueOptions,
+  },
+  json: valueOptions,
+  text: textOptions,
+};
+
+function checkPaths(format: FileFormat, paths: string | readonly string[]): readonly string[] {
+  const list = typeof paths === "string" ? [paths] : paths;
+  if (
+    Array.isArray(list) &&
+    list.length > 0 &&
+    list.every((one) => typeof one === "string" && one !== "" && !one.includes("\0"))
+  )
+    return list;
+  throw new DatasetError(
+    "invalid-argument",
+    `read.${format}: paths must be a non-empty string or a non-empty array of such strings, or a buffer or a stream, got ${shorten(paths)}`,
+  );
+}
+
+/** Our options by the names that Spark and pandas use. */
+const peerNames: Readonly<Record<string, string>> = {
+  sep: "separator",
+  delimiter: "separator",
+  charset: "encoding",
+  na_values: "nullValue",
+  maxFilesPerTrigger: "filesPerBatch",
+  maxBytesPerTrigger: "bytesPerBatch",
+  ignoreMissingFiles: "missingFiles",
+};
+
+interface ReadOptionParts {
+  readonly format: FileFormat;
+  readonly options: object;
+  /** Further options of the caller, which checks their values itself. */
+  readonly otherNames?: Readonly<Record<string, true>>;
+}
+
+/** Throws for an unknown option or an invalid value. Returns the options of the format. */
+export function checkReadOptions(
+  caller: string,
+  { format, options, otherNames }: ReadOptionParts,
+): Readonly<Record<string, string | number | boolean>> {
+  const known = knownOptions[format];
+  const names = { ...known, ...otherNames };
+  const aliases = Object.fromEntries(Object.entries(peerNames).filter(([, name]) => name in names));
+  const foreign = { schema: { remedy: "call schema(…) first" } };
+  optionChecker<Record<string, unknown>>(names, { isStrict: true, aliases, foreign })(
+    caller,
+    options as Record<string, unknown>,
+  );
+  const invalid = (rule: string): DatasetError => new DatasetError("invalid-argument", `${caller}: ${rule}`);
+  const given = Object.entries(options).filter(([name, value]) => value !== undefined && name in known);
+  for (const [name, value] of given) {
+    const [isAllowed, wanted] = known[name] as OptionCheck;
+    if (!isAllowed(value)) throw invalid(`${name} must be ${wanted}, got ${shorten(value)}`);
+  }
+  const checked = Object.fromEntries(given) as Readonly<Record<string, string | number | boolean>>;
+  if (typeof checked["encoding"] === "string") encodingOf(checked["encoding"]);
+  const { decimal = ".", thousands } = checked;
+  if (decimal === thousands) throw invalid(`decimal and thousands must differ, got ${shorten(decimal)} for both`);
+  textFormatOf(checked);
+  return checked;
+}

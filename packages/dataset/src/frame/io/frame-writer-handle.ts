@@ -1,0 +1,323 @@
+import type { Readable } from "node:stream";
+import { warnOnce } from "@tutti/stdx";
+import { streamOfFile } from "../../files/spool.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { indexOfName } from "../../plan/analyze/scope.ts";
+import type { PlanNode } from "../../plan/plan-node.ts";
+import type { FileFormat } from "../../plan/plan-node.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { shorten } from "../../base/shorten.ts";
+import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
+import { reportingAbort } from "../../base/aborted.ts";
+import { signalOf } from "../session/query-signal.ts";
+import type { QueryOptions } from "../data-frame.ts";
+import type { FrameSession } from "../session/frame-host.ts";
+import type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame-writer.ts";
+import type { SaveMode } from "../../files/save-mode.ts";
+import { checkCount } from "../../base/check-argument.ts";
+import { layoutOf, layoutOfWrite } from "./row-layout.ts";
+import { checkTexts } from "../frame-arguments.ts";
+import { checkQueryOptions, checkSinkOptions, checkTableOptions } from "../frame-options.ts";
+import { writeToSink } from "../tables/write-to-sink.ts";
+import { createEncoder } from "../../formats/text/text-encoder.ts";
+import { encodingOf } from "../../formats/text/text-encoding.ts";
+import { typeText, type DataType, type Schema } from "../../plan/data-type.ts";
+
+interface WriterState {
+  readonly mode: SaveMode;
+  readonly partitionBy: readonly string[];
+}
+
+/** The values of each option. undefined: they are checked elsewhere. */
+export const writeOptionValues: Readonly<Record<keyof WriteOptions, readonly unknown[] | undefined>> = {
+  compression: ["none", "snappy", "gzip", "zstd"],
+  header: [true, false],
+  separator: undefined,
+  escape: ['"', "\\"],
+  formulas: ["keep", "text"],
+  decimal: [".", ","],
+  dateFormat: undefined,
+  timestampFormat: undefined,
+  nullValue: undefined,
+  encoding: undefined,
+  lineEnding: ["\n", "\r\n"],
+  byteOrderMark: [true, false],
+  singleFile: [true, false],
+  fileBytesMax: undefined,
+  signal: undefined,
+  timeoutMs: undefined,
+  onProgress: undefined,
+};
+
+const checkNames: OptionChecker<WriteOptions> = optionChecker<WriteOptions>(writeOptionValues, {
+  isStrict: true,
+  aliases: {
+    sep: "separator",
+    delimiter: "separator",
+    codec: "compression",
+    lineSep: "lineEnding",
+    bom: "byteOrderMark",
+    maxRecordsPerFile: "fileBytesMax",
+  },
+  foreign: { mode: { remedy: "call write.mode(…)" }, partitionBy: { remedy: "call write.partitionBy(…)" } },
+});
+
+/** Throws if an option has a value that the format does not support. */
+export function checkWriteValues(caller: string, format: FileFormat, options: WriteOptions): void {
+  for (const [name, allowed] of Object.entries(writeOptionValues)) {
+    const value = options[name as keyof WriteOptions];
+    const values = name === "compression" && format !== "parquet" ? ["none", "gzip", "zstd"] : allowed;
+    if (value === undefined || values === undefined || values.includes(value)) continue;
+    const wanted = values.map((one) => JSON.stringify(one)).join(", ");
+    throw new DatasetError("invalid-argument", `${caller}: ${name} must be one of ${wanted}, got ${shorten(value)}`);
+  }
+  if (options.fileBytesMax !== undefined) checkCount(`${caller}: fileBytesMax`, options.fileBytesMax, 1);
+  checkSpelling(caller, format, options);
+}
+
+const stringOptions = ["dateFormat", "timestampFormat", "nullValue", "encoding"] as const;
+
+/** The options that decide how CSV spells its values. */
+export const spellingOptions: readonly Exclude<keyof WriteOptions, keyof QueryOptions>[] = [
+  ...stringOptions,
+  "decimal",
+  "lineEnding",
+  "byteOrderMark",
+];
+
+function checkSpelling(caller: string, format: FileFormat, options: WriteOptions): void {
+  const invalid = (rule: string): DatasetError => new DatasetError("invalid-argument", `${caller}: ${rule}`);
+  const given = spellingOptions.find((name) => options[name] !== undefined);
+  if (given !== undefined && format !== "csv") throw invalid(`${given} is an option of CSV, got the format ${format}`);
+  for (const name of stringOptions) {
+    const value = options[name];
+    if (value !== undefined && typeof value !== "string")
+      throw invalid(`${name} must be a string, got ${shorten(value)}`);
+  }
+  const { encoding, byteOrderMark, nullValue = "", separator = "," } = options;
+  const breaksRows = nullValue !== "" && [separator, '"', "\n", "\r"].some((one) => nullValue.includes(one));
+  if (breaksRows && nullValue !== '""')
+    throw invalid(
+      `nullValue must be one CSV field without separators, quotes or line breaks, got ${shorten(nullValue)}`,
+    );
+  if (encoding === undefined) return;
+  createEncoder(encoding);
+  if (byteOrderMark === true && !encodingOf(encoding).startsWith("utf-")) {
+    throw invalid(`with byteOrderMark, the encoding must be UTF-8 or UTF-16, got ${encoding}`);
+  }
+}
+
+const modes: readonly SaveMode[] = ["append", "overwrite", "ignore", "errorIfExists"];
+
+/** `frame.write`, behind its types. */
+export function createFrameWriter(
+  session: FrameSession,
+  plan: PlanNode,
+  state: WriterState = { mode: "errorIfExists", partitionBy: [] },
+): FrameWriter {
+  const write =
+    (format: FileFormat) =>
+    (directory: string, options?: WriteOptions): Promise<WrittenFrame> =>
+      writeFrame({ session, plan, state, format }, directory, options ?? {});
+  const toStream = (format: FileFormat, options?: WriteOptions) =>
+    streamFrame({ session, plan, state, format }, options ?? {});
+  return {
+    mode(mode) {
+      if (!modes.includes(mode))
+        throw new DatasetError(
+          "invalid-argument",
+          `the save mode must be one of ${modes.join(", ")}, got ${shorten(mode)}`,
+        );
+      return createFrameWriter(session, plan, { ...state, mode });
+    },
+    partitionBy: (...names) => createFrameWriter(session, plan, { ...state, partitionBy: names }),
+    parquet: write("parquet"),
+    csv: write("csv"),
+    json: write("json"),
+    text: write("text"),
+    toStream,
+    toBuffer: async (format, options) => Buffer.concat(await toStream(format, options).toArray()),
+    async to(sink, given) {
+      const options = checkSinkOptions("write.to", given);
+      const call = { sink, ...state, stream: undefined, signal: signalOf(options), onProgress: options.onProgress };
+      const rowCount = await writeToSink(session, plan, call);
+      return { table: sink.name, rowCount };
+    },
+    saveAsTable: (table, options = {}) => writeTable({ session, plan, state, isInsert: false }, table, options ?? {}),
+    insertInto: (table, options = {}) => writeTable({ session, plan, state, isInsert: true }, table, options ?? {}),
+  };
+}
+
+interface TableParts extends Omit<WriteParts, "format"> {
+  readonly isInsert: boolean;
+}
+
+async function writeTable(
+  { session, plan, state, isInsert }: TableParts,
+  table: string,
+  given: TableOptions,
+): Promise<WrittenTable> {
+  const { format, ...options } = isInsert
+    ? checkQueryOptions("insertInto", given)
+    : checkTableOptions("saveAsTable", given);
+  checkTexts(isInsert ? "insertInto" : "saveAsTable", [table, format ?? ""]);
+  const engine = await session.host.engine();
+  if (engine.saveTable === undefined) {
+    const what =
+      "the embedded engine has no catalog of tables; write files instead, such as with write.parquet(directory)";
+    throw new DatasetError("invalid-argument", what);
+  }
+  const signal = signalOf(options);
+  const resolved = await session.resolve(plan, signal);
+  await session.keep(resolved, signal);
+  // Rows are added to a table that exists, unless the caller says otherwise.
+  const mode = isInsert && state.mode === "errorIfExists" ? "append" : state.mode;
+  const target = {
+    table,
+    mode,
+    format,
+    isInsert,
+    partitionBy: partitionNames(resolved, state),
+    layout: layoutOfWrite(plan, resolved.schema),
+  };
+  const run = { signal, onProgress: options.onProgress, local: session.rowsOf(resolved) };
+  return { table, rowCount: await engine.saveTable(resolved, target, run) };
+}
+
+/** Returns the partition columns in the spelling of the frame. */
+function partitionNames({ schema }: ResolvedPlan, { partitionBy }: WriterState): readonly string[] {
+  return partitionBy.map((name) => schema[indexOfName(schema, name)]?.name ?? name);
+}
+
+interface WriteParts {
+  readonly session: FrameSession;
+  readonly plan: PlanNode;
+  readonly state: WriterState;
+  readonly format: FileFormat;
+}
+
+async function writeFrame(
+  { session, plan, state, format }: WriteParts,
+  directory: string,
+  options: WriteOptions,
+): Promise<WrittenFrame> {
+  checkNames(`write.${format}`, options);
+  checkWriteValues(`write.${format}`, format, options);
+  if (options.singleFile === true && (state.partitionBy.length > 0 || state.mode === "append")) {
+    throw new DatasetError(
+      "invalid-argument",
+      'singleFile cannot be combined with partitionBy or the save mode "append"',
+    );
+  }
+  const signal = signalOf(options);
+  const resolved = await session.resolve(plan, signal);
+  const partitionBy = partitionNames(resolved, state);
+  checkColumns(resolved, format, partitionBy);
+  warnOfNullValue(
+    resolved.schema.filter(({ name }) => !partitionBy.includes(name)),
+    options,
+  );
+  const layout = layoutOfWrite(plan, resolved.schema);
+  if (options.singleFile === true && isDivided(plan, options)) {
+    throw new DatasetError(
+      "invalid-argument",
+      "singleFile cannot be combined with fileBytesMax, or with repartition into several parts",
+    );
+  }
+  const engine = await session.host.engine();
+  await session.keep(resolved, signal);
+  const run = { signal, onProgress: options.onProgress, local: session.rowsOf(resolved) };
+  const rowCount = await reportingAbort(
+    () => engine.save(resolved, { directory, mode: state.mode, format, options, partitionBy, layout }, run),
+    signal,
+  );
+  return { directory, rowCount };
+}
+
+/** True if the plan or the options ask for several files. */
+function isDivided(plan: PlanNode, { fileBytesMax }: WriteOptions): boolean {
+  const layout = layoutOf(plan);
+  return fileBytesMax !== undefined || (layout?.isMaximum === false && layout.count > 1);
+}
+
+const formats: readonly FileFormat[] = ["csv", "json", "text", "parquet"];
+
+function streamFrame(parts: WriteParts, options: WriteOptions): Readable {
+  const { format, state } = parts;
+  if (!formats.includes(format))
+    throw new DatasetError(
+      "invalid-argument",
+      `the format must be one of ${formats.join(", ")}, got ${shorten(format)}`,
+    );
+  if (state.partitionBy.length > 0 || options.singleFile === false)
+    throw new DatasetError(
+      "invalid-argument",
+      "a stream or a buffer is a single file, so partitionBy and singleFile: false do not apply",
+    );
+  if (isDivided(parts.plan, options))
+    throw new DatasetError(
+      "invalid-argument",
+      "a stream or a buffer is a single file, so fileBytesMax and repartition do not apply; remove them, or call coalesce(1) last",
+    );
+  checkNames(`write.${format}`, options);
+  checkWriteValues(`write.${format}`, format, options);
+  return streamOfFile(async (file, closed) => {
+    const signal = options.signal === undefined ? closed : AbortSignal.any([options.signal, closed]);
+    await writeFrame({ ...parts, state: { ...state, mode: "errorIfExists" } }, file, {
+      ...options,
+      singleFile: true,
+      signal,
+    });
+  });
+}
+
+const wholeNumber = /^-?\d+$/;
+const fraction = /^(?:-?\d+[.,]\d+|nan|-?inf)$/;
+const timestamp = /^\d{4}-\d\d-\d\d \d\d:/;
+
+/** The default CSV spelling of the types other than strings. */
+const spellings: Partial<Record<DataType["kind"], RegExp>> = {
+  boolean: /^(?:true|false)$/,
+  byte: wholeNumber,
+  short: wholeNumber,
+  int: wholeNumber,
+  long: wholeNumber,
+  float: fraction,
+  double: fraction,
+  decimal: /^-?\d+(?:[.,]\d+)?$/,
+  date: /^\d{4}-\d\d-\d\d$/,
+  timestamp,
+  timestampNtz: timestamp,
+};
+
+/** Readers tell a value from the `nullValue` by its quotes only in columns of strings. */
+function warnOfNullValue(stored: Schema, { nullValue = "" }: WriteOptions): void {
+  const field = stored.find(({ type }) => spellings[type.kind]?.test(nullValue) === true);
+  if (field === undefined) return;
+  warnOnce(
+    `write.csv: nullValue ${shorten(nullValue)} is a possible value of column ${JSON.stringify(field.name)}, and such a value is read back as NULL; use a nullValue such as "NA"`,
+  );
+}
+
+function checkColumns({ schema }: ResolvedPlan, format: FileFormat, partitionBy: readonly string[]): void {
+  const stored = schema.filter(({ name }) => !partitionBy.includes(name));
+  if (format === "text" && stored.length > 0 && (stored.length > 1 || stored[0]?.type.kind !== "string")) {
+    throw new DatasetError(
+      "schema-mismatch",
+      `write.text requires exactly one column of type string besides the partition columns, got ${stored.map(({ type }) => typeText(type)).join(", ")}`,
+    );
+  }
+  if (partitionBy.length >= schema.length) {
+    throw new DatasetError(
+      "invalid-argument",
+      "partitionBy cannot use all columns, because the files must contain at least one",
+    );
+  }
+  const nested = schema.find(({ type }) => ["array", "map", "struct", "interval"].includes(type.kind));
+  if (format === "csv" && nested !== undefined) {
+    throw new DatasetError(
+      "unsupported-type",
+      `CSV does not support the type ${typeText(nested.type)} of column ${JSON.stringify(nested.name)}; write JSON or Parquet instead`,
+    );
+  }
+}

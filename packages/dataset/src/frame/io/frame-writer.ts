@@ -1,0 +1,90 @@
+import type { Readable } from "node:stream";
+import type { SaveMode } from "../../files/save-mode.ts";
+import type { QueryOptions } from "../data-frame.ts";
+import type { TableSink } from "../tables/table-sink.ts";
+
+/** A written output. */
+export interface WrittenFrame {
+  /** The directory, or the file with `singleFile`. */
+  readonly directory: string;
+  /** Number of written rows. */
+  readonly rowCount: number;
+}
+
+/** A written table. */
+export interface WrittenTable {
+  /** Name of the table. */
+  readonly table: string;
+  /** Number of written rows. */
+  readonly rowCount: number;
+}
+
+/** Options for writing a table of a catalog. */
+export interface TableOptions extends QueryOptions {
+  /** The format of a new table, such as `delta`. Default: that of the cluster. */
+  readonly format?: string;
+}
+
+/** How files are written. */
+export interface WriteOptions extends QueryOptions {
+  /** Default: snappy for Parquet, none for other formats, which have gzip and zstd. */
+  readonly compression?: "none" | "snappy" | "gzip" | "zstd";
+  /** CSV: true if the first line has the names of the columns. Default: true. */
+  readonly header?: boolean;
+  /** CSV: between values. Default: a comma. Spark: `sep`. */
+  readonly separator?: string;
+  /** CSV: before a quote in a value. Default: another quote, as Excel and pandas read it. Spark reads a backslash. */
+  readonly escape?: '"' | "\\";
+  /**
+   * CSV: `text` writes an apostrophe before strings that spreadsheets may run as formulas. They begin with a tab or a line break, or
+   * with `=`, `+`, `-` or `@`, also in full width or after spaces. Default: `keep` writes values as they are.
+   */
+  readonly formulas?: "keep" | "text";
+  /** CSV: between a number and its fraction. Default: a point. */
+  readonly decimal?: "." | ",";
+  /** CSV: form of dates, `dd/MM/yyyy` as in Spark or `%d/%m/%Y` as in C. Default: ISO 8601. */
+  readonly dateFormat?: string;
+  /** CSV: form of timestamps, as for `dateFormat`, in the time zone of the context. */
+  readonly timestampFormat?: string;
+  /** CSV: the string for NULL. Default: nothing between two separators. */
+  readonly nullValue?: string;
+  /** CSV: UTF-8, UTF-16 or a single-byte encoding such as `windows-1252`. A character that it lacks is an error. Default: UTF-8. */
+  readonly encoding?: string;
+  /** CSV: default `\n`. Spark: `lineSep`. */
+  readonly lineEnding?: "\n" | "\r\n";
+  /** CSV: true if each file starts with a byte order mark, by which Excel recognizes UTF-8. Default: false. */
+  readonly byteOrderMark?: boolean;
+  /** True if the path is the name of one file instead of a directory. A single task writes it. Default: false. */
+  readonly singleFile?: boolean;
+  /**
+   * Starts another file before one exceeds this size. Files end after whole batches of about 2,000 rows, so a small limit can be exceeded,
+   * with a warning. Default: no limit. Spark: `maxRecordsPerFile`.
+   */
+  readonly fileBytesMax?: number;
+}
+
+/** Writes a frame into a directory, which appears whole or not at all. */
+export interface FrameWriter {
+  /** Default: errorIfExists. */
+  mode(mode: SaveMode): FrameWriter;
+  /** Writes a directory `name=value` for each value of these columns. NULL and the empty text are the same there, as in Spark. */
+  partitionBy(...names: readonly string[]): FrameWriter;
+  /** Runs the query and writes its rows as Parquet. */
+  parquet(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
+  /** Runs the query and writes its rows as CSV. */
+  csv(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
+  /** Writes one JSON object a line. `NaN` is a text, because JSON has no number for it. */
+  json(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
+  /** Writes the only column, a text, one line for each row. */
+  text(directory: string, options?: WriteOptions): Promise<WrittenFrame>;
+  /** Returns the content of a single file. The query starts at the first read, and runs into a temporary file. Destroy the stream to cancel it. */
+  toStream(format: "csv" | "json" | "text" | "parquet", options?: WriteOptions): Readable;
+  /** Returns the content of a single file. */
+  toBuffer(format: "csv" | "json" | "text" | "parquet", options?: WriteOptions): Promise<Buffer>;
+  /** Writes to a table of a database or a table format, such as those of `@tutti/connectors`. */
+  to<Part, Result>(sink: TableSink<Part, Result>, options?: QueryOptions): Promise<WrittenTable>;
+  /** Writes a table of a cluster's catalog, and creates it if it does not exist. Only frames of Spark have a catalog. */
+  saveAsTable(table: string, options?: TableOptions): Promise<WrittenTable>;
+  /** Adds the rows to a table that exists. Columns go to its columns by position. `mode("overwrite")` replaces its rows. */
+  insertInto(table: string, options?: QueryOptions): Promise<WrittenTable>;
+}

@@ -1,0 +1,109 @@
+import type { ColumnBatch } from "../../plan/column-batch.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import type { Expression } from "../../plan/expression.ts";
+import type { FileFormat, RowLayout, ScanNode } from "../../plan/plan-node.ts";
+import type { ResolvedPlan, TextFlow, TextPlan } from "../../plan/resolved-plan.ts";
+import type { FrameSplit } from "../../rdd/frame-split.ts";
+import type { QueryOptions } from "../data-frame.ts";
+import type { WriteOptions } from "../io/frame-writer.ts";
+import type { SaveMode } from "../../files/save-mode.ts";
+import type { AnyTableSink, TableWrite, WriteJob } from "../tables/table-sink.ts";
+
+/** Rows in memory, by column. */
+export interface RowsInMemory {
+  readonly schema: Schema;
+  readonly rowCount: number;
+  readonly columns: readonly (readonly unknown[])[];
+}
+
+export interface QueryRun {
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: QueryOptions["onProgress"] | undefined;
+  /** True if the caller keeps all rows, so that the engine need not hand them out as it computes them. */
+  readonly keepsAllRows?: boolean;
+  /** Rows in memory that the plan reads, by the ids of their attachments. */
+  readonly local: ReadonlyMap<string, RowsInMemory>;
+}
+
+export interface SchemaRun extends QueryRun {
+  /** Conditions that hold for all rows that are used of a scan. The engine may infer the columns without the files that they exclude. */
+  readonly conditions?: readonly Expression[];
+}
+
+/** The destination of a written result. */
+export interface SaveTarget {
+  /** The output directory. It appears whole or not at all. */
+  readonly directory: string;
+  readonly mode: SaveMode;
+  readonly format: FileFormat;
+  readonly options: Omit<WriteOptions, keyof QueryOptions>;
+  /** Columns whose values name the folders of the files, outermost first. Empty: no folders. */
+  readonly partitionBy: readonly string[];
+  /** undefined: the engine decides the number of files. */
+  readonly layout?: RowLayout | undefined;
+}
+
+/** A table of the engine's catalog. */
+export interface TableTarget {
+  /** The name with its catalog and schema, such as `prod.sales.daily`. */
+  readonly table: string;
+  readonly mode: SaveMode;
+  /** The format of a new table. undefined: the engine's own choice. */
+  readonly format: string | undefined;
+  readonly partitionBy: readonly string[];
+  readonly layout?: RowLayout | undefined;
+  /** True if the table must exist. Columns then go to its columns by position. */
+  readonly isInsert: boolean;
+}
+
+/** A write that a sink has begun. */
+export interface SinkTarget {
+  readonly sink: AnyTableSink;
+  readonly job: WriteJob;
+  readonly write: TableWrite<unknown, unknown>;
+}
+
+/** The outcome of the tasks of a write. */
+export interface StagedRows {
+  /** The argument of the commit. */
+  readonly results: readonly unknown[];
+  readonly rowCount: number;
+}
+
+/** Details of a plan that {@link FrameEngine.explain} can show. `profile` runs the plan and shows times and rows. */
+export type ExplainDetail = "tables" | "stages" | "text" | "profile";
+
+/** The port behind which an engine runs analysed plans. An engine refuses the nodes and functions that it lacks. */
+export interface FrameEngine {
+  /** Returns the columns of files, or of a text in the engine's own language. Does not run the text. */
+  readonly schemaOf: (source: ScanNode | TextPlan, run: SchemaRun) => Promise<Schema>;
+  /** Called unless a query on the scan directly follows `schemaOf`. Until then, the engine may keep its listing for that query. */
+  readonly forgetFiles?: (scan: ScanNode) => void;
+  /** Returns the parts of a text as the engine must run them. Default: unchanged. */
+  readonly partsOf?: (text: TextPlan) => Promise<readonly string[]>;
+  /** Parses a text, and finds out how it uses the inputs that are streams. undefined: the engine does not run streams. */
+  readonly flowOf?: (text: TextPlan, streams: readonly number[]) => Promise<TextFlow>;
+  readonly run: (plan: ResolvedPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;
+  /** Computes a result once and keeps it. Nodes of the kind `kept` read it by this id. Returns its number of rows, if that is known. */
+  readonly keep: (plan: ResolvedPlan, id: string, run: QueryRun) => Promise<number | undefined>;
+  /** Releases kept results. Ignores unknown ids. */
+  readonly drop: (ids: readonly string[]) => Promise<void>;
+  /** Writes a result and returns its number of rows. */
+  readonly save: (plan: ResolvedPlan, target: SaveTarget, run: QueryRun) => Promise<number>;
+  /** Writes a result to a table and returns its number of rows. undefined: the engine has no catalog. */
+  readonly saveTable?: (plan: ResolvedPlan, target: TableTarget, run: QueryRun) => Promise<number>;
+  /** Runs the tasks of a write to a sink, without committing it. undefined: the engine cannot call sinks. */
+  readonly stage?: (plan: ResolvedPlan, target: SinkTarget, run: QueryRun) => Promise<StagedRows>;
+  /** Describes how the engine runs a plan. undefined: the engine has no such detail, or runs the plan as a single stage. */
+  readonly explain: (plan: ResolvedPlan, detail: ExplainDetail, run: QueryRun) => Promise<string | undefined>;
+  /** The quote around names in the engine's SQL. Default: the double quote. */
+  readonly nameQuote?: "`";
+  /** Heading of the detail `text`. Default: SQL. */
+  readonly textTitle?: string;
+  /** Cuts a result into about `count` parts for the tasks of an RDD. */
+  readonly split: (plan: ResolvedPlan, count: number, run: QueryRun) => Promise<readonly FrameSplit[]>;
+  /** Removes the local copies of files that will not be read again. */
+  readonly releaseFiles?: (names: readonly string[]) => Promise<void>;
+  /** Removes temporary files. Called when the context closes. */
+  readonly close?: () => Promise<void>;
+}

@@ -1,0 +1,236 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { PlanNode } from "../../plan/plan-node.ts";
+import { suggest } from "../../plan/nearest-names.ts";
+import type { Rdd } from "../../rdd/rdd.ts";
+import { shorten } from "../../base/shorten.ts";
+import type { AnyFrame, Literal, Row, Shape, ShapeOfRows } from "../columns/column-types.ts";
+import type { DataFrame } from "../data-frame.ts";
+import type { FrameEngine } from "./frame-engine.ts";
+import { createFrame, frameOfRdd } from "../data-frame-handle.ts";
+import { createFrameSession, type FrameHost, type FrameSession, type SqlDialect } from "./frame-host.ts";
+import { createFrameReader, type FrameReader } from "../io/frame-reader.ts";
+import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import { withHoles, type SqlText } from "../sql/sql-holes.ts";
+import { sqlParts } from "../sql/sql-parameters.ts";
+import type { RowOf } from "../columns/column-types.ts";
+import type { Struct } from "../columns/schema.ts";
+import { planOfInput, type SqlAccess } from "../sql/spark-sql-inputs.ts";
+import { planOfStatement } from "../sql/spark-sql-statements.ts";
+import { parseSparkSql } from "../sql/spark-sql-text.ts";
+import { planOfSource } from "../tables/source-scan.ts";
+
+/** The views of a context. */
+export interface Catalog {
+  /** Returns the names of the views. */
+  listTables(): readonly string[];
+  /** True if a view has this name. */
+  tableExists(name: string): boolean;
+  /** Removes a view. Returns false if it does not exist. */
+  dropTempView(name: string): boolean;
+}
+
+/** Values and frames of an SQL text, by name or in order. */
+export type SqlParameters = Readonly<Record<string, SqlParameter>> | readonly SqlParameter[];
+
+type SqlParameter = SqlValue | AnyFrame;
+type SqlValue = Literal | readonly SqlValue[];
+
+/** Creates frames. */
+export interface FrameSource {
+  /** Creates frames from files and tables. */
+  readonly read: FrameReader;
+  /** Lists and drops views. */
+  readonly catalog: Catalog;
+  /**
+   * Creates a frame of rows of the program. With a struct, the rows are checked against it. Without one, their values
+   * decide the types: numbers are doubles, bigints are 64-bit integers, and dates are instants.
+   */
+  createDataFrame<S extends Shape>(rows: Iterable<RowOf<S>>, schema: Struct<S>): DataFrame<S>;
+  createDataFrame<R extends object>(rows: Iterable<R>): DataFrame<ShapeOfRows<R>>;
+  /** Creates a frame of rows from an async source. The rows are in memory. */
+  readRows<S extends Shape>(rows: AsyncIterable<RowOf<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
+  /** Runs a job and creates a frame of the elements of an RDD, which must be objects. The rows are in memory. */
+  rddToFrame<S extends Shape>(rdd: Rdd<RowOf<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
+  /** Creates a frame with the column `id`: integers from `start` to `end`, without `end`. Default of `start`: 0. */
+  rangeFrame(end: number | bigint): DataFrame<{ readonly id: bigint }>;
+  rangeFrame(start: number | bigint, end: number | bigint, step?: number | bigint): DataFrame<{ readonly id: bigint }>;
+  /** Returns a view by its name, or a table of the context's option `catalog`, such as `db.sales`. */
+  table(name: string): DataFrame;
+  /**
+   * Runs a statement in Spark SQL. It has the same meaning in this process, on workers, on streams and on Spark. `${frame}` inserts
+   * a relation, and any other `${value}` inserts a value, never text of the query. The text can also name views.
+   *
+   * ```ts
+   * import { createContext } from "@tutti/dataset";
+   *
+   * const tutti = createContext();
+   * const sales = tutti.createDataFrame([{ shop: "north", units: 2 }, { shop: "north", units: 3 }]);
+   * const totals = tutti.sparkSql`select shop, sum(units) as units from ${sales} where units > ${1} group by shop`;
+   * console.log(await totals.first()); // => { shop: 'north', units: 5 }
+   * await tutti.close();
+   * ```
+   */
+  sparkSql<S extends Shape = Row>(parts: TemplateStringsArray, ...holes: readonly SqlParameter[]): DataFrame<S>;
+  /** The same for a string. `:name` is a value or a frame of `parameters`; with an array, each `?` is the next one. */
+  sparkSql<S extends Shape = Row>(text: string, parameters?: SqlParameters): DataFrame<S>;
+  /**
+   * Runs SQL of the engine on frames, or Spark SQL if the context has `sqlDialect: "spark"`.
+   * `${frame}` inserts a relation, and any other `${value}` inserts a value, never
+   * text of the query. The text can also name views. It cannot read anything else.
+   */
+  sql<S extends Shape = Row>(parts: TemplateStringsArray, ...holes: readonly SqlParameter[]): DataFrame<S>;
+  /**
+   * The same for a text that the program holds. `:name` in it is a value or a frame of the second argument; with an array, each
+   * `?` is the next one.
+   */
+  sql<S extends Shape = Row>(text: string, parameters: SqlParameters): DataFrame<S>;
+}
+
+interface SourceParts extends Pick<
+  FrameHost,
+  | "checkOpen"
+  | "newKey"
+  | "toRdd"
+  | "createRdd"
+  | "slotCount"
+  | "isRemote"
+  | "startStream"
+  | "reportStream"
+  | "timeZone"
+  | "lacksJsFunctions"
+> {
+  /** Called once, when a frame first needs the engine. */
+  readonly openEngine: () => Promise<FrameEngine>;
+  readonly sqlDialect: SqlDialect | undefined;
+  readonly sqlAccess: SqlAccess;
+}
+
+/** The frames of a context, and what the context must call. */
+export interface Frames {
+  readonly source: FrameSource;
+  readonly session: FrameSession;
+  readonly rddToFrame: (rdd: Pick<Rdd<unknown>, "collect">, schema: Struct<unknown>) => unknown;
+  readonly close: () => Promise<void>;
+}
+
+/** Creates the frames of one context. */
+export function createFrameSource({ openEngine, sqlDialect = "duckdb", sqlAccess, ...parts }: SourceParts): Frames {
+  const views: FrameHost["views"] = new Map();
+  let loading: Promise<FrameEngine> | undefined;
+  const engine = async (): Promise<FrameEngine> => {
+    parts.checkOpen();
+    return await (loading ??= openEngine());
+  };
+  const session: FrameSession = createFrameSession({
+    ...parts,
+    engine,
+    loadedEngine: () => loading,
+    views,
+    sqlDialect,
+    planOfInput: (input, sql) => planOfInput(input, { sql, session, access: sqlAccess }),
+  });
+  const sparkSql = <F>(texts: unknown, ...holes: readonly unknown[]): F =>
+    createFrame<F>(session, planOfStatement(session, parseSparkSql(texts, holes)));
+  const fromRows = <F>(rows: Iterable<unknown>, schema: Struct<unknown> | undefined): F => {
+    if (rows === null || typeof rows !== "object" || !(Symbol.iterator in rows)) {
+      throw new DatasetError(
+        "invalid-argument",
+        `createDataFrame: rows must be an array or another iterable, got ${shorten(rows)}`,
+      );
+    }
+    const list = Array.isArray(rows) ? (rows as readonly Row[]) : ([...rows] as Row[]);
+    return createFrame<F>(session, session.local(rowsInMemory(list, schema?.schema)));
+  };
+  const source: FrameSource = {
+    read: createFrameReader(session),
+    catalog: catalogOf(views),
+    createDataFrame: <F>(rows: Iterable<unknown>, schema?: Struct<unknown>): F => fromRows<F>(rows, schema),
+    async readRows(rows, schema) {
+      const list: unknown[] = [];
+      for await (const row of rows) list.push(row);
+      return fromRows(list, schema);
+    },
+    rddToFrame: async (rdd, schema) => fromRows(await rdd.collect(), schema),
+    rangeFrame(first: number | bigint, second?: number | bigint, step: number | bigint = 1) {
+      const [start, end] = second === undefined ? [0, first] : [first, second];
+      const [from, to, by] = [start, end, step].map(wholeText);
+      if (by === "0") throw new DatasetError("invalid-argument", "rangeFrame: step must not be 0");
+      return createFrame(session, session.node({ kind: "range", start: from ?? "", end: to ?? "", step: by ?? "" }));
+    },
+    table(name) {
+      const view = views.get(String(name).toLowerCase());
+      if (view !== undefined) return createFrame(session, view.plan);
+      const found = sqlAccess.catalog?.table(partsOfName(String(name)));
+      if (found !== undefined) return createFrame(session, planOfSource(session, found));
+      const names = Array.from(views.values(), (one) => one.name);
+      throw new DatasetError(
+        "unknown-table",
+        `view ${JSON.stringify(name)} not found; ${suggest(String(name), names)}`,
+      );
+    },
+    sparkSql,
+    sql:
+      sqlDialect === "spark"
+        ? sparkSql
+        : <F>(texts: unknown, ...holes: readonly unknown[]): F =>
+            createFrame<F>(session, sqlNode(session, sqlTextOf(texts, holes))),
+  };
+  return {
+    source,
+    session,
+    rddToFrame: (rdd, schema) => frameOfRdd(session, rdd, schema),
+    close: () => session.close(),
+  };
+}
+
+/** Throws `invalid-argument` unless the option `sqlDialect` is valid or missing. */
+export function checkSqlDialect(dialect: unknown): void {
+  if (dialect === undefined || dialect === "duckdb" || dialect === "spark") return;
+  throw new DatasetError("invalid-argument", `sqlDialect must be "duckdb" or "spark", got ${shorten(dialect)}`);
+}
+
+/** Splits a name at its dots. A part in backticks may contain dots. */
+function partsOfName(name: string): readonly string[] {
+  const parts = name.match(/`(?:[^`]|``)*`|[^.]+/g) ?? [];
+  return parts.map((part) => (/^`.*`$/s.test(part) ? part.slice(1, -1).replaceAll("``", "`") : part));
+}
+
+function wholeText(value: number | bigint): string {
+  if (typeof value === "bigint" || Number.isSafeInteger(value)) return String(value);
+  throw new DatasetError("invalid-argument", `rangeFrame: start, end and step must be integers, got ${shorten(value)}`);
+}
+
+function catalogOf(views: FrameHost["views"]): Catalog {
+  return {
+    listTables: () => Array.from(views.values(), ({ name }) => name).sort(),
+    tableExists: (name) => views.has(name.toLowerCase()),
+    dropTempView: (name) => views.delete(name.toLowerCase()),
+  };
+}
+
+/** The text of a tag, or one with parameters. */
+function sqlTextOf(texts: unknown, given: readonly unknown[]): SqlText {
+  if (typeof texts === "string") return sqlParts(texts, given[0]);
+  if (!Array.isArray(texts) || !("raw" in texts)) {
+    throw new DatasetError(
+      "invalid-argument",
+      "sql must be called as a tagged template, tutti.sql`select …`, or with a string and its parameters",
+    );
+  }
+  return { parts: texts as readonly string[], holes: given };
+}
+
+function sqlNode(session: FrameSession, given: SqlText): PlanNode {
+  const { parts, holes } = withHoles(given);
+  const text = parts.join(" ").toLowerCase();
+  return session.node({
+    kind: "sql",
+    // The text becomes a subquery, which cannot end with a semicolon.
+    parts: parts.map((part, index) => (index === holes.length ? part.replace(/;[\s;]*$/, "") : part)),
+    holes,
+    // Views whose name occurs in the text. The engine uses those that the query really reads.
+    views: [...session.host.views.values()]
+      .filter(({ name }) => text.includes(name.toLowerCase()))
+      .map(({ name, plan }) => ({ name, plan })),
+  });
+}

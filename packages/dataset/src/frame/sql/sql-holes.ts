@@ -1,0 +1,42 @@
+import type { Expression } from "../../plan/expression.ts";
+import type { SqlHole } from "../../plan/plan-node.ts";
+import { literalOf } from "../columns/column-handle.ts";
+import { findPlan } from "../frame-plan.ts";
+
+/** An SQL text, cut at the frames and values that the program inserts. */
+export interface SqlText {
+  readonly parts: readonly string[];
+  readonly holes: readonly unknown[];
+  /** How the program wrote each hole, such as `:name`. undefined: it is a tagged template. */
+  readonly labels?: readonly string[];
+}
+
+/** Converts the holes of a text. An array behind `IN` becomes its list of values, and any other array is one value. */
+export function withHoles({ parts, holes, labels }: SqlText): { parts: readonly string[]; holes: readonly SqlHole[] } {
+  const made = { parts: [parts[0] ?? ""], holes: [] as SqlHole[] };
+  const add = (hole: unknown, label: string | undefined, after: string): void => {
+    const plan = findPlan(hole);
+    const shape: SqlHole = plan === undefined ? { kind: "value", value: valueOf(hole) } : { kind: "frame", plan };
+    made.holes.push({ ...shape, ...(label !== undefined && { label }) });
+    made.parts.push(after);
+  };
+  for (const [index, hole] of holes.entries()) {
+    const after = parts[index + 1] ?? "";
+    const operator = Array.isArray(hole) ? /\bin\s*(\(?)\s*$/i.exec(parts[index] ?? "") : null;
+    if (operator === null) {
+      add(hole, labels?.[index], after);
+      continue;
+    }
+    const values = hole as readonly unknown[];
+    const [open, close] = operator[1] === "" ? ["(", `)${after}`] : ["", after];
+    made.parts.push(`${made.parts.pop()}${open}${values.length === 0 ? `SELECT NULL WHERE false${close}` : ""}`);
+    for (const [at, value] of values.entries()) add(value, "?", at === values.length - 1 ? close : ", ");
+  }
+  return made;
+}
+
+function valueOf(value: unknown): Expression {
+  return Array.isArray(value)
+    ? { kind: "call", name: "array", args: Array.from(value, valueOf) }
+    : { kind: "literal", value: literalOf(value) };
+}

@@ -1,0 +1,25 @@
+import type { Shape } from "../columns/column-types.ts";
+import type { DataFrame } from "../data-frame.ts";
+
+type FillValue = string | number | bigint | boolean;
+
+/** Methods for NULL and NaN. */
+export interface Gaps<S extends Shape> {
+  /** Drops rows in which any (or all) of these columns is NULL or NaN, or which have fewer than `presentMin` values. */
+  drop(options?: {
+    readonly how?: "any" | "all";
+    readonly presentMin?: number;
+    readonly columns?: readonly (keyof S & string)[];
+  }): DataFrame<S>;
+  /**
+   * Replaces NULL and NaN by a value: in all columns of its type, in the given columns, or with a different value for
+   * each column.
+   */
+  fill(value: FillValue, columns?: readonly (keyof S & string)[]): DataFrame<S>;
+  fill(values: { readonly [K in keyof S & string]?: FillValue }): DataFrame<S>;
+  /** Replaces values by others. */
+  replace<V extends FillValue | null>(
+    pairs: ReadonlyMap<V, V | null>,
+    columns?: readonly (keyof S & string)[],
+  ): DataFrame<S>;
+}
