@@ -1,10 +1,28 @@
 import { isTypedArray } from "node:util/types";
 
+/** Remembers for each prototype whether its instances have hidden state. */
+type ClassCache = WeakMap<object, boolean>;
+
+const sharedCache: ClassCache = new WeakMap();
+
 /**
  * Returns a deep copy of a value that its owner may reuse, as mappers of Hadoop do. Instances keep their class. Those whose state is not in
  * their properties cannot be copied, and are returned as they are.
  */
 export function deepCopy(value: unknown, copies?: Map<object, unknown>): unknown {
+  return copyWith(sharedCache, value, copies);
+}
+
+/**
+ * Returns a `deepCopy` with its own cache. A function that is sent to threads must call this one in its task, because the shared
+ * cache cannot be serialized.
+ */
+export function createDeepCopy(): (value: unknown) => unknown {
+  const cache: ClassCache = new WeakMap();
+  return (value) => copyWith(cache, value);
+}
+
+function copyWith(cache: ClassCache, value: unknown, copies?: Map<object, unknown>): unknown {
   if (typeof value !== "object" || value === null) return value;
   const known = copies?.get(value);
   if (known !== undefined) return known;
@@ -12,11 +30,11 @@ export function deepCopy(value: unknown, copies?: Map<object, unknown>): unknown
   if (isTypedArray(value)) return value.slice();
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype === Date.prototype) return new Date(value as Date);
-  const copy = emptyLike(value, prototype);
+  const copy = emptyLike(cache, value, prototype);
   if (copy === undefined) return value;
   let seen = copies;
   const copyOf = (part: unknown): unknown =>
-    typeof part === "object" && part !== null ? deepCopy(part, (seen ??= new Map()).set(value, copy)) : part;
+    typeof part === "object" && part !== null ? copyWith(cache, part, (seen ??= new Map()).set(value, copy)) : part;
   if (copy instanceof Map)
     for (const [key, part] of value as Map<unknown, unknown>) copy.set(copyOf(key), copyOf(part));
   else if (copy instanceof Set) for (const part of value as Set<unknown>) copy.add(copyOf(part));
@@ -35,28 +53,27 @@ export function deepCopy(value: unknown, copies?: Map<object, unknown>): unknown
 export function isCopyable(value: unknown): value is object {
   if (typeof value !== "object" || value === null) return false;
   const prototype = Object.getPrototypeOf(value) as object | null;
-  return isTypedArray(value) || knownPrototypes.has(prototype) || !hasHiddenState(prototype);
+  return isTypedArray(value) || knownPrototypes.has(prototype) || !hasHiddenState(sharedCache, prototype);
 }
 
 const knownPrototypes = new Set<unknown>([Array.prototype, Map.prototype, Set.prototype, Date.prototype]);
 
-function emptyLike(value: object, prototype: object | null): object | undefined {
+function emptyLike(cache: ClassCache, value: object, prototype: object | null): object | undefined {
   if (prototype === Array.prototype) return new Array<unknown>((value as unknown[]).length);
   if (prototype === Map.prototype) return new Map();
   if (prototype === Set.prototype) return new Set();
-  return hasHiddenState(prototype) ? undefined : (Object.create(prototype) as object);
+  return hasHiddenState(cache, prototype) ? undefined : (Object.create(prototype) as object);
 }
 
 /** Private fields, the forms in which compilers and programs imitate them with a `WeakMap`, and built-in classes. */
 const hiddenState = /\.#[\w$]|classPrivateField|__privateAdd|\.set\(this\b|\[native code\]/;
-const hidden = new WeakMap<object, boolean>();
 
-function hasHiddenState(prototype: object | null): boolean {
+function hasHiddenState(cache: ClassCache, prototype: object | null): boolean {
   if (prototype === null || prototype === Object.prototype) return false;
   const isHidden =
-    hidden.get(prototype) ??
+    cache.get(prototype) ??
     (hiddenState.test(String(prototype.constructor)) ||
-      hasHiddenState(Object.getPrototypeOf(prototype) as object | null));
-  hidden.set(prototype, isHidden);
+      hasHiddenState(cache, Object.getPrototypeOf(prototype) as object | null));
+  cache.set(prototype, isHidden);
   return isHidden;
 }

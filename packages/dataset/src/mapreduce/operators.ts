@@ -1,7 +1,7 @@
 import { canonicalKey } from "../rdd/key.ts";
 import type { PartitionOperator } from "../rdd/partition-steps.ts";
 import { jsonOf } from "../formats/text/json-text.ts";
-import { deepCopy } from "../base/deep-copy.ts";
+import { createDeepCopy } from "../base/deep-copy.ts";
 
 /** Passes a pair on. */
 export type Emit<K, V> = (key: K, value: V) => void;
@@ -38,6 +38,7 @@ interface MapSide {
 /** Returns what the tasks of the first half do: map each record, and combine what collects in a buffer. */
 export function mapSide({ openMapper, openCombiner, report, bufferSize }: MapSide): () => PartitionOperator {
   return () => {
+    const deepCopy = createDeepCopy();
     const counters: Record<string, number> = {};
     const count = (name: string, by: number): void => {
       counters[name] = (counters[name] ?? 0) + by;
