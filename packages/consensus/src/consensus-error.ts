@@ -1,3 +1,5 @@
+import { withoutCode } from "@tutti/stdx";
+
 /**
  * Stable error codes. Programs should use `code`, because messages may change.
  *
@@ -86,6 +88,11 @@ export class ConsensusError extends Error {
     this.code = code;
     this.maybeApplied = options.maybeApplied ?? false;
     this.answer = options.answer;
+  }
+
+  /** The message without the code at its start. */
+  get plainMessage(): string {
+    return withoutCode(this.message);
   }
 
   /** Wraps a thrown value in a ConsensusError and keeps it as the cause. Returns a ConsensusError unchanged. */

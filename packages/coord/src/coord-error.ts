@@ -1,3 +1,4 @@
+import { withoutCode } from "@tutti/stdx";
 import { type ErrorCodeName, errorNameOf } from "./protocol/error-codes.ts";
 
 /**
@@ -159,6 +160,11 @@ export class CoordError extends Error {
     this.operation = options.operation;
     this.maybeApplied = options.maybeApplied ?? false;
     this.index = options.index;
+  }
+
+  /** The message without the code at its start. */
+  get plainMessage(): string {
+    return withoutCode(this.message);
   }
 
   /** Wraps any thrown value, and keeps it as the cause. Returns a `CoordError` unchanged. */

@@ -1,3 +1,5 @@
+import { withoutCode } from "@tutti/stdx";
+
 /**
  * Reasons why a link failed or ended.
  *
@@ -31,6 +33,11 @@ export class LinkError extends Error {
   constructor(code: LinkErrorCode, message: string, options: ErrorOptions = {}) {
     super(`[${code}] ${message}`, options);
     this.code = code;
+  }
+
+  /** The message without the code at its start. */
+  get plainMessage(): string {
+    return withoutCode(this.message);
   }
 
   static from(thrown: unknown, code: LinkErrorCode): LinkError {

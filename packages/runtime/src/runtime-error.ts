@@ -1,3 +1,5 @@
+import { withoutCode } from "@tutti/stdx";
+
 /**
  * Stable error codes. Programs should use `code`, because messages may change.
  *
@@ -126,6 +128,11 @@ export class RuntimeError extends Error {
     super(`[${code}] ${message}`, options);
     this.code = code;
     this.refusal = options.refusal;
+  }
+
+  /** The message without the code at its start. */
+  get plainMessage(): string {
+    return withoutCode(this.message);
   }
 
   /** Wraps a thrown value in a RuntimeError and keeps it as the cause. */

@@ -13,3 +13,4 @@ export { createBackoff, retry, type Backoff, type RetryPolicy } from "./retry.ts
 export { showValue } from "./show-value.ts";
 export { warnOnce } from "./warn-once.ts";
 export { withValidCallback } from "./with-valid-callback.ts";
+export { withoutCode } from "./without-code.ts";

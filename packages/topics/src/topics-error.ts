@@ -1,3 +1,5 @@
+import { withoutCode } from "@tutti/stdx";
+
 /**
  * Stable error codes. Programs should use `code`, because messages may change.
  *
@@ -160,6 +162,11 @@ export class TopicsError extends Error {
     this.code = code;
   }
 
+  /** The message without the code at its start. */
+  get plainMessage(): string {
+    return withoutCode(this.message);
+  }
+
   /** Wraps any thrown value, and keeps it as the cause. Returns a `TopicsError` unchanged. */
   static from(thrown: unknown, code: TopicsErrorCode): TopicsError {
     if (thrown instanceof TopicsError) return thrown;
@@ -167,14 +174,9 @@ export class TopicsError extends Error {
   }
 }
 
-/** Returns the message of an error without its code. */
-export function reasonOf({ code, message }: TopicsError): string {
-  return message.slice(`[${code}] `.length);
-}
-
 /** Returns an error with the same code, whose message begins with a place. */
 export function errorAt(place: string, error: TopicsError, remedy?: string): TopicsError {
-  const message = `${place}: ${reasonOf(error)}${remedy === undefined ? "" : `; ${remedy}`}`;
+  const message = `${place}: ${error.plainMessage}${remedy === undefined ? "" : `; ${remedy}`}`;
   return new TopicsError(error.code, message, { cause: error.cause ?? error });
 }
 

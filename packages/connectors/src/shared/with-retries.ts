@@ -1,5 +1,5 @@
 import { DatasetError } from "@tutti/dataset";
-import { retry, showValue } from "@tutti/stdx";
+import { retry, showValue, withoutCode } from "@tutti/stdx";
 
 /** The option of all stores that have a server. */
 export interface ReconnectOptions {
@@ -60,5 +60,5 @@ export async function withRetries<T>(attempt: () => Promise<T>, options: RetryOp
 /** Returns the message of an error without its code. A failed connection to a name with several addresses has only a code. */
 export function messageOf(thrown: unknown): string {
   if (!(thrown instanceof Error)) return String(thrown);
-  return thrown.message.replace(/^\[[a-z-]+\] /, "") || String((thrown as { readonly code?: unknown }).code);
+  return withoutCode(thrown.message) || String((thrown as { readonly code?: unknown }).code);
 }

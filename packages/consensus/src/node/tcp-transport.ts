@@ -146,8 +146,7 @@ export async function openTcpTransport(options: TcpTransportOptions, version: nu
 
 function listenError(thrown: unknown): ConsensusError {
   if (!(thrown instanceof LinkError)) return ConsensusError.from(thrown, "listen-failed");
-  // Both classes put their code before the message.
-  return new ConsensusError("listen-failed", thrown.message.replace(/^\[[a-z-]+\] /, ""), { cause: thrown });
+  return new ConsensusError("listen-failed", thrown.plainMessage, { cause: thrown });
 }
 
 /** Creates a transport over other sockets than those of the system. `listening` settles once it listens. */

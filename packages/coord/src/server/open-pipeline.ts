@@ -70,8 +70,7 @@ const errorCodes: Partial<Record<ConsensusError["code"], CoordErrorCode>> = {
 export function coordErrorOf(thrown: unknown): CoordError {
   if (!(thrown instanceof ConsensusError)) return CoordError.from(thrown, "replica-stopped");
   const code = errorCodes[thrown.code];
-  // Remove the old code from the message, because `CoordError` adds it again.
-  if (code !== undefined) return new CoordError(code, thrown.message.slice(`[${code}] `.length), { cause: thrown });
+  if (code !== undefined) return new CoordError(code, thrown.plainMessage, { cause: thrown });
   return new CoordError("replica-stopped", thrown.message, { cause: thrown });
 }
 

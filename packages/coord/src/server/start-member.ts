@@ -89,7 +89,7 @@ function listenErrorOf(thrown: unknown): CoordError {
   if (!/ENOTFOUND|EAI_AGAIN/.test(error.message)) return error;
   const remedy =
     "if the name of this server resolves only later, set listenHost, or quorumListenOnAllIPs=true in zoo.cfg";
-  return new CoordError(error.code, `${error.message.slice(`[${error.code}] `.length)}; ${remedy}`, { cause: thrown });
+  return new CoordError(error.code, `${error.plainMessage}; ${remedy}`, { cause: thrown });
 }
 
 /**

@@ -1,4 +1,5 @@
 import { RuntimeError } from "@tutti/runtime";
+import { withoutCode } from "@tutti/stdx";
 import { hideSecrets } from "./hide-secrets.ts";
 
 /**
@@ -112,6 +113,11 @@ export class DatasetError extends Error {
     this.code = code;
   }
 
+  /** The message without the code at its start. */
+  get plainMessage(): string {
+    return withoutCode(this.message);
+  }
+
   /**
    * Converts an error of an executor, and keeps it as the cause. An error of this package that a task threw keeps its
    * code. Other errors of tasks become `task-failed`.
@@ -120,7 +126,7 @@ export class DatasetError extends Error {
     if (thrown instanceof DatasetError) return thrown;
     if (!(thrown instanceof RuntimeError)) return new DatasetError("task-failed", String(thrown), { cause: thrown });
     const code = codeWithin(thrown) ?? codesOfRuntime[thrown.code];
-    return new DatasetError(code, withoutCodes(thrown.message), { cause: rootOf(thrown) });
+    return new DatasetError(code, messageWithoutCodes(thrown), { cause: rootOf(thrown) });
   }
 }
 
@@ -150,14 +156,14 @@ const codesOfRuntime: Readonly<Record<RuntimeError["code"], DatasetErrorCode>> =
  * spilled.
  */
 function codeWithin(error: RuntimeError): DatasetErrorCode | undefined {
-  for (const { name, code } of causesOf(error) as (Error & { readonly code?: unknown })[]) {
+  for (const { name, code } of causesOf(error)) {
     if (name === "DatasetError") return code as DatasetErrorCode;
     if (name === "RuntimeError" && code === "spill-failed") return codesOfRuntime[code];
   }
   return undefined;
 }
 
-function causesOf(error: Error): Error[] {
+function causesOf(error: Error): (Error & { readonly code?: unknown })[] {
   const causes: Error[] = [];
   for (let cause = error.cause; cause instanceof Error && causes.length < 8; cause = cause.cause) causes.push(cause);
   return causes;
@@ -168,6 +174,10 @@ function rootOf(error: RuntimeError): Error {
   return (error.code === "task-failed" ? causesOf(error).at(-1) : undefined) ?? error;
 }
 
-function withoutCodes(message: string): string {
-  return message.replaceAll(/\[[a-z-]+\] /g, "");
+/** The message of a failed job quotes those of its causes. Other words in brackets are the user's, and stay. */
+function messageWithoutCodes(error: RuntimeError): string {
+  return causesOf(error).reduce(
+    (message, { code }) => (typeof code === "string" ? message.replaceAll(`[${code}] `, "") : message),
+    error.plainMessage,
+  );
 }

@@ -137,9 +137,7 @@ function readerOf(part: "key" | "value", form: unknown, timeZone: string): (reco
       return ofText(utf8.decode(bytes));
     } catch (thrown) {
       const isText = thrown instanceof DatasetError;
-      const reason = isText
-        ? thrown.message.replace(/^\[[a-z-]+\] /, "")
-        : `invalid UTF-8; read the raw bytes with ${part}: "bytes"`;
+      const reason = isText ? thrown.plainMessage : `invalid UTF-8; read the raw bytes with ${part}: "bytes"`;
       throw new DatasetError(
         "invalid-value",
         `cannot read the ${part} of the record at offset ${record.offset} of topic ${record.topic}, partition ${record.partition}: ${reason}`,

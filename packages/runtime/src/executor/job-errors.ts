@@ -1,3 +1,4 @@
+import { withoutCode } from "@tutti/stdx";
 import type { JobFailure } from "../core/job-events.ts";
 import type { JobGraph } from "../core/job.ts";
 import type { SchedulerOutcome } from "../core/scheduler.ts";
@@ -25,7 +26,7 @@ export function errorOfOutcome(
 ): RuntimeError {
   const options = { cause: thrown };
   if (outcome.kind === "outputsLost") {
-    const last = thrown instanceof Error ? `; last: ${withoutCode(thrown)}` : "";
+    const last = thrown instanceof Error ? `; last: ${withoutCode(thrown.message)}` : "";
     const what = `stage ${outcome.stage} (${stages[outcome.stage]?.name}): its outputs were lost ${outcome.runCount} times`;
     return new RuntimeError("block-lost", what + last, options);
   }
@@ -33,12 +34,12 @@ export function errorOfOutcome(
   const where = `stage ${task.stage} (${stages[task.stage]?.name}), partition ${task.partition}`;
   if (thrown instanceof RuntimeError) {
     if (causeOf(thrown) !== "task") {
-      const what = `${where}: ${attemptCount} attempts lost their worker; the last: ${withoutCode(thrown)}`;
+      const what = `${where}: ${attemptCount} attempts lost their worker; the last: ${thrown.plainMessage}`;
       return new RuntimeError("worker-lost", what, options);
     }
     if (thrown.code === "no-workers") return thrown;
     if (thrown.code === "out-of-memory")
-      return new RuntimeError("out-of-memory", `${where}: ${withoutCode(thrown)}`, options);
+      return new RuntimeError("out-of-memory", `${where}: ${thrown.plainMessage}`, options);
   }
   // Errors for bad input have their own code. An error of the user's function becomes the cause.
   const why = thrown instanceof Error ? thrown.message : String(thrown);
@@ -76,8 +77,4 @@ function cutStack(stack: string): string {
 
 function cut(text: string, charactersMax: number): string {
   return text.length > charactersMax ? `${text.slice(0, charactersMax - 1)}…` : text;
-}
-
-function withoutCode({ message }: Error): string {
-  return message.replace(/^\[[a-z-]+\] /, "");
 }

@@ -1,5 +1,6 @@
 import { inspect } from "node:util";
 import { deserialize, serialize } from "node:v8";
+import { withoutCode } from "@tutti/stdx";
 import { RuntimeError, type RuntimeErrorCode } from "../runtime-error.ts";
 import type { PortableError } from "./thread-messages.ts";
 
@@ -81,7 +82,7 @@ export function reviveError(ported: PortableError): Error {
 function construct({ name, message, code, cause, base, errors = [] }: PortableError): Error {
   const options = cause === undefined ? undefined : { cause: reviveError(cause) };
   if (name === "RuntimeError") {
-    return new RuntimeError(code as RuntimeErrorCode, message.replace(/^\[[a-z-]+\] /, ""), options);
+    return new RuntimeError(code as RuntimeErrorCode, withoutCode(message), options);
   }
   if (base === "AggregateError") return new AggregateError(errors.map(reviveError), message, options);
   if (base === "DOMException") return new DOMException(message, { name, ...options } as never);

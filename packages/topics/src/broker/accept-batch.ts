@@ -15,7 +15,7 @@ import { effectiveRows } from "../core/setting-rows.ts";
 import type { LogSettings } from "../core/topic-settings.ts";
 import { compress, compressions, decompress } from "../log/compression.ts";
 import { checkBatchRecords, timestampMsMaxOf } from "../log/read-records.ts";
-import { reasonOf, TopicsError } from "../topics-error.ts";
+import { TopicsError } from "../topics-error.ts";
 
 /** The sender of a batch. */
 export interface BatchOrigin {
@@ -101,7 +101,9 @@ function checkContent(batch: Uint8Array, header: BatchHeader): RecordsSummary {
   } catch (thrown) {
     const error = TopicsError.from(thrown, "corrupt-batch");
     // Clients would retry after `corrupt-batch`. The checksum is right, so that cannot help.
-    throw error.code === "corrupt-batch" ? new TopicsError("invalid-record", reasonOf(error), { cause: error }) : error;
+    throw error.code === "corrupt-batch"
+      ? new TopicsError("invalid-record", error.plainMessage, { cause: error })
+      : error;
   }
 }
 

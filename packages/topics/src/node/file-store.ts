@@ -46,7 +46,7 @@ export async function openFileStore(
     lock = await createFileDisk(directory).lock?.();
   } catch (thrown) {
     if (thrown instanceof ConsensusError && thrown.code === "storage-in-use") {
-      throw new TopicsError("storage-in-use", thrown.message.replace(/^\[.*?\] /, ""), { cause: thrown });
+      throw new TopicsError("storage-in-use", thrown.plainMessage, { cause: thrown });
     }
     throw TopicsError.from(thrown, "storage-failed");
   }

@@ -1,11 +1,11 @@
 import { setMaxListeners } from "node:events";
-import { createBackoff, formatAddress, linkSignals } from "@tutti/stdx";
+import { createBackoff, formatAddress, linkSignals, withoutCode } from "@tutti/stdx";
 import type { TopicPartition } from "../core/transaction.ts";
 import { noUuid } from "../protocol/codec.ts";
 import { errorCodeOf } from "../protocol/error-numbers.ts";
 import type { Requests } from "../protocol/requests.ts";
 import type { TopicMetadata } from "../protocol/topic-requests.ts";
-import { closedError, reasonOf, TopicsError, type TopicsErrorCode, unknownTopic } from "../topics-error.ts";
+import { closedError, TopicsError, type TopicsErrorCode, unknownTopic } from "../topics-error.ts";
 import { type ClientRequest, ConnectionSet } from "./connection-set.ts";
 import type { Dial, ServerNode } from "./wire.ts";
 
@@ -36,10 +36,7 @@ export const coordinatorKinds = { group: 0, transaction: 1 } as const;
 export function checkResponse(error: number, message?: string | null): void {
   if (error === 0) return;
   const code = errorCodeOf(error);
-  throw new TopicsError(
-    code,
-    message?.replace(/^\[[a-z-]+\] /, "") || `${code.replaceAll("-", " ")} (Kafka's error ${error})`,
-  );
+  throw new TopicsError(code, withoutCode(message ?? "") || `${code.replaceAll("-", " ")} (Kafka's error ${error})`);
 }
 
 /** The servers of a cluster as one client knows them: routes to leaders and coordinators, and retries if they change. */
@@ -98,13 +95,13 @@ export class Cluster {
           if (thrown.code !== "concurrent-transactions" && thrown.code in retryMsByCode) this.#forgetRoutes();
           const servers = this.#options.seeds.map(formatAddress).join(",");
           if (retries === undefined && timeoutMs > 0 && thrown.code === "connection-lost" && signal?.aborted !== true)
-            this.#options.warn?.(`${what} ${servers} failed and is retried: ${reasonOf(thrown)}`);
+            this.#options.warn?.(`${what} ${servers} failed and is retried: ${thrown.plainMessage}`);
           retries ??= createRetries([this.signal, signal], timeoutMs);
           if (await retries.wait(thrown.code)) continue;
           if (this.signal.aborted) throw closedError();
           const isLost = thrown.code === "connection-lost" || thrown.code === "not-leader";
           const tried = isLost ? ` (tried for ${Math.round(performance.now() - startedAtMs)} ms)` : "";
-          const message = `${what} ${servers} failed: ${reasonOf(thrown)}${tried}`;
+          const message = `${what} ${servers} failed: ${thrown.plainMessage}${tried}`;
           throw new TopicsError(isLost ? "connection-lost" : thrown.code, message);
         }
       }

@@ -70,6 +70,6 @@ export function scalarFunction(
 }
 
 /** The engine passes on only the message of an error, so that it carries the code. */
-function engineError({ code, message }: DatasetError): Error {
-  return new Error(`tutti:${code}:${message.replace(`[${code}] `, "")}`);
+function engineError({ code, plainMessage }: DatasetError): Error {
+  return new Error(`tutti:${code}:${plainMessage}`);
 }

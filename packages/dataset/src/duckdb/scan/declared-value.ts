@@ -62,7 +62,7 @@ function castValue(sql: string, { scan, column, from, to }: Conversion): string 
   try {
     checkCast(from, to);
   } catch (thrown) {
-    const what = thrown instanceof Error ? thrown.message.replace(/^\[[a-z-]+\] /, "") : "";
+    const what = thrown instanceof DatasetError ? thrown.plainMessage : "";
     throw new DatasetError("schema-mismatch", `column ${JSON.stringify(column)} of ${scan.paths.join(", ")}: ${what}`, {
       cause: thrown,
     });

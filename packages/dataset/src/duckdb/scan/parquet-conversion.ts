@@ -112,7 +112,7 @@ function converted({ field, stored, path, alias }: Variant, scan: ScanNode): str
     });
   } catch (thrown) {
     if (!(thrown instanceof DatasetError)) throw thrown;
-    const error = sqlError(thrown.code, thrown.message.replace(/^\[[a-z-]+\] /, ""));
+    const error = sqlError(thrown.code, thrown.plainMessage);
     return `CASE WHEN ${alias} IS NOT NULL THEN ${error} ELSE NULL::${sqlType(field.type)} END`;
   }
 }

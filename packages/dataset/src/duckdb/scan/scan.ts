@@ -95,9 +95,8 @@ async function notParquet(files: readonly ScanFile[], thrown: unknown): Promise<
 
 function unreadable(scan: ScanNode, thrown: unknown): DatasetError {
   if (thrown instanceof DatasetError) return thrown;
-  const { code, message } = fromEngine(thrown);
-  const text = message.replace(/^\[[a-z-]+\] /, "");
-  return new DatasetError(code === "query-failed" ? "unreadable" : code, `${scan.paths.join(", ")}: ${text}`, {
+  const { code, plainMessage } = fromEngine(thrown);
+  return new DatasetError(code === "query-failed" ? "unreadable" : code, `${scan.paths.join(", ")}: ${plainMessage}`, {
     cause: thrown,
   });
 }

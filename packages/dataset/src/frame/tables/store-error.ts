@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import { withoutCode } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Secrets } from "./task-code.ts";
@@ -31,6 +32,6 @@ function storeError(thrown: unknown, { name, secrets = {} }: NamedStore): Datase
   if (thrown instanceof DatasetError && shown.length === 0) return thrown;
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   const hidden = shown.reduce((rest, secret) => rest.replaceAll(secret, "…"), message);
-  if (thrown instanceof DatasetError) return new DatasetError(thrown.code, hidden.replace(/^\[[a-z-]+\] /, ""));
+  if (thrown instanceof DatasetError) return new DatasetError(thrown.code, withoutCode(hidden));
   return new DatasetError("task-failed", `${name}: ${hidden}`, shown.length === 0 ? { cause: thrown } : {});
 }

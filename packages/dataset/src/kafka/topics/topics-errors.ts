@@ -1,4 +1,5 @@
 import type { TopicsErrorCode } from "@tutti/topics";
+import { withoutCode } from "@tutti/stdx";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 
 /** Codes of `@tutti/topics` that have a meaning here. A batch is repeated after `connection-lost`. */
@@ -28,7 +29,7 @@ export function explain(thrown: unknown, otherwise?: DatasetErrorCode): unknown 
   const known = topicsCodeOf(thrown);
   const code = known === undefined ? undefined : (codes[known] ?? otherwise);
   if (code === undefined) return thrown;
-  return new DatasetError(code, (thrown as Error).message.replace(/^\[[a-z-]+\] /, ""), { cause: thrown });
+  return new DatasetError(code, withoutCode((thrown as Error).message), { cause: thrown });
 }
 
 export async function explained<T>(call: () => Promise<T>, otherwise?: DatasetErrorCode): Promise<T> {

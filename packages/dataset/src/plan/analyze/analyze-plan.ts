@@ -120,8 +120,7 @@ const locatedErrors = new WeakSet<object>();
 function located(thrown: unknown, { kind, site }: PlanNode): unknown {
   if (!(thrown instanceof DatasetError) || site === undefined || locatedErrors.has(thrown)) return thrown;
   if (hasPosition(thrown)) return thrown;
-  const message = thrown.message.replace(/^\[[a-z-]+\] /, "");
-  const error = new DatasetError(thrown.code, `${message} (in ${kind}, ${site})`, { cause: thrown });
+  const error = new DatasetError(thrown.code, `${thrown.plainMessage} (in ${kind}, ${site})`, { cause: thrown });
   locatedErrors.add(error);
   return error;
 }

@@ -25,7 +25,7 @@ function conformColumn(column: Resolved, { name, type, nullable }: Field): Resol
   try {
     checkCast(column.type, type);
   } catch (thrown) {
-    const why = thrown instanceof Error ? thrown.message.replace(/^\[[a-z-]+\] /, "") : "";
+    const why = thrown instanceof DatasetError ? thrown.plainMessage : "";
     throw new DatasetError("schema-mismatch", `column ${JSON.stringify(name)}: ${why}`, { cause: thrown });
   }
   const cast = castTo(column, type);

@@ -29,7 +29,7 @@ export function errorAt(code: DatasetErrorCode, message: string, { sql, at }: Sq
 /** Adds a position to an error of this package, unless it has one. */
 export function withPosition(thrown: unknown, position: SqlPosition): unknown {
   if (!(thrown instanceof DatasetError) || hasPosition(thrown)) return thrown;
-  return errorAt(thrown.code, thrown.message.replace(/^\[[a-z-]+\] /, ""), position);
+  return errorAt(thrown.code, thrown.plainMessage, position);
 }
 
 /** True if the error shows a position in an SQL text. */

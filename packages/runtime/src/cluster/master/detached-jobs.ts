@@ -300,8 +300,7 @@ class Detached implements DetachedJobs {
       await blobs.put(name, bytes);
     } catch (thrown) {
       if (!(thrown instanceof RuntimeError)) throw thrown;
-      const why = thrown.message.replace(/^\[[a-z-]+\] /, "");
-      throw new RuntimeError(thrown.code, `${what} cannot be stored: ${why}`, { cause: thrown });
+      throw new RuntimeError(thrown.code, `${what} cannot be stored: ${thrown.plainMessage}`, { cause: thrown });
     }
   }
 

@@ -1,4 +1,4 @@
-import { assert } from "@tutti/stdx";
+import { assert, withoutCode } from "@tutti/stdx";
 import { processClock, type Clock } from "../../clock.ts";
 import type { TaskAttempt } from "../../core/job.ts";
 import type { Launch } from "../../core/scheduler.ts";
@@ -157,7 +157,7 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
   const blamed = (error: RuntimeError, { worker, task: { stage, partition } }: RanOn): Error => {
     const key = `${stage}.${partition}`;
     failedOn.set(key, (failedOn.get(key) ?? new Set()).add(worker));
-    const message = error.message.replace(/^\[[a-z-]+\] /, "");
+    const message = error.plainMessage;
     pool.blame({ worker, stageKey: keyOf(stage), partition, message });
     return new RuntimeError("worker-lost", `on ${worker}: ${message}`, { cause: error });
   };
@@ -168,7 +168,7 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
     }
     const names = new Set(lost.map(nameOf));
     tellGone?.((block) => block.kind === "held" && names.has(nameOf(block)));
-    return new RuntimeError("block-lost", error.message.replace(/^\[[a-z-]+\] /, ""), { cause: error });
+    return new RuntimeError("block-lost", withoutCode(error.message), { cause: error });
   };
 
   return {
