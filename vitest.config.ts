@@ -2,8 +2,8 @@ import { availableParallelism } from "node:os";
 import { env, platform, versions } from "node:process";
 import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig } from "vitest/config";
-import { newerNodeTests } from "./scripts/newer-node-tests.ts";
-import { createNoSkipsReporter } from "./scripts/no-skips-reporter.ts";
+import { newerNodeTests } from "./scripts/checks/newer-node-tests.ts";
+import { createNoSkipsReporter } from "./scripts/checks/no-skips-reporter.ts";
 
 const conditions = ["@tutti/source"];
 const packages = ["stdx", "link", "testkit", "consensus", "coord", "topics", "runtime", "dataset", "connectors"];

@@ -4,9 +4,12 @@ import { describe, expect, test } from "vitest";
 import { findingsIn } from "./rules.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
-const sources = globSync(["packages/*/src/**/*.ts", "examples/*/src/**/*.ts", "scripts/*.ts", "tidy/*.ts"], {
-  cwd: root,
-});
+const sources = globSync(
+  ["packages/*/src/**/*.ts", "examples/*/src/**/*.ts", "scripts/!(test|node)/*.ts", "tidy/*.ts"],
+  {
+    cwd: root,
+  },
+);
 
 /** True for code that a tool writes. */
 const isGenerated = (file: string): boolean => file.startsWith("packages/dataset/src/spark/wire/");

@@ -26,6 +26,6 @@ jobs:
           node-version: 24
           registry-url: https://registry.npmjs.org
       - run: npm run pack
-      - run: node scripts/publish.ts "$GITHUB_REF_NAME"
+      - run: node scripts/release/publish.ts "$GITHUB_REF_NAME"
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}

@@ -1,7 +1,7 @@
 // Arranges TypeDoc's model of the packages as pages: an overview, the error codes, and a landing page and topics for each package.
 import path from "node:path";
 import { ReflectionKind, type DeclarationReflection, type ProjectReflection, type Reflection } from "typedoc";
-import { errorCodesOf } from "../../scripts/error-codes.ts";
+import { errorCodesOf } from "../../scripts/docs/error-codes.ts";
 import {
   byName,
   commentOf,

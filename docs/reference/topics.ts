@@ -1,5 +1,5 @@
 // The contents of the API reference: one page for each task of each package. The sidebar and the landing pages follow this list.
-import { functionCategories } from "../../scripts/function-categories.ts";
+import { functionCategories } from "../../scripts/docs/function-categories.ts";
 
 /** A page of the reference. An export is on the first page of its entry point that accepts it. */
 export interface Topic {

@@ -4,7 +4,7 @@ import path from "node:path";
 import { runAsContainer } from "./container.ts";
 import { shownCommand, shownFile } from "./guide-page.ts";
 import { answerOfNext } from "./next.ts";
-import { installation, type Project } from "./project.ts";
+import { installation, type Project } from "../installed/project.ts";
 
 /** Tries a setting of the guide's page "In your project". */
 export type Recipe = (project: Project) => Promise<void> | void;

@@ -1,8 +1,8 @@
 import ts from "typescript";
 import { expect, test } from "vitest";
 import { unreadableSignatures } from "../../docs/reference/unreadable-signatures.ts";
-import { documentationFaults } from "../documentation-faults.ts";
-import { errorCodesIn } from "../error-codes.ts";
+import { documentationFaults } from "../docs/documentation-faults.ts";
+import { errorCodesIn } from "../docs/error-codes.ts";
 
 function faultsOf(text: string, file: string = "/packages/topics/src/sample.ts"): string[] {
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.ESNext, true);

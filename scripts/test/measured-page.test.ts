@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { drawBarChart } from "../bar-chart.ts";
-import { generateMeasuredFiles } from "../measured-page.ts";
-import { mergeResults, type RecordedResult } from "../recorded-results.ts";
+import { drawBarChart } from "../docs/bar-chart.ts";
+import { generateMeasuredFiles } from "../docs/measured-page.ts";
+import { mergeResults, type RecordedResult } from "../docs/recorded-results.ts";
 
 test("the charts, tables and quoted figures show the recorded results", () => {
   const files = generateMeasuredFiles();
   expect(files.size).toBeGreaterThan(5);
   for (const [file, text] of files) {
     const stored = readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
-    expect(stored, `${file} is out of date: node scripts/measured-page.ts`).toBe(text);
+    expect(stored, `${file} is out of date: node scripts/docs/measured-page.ts`).toBe(text);
   }
 });
 

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { publishedPackages } from "../pack-packages.ts";
+import { publishedPackages } from "../release/pack-packages.ts";
 
-const program = path.join(import.meta.dirname, "../publish.ts");
+const program = path.join(import.meta.dirname, "../release/publish.ts");
 const version = publishedPackages()[0]?.manifest.version ?? "";
 const inOrder = ["consensus", "coord", "runtime", "dataset", "connectors", "topics"];
 const tarballOf = (name: string): string => `./packs/tutti-${name}-${version}.tgz`;

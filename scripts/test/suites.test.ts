@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { defaultGroups, listChecks, nightlyGroups } from "../checks.ts";
-import { suites } from "../suites.ts";
-import { countsOf } from "../summary-line.ts";
+import { defaultGroups, listChecks, nightlyGroups } from "../checks/checks.ts";
+import { suites } from "../checks/suites.ts";
+import { countsOf } from "../checks/summary-line.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 
@@ -43,15 +43,15 @@ test.each([
 });
 
 test("an unknown suite or group fails and lists the names", () => {
-  const suite = run("scripts/run-suite.ts", "interop", "kafak");
+  const suite = run("scripts/checks/run-suite.ts", "interop", "kafak");
   expect(suite.status).toBe(2);
   expect(suite.stderr).toMatch(/unknown name "kafak"[^]*\n {2}kafka [^]*\n {2}curator /);
-  const group = run("scripts/ci.ts", "quick", "nigthly");
+  const group = run("scripts/checks/ci.ts", "quick", "nigthly");
   expect([group.status, group.stdout]).toEqual([2, ""]);
   expect(group.stderr).toMatch(/"nigthly"[^]*\nnightly\n[^]*stress:kills/);
 });
 
 test("a suite that crashes ends with a summary and fails", () => {
-  const { status, stdout } = run("scripts/run-suite.ts", "sim", "cluster", "--no-such-flag");
+  const { status, stdout } = run("scripts/checks/run-suite.ts", "sim", "cluster", "--no-such-flag");
   expect([status, stdout]).toEqual([1, "0 passed, 1 failed\n"]);
 });

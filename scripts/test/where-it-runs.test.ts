@@ -1,7 +1,7 @@
 // Names the tests behind each cell of the table in docs/guide/where-it-runs.md, and checks that they exist and that CI runs them.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { suites } from "../suites.ts";
+import { suites } from "../checks/suites.ts";
 
 /** A file below packages/, a part of its test's name, and the suite of `test:interop` that runs it. Without a suite, vitest runs it. */
 type Evidence = readonly [file: string, name: string, suite?: string];

@@ -8,7 +8,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { createTally, openBrowser, type BrowserPage, type Tally } from "@tutti/testkit";
 
-const site = path.resolve(import.meta.dirname, "../docs/.vitepress/dist");
+const site = path.resolve(import.meta.dirname, "../../docs/.vitepress/dist");
 const sizes = [
   { width: 1280, height: 900 },
   { width: 390, height: 844 },

@@ -5,7 +5,7 @@ import path from "node:path";
 import { functionCategories } from "./function-categories.ts";
 import { oneLineExamples } from "./one-line-examples.ts";
 
-const root = path.resolve(import.meta.dirname, "..");
+const root = path.resolve(import.meta.dirname, "../..");
 const page = path.join(root, "docs/guide/functions.md");
 const sources = path.join(root, "packages/dataset/src/frame/functions");
 
@@ -67,6 +67,6 @@ function pageText(): string {
 const text = pageText();
 if (process.argv.includes("--write")) writeFileSync(page, text);
 else if (readFileSync(page, "utf8") !== text) {
-  console.error("docs/guide/functions.md is out of date: node scripts/function-page.ts --write");
+  console.error("docs/guide/functions.md is out of date: node scripts/docs/function-page.ts --write");
   process.exitCode = 1;
 }

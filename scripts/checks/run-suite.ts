@@ -7,8 +7,8 @@ import { createInterface } from "node:readline";
 import { scriptOf, suites, type Suite, type SuiteKind } from "./suites.ts";
 import { countsOf, isSummaryLine } from "./summary-line.ts";
 
-const root = path.resolve(import.meta.dirname, "..");
-const benchmarkRunner = "scripts/bench.ts";
+const root = path.resolve(import.meta.dirname, "../..");
+const benchmarkRunner = "scripts/checks/bench.ts";
 /** Servers that a crashed suite leaves behind can keep its output open. */
 const drainMsMax = 2000;
 

@@ -74,7 +74,7 @@ function programOf(setup: readonly string[], examples: readonly MemberExample[])
   const body = setup.filter((line) => !isImport(line)).join("\n");
   if (!body.includes(placeholder)) throw new Error(`a setup must have the line "${placeholder}"`);
   return `${setup.filter(isImport).join("\n")}
-import { showValue } from "../../../scripts/show-value.ts";
+import { showValue } from "../../../scripts/docs/show-value.ts";
 function compare(place: string, expected: string, value: unknown): void {
   if (showValue(value) === expected) return;
   console.error(\`\${place}: expected \${expected}, got \${showValue(value)}\`);

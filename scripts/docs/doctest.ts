@@ -9,7 +9,7 @@ import path from "node:path";
 import { memberPrograms } from "./member-examples.ts";
 import { oneLineExamples, programOf } from "./one-line-examples.ts";
 
-const root = path.resolve(import.meta.dirname, "..");
+const root = path.resolve(import.meta.dirname, "../..");
 const generated = path.join(root, "examples/doctest/.gen");
 const chosen = process.argv.slice(2);
 const all = ["*.md", "packages/*/README.md", "docs/**/*.md", "examples/*/README.md", "packages/*/src/**/*.ts"];

@@ -7,7 +7,7 @@ import ts from "typescript";
 import { documentationFaults } from "./documentation-faults.ts";
 import { errorCodesOf } from "./error-codes.ts";
 
-const root = path.resolve(import.meta.dirname, "..");
+const root = path.resolve(import.meta.dirname, "../..");
 const folder = path.join(root, "api");
 const packages = ["consensus", "coord", "topics", "runtime", "dataset", "connectors"];
 const writes = process.argv.includes("--write");

@@ -1,10 +1,10 @@
-// Runs the quick tests on another Node.js than that of the workspace: node scripts/test-on-node.ts 22.18.0 [flags of vitest]
+// Runs the quick tests on another Node.js than that of the workspace: node scripts/checks/test-on-node.ts 22.18.0 [flags of vitest]
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { cachedDirectory, runTool } from "@tutti/testkit";
 
-const root = path.resolve(import.meta.dirname, "..");
+const root = path.resolve(import.meta.dirname, "../..");
 const [version = "", ...flags] = process.argv.slice(2);
 if (!/^\d+\.\d+\.\d+$/.test(version)) throw new RangeError(`the version must be like 22.18.0, got "${version}"`);
 

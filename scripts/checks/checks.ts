@@ -1,6 +1,6 @@
 import type { Tool } from "./install-tools.ts";
 import { newerNodeTests } from "./newer-node-tests.ts";
-import { publishedPackages } from "./pack-packages.ts";
+import { publishedPackages } from "../release/pack-packages.ts";
 import { scriptOf, suites, type Suite } from "./suites.ts";
 
 /** A step of `.ci/run`. */
@@ -66,8 +66,8 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
       name: "node22",
       group: "node22",
       commands: [
-        ["node", "scripts/test-on-node.ts", "22.18.0"],
-        ["node", "scripts/test-on-node.ts", "22.22.0", ...newerNodeTests],
+        ["node", "scripts/checks/test-on-node.ts", "22.18.0"],
+        ["node", "scripts/checks/test-on-node.ts", "22.22.0", ...newerNodeTests],
       ],
       tools: ["openssl"],
     },

@@ -233,7 +233,7 @@ export const suites: readonly Suite[] = [
     kind: "interop",
     name: "recipes",
     about: 'the page "In your project" with bundlers, test runners, Bun and Deno',
-    program: "scripts/test-recipes.ts",
+    program: "scripts/recipes/test-recipes.ts",
     nightly: "",
   },
   {
@@ -344,7 +344,7 @@ export const suites: readonly Suite[] = [
     kind: "stress",
     name: "site",
     about: "the built site in Chromium, on a desktop and on a phone",
-    program: "scripts/check-site.ts",
+    program: "scripts/docs/check-site.ts",
     tools: ["chromium"],
     before: "docs",
     nightly: "",

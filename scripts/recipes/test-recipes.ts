@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
-import { packPackages } from "./pack-packages.ts";
-import { installation, projectIn, type Project } from "./recipes/project.ts";
-import { recipes, writeProgram } from "./recipes/recipes.ts";
+import { packPackages } from "../release/pack-packages.ts";
+import { installation, projectIn, type Project } from "../installed/project.ts";
+import { recipes, writeProgram } from "./recipes.ts";
 
 const tools = [
   "@types/node@24.19.2",

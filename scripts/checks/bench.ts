@@ -6,10 +6,10 @@ import { cpus } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { measureCase, type Benchmark, type CaseResult } from "@tutti/testkit";
-import { formatCount, writeMeasuredFiles } from "./measured-page.ts";
-import { mergeResults, readResults, writeResults } from "./recorded-results.ts";
+import { formatCount, writeMeasuredFiles } from "../docs/measured-page.ts";
+import { mergeResults, readResults, writeResults } from "../docs/recorded-results.ts";
 
-const root = path.resolve(import.meta.dirname, "..");
+const root = path.resolve(import.meta.dirname, "../..");
 const files = globSync("packages/*/bench/*.bench.ts", { cwd: root });
 const nameOf = (file: string): string => path.basename(file, ".bench.ts");
 

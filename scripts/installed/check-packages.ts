@@ -6,12 +6,12 @@ import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs, promisify } from "node:util";
-import { packPackages, repositoryUrl, run, type Manifest, type PackedPackage } from "./pack-packages.ts";
+import { packPackages, repositoryUrl, run, type Manifest, type PackedPackage } from "../release/pack-packages.ts";
 
 const { values } = parseArgs({ options: { node: { type: "string", multiple: true } } });
 const nodes = [process.execPath, ...(values.node ?? [])];
 
-const root = path.resolve(import.meta.dirname, "..");
+const root = path.resolve(import.meta.dirname, "../..");
 // Only a checkout with a remote knows its address. Any address shows whether a release would have one.
 const repository = repositoryUrl() ?? "https://git.example.org/tutti/tutti";
 // A stalled connection is closed and opened again at once. By default npm waits for five minutes.
@@ -38,7 +38,7 @@ try {
     console.log(`packed and checked ${manifest.name}: ${Math.ceil(statSync(tarball).size / 1024)} KiB`);
   }
   const tag = `v${packages[0]?.manifest.version}`;
-  console.log(run(process.execPath, [path.join(root, "scripts/publish.ts"), tag, "--dry-run"], release).trim());
+  console.log(run(process.execPath, [path.join(root, "scripts/release/publish.ts"), tag, "--dry-run"], release).trim());
   // The connectors are useless without dataset, so they are checked with the others.
   for (const one of packages.filter(({ manifest }) => manifest.name !== connectors))
     inProject((project) => installAlone(project, one, packages));

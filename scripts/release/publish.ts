@@ -1,4 +1,4 @@
-// Publishes the tarballs that `npm run pack` has written to ./packs: node scripts/publish.ts TAG [--dry-run]
+// Publishes the tarballs that `npm run pack` has written to ./packs: node scripts/release/publish.ts TAG [--dry-run]
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";

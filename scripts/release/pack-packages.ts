@@ -26,7 +26,7 @@ export interface PackedPackage extends PublishedPackage {
   readonly tarball: string;
 }
 
-const root = path.resolve(import.meta.dirname, "..");
+const root = path.resolve(import.meta.dirname, "../..");
 
 /** Returns what the command prints. Throws with its whole output if it fails. */
 export function run(command: string, args: readonly string[], cwd: string = root): string {

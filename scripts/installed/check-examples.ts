@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { chooseNames, createTally } from "@tutti/testkit";
 
-const folder = path.join(import.meta.dirname, "../examples");
+const folder = path.join(import.meta.dirname, "../../examples");
 const timeoutMs = 120_000;
 const writes = process.argv.includes("--write");
 const names = process.argv.slice(2).filter((argument) => !argument.startsWith("--"));

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import ts from "typescript";
 
-const packages = path.resolve(import.meta.dirname, "../packages");
+const packages = path.resolve(import.meta.dirname, "../../packages");
 
 /** A code of a package's error class. `cause` and `remedy` are empty if the comment lacks them. */
 export interface ErrorCode {

@@ -4,7 +4,7 @@ import path from "node:path";
 import { drawBarChart, type BarChart } from "./bar-chart.ts";
 import { readResults, recordedBenchmarks, type RecordedResult } from "./recorded-results.ts";
 
-const root = path.resolve(import.meta.dirname, "..");
+const root = path.resolve(import.meta.dirname, "../..");
 const page = "docs/guide/measured.md";
 const chartFolder = "images/measured";
 /** Fewer results get a table only. */
