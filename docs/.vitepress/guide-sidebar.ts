@@ -123,6 +123,7 @@ export const guideSidebar = [
         page("Errors", "errors"),
         page("Operating", "operating"),
         page("Backups and migration", "backups"),
+        page("Upgrading", "upgrading"),
         page("Security", "security"),
         page("Measurements", "measured"),
       ],
