@@ -1,9 +1,20 @@
+import path from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** The folder of this package. In a bundle in CommonJS, which has no `import.meta.url`, no folder has this name. */
-const own = import.meta.url ? fileURLToPath(new URL("..", import.meta.url)).replace(/[/\\]$/, "") : "bundled:";
-const isBuilt = own.endsWith("dataset");
-const inside = isBuilt ? `${own}/dist/` : `${own}/`;
+/** The folder of this package's code, as a URL and as a path, because stack frames have either form. */
+const inside: readonly string[] = ownFolders();
+
+function ownFolders(): readonly string[] {
+  // A bundle in CommonJS has no `import.meta.url`.
+  if (!import.meta.url) return [];
+  const parent = new URL("..", import.meta.url).href.replace(/\/?$/, "/");
+  const url = parent.endsWith("dataset/") ? `${parent}dist/` : parent;
+  return [url, withSlashes(fileURLToPath(url))];
+}
+
+function withSlashes(name: string): string {
+  return name.replaceAll(path.sep, "/");
+}
 
 /**
  * Returns the position of the caller as `file:line:column`: the first stack frame outside of this package. The frames of awaiting
@@ -18,8 +29,8 @@ export function callSite(framesMax: number = Error.stackTraceLimit): string | un
   for (const line of stack.split("\n").slice(2)) {
     const place = /\(?((?:file:\/\/)?[^()\s]+:\d+:\d+)\)?$/.exec(line)?.[1];
     if (place === undefined || place.startsWith("node:")) continue;
-    const file = place.replace(/^file:\/\//, "");
-    if (!file.startsWith(inside)) return file;
+    if (inside.some((folder) => withSlashes(place).startsWith(folder))) continue;
+    return place.replace(/^file:\/\/(?:\/(?=[a-z]:\/))?/i, "");
   }
   return undefined;
 }

@@ -4,6 +4,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { isAttemptName } from "./attempt-name.ts";
 import type { FileAccess } from "./file-access.ts";
 import type { OutputCommitter, OutputPart } from "./output-committer.ts";
+import { joinPath } from "./paths/join-path.ts";
 import { existingSpelling } from "./paths/partition-name.ts";
 
 /** Marks a directory as complete. */
@@ -45,14 +46,14 @@ async function nameParts(files: FileAccess, directory: string, parts: readonly O
   for (let first = 0; first < parts.length; first += renamesMax) {
     await Promise.all(
       parts.slice(first, first + renamesMax).map(async ({ attempt, kind, name }) => {
-        const from = path.join(directory, attempt);
-        if (kind === "file") await files.rename(from, path.join(directory, name));
+        const from = joinPath(directory, attempt);
+        if (kind === "file") await files.rename(from, joinPath(directory, name));
         else await moveFiles(files, { from, to: directory, rename: (file) => file.replace(/^part/, name) });
       }),
     );
   }
   const leftovers = (await files.list(directory)).filter(({ name }) => isAttemptName(name));
-  await Promise.all(leftovers.map(({ name }) => files.remove(path.join(directory, name))));
+  await Promise.all(leftovers.map(({ name }) => files.remove(joinPath(directory, name))));
 }
 
 interface Move {
@@ -68,9 +69,9 @@ async function moveFiles(files: FileAccess, { from, to, rename }: Move): Promise
   const present = entries.some(({ kind }) => kind === "directory") ? await files.list(to) : [];
   const spellingOf = existingSpelling(present.filter(({ kind }) => kind !== "file").map(({ name }) => name));
   for (const { name, kind } of entries) {
-    const source = path.join(from, name);
-    if (kind === "directory") await moveFiles(files, { from: source, to: path.join(to, spellingOf(name)), rename });
-    else await files.rename(source, path.join(to, rename(name)));
+    const source = joinPath(from, name);
+    if (kind === "directory") await moveFiles(files, { from: source, to: joinPath(to, spellingOf(name)), rename });
+    else await files.rename(source, joinPath(to, rename(name)));
   }
 }
 
@@ -100,11 +101,11 @@ async function replace(files: FileAccess, directory: string, output: string): Pr
 }
 
 async function markSuccess(files: FileAccess, directory: string): Promise<void> {
-  await (await files.openWrite(path.join(directory, successName))).close();
+  await (await files.openWrite(joinPath(directory, successName))).close();
 }
 
 function hiddenName(output: string): string {
-  return path.join(path.dirname(output), `.${path.basename(output)}.${randomUUID()}`);
+  return joinPath(path.dirname(output), `.${path.basename(output)}.${randomUUID()}`);
 }
 
 function outputExists(output: string): DatasetError {

@@ -10,7 +10,7 @@ export interface FileAccess {
   look(name: string): Promise<FileStatus | undefined>;
   /** Returns a name with its symbolic links resolved. undefined: the store has no links. */
   readonly realName?: (name: string) => Promise<string>;
-  /** Joins a directory and a name below it. undefined: `path.join` does, because empty parts of a name mean nothing. */
+  /** Joins a directory and a name below it. undefined: `joinPath` does, because empty parts of a name mean nothing. */
   readonly join?: (directory: string, name: string) => string;
   /**
    * Returns the files below a partition directory that a commit of its table excludes, relative to the directory. Only stores that publish

@@ -3,6 +3,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { FileEntry } from "./file-access.ts";
 import type { Location } from "./location.ts";
 import { lookAtOutput } from "./look-at-output.ts";
+import { joinPath } from "./paths/join-path.ts";
 import { parsePartitionName } from "./paths/partition-name.ts";
 import { sinkLogName } from "./paths/sink-log.ts";
 import { tableFormatOf, tableMarkers, type TableFormat } from "./paths/table-format.ts";
@@ -34,7 +35,7 @@ export async function findTableAbove(place: Location): Promise<FoundTable | unde
 async function findTableAt(place: Location): Promise<FoundTable | undefined> {
   const { files, path: root, nameOf } = place;
   const markerOf = async (name: string): Promise<readonly FileEntry[]> =>
-    (await files.look(path.join(root, name)))?.kind === "directory" ? [{ name, kind: "directory" }] : [];
+    (await files.look(joinPath(root, name)))?.kind === "directory" ? [{ name, kind: "directory" }] : [];
   const list = async (directory: string): Promise<readonly FileEntry[]> =>
     directory === root ? (await Promise.all(tableMarkers.map(markerOf))).flat() : await files.list(directory);
   const format = await withListing({ ...place, files: { ...files, list } }, (listing) => tableFormatOf(listing, ""));
@@ -51,11 +52,7 @@ export async function checkOutput(place: Location, mode: SaveMode): Promise<void
     const what = `the write would bypass the log of the ${table.format} table ${table.directory}`;
     throw new DatasetError("write-failed", `${output} was not written: ${what}; write to another directory`);
   }
-  if (
-    changesOutput &&
-    mode === "append" &&
-    (await place.files.look(path.join(place.path, sinkLogName))) !== undefined
-  ) {
+  if (changesOutput && mode === "append" && (await place.files.look(joinPath(place.path, sinkLogName))) !== undefined) {
     const what = `readers ignore files that are not in its ${sinkLogName}`;
     throw new DatasetError("write-failed", `${output} was not written: ${what}; append to another directory`);
   }

@@ -6,6 +6,7 @@ import type { FileAccess } from "./file-access.ts";
 import { httpFiles } from "./http/http-files.ts";
 import { localFiles } from "./local-files.ts";
 import type { OutputCommitter } from "./output-committer.ts";
+import { joinPath } from "./paths/join-path.ts";
 import { commitByCopy } from "./s3/commit-by-copy.ts";
 import { s3Files } from "./s3/s3-files.ts";
 import { defaultHost, nameNodesOf } from "./hdfs/hadoop-configuration.ts";
@@ -44,7 +45,7 @@ function renaming(files: FileAccess): Store {
 
 /**
  * Finds the store of a name that a caller gave. `file:///data/x` and `file:/data/x` are the path `/data/x`, taken literally as in Spark: it has no
- * escapes. `signal` ends the retries of a remote store.
+ * escapes. On Windows, `file:///C:/x` is `C:/x`. `signal` ends the retries of a remote store.
  */
 export function locate(name: string, signal?: AbortSignal): Location {
   if (typeof name !== "string" || name === "") {
@@ -53,6 +54,9 @@ export function locate(name: string, signal?: AbortSignal): Location {
   const [, scheme, rest = ""] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(withAuthority(name)) ?? [];
   if (scheme === undefined) return { ...local, path: name, nameOf: (other) => other };
   if (scheme.toLowerCase() === "file" && rest.startsWith("/")) {
+    if (process.platform === "win32" && /^\/[a-z]:/i.test(rest)) {
+      return { ...local, path: rest.slice(1), nameOf: (other) => `${scheme}:///${other.replaceAll("\\", "/")}` };
+    }
     return { ...local, path: rest, nameOf: (other) => `${scheme}://${other}` };
   }
   const store = remote[scheme.toLowerCase()];
@@ -83,7 +87,7 @@ export function baseName(name: string): string {
 /** Returns the name of an entry of a directory. */
 export function entryName(directory: string, entry: string): string {
   const place = locate(directory);
-  return place.nameOf(path.join(place.path, entry));
+  return place.nameOf(joinPath(place.path, entry));
 }
 
 /** True if the file is in a store that only this package reads. */

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { DatasetError } from "../base/dataset-error.ts";
 import { locate } from "./location.ts";
+import { joinPath } from "./paths/join-path.ts";
 import type { SaveMode } from "./save-mode.ts";
 
 /**
@@ -14,7 +15,7 @@ export async function writeFile(
   signal: AbortSignal | undefined,
 ): Promise<number> {
   const { files, outputs, path: target, nameOf } = locate(output, signal);
-  if (target.endsWith("/") && mode !== "ignore") {
+  if ((target.endsWith("/") || target.endsWith(path.sep)) && mode !== "ignore") {
     throw new DatasetError("invalid-argument", `with singleFile, the path must not end with a slash, got ${output}`);
   }
   if ((await files.look(target))?.kind === "directory" && mode !== "ignore") {
@@ -24,7 +25,7 @@ export async function writeFile(
   if (pending === undefined) return 0;
   try {
     const [name, rowCount] = await write(nameOf(pending.directory));
-    await files.rename(path.join(pending.directory, name), target);
+    await files.rename(joinPath(pending.directory, name), target);
     return rowCount;
   } finally {
     await pending.abort();

@@ -1,6 +1,6 @@
-import path from "node:path";
 import type { FileAccess, FileEntry } from "./file-access.ts";
 import type { Location } from "./location.ts";
+import { joinPath } from "./paths/join-path.ts";
 import type { Listing } from "./paths/listing.ts";
 import { readWhole } from "./read-file.ts";
 
@@ -14,7 +14,7 @@ export type ListingRoot = Pick<Location, "path" | "nameOf"> & {
 
 /** Returns the path of a name below a directory. */
 export function pathIn({ files, path: directory }: Omit<ListingRoot, "nameOf">, name: string): string {
-  return files.join?.(directory, name) ?? path.join(directory, name);
+  return files.join?.(directory, name) ?? joinPath(directory, name);
 }
 
 /**

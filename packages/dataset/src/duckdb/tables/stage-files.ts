@@ -4,6 +4,7 @@ import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { entryName, isRemote, locate } from "../../files/location.ts";
+import { joinPath } from "../../files/paths/join-path.ts";
 import { formatPartitionName } from "../../files/paths/partition-name.ts";
 import { syncFile } from "../../files/sync-files.ts";
 import { upload } from "../../files/upload.ts";
@@ -121,9 +122,9 @@ export async function removeStagedFiles({ directory, partitionBy, jobId }: FileS
   const { files, path: root } = locate(directory);
   const sweep = async (folder: string, depth: number): Promise<void> => {
     for (const { name, kind } of await files.list(folder)) {
-      if (kind === "file" && name.startsWith(`part-${jobId}-`)) await files.remove(path.join(folder, name));
+      if (kind === "file" && name.startsWith(`part-${jobId}-`)) await files.remove(joinPath(folder, name));
       if (kind === "directory" && depth < partitionBy.length && name.includes("="))
-        await sweep(path.join(folder, name), depth + 1);
+        await sweep(joinPath(folder, name), depth + 1);
     }
   };
   if ((await files.look(root)) !== undefined) await sweep(root, 0);

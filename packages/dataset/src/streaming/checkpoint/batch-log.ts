@@ -1,7 +1,7 @@
-import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess } from "../../files/file-access.ts";
 import { entryName, locate, type Location } from "../../files/location.ts";
+import { joinPath } from "../../files/paths/join-path.ts";
 import { readWhole } from "../../files/read-file.ts";
 import { shorten } from "../../base/shorten.ts";
 import { syncDirectory, syncTree } from "../../files/sync-files.ts";
@@ -103,7 +103,7 @@ export async function openBatchLog(
   lease: CheckpointLease,
 ): Promise<BatchLog & { readonly owner: CheckpointOwner }> {
   const store = locate(checkpoint);
-  const nameOf = (...parts: readonly (string | number)[]): string => path.join(store.path, ...parts.map(String));
+  const nameOf = (...parts: readonly (string | number)[]): string => joinPath(store.path, ...parts.map(String));
   for (const folder of ["offsets", "commits"]) await store.files.makeDirectory(nameOf(folder));
   const read = async (name: string): Promise<string> => {
     const [found = "", ...content] = (await readWhole(store.nameOf(name))).toString().split("\n");
@@ -177,7 +177,7 @@ export async function openBatchLog(
 
 /** Finds the state that version 1 wrote after a batch. */
 async function wholeState({ files, path: checkpoint }: Location, batch: number): Promise<StoredState> {
-  const directory = path.join(checkpoint, "state", String(batch));
+  const directory = joinPath(checkpoint, "state", String(batch));
   const steps = (await files.look(directory)) === undefined ? [] : await files.list(directory);
   return Object.fromEntries(
     steps.map(({ name }) => [name, [{ directory: `${batch}/${name}`, rowCount: 0, level: 0 }]] as const),

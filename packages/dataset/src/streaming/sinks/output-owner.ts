@@ -1,6 +1,6 @@
-import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, locate } from "../../files/location.ts";
+import { joinPath } from "../../files/paths/join-path.ts";
 import { readWhole } from "../../files/read-file.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
 import type { Schema } from "../../plan/data-type.ts";
@@ -56,10 +56,10 @@ export async function ownOutput(
   if (!isOwn && last !== -1) throw taken();
   const problem = isReplayable ? olderCheckpointProblem(directory, last, { startedBatch, isReplayable }) : undefined;
   if (problem !== undefined) throw new DatasetError("output-exists", problem);
-  if (!isOwn) await files.remove(path.join(root, ownerName));
+  if (!isOwn) await files.remove(joinPath(root, ownerName));
   for (const name of names.filter((one) => one.startsWith(stagingPrefix))) {
-    const ageMs = Date.now() - ((await files.look(path.join(root, name)))?.modifiedMs ?? 0);
-    if (isReplayable || ageMs > stagingMsMax) await files.remove(path.join(root, name));
+    const ageMs = Date.now() - ((await files.look(joinPath(root, name)))?.modifiedMs ?? 0);
+    if (isReplayable || ageMs > stagingMsMax) await files.remove(joinPath(root, name));
   }
 
   let isClaimed = stored === id;
@@ -67,7 +67,7 @@ export async function ownOutput(
     async claim(batch, columns) {
       if (!isClaimed) {
         await files.makeDirectory(root);
-        if (!(await files.create(path.join(root, ownerName), `${id}\n`)) && (await readOwner()) !== id) throw taken();
+        if (!(await files.create(joinPath(root, ownerName), `${id}\n`)) && (await readOwner()) !== id) throw taken();
         await syncDirectory(entryName(directory, ".."));
         isClaimed = true;
       }
