@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { dirname } from "node:path";
+import { dirname, isAbsolute } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Parser, type AnyNode, type Expression, type Program } from "acorn";
 import type { ModuleReference } from "./graph.ts";
@@ -183,7 +183,8 @@ function memberOf(value: unknown, key: string): unknown {
 
 /** Resolves a path that Vite wrote relative to its own root, which is a folder above the importing file. */
 function runnerSpecifier(specifier: string, importer: string): string {
-  if (specifier.startsWith("/@fs/")) return pathToFileURL(specifier.slice("/@fs".length)).href;
+  // `/@fs/home/x` is `/home/x`, and `/@fs/C:/x` is `C:/x`.
+  if (specifier.startsWith("/@fs/")) return pathToFileURL(specifier.replace(/^\/@fs(?:\/(?=[a-z]:\/))?/i, "")).href;
   if (!specifier.startsWith("/") || !importer.startsWith("file:")) return specifier;
   for (let folder = dirname(fileURLToPath(importer)); ; folder = dirname(folder)) {
     const path = folder === "/" ? specifier : folder + specifier;
@@ -193,5 +194,5 @@ function runnerSpecifier(specifier: string, importer: string): string {
 }
 
 function toUrl(url: string): string {
-  return url.startsWith("/") ? pathToFileURL(url).href : url;
+  return isAbsolute(url) ? pathToFileURL(url).href : url;
 }

@@ -22,6 +22,7 @@ export function unpackBundle({ hash, base, files }: ModuleBundle, directory: str
   }
   const packages = path.join(process.cwd(), "node_modules");
   const link = path.join(root, "node_modules");
-  if (existsSync(packages) && !existsSync(link)) symlinkSync(packages, link, "dir");
+  // On Windows, a symbolic link needs a privilege and a junction does not. Other systems ignore the type.
+  if (existsSync(packages) && !existsSync(link)) symlinkSync(packages, link, "junction");
   return { from: base, to: `${pathToFileURL(root).href}/` };
 }
