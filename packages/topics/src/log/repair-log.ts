@@ -75,10 +75,11 @@ export async function checkLog(
         continue;
       }
       damaged.push({ name, ranges, copyName: await keepDamaged(directory, { file, name, start: 0 }) });
-      await replaceRanges(directory, { file, baseOffset, ranges });
+      await writeRepaired(directory, { file, baseOffset, ranges });
     } finally {
       await file.close();
     }
+    await replaceByRepaired(directory, baseOffset);
   }
   return damaged;
 }
@@ -179,8 +180,8 @@ function isWellFormed(batch: Uint8Array, header: BatchHeader): boolean {
   }
 }
 
-/** Replaces a segment by one with other batches in place of the damaged bytes. The next start writes its index. */
-async function replaceRanges(
+/** Writes a copy of a segment with other batches in place of the damaged bytes. */
+async function writeRepaired(
   directory: LogDirectory,
   {
     file,
@@ -205,6 +206,11 @@ async function replaceRanges(
   } finally {
     await target.close();
   }
+}
+
+/** Replaces a segment by its repaired copy. Windows requires that the segment is closed. The next start writes its index. */
+async function replaceByRepaired(directory: LogDirectory, baseOffset: number): Promise<void> {
+  const name = segmentName(baseOffset, "log");
   await directory.remove(segmentName(baseOffset, "index"));
   await directory.sync();
   await directory.rename(`${name}.new`, name);

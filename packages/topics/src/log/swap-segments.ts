@@ -53,7 +53,12 @@ async function exchange(directory: LogDirectory, { baseOffset, removed }: Swap):
   const names = new Set(await directory.list());
   for (const suffix of ["index", "log"] as const) {
     const source = compactedName(baseOffset, suffix);
-    if (names.has(source)) await directory.rename(source, segmentName(baseOffset, suffix));
+    const target = segmentName(baseOffset, suffix);
+    if (names.has(source)) {
+      // Windows can remove an open file, but not replace it. After a crash between the two steps, `recoverSwap` renames the source.
+      if (process.platform === "win32") await directory.remove(target);
+      await directory.rename(source, target);
+    }
     for (const old of removed) await directory.remove(segmentName(old, suffix));
   }
   await directory.sync();
