@@ -96,12 +96,13 @@ function listenErrorOf(thrown: unknown): CoordError {
  * Starts one server of an ensemble. Resolves when it listens. To wait until it serves clients, await `serving`.
  *
  * ```ts
+ * import { tmpdir } from "node:os";
  * import { startMember } from "@tutti/coord/server";
  *
  * const server = await startMember({
  *   id: 1,
  *   servers: new Map([[1, { host: "127.0.0.1", port: 0 }]]), // an ensemble of one
- *   dataDir: `${process.env["TMPDIR"] ?? "/tmp"}/member-${process.pid}`,
+ *   dataDir: `${tmpdir()}/member-${process.pid}`,
  * });
  * await server.serving;
  * console.log(server.mode); // => standalone

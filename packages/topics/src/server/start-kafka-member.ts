@@ -123,9 +123,10 @@ function ownServer(options: KafkaMemberOptions): KafkaMemberServer {
  * run, and no acknowledged record is lost with the others.
  *
  * ```ts
+ * import { tmpdir } from "node:os";
  * import { startKafkaMember } from "@tutti/topics/server";
  *
- * const directory = `${process.env["TMPDIR"] ?? "/tmp"}/member-${process.pid}`;
+ * const directory = `${tmpdir()}/member-${process.pid}`;
  * const servers = new Map([[1, { host: "127.0.0.1", port: 0, clientPort: 0 }]]); // an ensemble of one
  * const member = await startKafkaMember({ id: 1, servers, directory });
  * console.log(member.id); // => 1
