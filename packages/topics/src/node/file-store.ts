@@ -1,5 +1,5 @@
 import { mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { ConsensusError, createFileDisk } from "@tutti/consensus";
 import type { LogDirectory, LogStore } from "../ports/log-files.ts";
 import { TopicsError } from "../topics-error.ts";
@@ -60,8 +60,9 @@ export async function openFileStore(
       const created = await mkdir(opened, { recursive: true });
       if (created === undefined) return logDirectoryOf(opened, files);
       // Each new directory is an entry of the one above it.
-      for (let parent = dirname(opened); parent.length >= dirname(created).length; parent = dirname(parent)) {
-        await createFileDisk(parent).syncDirectory();
+      for (let child = opened; relative(directory, child) !== ""; child = dirname(child)) {
+        await createFileDisk(dirname(child)).syncDirectory();
+        if (child === created) break;
       }
       return logDirectoryOf(opened, files);
     },
