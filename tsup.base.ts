@@ -6,15 +6,11 @@ import { defineConfig } from "tsup";
 
 export interface PackageBuild {
   readonly entry: string[] | Record<string, string>;
-  /** The entries that need declarations. undefined: all. */
-  readonly typed?: string[] | Record<string, string>;
-  /** True if the declarations use those of the built dependencies, which is several times faster than checking their sources. */
-  readonly usesBuiltTypes?: boolean;
   readonly esbuildPlugins?: Plugin[];
   /** Packages of others that become part of the output. Default: none, they are dependencies. */
   readonly bundled?: readonly RegExp[];
-  /** Published packages of ours of which a part is bundled: the file with that code, and the one with the types. */
-  readonly bundledSources?: Readonly<Record<string, { readonly code: string; readonly types: string }>>;
+  /** Published packages of ours of which a part is bundled, and the file with that part. */
+  readonly bundledSources?: Readonly<Record<string, string>>;
 }
 
 /** Private packages, bundled into the published packages that use them. */
@@ -66,30 +62,21 @@ export function requireNodeVersion({ name, engines }: EngineManifest): Plugin {
   };
 }
 
-/** The build of a published package. */
+/** The build of the JavaScript of a published package. scripts/release/build.mjs adds the declarations. */
 export function packageConfig({
   entry,
-  typed = entry,
-  usesBuiltTypes = false,
   esbuildPlugins = [],
   bundled = [],
   bundledSources = {},
 }: PackageBuild): ReturnType<typeof defineConfig> {
   const manifest = JSON.parse(readFileSync("package.json", "utf8")) as EngineManifest;
   const sources = Object.entries(bundledSources);
-  const paths = Object.fromEntries(sources.map(([name, { types }]) => [name, [path.resolve(types)]]));
   return defineConfig({
     entry,
     esbuildOptions: (options) => {
-      options.alias = Object.fromEntries(sources.map(([name, { code }]) => [name, path.resolve(code)]));
+      options.alias = Object.fromEntries(sources.map(([name, file]) => [name, path.resolve(file)]));
     },
     esbuildPlugins: [...esbuildPlugins, requireNodeVersion(manifest)],
-    // The relative imports are those inside the private packages.
-    dts: {
-      entry: typed,
-      resolve: [...own, /^\.\.?\//],
-      compilerOptions: { paths, ...(usesBuiltTypes && { customConditions: [] }) },
-    },
     format: ["esm"],
     target: "node22",
     sourcemap: true,

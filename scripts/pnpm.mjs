@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 export function pnpm(args) {
   const { packageManager } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
   const run = spawn("npx", ["--yes", "--prefer-offline", packageManager, ...args], {
+    cwd: new URL("..", import.meta.url),
     stdio: "inherit",
     shell: process.platform === "win32",
   });

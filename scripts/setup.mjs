@@ -1,6 +1,8 @@
 // Installs the dependencies of the workspace. Does nothing if the lockfile has not changed.
+import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { pnpm } from "./pnpm.mjs";
 
 const root = new URL("../", import.meta.url);
@@ -28,4 +30,11 @@ if (!calledByPnpm && !installed) {
   clearInterval(progress);
   if (status !== 0) process.exit(status);
   writeFileSync(stamp, lockfileHash);
+}
+
+// Only Linux with glibc gets a Node.js with the dependencies. An older one would fail at the first TypeScript file.
+const isOld = process.versions.node.localeCompare("22.18", "en", { numeric: true }) < 0;
+if (isOld && spawnSync(fileURLToPath(new URL("node_modules/.bin/node", root)), ["--version"]).status !== 0) {
+  console.error(`Tutti requires Node.js 22.18 or newer on this system, got ${process.versions.node}`);
+  process.exit(1);
 }

@@ -1,4 +1,3 @@
-import { globSync } from "node:fs";
 import { packageConfig } from "../../tsup.base.ts";
 
-export default packageConfig({ entry: globSync("src/*/index.ts"), usesBuiltTypes: true });
+export default packageConfig({ entry: ["src/*/index.ts"] });

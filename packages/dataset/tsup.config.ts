@@ -18,7 +18,5 @@ export default packageConfig({
   // Only `spark` uses them, so that other programs neither install nor load them. Their licences are in NOTICE.
   bundled: [/^@bufbuild\/protobuf/, /^@connectrpc\//, /^@uwdata\//],
   // `kafka` needs only the client of topics, so programs need not install that package.
-  bundledSources: {
-    "@tutti/topics": { code: "../topics/src/remote/connect-topics.ts", types: "../topics/src/index.ts" },
-  },
+  bundledSources: { "@tutti/topics": "../topics/src/remote/connect-topics.ts" },
 });

@@ -14,4 +14,4 @@ const inlinePage: Plugin = {
   },
 };
 
-export default packageConfig({ entry: { ...imported, ...started }, typed: imported, esbuildPlugins: [inlinePage] });
+export default packageConfig({ entry: { ...imported, ...started }, esbuildPlugins: [inlinePage] });

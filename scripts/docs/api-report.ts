@@ -4,42 +4,25 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import ts from "typescript";
+import { publishedPackages, root, type PublishedPackage } from "../release/published-packages.mjs";
 import { documentationFaults } from "./documentation-faults.ts";
 import { errorCodesOf } from "./error-codes.ts";
 
-const root = path.resolve(import.meta.dirname, "../..");
 const folder = path.join(root, "api");
-const packages = ["consensus", "coord", "topics", "runtime", "dataset", "connectors"];
 const writes = process.argv.includes("--write");
 const undocumented = new Set<string>();
 const format = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
-
-interface Manifest {
-  readonly name: string;
-  readonly exports: Readonly<Record<string, string | Readonly<Record<string, string>>>>;
-}
 
 const { config } = ts.readConfigFile(path.join(root, "tsconfig.json"), (file) => ts.sys.readFile(file)) as {
   config: object;
 };
 const { options } = ts.parseJsonConfigFileContent({ ...config, files: [], include: [] }, ts.sys, root);
 
-/** Returns the entries of a package, with the names that users import. */
-function entriesOf(name: string): { specifier: string; file: string }[] {
-  const directory = path.join(root, "packages", name);
-  const { name: packageName, exports } = JSON.parse(
-    readFileSync(path.join(directory, "package.json"), "utf8"),
-  ) as Manifest;
-  return Object.entries(exports).flatMap(([key, target]) => {
-    const source = typeof target === "string" ? undefined : target["@tutti/source"];
-    return source === undefined
-      ? []
-      : [{ specifier: path.posix.join(packageName, key), file: path.join(directory, source) }];
-  });
-}
-
-function reportOf(name: string): string {
-  const entries = entriesOf(name);
+function reportOf(published: PublishedPackage): string {
+  const entries = published.entries.map(({ specifier, source }) => ({
+    specifier,
+    file: path.join(root, published.folder, source),
+  }));
   const program = ts.createProgram(
     entries.map(({ file }) => file),
     { ...options, noEmit: true },
@@ -55,7 +38,7 @@ function reportOf(name: string): string {
       .map((symbol) => describe(checker, symbol));
     return `## ${specifier}\n\n\`\`\`ts\n${lines.join("\n")}\n\`\`\`\n`;
   });
-  return `# What @tutti/${name} offers\n\nWritten by \`npm run api -- --write\`.\n\n${sections.join("\n")}`;
+  return `# What ${published.manifest.name} offers\n\nWritten by \`npm run api -- --write\`.\n\n${sections.join("\n")}`;
 }
 
 /** Describes a symbol and its members, one per line. */
@@ -137,9 +120,10 @@ function oneLine(text: string): string {
 
 let changedCount = 0;
 mkdirSync(folder, { recursive: true });
-for (const name of packages) {
+for (const published of publishedPackages()) {
+  const { name } = published;
   const file = path.join(folder, `${name}.md`);
-  const report = reportOf(name);
+  const report = reportOf(published);
   for (const { code, cause, remedy } of errorCodesOf(name)) {
     if (cause === "" || remedy === "")
       undocumented.add(`@tutti/${name}: the error code ${code} lacks a cause or a remedy`);

@@ -4,6 +4,6 @@ import { parseArgs } from "node:util";
 import { packPackages, repositoryUrl } from "./pack-packages.ts";
 
 const { values } = parseArgs({ options: { destination: { type: "string", default: "packs" } } });
-for (const { tarball } of packPackages(path.resolve(values.destination), repositoryUrl())) {
+for (const tarball of packPackages(path.resolve(values.destination), repositoryUrl())) {
   console.log(path.relative(process.cwd(), tarball));
 }

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { publishedPackages } from "../release/pack-packages.ts";
+import { publishedPackages } from "../release/published-packages.mjs";
 
 const program = path.join(import.meta.dirname, "../release/publish.ts");
 const version = publishedPackages()[0]?.manifest.version ?? "";
