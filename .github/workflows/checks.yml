@@ -24,10 +24,13 @@ jobs:
     timeout-minutes: ${{ inputs.minutes }}
     steps:
       - uses: actions/checkout@v4
-      # This Node.js only installs the workspace, which has its own. The group node22 fetches Node.js 22 and tests on it.
+        with:
+          # The suite `releases` reads earlier commits.
+          fetch-depth: 0
+      # The oldest Node.js that installs Tutti. The workspace has its own, and the group node22 fetches Node.js 22.
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 20
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

@@ -10,7 +10,7 @@ jobs:
     uses: ./.github/workflows/checks.yml
     with:
       groups: '["quick", "long", "packages", "samples", "node22"]'
-  # These systems run the tests of the packages without native code. Nobody has tried more on them.
+  # These systems pack, install and run the README's programs, and test the packages without native code.
   others:
     strategy:
       fail-fast: false
@@ -24,4 +24,6 @@ jobs:
         with:
           node-version: 24
       - run: node scripts/pnpm.mjs install --frozen-lockfile
+      - run: npm run check:packages -- readme
+        shell: bash
       - run: node scripts/pnpm.mjs exec vitest run --project=consensus --project=coord

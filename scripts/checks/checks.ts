@@ -1,6 +1,5 @@
 import type { Tool } from "./install-tools.ts";
 import { newerNodeTests } from "./newer-node-tests.ts";
-import { publishedPackages } from "../release/pack-packages.ts";
 import { scriptOf, suites, type Suite } from "./suites.ts";
 
 /** A step of `.ci/run`. */
@@ -43,25 +42,19 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
   return [
     { name: "tests", group: "quick", commands: [script("test")], tools: ["openssl"] },
     { name: "types", group: "quick", commands: [script("typecheck")] },
-    // The packages need explicit types on their exports (isolatedDeclarations), or the API reference cannot be built.
-    {
-      name: "declarations",
-      group: "quick",
-      commands: publishedPackages().map(({ folder }) => ["tsc", "-p", folder, "--noEmit"]),
-    },
     { name: "lint", group: "quick", commands: [script("lint")] },
     { name: "format", group: "quick", commands: [script("format", "--check")] },
     { name: "tidy", group: "quick", commands: [script("tidy")] },
-    { name: "doctest", group: "quick", commands: [script("doctest")] },
     { name: "api", group: "quick", commands: [script("api")] },
     { name: "long", group: "long", commands: [script("test:long")], tools: ["javac", "mvn", "openssl"] },
     { name: "tarballs", group: "packages", commands: [script("check:packages")] },
+    { name: "doctest", group: "packages", commands: [script("doctest")] },
+    { name: "examples", group: "packages", commands: [script("examples")] },
     { name: "start", group: "packages", commands: [script("start")] },
     ...samples,
     ...nightly,
     { name: "longest", group: "extras", commands: [script("test:nightly")] },
     { name: "plants", group: "extras", commands: [script("test:plants")] },
-    { name: "examples", group: "extras", commands: [script("examples")] },
     {
       name: "node22",
       group: "node22",

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { defaultGroups, listChecks, nightlyGroups, type Check } from "./checks.ts";
-import { commandsToInstall } from "./install-tools.ts";
+import { commandsToInstall, manualInstallations } from "./install-tools.ts";
 
 /** Ends a command that hangs. The longest, all of Curator's tests, takes half an hour. */
 const commandMsMax = 90 * 60_000;
@@ -30,7 +30,12 @@ if (unknown !== undefined) {
 } else if (words.includes("--list")) {
   for (const { name, commands } of chosen) console.log(`${name}: ${commands.map((one) => one.join(" ")).join(" && ")}`);
 } else {
-  await runAll();
+  const instructions = manualInstallations(chosen.flatMap(({ tools = [] }) => tools));
+  if (instructions.length === 0) await runAll();
+  else {
+    console.log([...instructions, "0 passed, 1 failed"].join("\n"));
+    process.exitCode = 1;
+  }
 }
 
 interface Result {

@@ -1,6 +1,9 @@
 import { spawnSync } from "node:child_process";
 
-/** Programs that suites need, with a command that succeeds if the program is installed, and its package in Debian and Ubuntu. */
+/**
+ * Programs that suites need, with a command that succeeds if the program is installed. `debian` is its package in Debian and Ubuntu.
+ * If they have none, `manual` says how a person installs it.
+ */
 const tools = {
   "c++": { probe: ["c++", "--version"], debian: "build-essential" },
   chromium: { probe: ["chromium", "--version"], debian: "chromium" },
@@ -9,6 +12,10 @@ const tools = {
   ip: { probe: ["ip", "-V"], debian: "iproute2" },
   javac: { probe: ["javac", "-version"], debian: "default-jdk-headless" },
   kazoo: { probe: ["/usr/bin/python3", "-c", "import kazoo"], debian: "python3-kazoo" },
+  micromamba: {
+    probe: ["micromamba", "--version"],
+    manual: "`conda install --channel conda-forge micromamba` or `brew install micromamba`",
+  },
   mvn: { probe: ["mvn", "-version"], debian: "maven" },
   openssl: { probe: ["openssl", "version"], debian: "openssl" },
   strace: { probe: ["strace", "-V"], debian: "strace" },
@@ -18,11 +25,22 @@ const tools = {
 
 export type Tool = keyof typeof tools;
 
-/** Returns the commands that install those of the tools that are missing. */
-export function commandsToInstall(wanted: readonly Tool[]): readonly (readonly string[])[] {
-  const missing = wanted
+function missingTools(wanted: readonly Tool[]): readonly (typeof tools)[Tool][] {
+  return [...new Set(wanted)]
     .map((name) => tools[name])
     .filter(({ probe: [command, ...args] }) => spawnSync(command, args, { stdio: "ignore" }).status !== 0);
+}
+
+/** Returns an instruction for each missing tool that `commandsToInstall` cannot install. */
+export function manualInstallations(wanted: readonly Tool[]): readonly string[] {
+  return missingTools(wanted).flatMap((tool) =>
+    "manual" in tool ? [`${tool.probe[0]} is missing; install it with ${tool.manual}`] : [],
+  );
+}
+
+/** Returns the commands that install those of the tools that are missing. */
+export function commandsToInstall(wanted: readonly Tool[]): readonly (readonly string[])[] {
+  const missing = missingTools(wanted).filter((tool) => "debian" in tool);
   if (missing.length === 0) return [];
   const asRoot = process.getuid?.() === 0 ? [] : ["sudo", "--non-interactive"];
   const apt = [...asRoot, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq", "-o", "DPkg::Lock::Timeout=300"];

@@ -16,7 +16,6 @@ const inherited: Readonly<Record<string, readonly string[]>> = {
 export interface MemberProgram {
   /** The file with the setup, and those with inherited members. */
   readonly documents: readonly string[];
-  readonly exampleCount: number;
   readonly code: string;
 }
 
@@ -41,7 +40,7 @@ export function memberPrograms(root: string): MemberProgram[] {
     const others = (inherited[document] ?? []).map((file) => path.join(path.dirname(document), file));
     const documents = [document, ...others];
     const examples = documents.flatMap((file) => examplesOf(file, texts.get(file) ?? ""));
-    return [{ documents, exampleCount: examples.length, code: programOf(withoutStars(setup), examples) }];
+    return [{ documents, code: programOf(withoutStars(setup), examples) }];
   });
   for (const [document, text] of texts) {
     if (examplesOf(document, text).length > 0 && !programs.some(({ documents }) => documents.includes(document)))
@@ -74,7 +73,7 @@ function programOf(setup: readonly string[], examples: readonly MemberExample[])
   const body = setup.filter((line) => !isImport(line)).join("\n");
   if (!body.includes(placeholder)) throw new Error(`a setup must have the line "${placeholder}"`);
   return `${setup.filter(isImport).join("\n")}
-import { showValue } from "../../../scripts/docs/show-value.ts";
+import { showValue } from "./show-value.ts";
 function compare(place: string, expected: string, value: unknown): void {
   if (showValue(value) === expected) return;
   console.error(\`\${place}: expected \${expected}, got \${showValue(value)}\`);

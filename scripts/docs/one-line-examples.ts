@@ -29,7 +29,7 @@ export function programOf(examples: readonly OneLineExample[]): string {
     ({ expression, columns }) => `await print(${frameOf(columns)}.select((c) => ${expression}));`,
   );
   return `import { createContext, struct, t, ${[...names].join(", ")} } from "@tutti/dataset";
-import { showValue } from "../../../scripts/docs/show-value.ts";
+import { showValue } from "./show-value.ts";
 const tutti = createContext();
 const print = async (frame: { collect(): Promise<readonly object[]> }): Promise<void> => {
   const rows = await frame.collect();

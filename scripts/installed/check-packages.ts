@@ -1,197 +1,133 @@
-// Packs the published packages as a release does, checks the tarballs, and publishes them with --dry-run. Installs them with plain npm
-// in empty projects: each package alone, all together, and the whole repository from its git URL. The first programs of the
-// documents run there unchanged, on this Node.js and on others given by --node PATH.
-import { execFile } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+// Checks the packages as users get them: npm run check:packages [-- [--node PATH] PART…]
+// The parts `readme` and `git` install the last commit, with the Node.js of the host. The others use tarballs of the working tree.
+// `--node` also runs the documents' programs on another Node.js.
+import { strict as assert } from "node:assert";
+import { readFileSync } from "node:fs";
 import path from "node:path";
-import { parseArgs, promisify } from "node:util";
-import { packPackages, repositoryUrl, run, type Manifest, type PackedPackage } from "../release/pack-packages.ts";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import { chooseNames, createTally } from "@tutti/testkit";
+import { checkPrograms } from "../docs/check-programs.ts";
+import { documentPrograms, type DocumentProgram } from "../docs/document-programs.ts";
+import { publishedPackages, root, type PublishedPackage } from "../release/published-packages.mjs";
+import { run } from "../release/run.mjs";
+import { checkJobs } from "./check-jobs.ts";
+import { compile } from "./compile.ts";
+import { inferringLibrary } from "./inferring-library.ts";
+import { createProject, installation, type Project } from "./project.ts";
+import { packsFolder, tarballs } from "./tarballs.ts";
 
-const { values } = parseArgs({ options: { node: { type: "string", multiple: true } } });
-const nodes = [process.execPath, ...(values.node ?? [])];
-
-const root = path.resolve(import.meta.dirname, "../..");
-// Only a checkout with a remote knows its address. Any address shows whether a release would have one.
-const repository = repositoryUrl() ?? "https://git.example.org/tutti/tutti";
-// A stalled connection is closed and opened again at once. By default npm waits for five minutes.
-const patience = ["--fetch-timeout=10000", "--fetch-retries=6", "--fetch-retry-mintimeout=200"];
-const install = ["install", "--loglevel=error", "--no-audit", "--no-fund", "--prefer-offline", ...patience];
-
-const connectors = "@tutti/connectors";
-
-const release = mkdtempSync(path.join(tmpdir(), "tutti-packs-"));
-// npm applies this limit to `git clone`, too.
-const cloneTimeout = "--fetch-timeout=60000";
-// The installation from git builds all packages once more, on the core that the other steps leave idle.
-const gitProject = createProject();
-const gitInstall = promisify(execFile)("npm", [...install, cloneTimeout, `git+file://${root}`], {
-  cwd: gitProject,
-  timeout: 1_200_000,
-  maxBuffer: 1 << 26,
+const { values, positionals } = parseArgs({
+  options: { node: { type: "string", multiple: true, default: [] } },
+  allowPositionals: true,
 });
-try {
-  const packages = packPackages(path.join(release, "packs"), repository);
-  for (const { manifest, tarball } of packages) {
-    run("publint", ["--strict", tarball]);
-    run("attw", ["--profile", "esm-only", tarball]);
-    console.log(`packed and checked ${manifest.name}: ${Math.ceil(statSync(tarball).size / 1024)} KiB`);
-  }
-  const tag = `v${packages[0]?.manifest.version}`;
-  console.log(run(process.execPath, [path.join(root, "scripts/release/publish.ts"), tag, "--dry-run"], release).trim());
-  // The connectors are useless without dataset, so they are checked with the others.
-  for (const one of packages.filter(({ manifest }) => manifest.name !== connectors))
-    inProject((project) => installAlone(project, one, packages));
-  inProject((project) => installTogether(project, packages));
-  await gitInstall;
-  checkGitInstall(gitProject);
-} finally {
-  await gitInstall.catch(() => undefined);
-  for (const directory of [release, gitProject]) rmSync(directory, { recursive: true, force: true });
-}
+const packages = publishedPackages();
+const tally = createTally();
 
-function createProject(): string {
-  const project = mkdtempSync(path.join(tmpdir(), "tutti-project-"));
-  writeFileSync(path.join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
-  return project;
-}
+/** A user's path has neither the Node.js nor the tools of the workspace. */
+const hostEnv = {
+  PATH: (process.env["PATH"] ?? "")
+    .split(path.delimiter)
+    .filter((folder) => !folder.startsWith(path.join(root, "node_modules")))
+    .join(path.delimiter),
+};
 
-function inProject(use: (project: string) => void): void {
-  const project = createProject();
-  try {
-    use(project);
-  } finally {
-    rmSync(project, { recursive: true, force: true });
-  }
-}
-
-/** Returns all import specifiers of a package. */
-function entriesOf({ name, exports }: Manifest): string[] {
-  return Object.keys(exports)
-    .filter((key) => key !== "./package.json")
-    .map((key) => path.posix.join(name, key));
-}
-
-function installAlone(
-  project: string,
-  { manifest, folder, tarball }: PackedPackage,
-  all: readonly PackedPackage[],
-): void {
-  // The packages that this one depends on come from their tarballs, too: the registry does not have them.
-  const others = all.filter((other) => other.tarball !== tarball);
-  const overrides = Object.fromEntries(others.map((other) => [other.manifest.name, `file:${other.tarball}`]));
-  writeFileSync(path.join(project, "package.json"), JSON.stringify({ private: true, type: "module", overrides }));
-  run("npm", [...install, tarball], project);
-  for (const entry of entriesOf(manifest)) {
-    const listExports = `import("${entry}").then((all) => console.log(Object.keys(all).join(" ")))`;
-    console.log(`${entry} alone: ${run("node", ["-e", listExports], project).trim()}`);
-    checkErrorNames(entry, project);
-  }
-  if (manifest.name === "@tutti/dataset") runOnThreads(project);
-  for (const command of Object.keys(manifest.bin ?? {})) run("npx", ["--no-install", command, "help"], project);
-  for (const document of [`${folder}/README.md`, "docs/guide/start.md"]) {
-    runFirstProgram(document, manifest.name, project);
-  }
-}
-
-/** Errors print the name of their class, and the build can change it. */
-function checkErrorNames(entry: string, project: string): void {
-  const listRenamed = `import("${entry}").then((all) => console.log(Object.keys(all)
-    .filter((key) => all[key].prototype instanceof Error && all[key].name !== key).join(" ")))`;
-  const renamed = run("node", ["-e", listRenamed], project).trim();
-  if (renamed !== "") throw new Error(`the build has renamed these errors of ${entry}: ${renamed}`);
-}
-
-function installTogether(project: string, packages: readonly PackedPackage[]): void {
-  run("npm", [...install, ...packages.map(({ tarball }) => tarball)], project);
-  runFirstProgram("README.md", "@tutti/dataset", project);
-  checkConnectors(
-    project,
-    packages.filter(({ manifest }) => manifest.name === connectors).flatMap(({ manifest }) => entriesOf(manifest)),
-  );
-  compileWithoutPeers(
-    project,
-    packages.flatMap(({ manifest }) => entriesOf(manifest)),
-  );
-}
-
-function checkGitInstall(project: string): void {
-  runFirstProgram("README.md", "@tutti/dataset", project);
-  checkConnectors(project, [`${connectors}/postgres`]);
-  for (const command of ["tutti", "tutti-coord", "tutti-sql", "tutti-topics"])
-    run("npx", ["--no-install", command, "help"], project);
-  console.log("the repository installs from its git URL");
-}
-
-/** No driver is installed in the project, so an entry that loads one fails. */
-function checkConnectors(project: string, entries: readonly string[]): void {
-  run("node", ["--input-type=module", "-e", entries.map((entry) => `import "${entry}";`).join("")], project);
-  runFirstProgram("packages/connectors/README.md", `${connectors}/delta`, project);
-}
-
-/** The declarations must hold for a strict compiler that reads all of them, where no optional peer is installed. */
-function compileWithoutPeers(project: string, entries: readonly string[]): void {
-  const types = path.dirname(path.dirname(globSync("node_modules/@types/node/package.json", { cwd: root })[0] ?? ""));
-  const compilerOptions = {
-    module: "nodenext",
-    target: "es2023",
-    lib: ["es2024", "esnext.disposable"],
-    strict: true,
-    noEmit: true,
-    skipLibCheck: false,
-    types: ["node"],
-    typeRoots: [path.join(root, types)],
-  };
-  const imports = entries.map((entry, index) => `import * as entry${index} from "${entry}";`);
-  const names = entries.map((_, index) => `entry${index}`);
-  writeFileSync(path.join(project, "all.ts"), `${imports.join("\n")}\nconsole.log(${names.join(", ")});\n`);
-  writeFileSync(path.join(project, "tsconfig.json"), JSON.stringify({ compilerOptions, files: ["all.ts", "main.ts"] }));
-  run("tsc", ["-p", project], project);
-  console.log(`${entries.length} entries compile without optional peers`);
-}
-
-/** Runs the first program of a document that imports the package, as a newcomer would. */
-function runFirstProgram(document: string, name: string, project: string): void {
-  const text = readFileSync(path.join(root, document), "utf8");
-  const programs = [...text.matchAll(/^```ts\n([\s\S]*?)^```/gm)].map(([, program = ""]) => program);
-  const program = programs.find((one) => one.includes(`from "${name}"`));
-  if (program === undefined) throw new Error(`${document} has no program with ${name}`);
-  writeFileSync(path.join(project, "main.ts"), program);
-  const expected = [...program.matchAll(/\/\/ => (.*)$/gm)].map(([, line]) => line);
-  for (const node of nodes) {
-    const version = run(node, ["--version"], project).trim();
-    const printed = run(node, ["--disable-warning=ExperimentalWarning", "main.ts"], project).trim().split("\n");
-    if (printed.join("\n") !== expected.join("\n")) {
-      throw new Error(`${document} on ${version} gave\n${printed.join("\n")}\nand not\n${expected.join("\n")}`);
+const parts = {
+  release(): void {
+    for (const tarball of tarballs()) {
+      run(["publint", "--strict", tarball]);
+      run(["attw", "--profile", "esm-only", tarball]);
     }
-    console.log(`${document} as it stands, ${version}: ${expected.length} lines as promised`);
-  }
+    const publish = [process.execPath, path.join(root, "scripts/release/publish.ts")];
+    run([...publish, `v${packages[0]?.manifest.version}`, "--dry-run"], { cwd: path.dirname(packsFolder()) });
+  },
+
+  async alone(): Promise<void> {
+    for (const one of packages) await tally.check(`${one.manifest.name} alone`, () => checkAlone(one));
+  },
+
+  /** The declarations that a user's library emits are valid. */
+  declarations(): void {
+    const project = createProject([...tarballs(), "@opentelemetry/api@1.10.0", "apache-arrow@21.2.0"]);
+    const files = packages.flatMap((one) => writeLibrary(project, one));
+    compile(project, files, { noEmit: false, declaration: true, outDir: "out" });
+    const emitted = files.map((file) => `out/${file.replace(/ts$/, "d.ts")}`);
+    compile(project, emitted, { skipLibCheck: false });
+  },
+
+  jobs: () => checkJobs(tally),
+
+  async readme(): Promise<void> {
+    const [, commands] =
+      /^## Install$[^]*?^```sh\n([^]*?)\n```/m.exec(readFileSync(path.join(root, "README.md"), "utf8")) ?? [];
+    assert.ok(commands, "the README has no commands under Install");
+    const project = createProject();
+    project.run(["git", "clone", "--quiet", root, "tutti"]);
+    // Without a shell, so that the commands cannot depend on one.
+    for (const command of commands.split("\n")) project.run(command.split(" "), { env: hostEnv });
+    await checkInstallation(project);
+  },
+
+  async git(): Promise<void> {
+    const project = createProject();
+    project.run([...installation, `git+${pathToFileURL(root).href}`], { env: hostEnv });
+    await checkInstallation(project);
+  },
+};
+
+for (const name of chooseNames(Object.keys(parts) as (keyof typeof parts)[], positionals.join(",") || undefined)) {
+  const startedMs = performance.now();
+  await tally.check(name, () => parts[name]());
+  console.log(`${name}: ${Math.round((performance.now() - startedMs) / 1000)} s`);
+}
+process.exitCode = tally.finish();
+
+async function checkInstallation(project: Project): Promise<void> {
+  console.log(`installed with Node.js ${project.run(["node", "--version"], { env: hostEnv }).trim()}`);
+  for (const one of packages) checkEntries(project, one);
+  await checkOnEachNode(project, documentPrograms(root, ["README.md", "docs/guide/mapreduce.md"]));
 }
 
-/** Tests that the installed package can start its threads and send functions to them. */
-function runOnThreads(project: string): void {
-  const program = `import { createContext } from "@tutti/dataset";
-const tutti = createContext({ threads: 2, memoryBytesMax: 100 });
-const numbers = tutti.parallelize([1, 2, 3, 4, 5]);
-const seen = tutti.accumulator(0);
-const doubled = numbers.map((x) => {
-  seen.add(1);
-  return x * 2;
-});
-const pairs = numbers.map((x) => [x % 2, x]);
-console.log(
-  await doubled.reduce((a, b) => a + b),
-  seen.value(),
-  await doubled.max(),
-  (await numbers.takeSample(5)).length,
-  await pairs.lookup(1),
-  (await numbers.stats()).variance,
-  await numbers.countApproxDistinct(),
-  await pairs.groupByKey().sortByKey({ ascending: false }).keys().collect(),
-);
-await tutti.close();`;
-  writeFileSync(path.join(project, "program.mjs"), program);
-  const printed = run("node", ["program.mjs"], project).trim();
-  const expected = "30 5 10 5 [ 1, 3, 5 ] 2 5 [ 1, 0 ]";
-  if (printed !== expected) throw new Error(`the installed package gave ${printed}, not ${expected}, on threads`);
+/** Installs a package without its optional peers. Its dependencies are nested, so that the project cannot import them, as with pnpm. */
+async function checkAlone(published: PublishedPackage): Promise<void> {
+  const { name, folder, manifest } = published;
+  const packs = packsFolder();
+  const overrides = Object.fromEntries(
+    packages.map((one) => [one.manifest.name, `file:${path.join(packs, one.tarballName)}`]),
+  );
+  // A program with connectors also imports dataset.
+  const direct = name === "connectors" ? [manifest.name, "@tutti/dataset"] : [manifest.name];
+  const dependencies = Object.fromEntries(direct.map((one) => [one, overrides[one]]));
+  const project = createProject();
+  project.write("package.json", JSON.stringify({ private: true, type: "module", dependencies, overrides }));
+  project.run([...installation, "--install-strategy=shallow"]);
+  checkEntries(project, published);
+  compile(project, writeLibrary(project, published), { declaration: true, skipLibCheck: false });
+  await checkOnEachNode(project, documentPrograms(root, [`${folder}/README.md`]).slice(0, 1));
+}
+
+async function checkOnEachNode(project: Project, programs: readonly DocumentProgram[]): Promise<void> {
+  for (const node of [process.execPath, ...values.node]) await checkPrograms(programs, { project, tally, node });
+}
+
+/** Loads every entry and command. Errors print the name of their class, so the build must not change it. */
+function checkEntries(project: Project, { manifest, entries }: PublishedPackage): void {
+  const listRenamed = `for (const [key, value] of Object.entries(await import(process.argv[1])))
+    if (value.prototype instanceof Error && value.name !== key) console.log(key);`;
+  for (const { specifier } of entries) {
+    const renamed = project.run([process.execPath, "--input-type=module", "-e", listRenamed, specifier]);
+    assert.equal(renamed, "", `the build has renamed errors of ${specifier}: ${renamed}`);
+  }
+  for (const command of Object.keys(manifest.bin ?? {}))
+    project.run([path.join(project.folder, "node_modules/.bin", command), "help"]);
+}
+
+/** Writes the modules of a library that infers all types of a package, and returns their names. */
+function writeLibrary(project: Project, { name, entries }: PublishedPackage): readonly string[] {
+  const library = inferringLibrary(readFileSync(path.join(root, `api/${name}.md`), "utf8"));
+  return entries.map(({ specifier }) => {
+    const file = `${specifier.replaceAll(/\W/g, "_")}.ts`;
+    project.write(file, library.get(specifier) ?? assert.fail(`api/${name}.md lacks ${specifier}`));
+    return file;
+  });
 }

@@ -1,20 +1,39 @@
-import { spawnSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import path from "node:path";
+import { run } from "../release/run.mjs";
 
-/** The folder of a program whose `node_modules` has our packages and the tools. */
+/** A user's project. Its folder is outside the checkout, so that imports find only what it has installed. */
 export interface Project {
   readonly folder: string;
   write(name: string, text: string): void;
-  /** Runs a program, and returns what it prints. Throws if it fails, unless `mayFail`. */
-  run(command: readonly string[], options?: { readonly mayFail?: boolean; readonly cwd?: string }): string;
+  /** Runs a program, and returns its standard output. Throws with its whole output if it fails. */
+  run(command: readonly string[], options?: { readonly cwd?: string; readonly env?: NodeJS.ProcessEnv }): string;
 }
 
-/** The start of a command that installs packages. */
-export const installation = ["npm", "install", "--loglevel=error", "--no-audit", "--no-fund", "--prefer-offline"];
+/** The start of a command that installs packages. It soon replaces a stalled connection, for which npm would wait five minutes. */
+export const installation: readonly string[] = [
+  ...["npm", "install", "--loglevel=error", "--no-audit", "--no-fund", "--prefer-offline"],
+  ...["--fetch-timeout=60000", "--fetch-retries=6", "--fetch-retry-mintimeout=200"],
+];
 
-/** Next.js would report its use. */
-const environment = { ...process.env, NEXT_TELEMETRY_DISABLED: "1", CI: "1" };
+/** Next.js would report its use. The commands of pnpm's workspace set a `NODE_PATH` that leads into the checkout. */
+const environment = { ...process.env, NEXT_TELEMETRY_DISABLED: "1", CI: "1", NODE_PATH: undefined };
+
+const temporaryFolders: string[] = [];
+process.on("exit", () => {
+  for (const folder of temporaryFolders) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+});
+
+/** Creates a project and installs packages into it. It is removed when this process exits. */
+export function createProject(packages: readonly string[] = []): Project {
+  // The space finds paths that lack quotes, and URLs that are used as paths.
+  const project = projectIn(realpathSync(mkdtempSync(path.join(tmpdir(), "tutti project-"))));
+  temporaryFolders.push(project.folder);
+  project.write("package.json", JSON.stringify({ name: "project", private: true, type: "module" }));
+  if (packages.length > 0) project.run([...installation, ...packages]);
+  return project;
+}
 
 export function projectIn(folder: string): Project {
   return {
@@ -24,12 +43,7 @@ export function projectIn(folder: string): Project {
       mkdirSync(path.dirname(file), { recursive: true });
       writeFileSync(file, text);
     },
-    run([command = "", ...args], { mayFail = false, cwd = "." } = {}) {
-      const options = { cwd: path.join(folder, cwd), encoding: "utf8", timeout: 600_000, env: environment } as const;
-      const { status, stdout, stderr, error } = spawnSync(command, args, options);
-      const output = `${stdout}${stderr}${error === undefined ? "" : String(error)}`;
-      if (status !== 0 && !mayFail) throw new Error(`${[command, ...args].join(" ")} ended with ${status}\n${output}`);
-      return output;
-    },
+    run: (command, { cwd = ".", env } = {}) =>
+      run(command, { cwd: path.join(folder, cwd), env: { ...environment, ...env } }),
   };
 }

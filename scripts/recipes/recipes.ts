@@ -1,10 +1,11 @@
 import { strict as assert } from "node:assert";
-import { cpSync, globSync, readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { runAsContainer } from "./container.ts";
 import { shownCommand, shownFile } from "./guide-page.ts";
 import { answerOfNext } from "./next.ts";
 import { installation, type Project } from "../installed/project.ts";
+import { tarballs } from "../installed/tarballs.ts";
 
 /** Tries a setting of the guide's page "In your project". */
 export type Recipe = (project: Project) => Promise<void> | void;
@@ -33,7 +34,7 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     // The engine's addon cannot be bundled at all, so a program without frames shows the advice.
     const withoutSetting = command.map((word) => (word === "--packages=external" ? "--external:@duckdb/*" : word));
     project.run(withoutSetting);
-    assert.match(project.run(bundled, { mayFail: true }), /thread-worker\.js, so a bundler.*--packages=external/);
+    assert.throws(() => project.run(bundled), /thread-worker\.js, so a bundler.*--packages=external/);
   },
 
   webpack(project) {
@@ -74,7 +75,7 @@ export const recipes: Readonly<Record<string, Recipe>> = {
     project.write("lint/good.ts", text);
     project.write("lint/bad.ts", text.replace("await ", ""));
     project.run(["npx", "eslint", "good.ts"], { cwd: "lint" });
-    assert.match(project.run(["npx", "eslint", "bad.ts"], { mayFail: true, cwd: "lint" }), /no-floating-promises/);
+    assert.throws(() => project.run(["npx", "eslint", "bad.ts"], { cwd: "lint" }), /no-floating-promises/);
   },
 
   async docker(project) {
@@ -98,8 +99,7 @@ for (const amounts of [[1, 2], [3]]) console.log(await handler({ amounts }));`;
       recursive: true,
       filter: (file) => !file.includes("node_modules"),
     });
-    const tarballs = globSync("packs/*.tgz", { cwd: project.folder }).map((file) => path.join("..", file));
-    project.run([...installation, ...tarballs], { cwd: "copied" });
+    project.run([...installation, ...tarballs()], { cwd: "copied" });
     const printed = project.run(["npm", "start", "--silent"], { cwd: "copied" });
     assert.equal(printed, readFileSync(path.join(example, "expected.txt"), "utf8"));
   },
@@ -107,14 +107,14 @@ for (const amounts of [[1, 2], [3]]) console.log(await handler({ amounts }));`;
   bun(project) {
     project.write("everywhere.mjs", readFileSync(path.join(import.meta.dirname, "everywhere.mjs"), "utf8"));
     assert.equal(project.run(["npx", "bun", "everywhere.mjs"]), "coord 1\nrdd 12\nframe 3\ntopics a\nconsensus 1\n");
-    assert.match(project.run(["npx", "bun", "main.mjs"], { mayFail: true }), /set threads: 0/);
+    assert.throws(() => project.run(["npx", "bun", "main.mjs"]), /set threads: 0/);
   },
 
   deno(project) {
     project.write("everywhere.mjs", readFileSync(path.join(import.meta.dirname, "everywhere.mjs"), "utf8"));
     const run = ["npx", "deno", "run", "--allow-all"];
     assert.equal(project.run([...run, "everywhere.mjs"]), "coord 1\nrdd 12\nframe 3\ntopics a\nconsensus 1\n");
-    assert.match(project.run([...run, "main.mjs"], { mayFail: true }), /variable "(?:triple|factor)".*withBindings/);
+    assert.throws(() => project.run([...run, "main.mjs"]), /variable "(?:triple|factor)".*withBindings/);
     const named = program
       .replace("import { triple", 'import { withBindings } from "@tutti/runtime";\nimport { triple')
       .replace(/\.map\((.*)\)\.sum/, ".map(withBindings($1, { factor, triple })).sum");

@@ -1,13 +1,10 @@
 // Tries the settings of the guide's page "In your project": installs the packages as a release would, with the tools, in a
 // temporary project. `npm run test:interop -- recipes esbuild jest` runs only these; `--project FOLDER` uses an installed
 // project again.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
 import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
-import { packPackages } from "../release/pack-packages.ts";
-import { installation, projectIn, type Project } from "../installed/project.ts";
+import { createProject, projectIn } from "../installed/project.ts";
+import { tarballs } from "../installed/tarballs.ts";
 import { recipes, writeProgram } from "./recipes.ts";
 
 const tools = [
@@ -29,25 +26,13 @@ const tools = [
 
 const { values, positionals } = parseArgs({ options: { project: { type: "string" } }, allowPositionals: true });
 const chosen = chooseNames(Object.keys(recipes), positionals.length > 0 ? positionals.join(",") : undefined);
-const folder = values.project ?? mkdtempSync(path.join(tmpdir(), "tutti-recipes-"));
-const project = projectIn(folder);
+const project = values.project === undefined ? createProject([...tarballs(), ...tools]) : projectIn(values.project);
 const tally = createTally();
-try {
-  if (values.project === undefined) install(project);
-  writeProgram(project);
-  for (const [name, recipe] of Object.entries(recipes)) {
-    if (!chosen.includes(name)) continue;
-    const startedMs = performance.now();
-    await tally.check(name, () => recipe(project));
-    console.log(`${name}: ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
-  }
-} finally {
-  if (values.project === undefined) rmSync(folder, { recursive: true, force: true });
+writeProgram(project);
+for (const [name, recipe] of Object.entries(recipes)) {
+  if (!chosen.includes(name)) continue;
+  const startedMs = performance.now();
+  await tally.check(name, () => recipe(project));
+  console.log(`${name}: ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
 }
 process.exitCode = tally.finish();
-
-function install(project: Project): void {
-  const tarballs = packPackages(path.join(folder, "packs")).map(({ tarball }) => tarball);
-  project.write("package.json", JSON.stringify({ private: true, type: "module" }));
-  project.run([...installation, ...tarballs, ...tools]);
-}

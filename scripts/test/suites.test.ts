@@ -55,3 +55,10 @@ test("a suite that crashes ends with a summary and fails", () => {
   const { status, stdout } = run("scripts/checks/run-suite.ts", "sim", "cluster", "--no-such-flag");
   expect([status, stdout]).toEqual([1, "0 passed, 1 failed\n"]);
 });
+
+test("without micromamba, the nightly run fails before its first check and says how to install it", () => {
+  const options = { cwd: root, env: { PATH: import.meta.dirname }, encoding: "utf8" } as const;
+  const { status, stdout } = spawnSync(process.execPath, ["scripts/checks/ci.ts", "nightly"], options);
+  expect(status).toBe(1);
+  expect(stdout).toMatch(/^micromamba is missing; install it with .*\n0 passed, 1 failed\n$/);
+});

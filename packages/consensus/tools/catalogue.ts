@@ -1,7 +1,7 @@
 /**
  * Plants each known mistake, and checks whether its script shows it and how many random seeds are needed to find it.
  *
- *   npm run sim:catalogue [-- --base 1] [--seeds 400] [--protocol NAME] [--plant NAME] [--json]
+ *   npm run sim -- catalogue [--base 1] [--seeds 400] [--protocol NAME] [--plant NAME] [--json]
  *
  * `--scripts` tries no seeds. `--write-scripts` writes a new script for each mistake whose script does not show it, or
  * fails without it.

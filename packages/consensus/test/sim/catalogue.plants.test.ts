@@ -12,7 +12,7 @@ interface Summary {
 
 /**
  * If a change of the code makes a script fail to show its mistake, renew it with
- * `npm run sim:catalogue -- --write-scripts`.
+ * `npm run sim -- catalogue --write-scripts`.
  */
 test("the script of every planted mistake shows it, and passes without the mistake", async () => {
   const catalogue = new URL("../../tools/catalogue.ts", import.meta.url);

@@ -1,0 +1,55 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
+import path from "node:path";
+import type { Tally } from "@tutti/testkit";
+import { compile } from "../installed/compile.ts";
+import type { Project } from "../installed/project.ts";
+import { runProgram } from "../installed/run-program.ts";
+import type { DocumentProgram } from "./document-programs.ts";
+
+export interface ProgramCheck {
+  /** The project whose packages the programs import. */
+  readonly project: Project;
+  readonly tally: Tally;
+  /** Export conditions for the compiler and for Node.js. Default: none. */
+  readonly conditions?: readonly string[];
+  /** Default: this Node.js. */
+  readonly node?: string;
+}
+
+/** Compiles programs, runs each in an empty folder, and compares what it prints. */
+export async function checkPrograms(programs: readonly DocumentProgram[], check: ProgramCheck): Promise<void> {
+  const { project, tally, conditions = [] } = check;
+  project.write("show-value.ts", readFileSync(path.join(import.meta.dirname, "show-value.ts"), "utf8"));
+  for (const program of programs) project.write(fileOf(program), program.code);
+  await tally.check("the programs compile", () =>
+    compile(project, programs.map(fileOf), { customConditions: conditions }),
+  );
+  const runnable = programs.filter(({ isRun }) => isRun);
+  const queue = runnable.entries();
+  const work = async (): Promise<void> => {
+    for (const [index, program] of queue) {
+      if (index > 0 && index % 50 === 0) console.log(`${index} of ${runnable.length} programs`);
+      await tally.check(program.title, () => checkProgram(program, check));
+    }
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, work));
+}
+
+function fileOf({ title }: DocumentProgram): string {
+  return `${title.replaceAll(/\W+/g, "_")}.ts`;
+}
+
+async function checkProgram(program: DocumentProgram, { project, conditions = [], node }: ProgramCheck): Promise<void> {
+  const args = [...conditions.map((one) => `--conditions=${one}`), path.join(project.folder, fileOf(program))];
+  const cwd = mkdtempSync(path.join(tmpdir(), "tutti-doctest-"));
+  try {
+    const lines = (await runProgram(args, { cwd, node })).split("\n");
+    const wrong = program.expected.flatMap(({ source, printed }, index) =>
+      lines[index] === printed ? [] : [`${source.trim()}\n  expected ${printed}\n  got      ${lines[index]}`],
+    );
+    if (wrong.length > 0) throw new Error(wrong.join("\n"));
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}

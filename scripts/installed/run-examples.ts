@@ -1,0 +1,34 @@
+import { strict as assert } from "node:assert";
+import { cpSync, globSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import type { Tally } from "@tutti/testkit";
+import { createProject } from "./project.ts";
+import { runProgram } from "./run-program.ts";
+import { packagesFor } from "./tarballs.ts";
+
+/** Returns the folders of the examples of a tree that have an expected output. */
+export function exampleFolders(tree: string): readonly string[] {
+  return globSync("examples/*/expected.txt", { cwd: tree })
+    .sort()
+    .map((file) => path.join(tree, file, ".."));
+}
+
+/** Runs copies of examples on the installed tarballs, and compares their output. `writes` stores it as the expected output. */
+export async function runExamples(
+  folders: readonly string[],
+  { tally, writes = false }: { readonly tally: Tally; readonly writes?: boolean },
+): Promise<void> {
+  const project = createProject(packagesFor(folders));
+  for (const folder of folders) {
+    const name = path.basename(folder);
+    const cwd = path.join(project.folder, name);
+    cpSync(folder, cwd, { recursive: true, filter: (file) => path.basename(file) !== "node_modules" });
+    const startedMs = performance.now();
+    await tally.check(`examples/${name}`, async () => {
+      const output = await runProgram(["src/main.ts"], { cwd });
+      if (writes) writeFileSync(path.join(folder, "expected.txt"), output);
+      assert.equal(output, readFileSync(path.join(folder, "expected.txt"), "utf8"));
+    });
+    console.log(`${name}: ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
+  }
+}
