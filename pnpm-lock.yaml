@@ -175,6 +175,12 @@ importers:
 
   examples/doctest:
     dependencies:
+      '@opentelemetry/api':
+        specifier: 1.10.0
+        version: 1.10.0
+      '@platformatic/kafka':
+        specifier: 2.15.0
+        version: 2.15.0(supports-color@7.2.0)
       '@tutti/connectors':
         specifier: workspace:*
         version: link:../../packages/connectors
@@ -193,6 +199,9 @@ importers:
       '@tutti/topics':
         specifier: workspace:*
         version: link:../../packages/topics
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
       croner:
         specifier: 11.2.0
         version: 11.2.0

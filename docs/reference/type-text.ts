@@ -42,11 +42,13 @@ const helperForms: Readonly<Record<string, string>> = {
   NoInfer: "$0",
   NonNullable: "$0",
   NullIn: "",
+  NullIfUnseen: "",
   NullOf: "",
   Numeric: "number | bigint | Decimal",
   NumericName: "keyof $0",
   Operands: "(Literal | Column)[]",
   Nullable: "$0 | null",
+  NullableColumns: "$0 | null",
   Operand: "$0 | Column<$0>",
   Pairs: "Rdd<[$0, $1]>",
   Paths: "string | string[]",
@@ -168,7 +170,7 @@ function referenceText(type: Extract<SomeType, { type: "reference" }>, scope: Ty
   }
   const form = formOf(type);
   const args = (type.typeArguments ?? []).map((one) => typeText(one, scope)).filter((text) => text !== "any");
-  if (type.name === "Nullable" && args[0] === computed) return computed;
+  if (type.name.startsWith("Nullable") && args[0] === computed) return computed;
   if (form === undefined || type.name === "Column") {
     if (type.reflection !== undefined && !type.refersToTypeParameter) scope.used.add(type.reflection);
   }

@@ -6,21 +6,19 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { createTally } from "@tutti/testkit";
 import { createProject, projectIn } from "../installed/project.ts";
-import { packagesFor } from "../installed/tarballs.ts";
+import { doctestPackages } from "../installed/tarballs.ts";
 import { root, sourceCondition } from "../release/published-packages.mjs";
 import { checkPrograms } from "./check-programs.ts";
 import { documentPrograms } from "./document-programs.ts";
 
 const { values, positionals } = parseArgs({ options: { sources: { type: "boolean" } }, allowPositionals: true });
 const programs = documentPrograms(root, positionals.length > 0 ? positionals : undefined);
-/** Its manifest names the packages that the programs may import. */
-const doctestPackage = path.join(root, "examples/doctest");
 const tally = createTally();
 if (values.sources) {
-  const project = projectIn(path.join(doctestPackage, ".gen"));
+  const project = projectIn(path.join(root, "examples/doctest/.gen"));
   rmSync(project.folder, { recursive: true, force: true });
   await checkPrograms(programs, { project, tally, conditions: [sourceCondition] });
 } else {
-  await checkPrograms(programs, { project: createProject(packagesFor([doctestPackage])), tally });
+  await checkPrograms(programs, { project: createProject(doctestPackages()), tally });
 }
 process.exitCode = tally.finish();

@@ -15,7 +15,7 @@ import { checkJobs } from "./check-jobs.ts";
 import { compile } from "./compile.ts";
 import { inferringLibrary } from "./inferring-library.ts";
 import { createProject, installation, type Project } from "./project.ts";
-import { packsFolder, tarballs } from "./tarballs.ts";
+import { doctestPackages, packsFolder, tarballs } from "./tarballs.ts";
 
 const { values, positionals } = parseArgs({
   options: { node: { type: "string", multiple: true, default: [] } },
@@ -48,7 +48,7 @@ const parts = {
 
   /** The declarations that a user's library emits are valid. */
   declarations(): void {
-    const project = createProject([...tarballs(), "@opentelemetry/api@1.10.0", "apache-arrow@21.2.0"]);
+    const project = createProject(doctestPackages());
     const files = packages.flatMap((one) => writeLibrary(project, one));
     compile(project, files, { noEmit: false, declaration: true, outDir: "out" });
     const emitted = files.map((file) => `out/${file.replace(/ts$/, "d.ts")}`);
@@ -103,7 +103,11 @@ async function checkAlone(published: PublishedPackage): Promise<void> {
   project.run([...installation, "--install-strategy=shallow"]);
   checkEntries(project, published);
   compile(project, writeLibrary(project, published), { declaration: true, skipLibCheck: false });
-  await checkOnEachNode(project, documentPrograms(root, [`${folder}/README.md`]).slice(0, 1));
+  const firstIn = (document: string): readonly DocumentProgram[] =>
+    documentPrograms(root, [document])
+      .filter(({ code }) => code.includes(`from "${manifest.name}`))
+      .slice(0, 1);
+  await checkOnEachNode(project, [`${folder}/README.md`, "docs/guide/start.md"].flatMap(firstIn));
 }
 
 async function checkOnEachNode(project: Project, programs: readonly DocumentProgram[]): Promise<void> {

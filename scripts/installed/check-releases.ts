@@ -8,18 +8,18 @@ import { documentPrograms } from "../docs/document-programs.ts";
 import { root } from "../release/published-packages.mjs";
 import { createProject } from "./project.ts";
 import { exampleFolders, runExamples } from "./run-examples.ts";
-import { packagesFor } from "./tarballs.ts";
+import { doctestPackages } from "./tarballs.ts";
 
 const releases = ["812b837", "e5ff32e", "806f5c3e"];
 
 const { values } = parseArgs({ options: { only: { type: "string" } } });
+const project = createProject(doctestPackages());
 const tally = createTally();
 for (const release of chooseNames(releases, values.only)) {
   console.log(`── release ${release}`);
   const tree = createProject();
   tree.run(["git", "-C", root, "archive", "--output", path.join(tree.folder, "tree.tar"), release]);
   tree.run(["tar", "-xf", "tree.tar"]);
-  const project = createProject(packagesFor([path.join(tree.folder, "examples/doctest")]));
   await checkPrograms(documentPrograms(tree.folder), { project, tally });
   await runExamples(exampleFolders(tree.folder), { tally });
 }

@@ -1,5 +1,6 @@
 import ts from "typescript";
 
+/** Brands are left out, because the compiler can write a symbol as a key only if the module imports that symbol. */
 const helpers = `declare function members<T>(value: T): { [K in keyof T as Exclude<K, symbol>]: T[K] };
 declare function wrap<A extends readonly any[], R>(call: (...args: A) => R): (...args: A) => R;`;
 

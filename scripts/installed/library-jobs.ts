@@ -14,7 +14,8 @@ import { createExecutor, type Executor } from "@tutti/runtime";
 import { startClusterExecutor } from "@tutti/runtime/cluster";
 
 async function openExecutor([command, ...args]: readonly string[]): Promise<Executor> {
-  if (command === undefined) return createExecutor({ threads: 2 });
+  // With so little memory, shuffles go through files.
+  if (command === undefined) return createExecutor({ threads: 2, memoryBytesMax: 100 });
   return await startClusterExecutor({
     onListening({ host, port }) {
       const worker = spawn(command, [...args, "--master", `${host}:${port}`], {

@@ -17,8 +17,15 @@ export const installation: readonly string[] = [
   ...["--fetch-timeout=60000", "--fetch-retries=6", "--fetch-retry-mintimeout=200"],
 ];
 
-/** Next.js would report its use. The commands of pnpm's workspace set a `NODE_PATH` that leads into the checkout. */
-const environment = { ...process.env, NEXT_TELEMETRY_DISABLED: "1", CI: "1", NODE_PATH: undefined };
+const environment = {
+  ...process.env,
+  // Next.js would report its use.
+  NEXT_TELEMETRY_DISABLED: "1",
+  CI: "1",
+  // pnpm sets these. The first leads into the checkout, and the second makes our scripts skip the build.
+  NODE_PATH: undefined,
+  npm_config_user_agent: undefined,
+};
 
 const temporaryFolders: string[] = [];
 process.on("exit", () => {

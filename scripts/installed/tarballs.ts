@@ -35,3 +35,8 @@ export function packagesFor(exampleFolders: readonly string[]): readonly string[
   });
   return [...tarballs(), ...new Set(others.filter((one) => !one.startsWith("@tutti/")))];
 }
+
+/** Returns the arguments of `npm install` for the programs of the documents, which also use optional peers. */
+export function doctestPackages(): readonly string[] {
+  return packagesFor([path.join(root, "examples/doctest")]);
+}

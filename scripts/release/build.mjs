@@ -1,7 +1,7 @@
 // @ts-check
 // Builds the published packages into their `dist`: npm run build [-- NAME…]
 // An install from a git URL runs this on the user's Node.js. So it is JavaScript, and needs nothing newer than Node.js 20. That also
-// applies to the builtins that the files tsup.config.ts import.
+// applies to the builtins that the files tsup.config.ts import. tsup itself promises only Node.js 22; `check:packages -- git` tries it.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";

@@ -85,6 +85,9 @@ function withAllExported(code, exported, { dependencies = {} }) {
   const declared =
     code.match(/(?<=^(?:declare )?(?:abstract )?(?:interface|type|class|const|function) )[\w$]+/gm) ?? [];
   const imported = code.match(/(?<=^import \{.*)[\w$]+(?=,| \})/gm) ?? [];
+  // Rollup numbers equal names in the order of the imports, so an unrelated change could give a name another meaning.
+  const [repeated] = declared.find((name) => name.includes("$"))?.split("$") ?? [];
+  if (repeated !== undefined) throw new Error(`public signatures use two types named ${repeated}; rename one`);
   const others = new Set([...declared, ...imported].filter((name) => !exported.includes(name)));
   return [
     // The compiler looks for names only in files that it has loaded.

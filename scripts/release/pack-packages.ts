@@ -24,7 +24,9 @@ export function packPackages(target: string, repository: string | undefined): re
   const stage = mkdtempSync(path.join(tmpdir(), "tutti-stage-"));
   try {
     for (const one of packages) stagePackage(one, path.join(stage, one.name), repository);
-    run(["npm", "pack", "--pack-destination", target, ...packages.map(({ name }) => `./${name}`)], { cwd: stage });
+    run(["npm", "pack", "--loglevel=error", "--pack-destination", target, ...packages.map(({ name }) => `./${name}`)], {
+      cwd: stage,
+    });
   } finally {
     rmSync(stage, { recursive: true, force: true });
   }

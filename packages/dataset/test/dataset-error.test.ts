@@ -19,7 +19,9 @@ test("the plain message lacks only the code, and a log shows it once", () => {
 });
 
 test("a failed job keeps the user's words in brackets", async () => {
-  const { plainMessage } = await failureOf(() => new Error("[billing] rows[index] is empty"));
+  const { plainMessage } = await failureOf(() =>
+    Object.assign(new Error("[billing] rows[index] is empty"), { code: "billing" }),
+  );
   expect(plainMessage).toContain("[billing] rows[index] is empty");
 });
 

@@ -177,7 +177,8 @@ function rootOf(error: RuntimeError): Error {
 /** The message of a failed job quotes those of its causes. Other words in brackets are the user's, and stay. */
 function messageWithoutCodes(error: RuntimeError): string {
   return causesOf(error).reduce(
-    (message, { code }) => (typeof code === "string" ? message.replaceAll(`[${code}] `, "") : message),
+    (message, { name, code }) =>
+      name === "DatasetError" || name === "RuntimeError" ? message.replaceAll(`[${String(code)}] `, "") : message,
     error.plainMessage,
   );
 }

@@ -160,7 +160,7 @@ export type JoinedWith<
       ? Row
       : Joined<Suffixed<L, C, X[0]>, Suffixed<R, C, X[1]>, K, H>;
 
-export type Nullable<S> = { readonly [K in keyof S]: S[K] | null };
+export type NullableColumns<S> = { readonly [K in keyof S]: S[K] | null };
 
 /** Columns of a join. Columns of a side without a match can be NULL. */
 export type Joined<L, R, K extends PropertyKey, H extends JoinHow> = string extends keyof L | keyof R
@@ -169,11 +169,11 @@ export type Joined<L, R, K extends PropertyKey, H extends JoinHow> = string exte
       H extends "semi" | "anti"
         ? L
         : H extends "left"
-          ? L & Nullable<Omit<R, K>>
+          ? L & NullableColumns<Omit<R, K>>
           : H extends "right"
-            ? Pick<R, K & keyof R> & Nullable<Omit<L, K>> & Omit<R, K>
+            ? Pick<R, K & keyof R> & NullableColumns<Omit<L, K>> & Omit<R, K>
             : H extends "full"
-              ? Nullable<L> & Nullable<Omit<R, K>>
+              ? NullableColumns<L> & NullableColumns<Omit<R, K>>
               : L & Omit<R, K>
     >;
 
@@ -181,13 +181,13 @@ export type Joined<L, R, K extends PropertyKey, H extends JoinHow> = string exte
 export type JoinKey<L, R> = string extends keyof L | keyof R
   ? string
   : {
-      [K in keyof L & keyof R & string]: [Key<L[K]>] extends [Key<R[K]>]
+      [K in keyof L & keyof R & string]: [KeyKind<L[K]>] extends [KeyKind<R[K]>]
         ? K
-        : [Key<R[K]>] extends [Key<L[K]>]
+        : [KeyKind<R[K]>] extends [KeyKind<L[K]>]
           ? K
           : never;
     }[keyof L & keyof R & string];
-type Key<V> = NonNullable<V> extends number | bigint ? number : NonNullable<V>;
+type KeyKind<V> = NonNullable<V> extends number | bigint ? number : NonNullable<V>;
 
 /** A frame with the same columns. They may be nullable on either side. */
 export type Unionable<S, R> = string extends keyof S | keyof R

@@ -12,7 +12,7 @@ import type {
   JoinOptions,
   Suffixes,
   JoinedWith,
-  Nullable,
+  NullableColumns,
   JoinKey,
   Unionable,
   United,
@@ -304,7 +304,7 @@ export interface FrameTransformations<S extends Shape> {
    * await sales.rollup("city").count().orderBy("city").collect();
    * // => [{ city: null, count: 3n }, { city: "Oslo", count: 2n }, { city: "Rome", count: 1n }]
    */
-  rollup<const A extends readonly Item<S>[]>(...keys: A): GroupedFrame<S, Nullable<Selected<S, A>>>;
+  rollup<const A extends readonly Item<S>[]>(...keys: A): GroupedFrame<S, NullableColumns<Selected<S, A>>>;
   /**
    * Groups by every subset of the keys.
    * @param keys Names or expressions. A key is NULL in the rows that are not grouped by it.
@@ -313,7 +313,7 @@ export interface FrameTransformations<S extends Shape> {
    * const groups = sales.cube("city", "qty").count();
    * await groups.count(); // => 9
    */
-  cube<const A extends readonly Item<S>[]>(...keys: A): GroupedFrame<S, Nullable<Selected<S, A>>>;
+  cube<const A extends readonly Item<S>[]>(...keys: A): GroupedFrame<S, NullableColumns<Selected<S, A>>>;
   /**
    * Groups by each of these lists of columns.
    * @param sets Lists of names. An empty list is one group of all rows.
@@ -324,7 +324,7 @@ export interface FrameTransformations<S extends Shape> {
    */
   groupingSets<const K extends keyof S & string>(
     sets: readonly (readonly K[])[],
-  ): GroupedFrame<S, Nullable<Pick<S, K>>>;
+  ): GroupedFrame<S, NullableColumns<Pick<S, K>>>;
   /**
    * Aggregates all rows into one.
    * @param aggregates Returns the aggregates by the names of their columns.

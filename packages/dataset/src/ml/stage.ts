@@ -59,7 +59,7 @@ type InShapeOf<Given, Added> = [Added] extends [number]
   : Added;
 
 /** A row with the columns `N`, as a program or `collect` has it. */
-export type RowOf<N> = { readonly [K in keyof N]: N[K] | null | undefined };
+export type InputRow<N> = { readonly [K in keyof N]: N[K] | null | undefined };
 
 /** The columns `A` of a row `R`. They can be null if a value that the stage reads can be null. */
 export type PredictedRow<R, N, A> = Flat<{
@@ -78,7 +78,7 @@ export interface Transformer<N = Shape, A = Shape, P = A> {
    * Returns the new columns for one row, synchronously and without a context. A pipeline returns those of its last stage. They are null
    * if a feature is null or NaN. Spark and scikit-learn: `predict`.
    */
-  predict<R extends RowOf<N>>(row: R): PredictedRow<R, N, P>;
+  predict<R extends InputRow<N>>(row: R): PredictedRow<R, N, P>;
 }
 
 /** A transformer that `fit` has computed. `D`: its plain data. */

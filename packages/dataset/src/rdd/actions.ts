@@ -1,5 +1,6 @@
 import type { RunOptions, StageReport } from "@tutti/runtime";
 import type { Key } from "./key.ts";
+import type { Pairs } from "./pair-transformations.ts";
 import type { Rdd } from "./rdd.ts";
 import type { SortKey } from "./sort-order.ts";
 import type { Statistics } from "./statistics.ts";
@@ -44,8 +45,6 @@ export interface Aggregator<T, U> {
   /** Combines the accumulators of two partitions. */
   readonly merge: (left: U, right: U) => U;
 }
-
-type Pairs<K, V> = Rdd<readonly [K, V]>;
 
 /** Actions run a job and return its result. */
 export interface Actions<T> {

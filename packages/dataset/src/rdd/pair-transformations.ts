@@ -5,7 +5,7 @@ import type { SortKey } from "./sort-order.ts";
 import type { PartitionOptions, SortOptions } from "./transformations.ts";
 import type { Widen } from "./widen.ts";
 
-type Pairs<K, V> = Rdd<readonly [K, V]>;
+export type Pairs<K, V> = Rdd<readonly [K, V]>;
 
 /** Options for partitioning by key. */
 export interface PartitionerOptions {

@@ -45,10 +45,10 @@ export type Operand<V> = [V] extends [never]
   : Kin<NonNullable<V>> | Valued<Kin<NonNullable<V>> | null>;
 
 /** The value type of an operand. */
-export type OperandValue<B> = B extends Valued<infer V> ? V : LiteralValue<B>;
+export type OperandValue<B> = B extends Valued<infer V> ? V : TypeOfLiteral<B>;
 
 /** The column type of a literal. Integers are {@link Int}. */
-export type LiteralValue<B> = B extends number
+export type TypeOfLiteral<B> = B extends number
   ? IsIntegral<B> extends true
     ? Int
     : number
@@ -188,7 +188,10 @@ export type Flat<T> = { readonly [K in keyof T]: T[K] } & {};
  * Like {@link Flat}, but built from a list of entries, so that it does not refer to `T`. Otherwise the type of a frame would nest those of
  * all earlier steps, and the compiler would give up on long pipelines.
  */
-export type Detached<T> = Flat<string extends keyof T ? T : Rebuilt<T> extends infer U extends T ? U : T>;
+export type Detached<T> = Flat<string extends keyof T ? T : RebuiltIfSame<T>>;
+
+/** This type has a name, because the compiler writes a wrong constraint of `infer` into the declarations of a user's library. */
+type RebuiltIfSame<T> = Rebuilt<T> extends infer U extends T ? U : T;
 
 /** Matches any `this` unless `S` is generic. The compiler cannot see through {@link Detached} then, so a second overload has `Flat`. */
 export type UnlessGeneric<S> = S extends object ? unknown : never;

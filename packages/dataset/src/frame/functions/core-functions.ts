@@ -4,7 +4,7 @@ import { shorten } from "../../base/shorten.ts";
 import type { Expression } from "../../plan/expression.ts";
 import { createColumn, toExpression } from "../columns/column-handle.ts";
 import type { Column } from "../columns/column.ts";
-import type { AnyFrame, Literal, LiteralValue, NullIn, OperandValue, Valued } from "../columns/column-types.ts";
+import type { AnyFrame, Literal, TypeOfLiteral, NullIn, OperandValue, Valued } from "../columns/column-types.ts";
 import { planOf } from "../frame-plan.ts";
 import { callWithNames } from "./string-arguments.ts";
 
@@ -41,7 +41,7 @@ export function expr<V = never>(sql: string): Column<V> {
  * @example lit("a value") // => "a value"
  * @spark lit
  */
-export function lit<const V extends Literal>(value: V): Column<LiteralValue<V>> {
+export function lit<const V extends Literal>(value: V): Column<TypeOfLiteral<V>> {
   return createColumn(toExpression(value));
 }
 

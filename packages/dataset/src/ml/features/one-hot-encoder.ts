@@ -9,7 +9,7 @@ import type { Column } from "../../frame/columns/column.ts";
 import type { Labels, Unseen } from "../steps/label-steps.ts";
 import { kernelOf, smallTermsMax } from "../steps/step.ts";
 import type { Estimator, FitOptions, Model } from "../stage.ts";
-import type { LabelOptions, LabelText, NullOf } from "./string-indexer.ts";
+import type { LabelOptions, LabelText, NullIfUnseen } from "./string-indexer.ts";
 import { checkFitOptions, mlOptionChecker } from "../ml-options.ts";
 
 /** Plain data of a {@link OneHotModel}. */
@@ -30,7 +30,7 @@ export interface OneHotModelData extends ModelData {
 export interface OneHotModel<C extends string, O extends string, U extends Unseen, S extends boolean = false>
   extends
     OneHotModelData,
-    Model<{ readonly [K in C]: LabelText }, { readonly [K in O]: VectorOf<S> | NullOf<U> }, OneHotModelData> {}
+    Model<{ readonly [K in C]: LabelText }, { readonly [K in O]: VectorOf<S> | NullIfUnseen<U> }, OneHotModelData> {}
 
 type EncoderOptions = LabelOptions<string, string, Unseen> & SparseOptions<boolean> & { readonly keepsLast?: boolean };
 

@@ -22,7 +22,7 @@ export interface LabelOptions<C extends string, O extends string, U extends Unse
 }
 
 /** NULL, if unseen labels become NULL. */
-export type NullOf<U extends Unseen> = "null" extends U ? null : never;
+export type NullIfUnseen<U extends Unseen> = "null" extends U ? null : never;
 
 /** Plain data of a {@link StringIndexerModel}. */
 export interface StringIndexerModelData extends ModelData {
@@ -42,7 +42,7 @@ export interface StringIndexerModelData extends ModelData {
 export interface StringIndexerModel<C extends string, O extends string, U extends Unseen>
   extends
     StringIndexerModelData,
-    Model<{ readonly [K in C]: LabelText }, { readonly [K in O]: Int | NullOf<U> }, StringIndexerModelData> {}
+    Model<{ readonly [K in C]: LabelText }, { readonly [K in O]: Int | NullIfUnseen<U> }, StringIndexerModelData> {}
 
 const checkNames: OptionChecker<LabelOptions<string, string, Unseen>> = mlOptionChecker<
   LabelOptions<string, string, Unseen>

@@ -24,11 +24,11 @@ export interface AlsModelData extends ModelData, ConvergenceData {
   readonly costs: readonly number[];
 }
 
-export type Pairs<U extends string, I extends string> = { readonly [K in U | I]: string | number | bigint };
+export type UserAndItem<U extends string, I extends string> = { readonly [K in U | I]: string | number | bigint };
 
 /** Adds the column `prediction`, the rating of a pair. NULL if the user or the item is unknown. */
 export interface AlsModel<U extends string = string, I extends string = string>
-  extends AlsModelData, Model<Pairs<U, I>, { readonly prediction: number | null }, AlsModelData> {
+  extends AlsModelData, Model<UserAndItem<U, I>, { readonly prediction: number | null }, AlsModelData> {
   /**
    * Returns the `count` items with the highest predictions for a user, without the items in `known`. Default: 10 of all items. Empty: the
    * user is unknown. `1`, `1n` and `"1"` are the same id.
@@ -44,7 +44,7 @@ export interface AlsModel<U extends string = string, I extends string = string>
    * column of the users or items is named `rank` or `prediction`, the added column is `rank_` or `prediction_`.
    */
   recommendForAll<S extends Shape>(
-    known: DataFrame<S> & HasColumns<S, Pairs<U, I>>,
+    known: DataFrame<S> & HasColumns<S, UserAndItem<U, I>>,
     count?: number,
   ): DataFrame<
     { readonly [K in U | I]: RatingId } & {

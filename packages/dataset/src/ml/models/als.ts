@@ -6,7 +6,7 @@ import { checkModelData, convergenceOf, numbersOf, someNumbersOf } from "../crea
 import { warnUnconverged } from "../../base/convergence.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
-import type { AlsModel, AlsModelData, Pairs } from "./als-model.ts";
+import type { AlsModel, AlsModelData, UserAndItem } from "./als-model.ts";
 import { recommenderOf } from "./recommend.ts";
 import { withBlocks } from "../data/feature-blocks.ts";
 import { findFactors } from "./find-factors.ts";
@@ -52,7 +52,7 @@ const checkNames: OptionChecker<AlsOptions<string, string, string>> = mlOptionCh
 /** Recommends items to users by the ratings of users with a similar taste: alternating least squares. */
 export function als<const U extends string, const I extends string, const R extends string>(
   options: AlsOptions<U, I, R>,
-): Estimator<Pairs<U, I> & { readonly [K in R]: LabelValue }, AlsModel<U, I>> {
+): Estimator<UserAndItem<U, I> & { readonly [K in R]: LabelValue }, AlsModel<U, I>> {
   checkNames("als", options);
   const { user, item, rating, rank = 10, rounds = 20, ridge = defaultRidge, alpha, seed = 0 } = options;
   checkSeed("als", seed);
@@ -99,7 +99,7 @@ export function als<const U extends string, const I extends string, const R exte
       });
     },
   };
-  return estimator as unknown as Estimator<Pairs<U, I> & { readonly [K in R]: LabelValue }, AlsModel<U, I>>;
+  return estimator as unknown as Estimator<UserAndItem<U, I> & { readonly [K in R]: LabelValue }, AlsModel<U, I>>;
 }
 
 /** The model adds its column by joins, because its factors may be too large for one task. */
