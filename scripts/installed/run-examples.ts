@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { cpSync, globSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Tally } from "@tutti/testkit";
 import { createProject } from "./project.ts";
@@ -23,6 +23,8 @@ export async function runExamples(
     const name = path.basename(folder);
     const cwd = path.join(project.folder, name);
     cpSync(folder, cwd, { recursive: true, filter: (file) => path.basename(file) !== "node_modules" });
+    // Some examples read data files of their dependencies by path.
+    symlinkSync(path.join(project.folder, "node_modules"), path.join(cwd, "node_modules"), "junction");
     const startedMs = performance.now();
     await tally.check(`examples/${name}`, async () => {
       const output = await runProgram(["src/main.ts"], { cwd });
