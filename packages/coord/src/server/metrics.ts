@@ -1,3 +1,4 @@
+import { prometheusMetric } from "@tutti/stdx";
 import { modeOf } from "./server-mode.ts";
 import { openFiles } from "./process-files.ts";
 import type { ServerContext } from "./server-context.ts";
@@ -88,9 +89,8 @@ function processMetrics(): readonly Metric[] {
 /** Returns the metrics in Prometheus text format 0.0.4. */
 export function prometheusText(context: ServerContext): string {
   const state = modeOf(context.replica, context.pipeline);
-  const lines = [...metricsOf(context), ...processMetrics()].map(({ name, kind, value, help }) => {
-    return `# HELP ${name} ${help}\n# TYPE ${name} ${kind}\n${name} ${value}\n`;
-  });
-  const role = `# HELP server_state role of the server in its ensemble\n# TYPE server_state gauge\n`;
-  return `${lines.join("")}${role}server_state{state="${state}"} 1\n`;
+  const lines = [...metricsOf(context), ...processMetrics()].map(({ name, kind, value, help }) =>
+    prometheusMetric(name, help, value, kind),
+  );
+  return lines.join("") + prometheusMetric("server_state", "role of the server in its ensemble", [[{ state }, 1]]);
 }

@@ -1,4 +1,5 @@
 import { statfsSync } from "node:fs";
+import { prometheusMetric, type MetricSample } from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
 import type { Partition } from "../broker/partition.ts";
 import type { ClientListener } from "./listen-for-clients.ts";
@@ -13,24 +14,15 @@ export interface WatchedServer {
   readonly directory: string | undefined;
 }
 
-type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number];
-
 const anyAddress = { host: "", port: 0 };
 
-/** Returns a metric in Prometheus' text format. The names of counters end with `_total`. */
-function metric(name: string, help: string, samples: readonly Sample[] | number): string {
-  const escape = (value: string | number): string => String(value).replaceAll(/["\\]/g, "\\$&").replaceAll("\n", "\\n");
-  const lines = (typeof samples === "number" ? [[{}, samples] as Sample] : samples).map(([labels, value]) => {
-    const pairs = Object.entries(labels).map(([label, one]) => `${label}="${escape(one)}"`);
-    return `tutti_topics_${name}${pairs.length === 0 ? "" : `{${pairs.join(",")}}`} ${value}\n`;
-  });
-  const type = name.endsWith("_total") ? "counter" : "gauge";
-  return `# HELP tutti_topics_${name} ${help}\n# TYPE tutti_topics_${name} ${type}\n${lines.join("")}`;
+function metric(name: string, help: string, samples: readonly MetricSample[] | number): string {
+  return prometheusMetric(`tutti_topics_${name}`, help, samples);
 }
 
-function lagsOf(broker: Broker): readonly Sample[] {
+function lagsOf(broker: Broker): readonly MetricSample[] {
   return broker.groups.names().flatMap((group) =>
-    broker.groups.offsetsOf(group).flatMap(({ topic, partition, offset }): Sample[] => {
+    broker.groups.offsetsOf(group).flatMap(({ topic, partition, offset }): MetricSample[] => {
       const found = broker.findPartition({ topic, partition });
       if (found === undefined) return [];
       return [
@@ -40,7 +32,7 @@ function lagsOf(broker: Broker): readonly Sample[] {
   );
 }
 
-function freeBytesOf(directory: string | undefined): readonly Sample[] {
+function freeBytesOf(directory: string | undefined): readonly MetricSample[] {
   if (directory === undefined) return [];
   try {
     const { bavail, bsize } = statfsSync(directory);
@@ -62,7 +54,7 @@ export function healthOf({ node }: WatchedServer): ServerHealth {
 export function metricsOf(server: WatchedServer): string {
   const { node, listener, directory } = server;
   const { leader, term } = node.identityFor(anyAddress);
-  const byTopic = (count: (partition: Partition) => number): readonly Sample[] =>
+  const byTopic = (count: (partition: Partition) => number): readonly MetricSample[] =>
     node.table
       .topics()
       .map(({ name, partitions }) => [{ topic: name }, partitions.reduce((sum, one) => sum + count(one), 0)]);

@@ -1,3 +1,4 @@
+import { prometheusMetric, type MetricSample } from "@tutti/stdx";
 import type { StreamReport } from "../../core/stream-report.ts";
 
 interface Line {
@@ -89,22 +90,19 @@ export function createEventCounts(): EventCounts {
     const runningCount = [...streams.values()].filter(({ state }) => state === "running").length;
     const slotCount = [...workers.values()].reduce((sum, slots) => sum + slots, 0);
     return [
-      ...metric("tutti_jobs_finished_total", "counter", "Jobs that have ended", labelled("outcome", jobs)),
-      ...metric("tutti_tasks_total", "counter", "Attempts of tasks", labelled("state", tasks)),
-      ...metric("tutti_fetched_bytes_total", "counter", "Bytes that tasks read from other workers", [
-        ["", fetchedBytes],
-      ]),
-      ...metric("tutti_workers_lost_total", "counter", "Workers that were given up", [["", lostCount]]),
-      ...metric("tutti_workers", "gauge", "Workers that are there", [["", workers.size]]),
-      ...metric("tutti_slots", "gauge", "Tasks that may run at once", [["", slotCount]]),
-      ...metric("tutti_streams", "gauge", "Queries on streams that run", [["", runningCount]]),
-      ...metric("tutti_stream_batches_total", "counter", "Batches of queries on streams", [["", sumOf("batchCount")]]),
-      ...metric("tutti_stream_rows_total", "counter", "New rows of streams", [["", sumOf("rowCount")]]),
-      ...metric("tutti_stream_late_rows_total", "counter", "Rows that came too late", [["", sumOf("lateRowCount")]]),
-      ...metric("tutti_stream_stored_rows", "gauge", "Rows that streams keep", [["", sumOf("storedRowCount")]]),
-      ...metric("tutti_term", "gauge", "How many times a master was elected", [["", term]]),
-      "",
-    ].join("\n");
+      prometheusMetric("tutti_jobs_finished_total", "Jobs that have ended", labelled("outcome", jobs)),
+      prometheusMetric("tutti_tasks_total", "Attempts of tasks", labelled("state", tasks)),
+      prometheusMetric("tutti_fetched_bytes_total", "Bytes that tasks read from other workers", fetchedBytes),
+      prometheusMetric("tutti_workers_lost_total", "Workers that were given up", lostCount),
+      prometheusMetric("tutti_workers", "Workers that are there", workers.size),
+      prometheusMetric("tutti_slots", "Tasks that may run at once", slotCount),
+      prometheusMetric("tutti_streams", "Queries on streams that run", runningCount),
+      prometheusMetric("tutti_stream_batches_total", "Batches of queries on streams", sumOf("batchCount")),
+      prometheusMetric("tutti_stream_rows_total", "New rows of streams", sumOf("rowCount")),
+      prometheusMetric("tutti_stream_late_rows_total", "Rows that came too late", sumOf("lateRowCount")),
+      prometheusMetric("tutti_stream_stored_rows", "Rows that streams keep", sumOf("storedRowCount")),
+      prometheusMetric("tutti_term", "How many times a master was elected", term),
+    ].join("");
   };
   return { add: (lines) => lines.forEach((text) => count(parseLine(text))), metrics };
 }
@@ -117,26 +115,17 @@ export interface WorkerGauges {
 }
 
 export function workerMetricsOf({ isRegistered, slotCount, runningCount, memoryBytesMax }: WorkerGauges): string {
-  const gauge = (name: string, help: string, value: number): string[] =>
-    metric(`tutti_worker_${name}`, "gauge", help, [["", value]]);
+  const gauge = (name: string, help: string, value: number): string =>
+    prometheusMetric(`tutti_worker_${name}`, help, value);
   return [
-    ...gauge("registered", "1 while the worker has a link to a master", Number(isRegistered)),
-    ...gauge("slots", "Tasks that may run at once", slotCount),
-    ...gauge("tasks", "Tasks that run or wait on the worker", runningCount),
-    ...gauge("resident_bytes", "Memory of the process", process.memoryUsage.rss()),
-    ...gauge("memory_limit_bytes", "Memory limit of the process", memoryBytesMax),
-    "",
-  ].join("\n");
+    gauge("registered", "1 while the worker has a link to a master", Number(isRegistered)),
+    gauge("slots", "Tasks that may run at once", slotCount),
+    gauge("tasks", "Tasks that run or wait on the worker", runningCount),
+    gauge("resident_bytes", "Memory of the process", process.memoryUsage.rss()),
+    gauge("memory_limit_bytes", "Memory limit of the process", memoryBytesMax),
+  ].join("");
 }
 
-function labelled(label: string, counts: Readonly<Record<string, number>>): (readonly [string, number])[] {
-  return Object.entries(counts).map(([value, count]) => [`{${label}="${value}"}`, count] as const);
-}
-
-function metric(name: string, type: string, help: string, values: readonly (readonly [string, number])[]): string[] {
-  return [
-    `# HELP ${name} ${help}`,
-    `# TYPE ${name} ${type}`,
-    ...values.map(([labels, value]) => `${name}${labels} ${value}`),
-  ];
+function labelled(label: string, counts: Readonly<Record<string, number>>): MetricSample[] {
+  return Object.entries(counts).map(([value, count]) => [{ [label]: value }, count]);
 }
