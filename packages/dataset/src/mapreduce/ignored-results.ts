@@ -12,14 +12,16 @@ export function countIgnoredResults<Args extends readonly unknown[]>(
   open: (tools: TaskTools) => Worker<Args>,
 ): (tools: TaskTools) => Worker<Args> {
   return (tools) => {
-    const { take, end } = open(tools);
+    const { started, take, end } = open(tools);
     return {
       take(...args) {
         const result = take(...args);
         if (result instanceof Promise) tools.count(`${prefix}${phase}.promises`, 1);
         else if (isResult(result)) tools.count(`${prefix}${phase}.results`, 1);
       },
-      end,
+      end() {
+        if (end() instanceof Promise || started instanceof Promise) tools.count(`${prefix}${phase}.hooks`, 1);
+      },
     };
   };
 }
@@ -32,6 +34,10 @@ function isResult(value: unknown): boolean {
 /** Warns of functions whose pairs may be lost, and returns the counters that users see. */
 export function warnOfIgnoredResults(counters: Counters): Counters {
   for (const phase of phases) {
+    if (counters[`${prefix}${phase}.hooks`] !== undefined)
+      warnOnce(
+        `setup or cleanup of ${phase} returned a promise, which the job does not await; its later work may be lost`,
+      );
     if (counters[`${prefix}${phase}.promises`] !== undefined)
       warnOnce(`${phase} returned a promise, which the job does not await; pairs that it emits later may be lost`);
     else if (counters[`${prefix}${phase}.results`] !== undefined && !counters[`${phase}OutputRecords`])

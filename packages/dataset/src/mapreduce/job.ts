@@ -91,8 +91,11 @@ export class Job<T, K extends Key & SortKey, V, K2, V2> {
       openMapper: ({ emit, count }) => {
         const context = { write: emit as Emit<K, V>, increment: (name: string, by = 1) => count(name, by) };
         const mapper = new MapperClass();
-        mapper.setup?.(context);
-        return { take: (record) => mapper.map(record as T, context), end: () => mapper.cleanup?.(context) };
+        return {
+          started: mapper.setup?.(context),
+          take: (record) => mapper.map(record as T, context),
+          end: () => mapper.cleanup?.(context),
+        };
       },
       openCombiner: combiner && openClass(combiner),
       openReducer: reducer && openClass(reducer),
@@ -104,8 +107,8 @@ function openClass<K, V, K2, V2>(ReducerClass: new () => Reducer<K, V, K2, V2>):
   return ({ emit, count }) => {
     const context = { write: emit as Emit<K2, V2>, increment: (name: string, by = 1) => count(name, by) };
     const reducer = new ReducerClass();
-    reducer.setup?.(context);
     return {
+      started: reducer.setup?.(context),
       take: (key, values) => reducer.reduce(key as K, values as readonly V[], context),
       end: () => reducer.cleanup?.(context),
     };

@@ -14,6 +14,7 @@ import type { TransformationsHandle } from "../rdd/transformations-handle.ts";
 import type { PartitionOperator } from "../rdd/partition-steps.ts";
 import { countIgnoredResults, warnOfIgnoredResults } from "./ignored-results.ts";
 import {
+  createCounters,
   mapSide,
   outputText,
   reduceSide,
@@ -195,9 +196,9 @@ function operate(rdd: Rdd<unknown>, open: () => PartitionOperator): Rdd<AnyPair>
 }
 
 function addCounters(left: Counters, right: Counters): Counters {
-  const sum: Record<string, number> = { ...left };
-  for (const [name, value] of Object.entries(right)) sum[name] = (sum[name] ?? 0) + value;
-  return sum;
+  const { counters, count } = createCounters();
+  for (const [name, value] of [...Object.entries(left), ...Object.entries(right)]) count(name, value);
+  return Object.fromEntries(counters);
 }
 
 /** Returns a partitioner that keeps groups together. */

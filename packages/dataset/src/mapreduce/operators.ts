@@ -19,13 +19,21 @@ export interface TaskTools {
 /** The user's part of a task. */
 export interface Worker<Args extends readonly unknown[]> {
   readonly take: (...args: Args) => unknown;
-  readonly end: () => void;
+  /** The result of its `setup`. */
+  readonly started?: unknown;
+  readonly end: () => unknown;
 }
 
 export type OpenMapper = (tools: TaskTools) => Worker<readonly [record: unknown]>;
 export type OpenReducer = (tools: TaskTools) => Worker<readonly [key: unknown, values: readonly unknown[]]>;
 
 type Pair = readonly [key: unknown, value: unknown];
+
+/** The counters are a map, because a name from the data may be `constructor`. */
+export function createCounters(): Pick<TaskTools, "count"> & { readonly counters: ReadonlyMap<string, number> } {
+  const counters = new Map<string, number>();
+  return { counters, count: (name, by) => void counters.set(name, (counters.get(name) ?? 0) + by) };
+}
 
 interface MapSide {
   readonly openMapper: OpenMapper;
@@ -39,10 +47,7 @@ interface MapSide {
 export function mapSide({ openMapper, openCombiner, report, bufferSize }: MapSide): () => PartitionOperator {
   return () => {
     const deepCopy = createDeepCopy();
-    const counters: Record<string, number> = {};
-    const count = (name: string, by: number): void => {
-      counters[name] = (counters[name] ?? 0) + by;
-    };
+    const { counters, count } = createCounters();
     let output: Pair[] = [];
     let groups = new Map<string, { readonly key: unknown; readonly values: unknown[] }>();
     let size = 0;
@@ -94,7 +99,7 @@ export function mapSide({ openMapper, openCombiner, report, bufferSize }: MapSid
         if (combiner !== undefined) combine();
         combiner?.end();
         flush();
-        report(counters);
+        report(Object.fromEntries(counters));
         return takeOutput();
       },
     };
@@ -111,10 +116,7 @@ interface ReduceSide {
 /** Returns what the tasks of the second half do: reduce each group of the sorted pairs. They keep one group in memory. */
 export function reduceSide({ openReducer, group, report }: ReduceSide): () => PartitionOperator {
   return () => {
-    const counters: Record<string, number> = {};
-    const count = (name: string, by: number): void => {
-      counters[name] = (counters[name] ?? 0) + by;
-    };
+    const { counters, count } = createCounters();
     let output: Pair[] = [];
     let open: { readonly key: unknown; readonly text: string; readonly values: unknown[] } | undefined;
     const reducer = openReducer({
@@ -150,7 +152,7 @@ export function reduceSide({ openReducer, group, report }: ReduceSide): () => Pa
       end() {
         finishGroup();
         reducer.end();
-        report(counters);
+        report(Object.fromEntries(counters));
         return takeOutput();
       },
     };

@@ -13,6 +13,7 @@ import {
   type Reducer,
   type TaskAttemptContext,
 } from "../../src/mapreduce/index.ts";
+import { collectWarnings } from "../collect-warnings.ts";
 
 const directory = await mkdtemp(path.join(tmpdir(), "tutti-"));
 afterAll(() => rm(directory, { recursive: true }));
@@ -158,4 +159,24 @@ test("a function that returns its pairs instead of emitting them gets a warning"
   expect(await run({ combine: (word: string) => [word, 1] })).toEqual(["combine emitted no pairs"]);
   expect(await run({ reduce: () => 1 })).toEqual(["reduce emitted no pairs"]);
   expect(await run({ map: () => Promise.resolve() })).toEqual(["map returned a promise"]);
+});
+
+test("a counter may have any name, and an asynchronous cleanup causes a warning", async () => {
+  const tutti = createContext();
+  class Counting {
+    map(word: string, context: TaskAttemptContext<string, number>): void {
+      context.increment(word);
+    }
+    async cleanup(): Promise<void> {}
+  }
+  const input = tutti.parallelize(["constructor", "__proto__", "constructor"], { partitionCount: 2 });
+  const job = new Job({ input, mapper: Counting, reducers: 0, output: path.join(directory, "names") });
+  const { result, warnings } = await collectWarnings(() => job.run(tutti));
+  expect(Object.entries(result.counters)).toEqual([
+    ["mapInputRecords", 3],
+    ["constructor", 2],
+    ["__proto__", 1],
+  ]);
+  expect(warnings).toEqual([expect.stringContaining("setup or cleanup of map returned a promise")]);
+  await tutti.close();
 });
