@@ -12,6 +12,17 @@ import { doctestPackages } from "./tarballs.ts";
 
 const releases = ["812b837", "e5ff32e", "806f5c3e"];
 
+/** Lines that a release printed, and what they are today. Only a reworded message or a corrected result may stand here. */
+const changedLines = new Map([
+  [
+    '[unknown-column] "amuont" is none of the columns here; did you mean "amount"?',
+    '[unknown-column] column "amuont" not found; did you mean "amount"? (in filter',
+  ],
+  ['the text "31/04/2024" is no date', 'cannot parse "31/04/2024" as date'],
+  // A rounding error of kurtosis.
+  ["-1.4999999999999787", "-1.5"],
+]);
+
 const { values } = parseArgs({ options: { only: { type: "string" } } });
 const project = createProject(doctestPackages());
 const tally = createTally();
@@ -20,7 +31,14 @@ for (const release of chooseNames(releases, values.only)) {
   const tree = createProject();
   tree.run(["git", "-C", root, "archive", "--output", path.join(tree.folder, "tree.tar"), release]);
   tree.run(["tar", "-xf", "tree.tar"]);
-  await checkPrograms(documentPrograms(tree.folder), { project, tally });
+  const programs = documentPrograms(tree.folder).map((program) => ({
+    ...program,
+    expected: program.expected.map(({ source, printed }) => ({
+      source,
+      printed: changedLines.get(printed) ?? printed,
+    })),
+  }));
+  await checkPrograms(programs, { project, tally });
   await runExamples(exampleFolders(tree.folder), { tally });
 }
 process.exitCode = tally.finish();
