@@ -41,7 +41,9 @@ export type { Refusal, RefusalReason } from "./runtime-error.ts";
 
 // For our other packages. Not covered by semantic versioning.
 export { runCallback, runNative, runNativeSync, type NativeCall } from "./executor/native-calls.ts";
+export { threadPoolSize } from "./executor/thread-pool-size.ts";
 export { nativeMemoryBytes } from "./executor/native-memory.ts";
 export { processMemoryBytes } from "./executor/process-memory.ts";
 export { urlBeside } from "./executor/module-file.ts";
 export { decodeRows, encodeRows } from "./codec/rows-codec.ts";
+export { registerValueClass } from "./codec/value-classes.ts";

@@ -1,4 +1,7 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import {
+  context as contexts,
+  ROOT_CONTEXT,
   SpanStatusCode,
   trace,
   type Attributes,
@@ -9,7 +12,7 @@ import {
   type Tracer,
 } from "@opentelemetry/api";
 import { EventEmitter } from "eventemitter3";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, onTestFinished, test } from "vitest";
 import type { JobEvents } from "../src/core/job-events.ts";
 import { createInProcessExecutor, traceJobs, type JobGraph } from "../src/index.ts";
 import { startLocalCluster, type LocalCluster } from "./cluster/local-cluster.ts";
@@ -131,4 +134,23 @@ test("failed and superseded attempts have different spans, and open spans end wh
   expect(tasks()[1]?.attributes["tutti.overtaken"]).toBe(true);
   stop();
   expect(kept.every(({ endMs }) => endMs !== undefined)).toBe(true);
+});
+
+test("the span of a query is below the span that is active at its start", async () => {
+  const storage = new AsyncLocalStorage<Context>();
+  contexts.setGlobalContextManager({ active: () => storage.getStore() ?? ROOT_CONTEXT, disable() {} } as never);
+  onTestFinished(() => contexts.disable());
+  const { tracer, kept } = keepingTracer();
+  const events = new EventEmitter<JobEvents>();
+  await traceJobs(events, { tracer });
+  const query = { queryId: 1, name: "collect", label: "collect at main.ts:3", atMs: 0 };
+  storage.run(trace.setSpan(ROOT_CONTEXT, tracer.startSpan("request")), () => events.emit("queryStarted", query));
+  const error = { code: "timeout", message: "late" };
+  events.emit("queryFinished", { ...query, outcome: "failed", error, rowCount: 2, durationMs: 9, queuedMs: 4 });
+  expect(kept[1]).toMatchObject({
+    name: "collect",
+    parent: "request",
+    status: { code: SpanStatusCode.ERROR },
+    attributes: { "tutti.rows": 2, "tutti.queued_ms": 4, "error.type": "timeout" },
+  });
 });

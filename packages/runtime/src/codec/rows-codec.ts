@@ -2,6 +2,7 @@ import { deserialize, serialize } from "node:v8";
 import { RuntimeError } from "../runtime-error.ts";
 import { createByteReader, withWriter, type ByteReader, type ByteWriter } from "./byte-buffer.ts";
 import { refuseWhatWouldChange } from "./serialized-values.ts";
+import { restoreClasses, type ValueInstances } from "./value-classes.ts";
 
 /**
  * Encodes blocks of rows column by column.
@@ -33,6 +34,7 @@ const tags = {
   record: 10,
   serialized: 11,
   shared: 12,
+  serializedWithClasses: 13,
 } as const;
 
 const tupleLengthMax = 32;
@@ -152,8 +154,13 @@ function readColumn(reader: ByteReader, count: number): unknown[] {
       return Array.from(reader.aligned(Uint32Array, count), (length) => reader.aligned(Float64Array, length));
     case tags.serialized:
       return deserialize(reader.take(reader.u32()).slice()) as unknown[];
+    case tags.serializedWithClasses: {
+      const [values, instances] = deserialize(reader.take(reader.u32()).slice()) as [unknown[], ValueInstances];
+      restoreClasses(instances);
+      return values;
+    }
     default:
-      throw new RuntimeError("corrupt-block", `column tag must be from 0 to ${tags.shared}, got ${tag}`);
+      throw new RuntimeError("corrupt-block", `column tag must be from 0 to ${tags.serializedWithClasses}, got ${tag}`);
   }
 }
 
@@ -310,9 +317,11 @@ function writeShared(writer: ByteWriter, values: readonly Float64Array[]): void 
 
 function writeSerialized(writer: ByteWriter, values: readonly unknown[]): void {
   const seen = new Set<object>();
-  for (const value of values) refuseWhatWouldChange(value, seen);
-  const bytes = serialize(values);
-  writer.u8(tags.serialized);
+  const instances: ValueInstances = new Map();
+  for (const value of values) refuseWhatWouldChange(value, seen, instances);
+  // The serializer keeps identity within one message, so the reader finds the instances without a search.
+  const bytes = serialize(instances.size === 0 ? values : [values, instances]);
+  writer.u8(instances.size === 0 ? tags.serialized : tags.serializedWithClasses);
   writer.u32(bytes.length);
   writer.raw(bytes);
 }

@@ -1,6 +1,7 @@
 // Examines values before they go through V8's serializer.
 import { types } from "node:util";
 import { RuntimeError } from "../runtime-error.ts";
+import { addInstance, type ValueInstances } from "./value-classes.ts";
 
 /**
  * Throws `cannot-travel` if V8's serializer would silently change the value. If the value `isSerialized`, it also throws for what the
@@ -46,8 +47,11 @@ const restoredPrototypes: ReadonlySet<unknown> = new Set<unknown>([
   ...[Float32Array, Float64Array, BigInt64Array, BigUint64Array].map((one) => one.prototype as unknown),
 ]);
 
-/** Throws for classes, symbol keys and properties of errors, which V8's serializer drops silently. */
-export function refuseWhatWouldChange(root: unknown, seen: Set<object>): void {
+/**
+ * Throws for classes, symbol keys and properties of errors, which V8's serializer drops silently. With `instances`, it collects
+ * those of registered classes instead.
+ */
+export function refuseWhatWouldChange(root: unknown, seen: Set<object>, instances?: ValueInstances): void {
   const pending: unknown[] = [root];
   while (pending.length > 0) {
     const value = pending.pop();
@@ -56,7 +60,8 @@ export function refuseWhatWouldChange(root: unknown, seen: Set<object>): void {
     if (typeof value !== "object" || value === null || seen.has(value)) continue;
     seen.add(value);
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (!restoredPrototypes.has(prototype)) throw cannotTravel(`an instance of ${classNameOf(value)}`);
+    if (!restoredPrototypes.has(prototype) && !(instances && addInstance(instances, value)))
+      throw cannotTravel(`an instance of ${classNameOf(value)}`);
     if (Object.getOwnPropertySymbols(value).length > 0) throw cannotTravel("an object with symbol keys");
     if (value instanceof Error && Object.keys(value).length > 0) throw cannotTravel("an Error with own properties");
     if (value instanceof Map) for (const [key, item] of value) pending.push(key, item);

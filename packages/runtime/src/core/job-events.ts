@@ -162,6 +162,33 @@ export interface JobEvents {
       readonly atMs: number;
     },
   ];
+  /** An action on a frame has started. Listeners run in the asynchronous context of its caller. */
+  queryStarted: [
+    event: {
+      readonly queryId: number;
+      /** The action, such as `collect`. */
+      readonly name: string;
+      /** The action with its call site, such as `collect at report.ts:12`. */
+      readonly label: string;
+      readonly atMs: number;
+    },
+  ];
+  /** An action on a frame has ended, with or without success, and has released its resources. */
+  queryFinished: [
+    event: {
+      readonly queryId: number;
+      readonly name: string;
+      readonly label: string;
+      readonly outcome: "succeeded" | "failed";
+      readonly error?: { readonly code: string; readonly message: string };
+      /** Rows that it returned or wrote. */
+      readonly rowCount: number;
+      readonly durationMs: number;
+      /** The part of the duration in which it waited for admission. */
+      readonly queuedMs: number;
+      readonly atMs: number;
+    },
+  ];
   /** A job has ended, with or without success. */
   jobFinished: [
     event: {

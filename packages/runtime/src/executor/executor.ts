@@ -58,6 +58,11 @@ export interface Executor extends Submitter, AsyncDisposable {
    */
   readonly isRemote: boolean;
   /**
+   * True if jobs outlive their driver. They cannot keep outputs.
+   * @internal
+   */
+  readonly isDetached?: boolean;
+  /**
    * Events of jobs and calls, for progress and logs.
    * @example
    * const failures: string[] = [];

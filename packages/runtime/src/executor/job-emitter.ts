@@ -22,6 +22,8 @@ const eventNames: EventNames<JobEvents> = {
     callFinished: true,
     callFailed: true,
     jobFinished: true,
+    queryStarted: true,
+    queryFinished: true,
   },
 };
 

@@ -1,6 +1,7 @@
 import { checkOptions, type OptionNames } from "@tutti/stdx";
 import { RuntimeError } from "../runtime-error.ts";
 import { joinProcessEnd, type EndState } from "./process-end.ts";
+import { threadPoolSize } from "./thread-pool-size.ts";
 import { beatWord, callbackWord, callsWord, createThreadWords, endingWord, ownThreadWords } from "./thread-words.ts";
 
 const callNames: OptionNames<NativeCall> = { interrupt: true, callsBack: true };
@@ -18,9 +19,6 @@ export interface NativeCall {
 
 /** How often a thread that must end interrupts its pending calls. */
 const interruptEveryMs = 20;
-
-/** Number of native calls that Node.js runs at once (`UV_THREADPOOL_SIZE`). The others wait, and miss an interrupt. */
-const poolSize = 4;
 
 const words = ownThreadWords();
 const counter = words ?? createThreadWords();
@@ -123,6 +121,7 @@ function interruptAll(): void {
  */
 function endState(round: number): EndState {
   interruptAll();
-  if (pending.size > poolSize || [...pending].some(({ callsBack }) => callsBack === true)) return "stuck";
+  // Calls that wait for a thread of the pool miss an interrupt.
+  if (pending.size > threadPoolSize() || [...pending].some(({ callsBack }) => callsBack === true)) return "stuck";
   return pending.size === 0 || round >= 3 ? "quiet" : "busy";
 }

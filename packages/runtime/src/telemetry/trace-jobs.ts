@@ -16,7 +16,8 @@ export interface TraceJobsOptions {
 /**
  * Reports the work of an executor to OpenTelemetry: a span for each job, below it one for each stage, and below these
  * one for each attempt at a task. Executors on threads and in process do not report the start of attempts, so they have
- * no spans for them. Jobs are children of the span that is active now. Needs the package `@opentelemetry/api`, and
+ * no spans for them. Jobs are children of the span that is active now. A query on a frame gets a span below the one
+ * that is active at its action, such as that of a request. Needs the package `@opentelemetry/api`, and
  * rejects with `invalid-argument` if it is not installed. Returns a function that stops it and ends open spans.
  *
  * ```ts
@@ -65,10 +66,12 @@ type Listeners = {
       | "taskStopped"
       | "stageFinished"
       | "jobFinished"
+      | "queryStarted"
+      | "queryFinished"
   ]: (event: Told[Name]) => void;
 };
 
-/** Open spans, by path: `7` for a job, `7.0` for a stage, `7.0.3.1` for an attempt. */
+/** Open spans, by path: `7` for a job, `7.0` for a stage, `7.0.3.1` for an attempt, `q7` for a query. */
 class JobSpans {
   readonly #api: Api;
   readonly #tracer: Tracer;
@@ -83,6 +86,21 @@ class JobSpans {
 
   listeners(): Listeners {
     return {
+      queryStarted: ({ queryId, name, label, atMs }) => {
+        const options = { startTime: wallClock(atMs), attributes: { "tutti.query": queryId, "tutti.label": label } };
+        this.#open.set(`q${queryId}`, this.#tracer.startSpan(name, options, this.#api.context.active()));
+      },
+      queryFinished: ({ queryId, rowCount, queuedMs, error, atMs }) => {
+        const path = `q${queryId}`;
+        const attributes = {
+          "tutti.rows": rowCount,
+          "tutti.queued_ms": queuedMs,
+          ...(error && { "error.type": error.code }),
+        };
+        this.#open.get(path)?.setAttributes(attributes);
+        if (error === undefined) this.#end(path, atMs);
+        else this.#fail(path, error.message, atMs);
+      },
       jobStarted: ({ jobId, name, taskCount, atMs }) => {
         this.#begin(`${jobId}`, { name, atMs, attributes: { "tutti.job": jobId, "tutti.tasks": taskCount } });
       },

@@ -177,10 +177,11 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
     },
     detachedAs(name: string): Executor {
       let jobCount = 0;
-      return executorWith(async (job, run = {}) => {
+      const executor = executorWith(async (job, run = {}) => {
         const request = `${name}/${(jobCount += 1)}`;
         return await attach(await startDetached(job, { request, ...signalOf(run) }), run);
       });
+      return Object.assign(executor, { isDetached: true });
     },
   });
 }

@@ -7,7 +7,7 @@ import type { AttemptOutput, Lane } from "../../executor/lane.ts";
 import { unpackedBlock } from "../../executor/stored-block.ts";
 import { RuntimeError, type RuntimeErrorCode } from "../../runtime-error.ts";
 import { decodeRows, encodeRows } from "../../codec/rows-codec.ts";
-import type { CapturedJob } from "../wire/captured-job.ts";
+import { restoreInputs, type CapturedJob } from "../wire/captured-job.ts";
 import {
   partitionIdOf,
   taskIdOf,
@@ -64,6 +64,7 @@ export interface ClusterLane extends Lane<ClusterBlock> {
 /** Connects a job to the workers of a cluster. */
 export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): ClusterLane {
   const { pool, jobKey, attemptPrefix = "", choose = ([first]) => first, beforeDone, clock = processClock } = options;
+  restoreInputs(job.graph);
   const { stages } = job.graph;
   const keyOf = (stage: number): string => `${jobKey}.${stage}`;
   pool.claim(stages.map((stage) => keyOf(stage.id)));

@@ -1,7 +1,8 @@
+import { instancesIn, restoreClasses, type ValueInstances } from "../../codec/value-classes.ts";
 import type { CapturedBroadcast } from "../../broadcast/broadcast.ts";
 import { captureClosures } from "../../closure/capture.ts";
 import { bundleModules, type ModuleBundle } from "../../closure/module-bundle.ts";
-import type { JobGraph } from "../../core/job.ts";
+import type { JobGraph, StageInput } from "../../core/job.ts";
 
 /** A job with captured functions, as it is sent to a master or a worker. */
 export interface CapturedJob {
@@ -24,6 +25,20 @@ export function captureJob(job: JobGraph): CapturedJob {
     const { bytes, broadcasts, modules } = captureClosures(stage.closures);
     return { closures: bytes, broadcasts, bundle: bundleModules(modules) };
   });
-  const stages = job.stages.map((stage) => ({ ...stage, closures: [] }));
+  const stages = job.stages.map((stage) => ({ ...stage, closures: [], inputs: stage.inputs.map(withInstances) }));
   return { graph: { ...job, stages }, code };
+}
+
+type SentInput = StageInput & { readonly instances?: ValueInstances };
+
+/** The rows of the driver reach the master through V8's serializer, which drops classes. */
+function withInstances(input: StageInput): SentInput {
+  const instances = input.kind === "rows" ? instancesIn(input.partitions) : undefined;
+  return instances?.size ? { ...input, instances } : input;
+}
+
+/** Gives the values in the rows of a received job their classes back. */
+export function restoreInputs({ stages }: JobGraph): void {
+  for (const { instances } of stages.flatMap(({ inputs }): readonly SentInput[] => inputs))
+    if (instances) restoreClasses(instances);
 }

@@ -1,0 +1,47 @@
+const prototypes = new Map<string, object>();
+const names = new Map<unknown, string>();
+
+/**
+ * Lets rows contain instances of a class whose whole state is in plain properties. A thread that has registered the same name restores
+ * the class, and others get objects without its methods. Object files store the name, so it must not change.
+ * @internal
+ */
+export function registerValueClass(name: string, prototype: object): void {
+  prototypes.set(name, prototype);
+  names.set(prototype, name);
+}
+
+/** Instances of registered classes, by the name of their class. */
+export type ValueInstances = Map<string, object[]>;
+
+/** Adds a value if it is an instance of a registered class. Returns false if it is none. */
+export function addInstance(instances: ValueInstances, value: object): boolean {
+  const name = names.get(Object.getPrototypeOf(value));
+  if (name === undefined) return false;
+  if (!instances.has(name)) instances.set(name, []);
+  instances.get(name)?.push(value);
+  return true;
+}
+
+/** Returns the instances that a value reaches. Sent in one message with the value, they let its receiver restore the classes. */
+export function instancesIn(root: object): ValueInstances {
+  const instances: ValueInstances = new Map();
+  const reached = new Set<object>([root]);
+  for (const value of reached) {
+    if (ArrayBuffer.isView(value) || addInstance(instances, value)) continue;
+    const isList = Array.isArray(value) || value instanceof Map || value instanceof Set;
+    for (const part of isList ? (value as Iterable<unknown>) : Object.values(value))
+      if (typeof part === "object" && part !== null) reached.add(part as object);
+  }
+  return instances;
+}
+
+/** Gives deserialized instances their classes back. */
+export function restoreClasses(instances: ValueInstances): void {
+  for (const [name, values] of instances) {
+    const prototype = prototypes.get(name) ?? {};
+    // A master does not know the class, but must pass its name on.
+    registerValueClass(name, prototype);
+    for (const value of values) Object.setPrototypeOf(value, prototype);
+  }
+}
