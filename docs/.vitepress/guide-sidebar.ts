@@ -42,6 +42,7 @@ export const packageGuides = [
       page("Files", "files"),
       page("Joins", "joins"),
       page("Windows", "windows"),
+      page("Queries in a server", "in-a-server"),
       page("Pivot and unpivot", "pivot"),
       page("Dates and times", "dates"),
       page("NULL", "nulls"),

@@ -279,6 +279,22 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "stress",
+    name: "server",
+    about: "short and long queries in an HTTP server with an embedded coordination server, while clients disconnect",
+    program: "packages/dataset/test/server/main.ts",
+    nightly: "--minutes 5",
+    short: "--minutes 1",
+  },
+  {
+    kind: "stress",
+    name: "large-rows",
+    about: "2 GB of rows through toDF and mapBatches with a small heap, in process and on workers",
+    program: "packages/dataset/test/server/large-rows.ts",
+    nightly: "",
+    short: "--megabytes 400",
+  },
+  {
+    kind: "stress",
     name: "functions",
     about: "compares every function with Spark's recorded results for NULL, empty, negative and boundary arguments",
     program: "packages/dataset/test/conformance/boundaries/main.ts",

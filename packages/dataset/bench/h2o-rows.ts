@@ -1,5 +1,6 @@
 import { struct, t } from "../src/index.ts";
-import { connectEngine, sqlText } from "../src/duckdb/connection/duckdb.ts";
+import { connectEngine } from "../src/duckdb/connection/engine-instance.ts";
+import { sqlText } from "../src/plan/functions/sql-type.ts";
 
 const groupSize = 100;
 
@@ -25,5 +26,5 @@ export async function writeRows(file: string, rowCount: number): Promise<void> {
       ${pick(7, 5)} AS v1, ${pick(8, 15)} AS v2, round((hash(i, 9) % 100000000) / 1000000.0, 6)::DOUBLE AS v3
       FROM range(${rowCount}) t(i)) TO ${sqlText(file)} (FORMAT parquet)`,
   );
-  engine.close();
+  await engine.close();
 }

@@ -8,17 +8,21 @@ import {
   type Executor,
   type JobEvents,
 } from "@tutti/runtime";
-import { checkFlag } from "@tutti/stdx";
+import { checkFlag, checkLoggerMethods } from "@tutti/stdx";
 import { checkFunction, checkPartitionCount } from "./base/check-argument.ts";
-import { checkRdd } from "./rdd/rdd-handle.ts";
+import { checkRdd, RddHandle } from "./rdd/rdd-handle.ts";
 import { DatasetError } from "./base/dataset-error.ts";
 import { createAccumulator, type Accumulator } from "./rdd/accumulator.ts";
 import { createHandle, createRdd } from "./rdd/create-rdd.ts";
 import type { RddHost } from "./rdd/rdd-handle.ts";
 import type { Rdd } from "./rdd/rdd.ts";
-import { openEmbeddedEngine } from "./embedded-engine.ts";
+import { openEmbeddedEngine, sharePinnedSlots } from "./embedded-engine.ts";
 import { engineSettings, type PartitionedPlans } from "./engine-settings.ts";
 import type { SqlDialect } from "./frame/session/frame-host.ts";
+import { contextClosed } from "./base/aborted.ts";
+import type { Logger } from "./base/logger.ts";
+import { registerValueClasses } from "./frame/rows/values.ts";
+import { QueryMonitor } from "./frame/session/query-monitor.ts";
 import { findPlan } from "./frame/frame-plan.ts";
 import { checkSqlDialect, createFrameSource, type Frames, type FrameSource } from "./frame/session/frame-source.ts";
 import type { TableCatalog } from "./frame/tables/table-source.ts";
@@ -41,9 +45,7 @@ export interface ContextOptions {
    * `createThreadExecutor`.
    */
   readonly heapBytesMax?: number;
-  /**
-   * With `threads` or `engineMemoryBytesMax`: directory for spilled rows. Default: the system's temporary directory.
-   */
+  /** Directory for the rows that the engine, frames and `threads` spill. Default: the system's temporary directory. */
   readonly spillDirectory?: string;
   /** Runs jobs on this executor instead. */
   readonly executor?: Executor;
@@ -51,10 +53,17 @@ export interface ContextOptions {
   readonly ownsExecutor?: boolean;
   /**
    * Memory for queries on frames. Queries that need more spill to files, or fail with `out-of-memory` if they cannot
-   * spill. The process has one engine, so the value of the latest context applies to all. Default: 80 % of the memory
-   * that the process may use.
+   * spill. A context with this option, `engineThreads` or `spillDirectory` has an engine of its own, and all others share
+   * one. Default: 80 % of the memory that the process may use.
    */
   readonly engineMemoryBytesMax?: number;
+  /** Number of threads that compute one query on frames. Default: the number of cores. */
+  readonly engineThreads?: number;
+  /**
+   * Receives the warnings and failures of queries on frames as `warn`, and other ends of queries as `debug`. Default: warnings go to
+   * `process.emitWarning`.
+   */
+  readonly logger?: Logger;
   /** Time zone of timestamps, such as `Europe/Berlin`. Default: `UTC`. Spark: `spark.sql.session.timeZone`. */
   readonly timeZone?: string;
   /**
@@ -123,6 +132,8 @@ const checkContextOptions: OptionChecker<ContextOptions> = optionChecker<Context
     executor: true,
     ownsExecutor: true,
     engineMemoryBytesMax: true,
+    engineThreads: true,
+    logger: true,
     timeZone: true,
     partitionedPlans: true,
     partitionCount: true,
@@ -157,7 +168,7 @@ const checkRangeOptions: OptionChecker<RangeOptions> = optionChecker<RangeOption
 
 /** Creates RDDs and frames. */
 export interface Context extends FrameSource, AsyncDisposable {
-  /** Events of jobs, stages and tasks, for progress and logs. */
+  /** Events of queries, jobs, stages and tasks, for progress and logs. */
   readonly events: EventSource<JobEvents>;
   /** Creates an RDD from a copy of the elements, in partitions of equal size. */
   parallelize<T>(elements: Iterable<T>, options?: SourceOptions): Rdd<T>;
@@ -192,7 +203,9 @@ export interface Context extends FrameSource, AsyncDisposable {
   accumulator<T>(zero: T, merge: (left: T, right: T) => T): Accumulator<T>;
   /** Sends plain data to each thread once instead of with every job. Functions read it as `.value`. */
   broadcast<T>(value: T): Broadcast<T>;
-  /** Ends running jobs with `executor-closed` and stops the threads. Further calls have no effect. */
+  /** Returns metrics of the queries on frames and of their engine, in Prometheus' text format. */
+  metrics(): Promise<string>;
+  /** Ends running queries and jobs with `executor-closed` and stops the threads. Further calls have no effect. */
   close(): Promise<void>;
 }
 
@@ -213,7 +226,13 @@ export function createContext(options: ContextOptions = {}): Context {
   checkContextOptions("createContext", options);
   checkSqlDialect(options.sqlDialect);
   checkFlag("createContext: ownsExecutor", options.ownsExecutor);
+  checkLoggerMethods("createContext", options.logger, {
+    toError: (what) => new DatasetError("invalid-argument", what),
+  });
+  registerValueClasses();
+  sharePinnedSlots();
   const executor = executorFor(options);
+  const monitor = new QueryMonitor(executor.events, options.logger);
   const ownsExecutor = options.ownsExecutor ?? true;
   let isClosed = false;
   let keyCount = 0;
@@ -221,7 +240,7 @@ export function createContext(options: ContextOptions = {}): Context {
   const host: RddHost = {
     module: workerModule,
     executor: () => {
-      if (isClosed) throw new DatasetError("executor-closed", "the context is closed; create a new one");
+      if (isClosed) throw contextClosed();
       return executor;
     },
     kept: new Map(),
@@ -243,6 +262,8 @@ export function createContext(options: ContextOptions = {}): Context {
     checkOpen: () => void host.executor(),
     newKey: () => `tutti_${randomUUID().replaceAll("-", "")}`,
     createRdd: (lineage) => createRdd(host, lineage),
+    ownsRdd: (rdd) => RddHandle.partsOf(checkRdd("toDF", rdd)).host === host,
+    observer: monitor,
     slotCount: () => executor.slotCount,
     isRemote: () => executor.isRemote,
     timeZone: settings.timeZone,
@@ -264,6 +285,7 @@ export function createContext(options: ContextOptions = {}): Context {
   return {
     ...frames.source,
     events: executor.events,
+    metrics: () => monitor.metrics(frames.session),
     parallelize<T>(elements: Iterable<T>, options?: SourceOptions) {
       const count = checkPartitionOptions("parallelize", options).partitionCount ?? executor.slotCount;
       return createRdd<T>(host, { kind: "rows", partitions: cutEvenly(elements, count) });
@@ -335,20 +357,12 @@ function checkEncoding(encoding: string | undefined): { readonly encoding?: stri
   return encoding === undefined ? {} : { encoding: encodingOf(encoding) };
 }
 
-function executorFor({
-  executor,
-  threads,
-  memoryBytesMax,
-  heapBytesMax,
-  spillDirectory,
-  ...others
-}: ContextOptions): Executor {
+function executorFor({ executor, threads, memoryBytesMax, heapBytesMax, spillDirectory }: ContextOptions): Executor {
   if (executor !== undefined && threads !== undefined) {
     throw new DatasetError("invalid-argument", "createContext: threads and executor cannot be used together");
   }
-  const isSpillLost = spillDirectory !== undefined && others.engineMemoryBytesMax === undefined;
-  if (threads === undefined && (memoryBytesMax !== undefined || heapBytesMax !== undefined || isSpillLost)) {
-    const what = "createContext: memoryBytesMax, heapBytesMax and spillDirectory require the option threads";
+  if (threads === undefined && (memoryBytesMax !== undefined || heapBytesMax !== undefined)) {
+    const what = "createContext: memoryBytesMax and heapBytesMax require the option threads";
     throw new DatasetError("invalid-argument", what);
   }
   if (executor instanceof Promise) {

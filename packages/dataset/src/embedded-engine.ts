@@ -1,43 +1,62 @@
 /**
- * The engine that is built in. No other file imports `engine/`, so that another engine can take its place. Loads it when it
+ * The engine that is built in. No other file imports `duckdb/`, so that another engine can take its place. Loads it when it
  * is first needed, because it takes 70 MB.
  *
  * @module
  */
-import type { TaskMeter } from "@tutti/runtime";
+import type { TaskContext } from "@tutti/runtime";
 import type { FrameEngineOptions } from "./duckdb/stages/engine-options.ts";
 import type { ParquetRange } from "./duckdb/scan/parquet-rows.ts";
-import type { SplitWork } from "./duckdb/stages/split-work.ts";
+import type { SplitTask, SplitWork } from "./duckdb/stages/split-work.ts";
 import type { FrameEngine } from "./frame/session/frame-engine.ts";
 import type { ColumnBatch } from "./plan/column-batch.ts";
 import type { Schema } from "./plan/data-type.ts";
+import type { FrameOutput, FrameSink } from "./rdd/frame-sink.ts";
 
+export { sharePinnedSlots } from "./duckdb/connection/pinned-slots.ts";
 export { runFragment } from "./duckdb/stages/fragment-task.ts";
 export type { PartitionedOptions } from "./duckdb/stages/engine-options.ts";
-export type { FrameEngineOptions, ParquetRange };
+export type { FrameEngineOptions, ParquetRange, SplitTask };
 
 export async function openEmbeddedEngine(options: FrameEngineOptions): Promise<FrameEngine> {
-  const { createFrameEngine } = await import("./duckdb/duckdb-engine.ts");
-  return createFrameEngine(options);
+  const { DuckDbEngine } = await import("./duckdb/duckdb-engine.ts");
+  return new DuckDbEngine(options);
 }
 
 /** Cuts Parquet files into ranges of rows, at least `partitionsMin` if they have as many row groups. */
 export async function planParquetRanges(
   pattern: string,
-  options: { readonly columns: readonly string[] | undefined; readonly partitionsMin: number },
+  options: {
+    readonly columns: readonly string[] | undefined;
+    readonly partitionsMin: number;
+    readonly signal: AbortSignal | undefined;
+  },
 ): Promise<readonly ParquetRange[]> {
   const rows = await import("./duckdb/scan/parquet-rows.ts");
   return await rows.planParquetRanges(pattern, options);
 }
 
 /** Reads the rows of a range as batches of objects. */
-export async function* readParquetRows(range: ParquetRange, meter?: TaskMeter): AsyncGenerator<readonly unknown[]> {
+export async function* readParquetRows(
+  range: ParquetRange,
+  task: Omit<SplitTask, "blocks">,
+): AsyncGenerator<readonly unknown[]> {
   const rows = await import("./duckdb/scan/parquet-rows.ts");
-  yield* rows.readParquetRows(range, meter);
+  yield* rows.readParquetRows(range, task);
 }
 
 /** Reads a part of a frame with the columns of `schema`. `work` comes from the engine's own `split`. */
-export async function* readSplitWork(work: unknown, schema: Schema, meter?: TaskMeter): AsyncGenerator<ColumnBatch> {
+export async function* readSplitWork(work: unknown, schema: Schema, task: SplitTask): AsyncGenerator<ColumnBatch> {
   const { readFrameSplit } = await import("./duckdb/stages/read-frame-split.ts");
-  yield* readFrameSplit(work as SplitWork, schema, meter);
+  yield* readFrameSplit(work as SplitWork, schema, task);
+}
+
+/** Opens the sink of a task whose rows become a frame. */
+export async function openFrameOutput(
+  sink: FrameSink,
+  context: TaskContext,
+  signal: AbortSignal,
+): Promise<FrameOutput> {
+  const output = await import("./duckdb/stored/frame-output.ts");
+  return output.openFrameOutput(sink, context, signal);
 }

@@ -8,6 +8,7 @@ interface EngineOptions {
   readonly timeZone?: string;
   readonly sqlReadsFiles?: boolean;
   readonly engineMemoryBytesMax?: number;
+  readonly engineThreads?: number;
   readonly spillDirectory?: string;
   readonly partitionedPlans?: PartitionedPlans;
   readonly partitionCount?: number;
@@ -21,11 +22,25 @@ export type PartitionedPlans = "auto" | "always" | "never";
 
 /** Checks the options of a context that concern the engine, and fills in their defaults. */
 export function engineSettings(options: EngineOptions, executor: () => Executor): FrameEngineOptions {
-  const { sqlReadsFiles = false, engineMemoryBytesMax: memoryBytesMax, spillDirectory } = options;
+  const {
+    sqlReadsFiles = false,
+    engineMemoryBytesMax: memoryBytesMax,
+    engineThreads: threads,
+    spillDirectory,
+  } = options;
   const timeZone = timeZoneOf(options.timeZone ?? "UTC");
   const partitioned = partitionedOf(options, executor);
   checkMemory(memoryBytesMax);
-  return { timeZone, sqlReadsFiles, memoryBytesMax, spillDirectory, partitioned };
+  if (threads !== undefined && !(Number.isInteger(threads) && threads >= 1 && threads <= threadsMax))
+    throw new DatasetError(
+      "invalid-argument",
+      `engineThreads must be an integer from 1 to ${threadsMax}, got ${shorten(threads)}`,
+    );
+  const limits =
+    (memoryBytesMax ?? threads ?? spillDirectory) === undefined
+      ? undefined
+      : { memoryBytesMax, threads, spillDirectory };
+  return { timeZone, sqlReadsFiles, limits, partitioned, isRemote: executor().isRemote };
 }
 
 function partitionedOf(
@@ -53,6 +68,7 @@ function partitionedOf(
     : { mode, executor, partitionCount, bytesMin: partitionedBytesMin, broadcastBytesMax, skewedRowsMin };
 }
 
+const threadsMax = 1024;
 const memoryBytesMin = 16 * 1024 * 1024;
 
 function checkMemory(bytes: number | undefined): void {

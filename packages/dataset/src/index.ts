@@ -14,6 +14,7 @@ export {
 export type { Broadcast } from "@tutti/runtime";
 export { DatasetError, type DatasetErrorCode } from "./base/dataset-error.ts";
 export { withJobName } from "./base/job-label.ts";
+export type { Logger } from "./base/logger.ts";
 export type { Accumulator } from "./rdd/accumulator.ts";
 export type { Rdd } from "./rdd/rdd.ts";
 export type { ActionOptions, Actions, Aggregator, Histogram, RddCollectOptions, SavedFiles } from "./rdd/actions.ts";

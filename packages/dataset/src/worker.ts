@@ -2,6 +2,7 @@
  * Tasks of this package. The runtime loads them on every kind of executor.
  * @module
  */
+import { registerValueClasses } from "./frame/rows/values.ts";
 import { registerMlTools } from "./ml/data/task-tools.ts";
 
 export { runRddStage } from "./rdd/run-stage.ts";
@@ -9,3 +10,4 @@ export { runFragment } from "./embedded-engine.ts";
 export { runGraphTask } from "./graph/run-graph-task.ts";
 
 registerMlTools();
+registerValueClasses();

@@ -1,8 +1,13 @@
 import { DatasetError } from "./dataset-error.ts";
 
-/** Throws `timeout` or `canceled` if the signal of a query is aborted. */
+export function contextClosed(): DatasetError {
+  return new DatasetError("executor-closed", "the context is closed; create a new one");
+}
+
+/** Throws `timeout`, `executor-closed` or `canceled` if the signal of a query is aborted. */
 export function throwIfAborted(signal: AbortSignal | undefined): void {
   if (signal?.aborted !== true) return;
+  if (signal.reason instanceof DatasetError && signal.reason.code === "executor-closed") throw contextClosed();
   const isTimeout = signal.reason instanceof DOMException && signal.reason.name === "TimeoutError";
   throw new DatasetError(
     isTimeout ? "timeout" : "canceled",

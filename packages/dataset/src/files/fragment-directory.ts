@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { threadId } from "node:worker_threads";
+import { DatasetError } from "../base/dataset-error.ts";
 
 const prefix = "tutti-fragment-";
 
@@ -12,33 +12,51 @@ function fragmentPrefix(pid: number): string {
   return `${prefix}${pid}-`;
 }
 
-/**
- * Returns the directory in which the engine of this thread spills. The engine creates it and removes it at the end.
- * `process.exit()` leaves no time for that, so this removes it, too. After a kill, its name tells `sweep` that it is stale.
- */
-export function engineDirectory(): string {
-  const directory = path.join(tmpdir(), `${fragmentPrefix(process.pid)}engine-${threadId}`);
-  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
-  return directory;
+/** The name of a temporary directory that its owner creates only if it needs it. */
+export type ReservedDirectory = Pick<FragmentDirectory, "path"> & { readonly remove: () => Promise<void> };
+
+const removedAtExit = new Set<string>();
+
+function removeAllNow(): void {
+  for (const directory of removedAtExit) if (existsSync(directory)) rmSync(directory, { recursive: true, force: true });
+}
+
+/** `process.exit()` leaves the owner no time, so the directory is also removed then. After a kill, `sweep` finds it by its name. */
+function ownDirectory(directory: string): ReservedDirectory {
+  if (removedAtExit.add(directory).size === 1) process.on("exit", removeAllNow);
+  return {
+    path: directory,
+    async remove() {
+      if (existsSync(directory)) await rm(directory, { recursive: true, force: true });
+      if (removedAtExit.delete(directory) && removedAtExit.size === 0) process.off("exit", removeAllNow);
+    },
+  };
+}
+
+/** `parent`: default is the system's temporary directory. */
+export function reserveDirectory(parent?: string): ReservedDirectory {
+  return ownDirectory(temporaryName(parent));
+}
+
+/** Creates a reserved directory, which only this user can read. */
+export async function createPrivateDirectory(directory: string): Promise<void> {
+  await mkdir(directory, { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
+    const remedy = "set spillDirectory or TMPDIR to a writable directory";
+    throw new DatasetError("write-failed", `rows cannot be stored in ${directory}: ${String(cause)}; ${remedy}`, {
+      cause,
+    });
+  });
 }
 
 /** Creates a directory for files that live as long as their owner. Also removed at the end of the process. */
 export async function openSharedDirectory(parent?: string): Promise<FragmentDirectory> {
   const directory = await openFragmentDirectory(parent);
-  const removeNow = (): void => rmSync(directory.path, { recursive: true, force: true });
-  process.once("exit", removeNow);
-  return {
-    ...directory,
-    async remove() {
-      process.off("exit", removeNow);
-      await directory.remove();
-    },
-  };
+  return { ...directory, ...ownDirectory(directory.path) };
 }
 
 /** Returns a new name for a temporary directory of this process. */
-export function temporaryName(): string {
-  return path.join(tmpdir(), `${fragmentPrefix(process.pid)}${randomUUID()}`);
+export function temporaryName(parent: string = tmpdir()): string {
+  return path.resolve(parent, `${fragmentPrefix(process.pid)}${randomUUID()}`);
 }
 
 let sweeping: Promise<void> | undefined;

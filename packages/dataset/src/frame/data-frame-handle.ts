@@ -1,9 +1,10 @@
 import type { AnyFunction } from "@tutti/runtime";
+import { linkSignals } from "@tutti/stdx";
 import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Rdd } from "../rdd/rdd.ts";
-import type { RowsInMemory } from "./session/frame-engine.ts";
-import { rowsInMemory } from "./rows/rows-in-memory.ts";
+import { runAsyncStep } from "./computed/run-async-step.ts";
+import { storeBatches, storeRdd } from "./computed/store-rows.ts";
 import { statefulPlan, type StatefulParts } from "./computed/stateful-plan.ts";
 import type { Struct } from "./columns/schema.ts";
 import { checkCount, checkFunction, checkFraction, checkSeed } from "../base/check-argument.ts";
@@ -16,14 +17,13 @@ import type { DataFrame, JoinOptions } from "./data-frame.ts";
 import { FrameActions } from "./frame-actions.ts";
 import { createFrameStatistics } from "./statistics/frame-statistics-handle.ts";
 import { createFrameWriter } from "./io/frame-writer-handle.ts";
-import type { FrameSession } from "./session/frame-host.ts";
+import type { FrameSession } from "./session/frame-session.ts";
 import { planOf } from "./frame-plan.ts";
 import { columnOrConstant } from "./functions/string-arguments.ts";
 import { createGaps } from "./statistics/gaps-handle.ts";
 import {
   batchStep,
   rowStep,
-  runAsyncStep,
   type AsyncStep,
   type MapAsyncOptions,
   type MapBatchesAsyncOptions,
@@ -359,17 +359,13 @@ class FrameHandle extends FrameActions implements Methods {
         "invalid-argument",
         `${step.method}: the schema must be a struct({ … }), got ${shorten(struct)}`,
       );
-    let running: Promise<RowsInMemory> | undefined;
-    const run = async (signal: AbortSignal | undefined): Promise<RowsInMemory> => {
-      try {
-        const rows = await this.collect({ ...(signal && { signal }) });
-        return rowsInMemory(await runAsyncStep(rows, step, signal), struct.schema);
-      } finally {
-        running = undefined;
-      }
-    };
-    // Queries that run at the same time share the calls.
-    const plan = this.session.later(struct.schema, (signal) => (running ??= run(streamSignal ?? signal)));
+    const { schema } = struct;
+    const plan = this.session.later(schema, async (own) => {
+      const linked = streamSignal && linkSignals([own, streamSignal]);
+      const signal = linked?.signal ?? own;
+      const results = runAsyncStep((ofInput) => this.iterate(step.method, { signal: ofInput }), step, signal);
+      return await storeBatches(results, { host: this.session.host, schema, signal }).finally(linked?.[Symbol.dispose]);
+    });
     const compute = (input: PlanNode, signal?: AbortSignal): PlanNode =>
       new FrameHandle(this.session, input).#withAsyncStep(step, struct, signal).plan;
     return new FrameHandle(this.session, computedPlan(plan, { kind: "batches", input: this.plan, compute }));
@@ -479,7 +475,8 @@ export function frameOfRdd(
   if (!Array.isArray(struct?.schema))
     throw new DatasetError("invalid-argument", `toDF: the schema must be a struct({ … }), got ${shorten(struct)}`);
   const { schema } = struct;
-  const compute = async (signal: AbortSignal | undefined): Promise<RowsInMemory> =>
-    rowsInMemory((await rdd.collect({ signal })) as Record<string, unknown>[], schema);
-  return new FrameHandle(session, session.later(schema, compute));
+  return new FrameHandle(
+    session,
+    session.later(schema, (signal) => storeRdd(rdd, { host: session.host, schema, signal })),
+  );
 }

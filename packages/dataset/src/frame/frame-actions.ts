@@ -12,18 +12,18 @@ import type { Rdd } from "../rdd/rdd.ts";
 import type { FrameForm, FrameSplit } from "../rdd/frame-split.ts";
 import { drawTable } from "./rows/draw-table.ts";
 import type { ArrowOptions, CollectOptions, ExplainOptions, QueryOptions, ShowOptions } from "./data-frame.ts";
-import type { ExplainDetail, QueryRun } from "./session/frame-engine.ts";
+import type { ExplainDetail } from "./session/frame-engine.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
-import type { FrameSession } from "./session/frame-host.ts";
+import type { FrameSession, PreparedQuery } from "./session/frame-session.ts";
+import type { QueryCall, RunningQuery } from "./session/running-query.ts";
 import type { FrameSource } from "./session/frame-source.ts";
 import { registerFrame } from "./frame-plan.ts";
 import { jsonText, jsonValue } from "./rows/json-rows.ts";
 import { localTimestampsAsText } from "./rows/local-timestamps.ts";
-import { signalOf, untilAborted } from "./session/query-signal.ts";
+import { untilAborted } from "./session/query-signal.ts";
 import { oneByOne } from "./rows/one-by-one.ts";
 import { readsStream, streamBatches } from "./session/stream-batches.ts";
 import type { Struct } from "./columns/schema.ts";
-import { throwIfAborted } from "../base/aborted.ts";
 import { shorten } from "../base/shorten.ts";
 import {
   checkArrowOptions,
@@ -34,6 +34,8 @@ import {
 } from "./frame-options.ts";
 
 type AnyRow = Record<string, unknown>;
+/** Returns a function that converts each row of a result with these columns. */
+type RowConversion = (schema: Schema) => (row: unknown) => unknown;
 
 /** Above this number of rows, `collect` prints a warning. */
 const warningRows = 10_000_000;
@@ -52,8 +54,10 @@ export abstract class FrameActions {
   protected abstract derive(shape: PlanShape): FrameActions;
 
   async schema(options?: QueryOptions): Promise<Schema> {
-    const signal = signalOf(checkQueryOptions("schema", options));
-    return withoutOrigins((await untilAborted(() => this.session.analyze(this.plan, signal), signal)).schema);
+    const analyzed = await this.#run("schema", checkQueryOptions("schema", options), ({ signal }) =>
+      untilAborted(() => this.session.analyze(this.plan, signal), signal),
+    );
+    return withoutOrigins(analyzed.schema);
   }
 
   async printSchema(): Promise<string> {
@@ -64,23 +68,27 @@ export abstract class FrameActions {
 
   async explain(given?: ExplainOptions): Promise<string> {
     const { sql = false, analyze = false, ...options } = checkExplainOptions("explain", given);
-    const analyzed = await this.session.analyze(this.plan);
-    const resolved = await this.session.resolve(this.plan);
-    const parts = [`== Analyzed ==\n${explainPlan(analyzed)}`, `== Optimized ==\n${explainPlan(resolved)}`];
-    const engine = await this.session.host.engine();
-    const add = async (title: string, detail: ExplainDetail, run: QueryRun): Promise<void> => {
-      const text = await engine.explain(resolved, detail, run);
-      if (text !== undefined) parts.push(`== ${title} ==\n${text}`);
-    };
-    await add("Tables", "tables", { local: new Map() });
-    await add("Stages", "stages", { local: new Map() });
-    if (sql) await add(engine.textTitle ?? "SQL", "text", { local: this.session.presentRowsOf(resolved) });
-    if (analyze) {
-      const signal = signalOf(options);
-      await this.session.keep(resolved, signal);
-      await add("Engine", "profile", { signal, local: this.session.rowsOf(resolved) });
-    }
-    return parts.join("\n\n");
+    return await this.#run("explain", options, async (query) => {
+      const { signal } = query;
+      const analyzed = await this.session.analyze(this.plan, signal);
+      const resolved = await this.session.resolve(this.plan, signal);
+      const parts = [`== Analyzed ==\n${explainPlan(analyzed)}`, `== Optimized ==\n${explainPlan(resolved)}`];
+      const engine = await this.session.host.engine();
+      const unprepared = { engine, plan: resolved, run: { signal, local: this.session.presentRowsOf(resolved) } };
+      const add = async (
+        title: string,
+        detail: ExplainDetail,
+        { plan, run }: PreparedQuery = unprepared,
+      ): Promise<void> => {
+        const text = await engine.explain(plan, detail, run);
+        if (text !== undefined) parts.push(`== ${title} ==\n${text}`);
+      };
+      await add("Tables", "tables");
+      await add("Stages", "stages");
+      if (sql) await add(engine.textTitle ?? "SQL", "text");
+      if (analyze) await add("Engine", "profile", await this.session.prepare(query, resolved));
+      return parts.join("\n\n");
+    });
   }
 
   async show(given?: ShowOptions | number): Promise<void> {
@@ -88,67 +96,81 @@ export abstract class FrameActions {
     const { rows = 20, truncate: cut = true, print = console.log, ...options } = checkShowOptions("show", named);
     const truncate = typeof cut === "boolean" ? Number(cut) * 20 : cut;
     checkCount("show: rows", rows);
+    const found = await this.#take("show", rows + 1, options);
     const { schema } = await this.session.analyze(this.plan);
-    const found = await this.derive({ kind: "limit", input: this.plan, count: rows + 1, offset: 0 }).collect(options);
     const shown = found.slice(0, rows).map((row) => schema.map(({ name }) => row[name]));
     const isCut = found.length > rows;
     print(drawTable({ schema, rows: shown, truncate }) + (isCut ? `\nonly the first ${rows} rows` : ""));
   }
 
-  async collect(given?: CollectOptions): Promise<AnyRow[]> {
-    const { rowsMax = Infinity, ...options } = checkCollectOptions("collect", given);
-    const rows: AnyRow[] = [];
-    let hasWarned = false;
-    for await (const batch of this.#batches(options, rowsMax === Infinity)) {
-      if (rows.length + batch.length > rowsMax) {
-        throw new DatasetError(
-          "too-many-rows",
-          `the result has more than ${rowsMax} rows (rowsMax); use limit(), or iterate with for await`,
-        );
+  async collect(options?: CollectOptions): Promise<AnyRow[]> {
+    return await this.#collect("collect", checkCollectOptions("collect", options));
+  }
+
+  #collect(
+    name: string,
+    { rowsMax = Infinity, ...options }: CollectOptions,
+    convert?: RowConversion,
+  ): Promise<AnyRow[]> {
+    return this.#run(name, options, async (query) => {
+      const rows: AnyRow[] = [];
+      let hasWarned = false;
+      for await (const batch of this.#rows(query, { keepsAllRows: rowsMax === Infinity, convert })) {
+        if (rows.length + batch.length > rowsMax) {
+          throw new DatasetError(
+            "too-many-rows",
+            `the result has more than ${rowsMax} rows (rowsMax); use limit(), or iterate with for await`,
+          );
+        }
+        for (const row of batch) rows.push(row);
+        if (!hasWarned && rowsMax === Infinity && rows.length > warningRows) {
+          hasWarned = true;
+          process.emitWarning(
+            `collect() holds more than ${warningRows} rows in memory; iterate with for await, or set rowsMax`,
+            "TuttiWarning",
+          );
+        }
       }
-      for (const row of batch) rows.push(row);
-      if (!hasWarned && rowsMax === Infinity && rows.length > warningRows) {
-        hasWarned = true;
-        process.emitWarning(
-          `collect() holds more than ${warningRows} rows in memory; iterate with for await, or set rowsMax`,
-          "TuttiWarning",
-        );
-      }
-    }
-    return rows;
+      return rows;
+    });
   }
 
   async take(count: number, options?: QueryOptions): Promise<AnyRow[]> {
-    checkCount("take: count", count);
-    return await this.derive({ kind: "limit", input: this.plan, count, offset: 0 }).collect(
-      checkQueryOptions("take", options),
+    return await this.#take("take", count, options);
+  }
+
+  #take(name: string, count: number, options: QueryOptions | undefined): Promise<AnyRow[]> {
+    checkCount(`${name}: count`, count);
+    return this.derive({ kind: "limit", input: this.plan, count, offset: 0 }).#collect(
+      name,
+      checkQueryOptions(name, options),
     );
   }
 
   async head(count: number, options?: QueryOptions): Promise<AnyRow[]> {
-    return await this.take(count, checkQueryOptions("head", options));
+    return await this.#take("head", count, options);
   }
 
   async tail(count: number, options?: QueryOptions): Promise<AnyRow[]> {
     checkCount("tail: count", count);
     let last: AnyRow[] = [];
-    for await (const batch of this.batches(checkQueryOptions("tail", options)))
+    for await (const batch of this.iterate("tail", checkQueryOptions("tail", options)))
       last = [...last, ...batch].slice(-count);
     return count === 0 ? [] : last;
   }
 
   async first(options?: QueryOptions): Promise<AnyRow | undefined> {
-    return (await this.take(1, checkQueryOptions("first", options)))[0];
+    return (await this.#take("first", 1, options))[0];
   }
 
   async count(options?: QueryOptions): Promise<number> {
     const aggregates = [{ kind: "alias", name: "count", input: { kind: "call", name: "count", args: [] } }] as const;
     const total = this.derive({ kind: "aggregate", input: this.plan, keys: [], groupingSets: [[]], aggregates });
-    return Number((await total.collect(checkQueryOptions("count", options)))[0]?.["count"] ?? 0);
+    return Number((await total.#collect("count", checkQueryOptions("count", options)))[0]?.["count"] ?? 0);
   }
 
   async isEmpty(options?: QueryOptions): Promise<boolean> {
-    return (await this.take(1, checkQueryOptions("isEmpty", options))).length === 0;
+    return (await this.#take("isEmpty", 1, options)).length === 0;
   }
 
   toLocalIterator(options?: QueryOptions): AsyncIterableIterator<AnyRow> {
@@ -161,63 +183,89 @@ export abstract class FrameActions {
   }
 
   batches(options?: QueryOptions): AsyncGenerator<AnyRow[]> {
-    return this.#batches(checkQueryOptions("batches", options));
+    return this.iterate("batches", checkQueryOptions("batches", options));
   }
 
   /** Like `batches`, and also for a stream. */
-  async *#batchesAsTheyCome(options: QueryOptions, left: AbortSignal): AsyncGenerator<AnyRow[]> {
+  #batchesAsTheyCome(options: QueryOptions, left: AbortSignal): AsyncGenerator<AnyRow[]> {
     const { session, plan } = this;
-    const signal = signalOf(options);
-    if (!readsStream(plan)) return yield* this.#batches({ ...options, ...(signal && { signal }) });
-    yield* streamBatches<AnyRow>(left, (target) =>
-      session.host.startStream(session, plan, { target, options: { ...(signal && { signal }) } }),
-    );
-    throwIfAborted(signal);
+    if (!readsStream(plan)) return this.iterate("toLocalIterator", options);
+    // A loop over a stream ends by `left`, without an error. The wrapper keeps its `return` from aborting the query.
+    return (async function* () {
+      yield* session.queries.iterate({ name: "toLocalIterator", plan, options }, ({ signal }) =>
+        streamBatches<AnyRow>(left, (target) =>
+          session.host.startStream(session, plan, { target, options: { signal } }),
+        ),
+      );
+    })();
   }
 
-  async *#batches(options: QueryOptions, keepsAllRows: boolean = false): AsyncGenerator<AnyRow[]> {
-    const signal = signalOf(options);
-    const plan = await this.session.resolve(this.plan, signal);
+  /** Runs an action as a query of the context. */
+  #run<T>(name: string, options: QueryCall["options"], work: (query: RunningQuery) => Promise<T>): Promise<T> {
+    return this.session.queries.run({ name, plan: this.plan, options }, work);
+  }
+
+  /** Starts a query when the caller asks for the first batch. */
+  protected iterate(name: string, options: QueryOptions): AsyncGenerator<AnyRow[]> {
+    return this.session.queries.iterate({ name, plan: this.plan, options }, (query) => this.#rows(query, {}));
+  }
+
+  async *#rows(
+    query: RunningQuery,
+    {
+      keepsAllRows = false,
+      convert,
+    }: { readonly keepsAllRows?: boolean; readonly convert?: RowConversion | undefined },
+  ): AsyncGenerator<AnyRow[]> {
+    const plan = await this.session.resolve(this.plan, query.signal);
     const build = objectBuilder(plan.schema.map(({ name }) => name));
-    for await (const { columns, rowCount } of this.#run(plan, { ...options, signal, keepsAllRows }))
-      yield build(columns, rowCount);
+    const convertRow = convert?.(plan.schema);
+    for await (const { columns, rowCount } of this.#columns(query, plan, keepsAllRows)) {
+      const rows = build(columns, rowCount);
+      yield convertRow === undefined ? rows : (rows.map(convertRow) as AnyRow[]);
+    }
   }
 
-  async *#run(
-    plan: ResolvedPlan,
-    { signal, onProgress, keepsAllRows = false }: Omit<QueryRun, "local">,
+  async *#columns(
+    query: RunningQuery,
+    resolved: ResolvedPlan,
+    keepsAllRows: boolean = false,
   ): AsyncGenerator<ColumnBatch> {
-    const engine = await this.session.host.engine();
-    await this.session.keep(plan, signal);
-    yield* engine.run(plan, { signal, onProgress, keepsAllRows, local: this.session.rowsOf(plan) });
+    const { engine, plan, run } = await this.session.prepare(query, resolved);
+    for await (const batch of engine.run(plan, { ...run, keepsAllRows })) {
+      query.rowCount += batch.rowCount;
+      yield batch;
+    }
   }
 
   async foreach(fn: (row: AnyRow) => void | Promise<void>, options?: QueryOptions): Promise<void> {
     checkFunction("foreach", fn, { mayBeAsync: true });
-    for await (const batch of this.batches(checkQueryOptions("foreach", options)))
+    for await (const batch of this.iterate("foreach", checkQueryOptions("foreach", options)))
       for (const row of batch) await fn(row);
   }
 
   async foreachPartition(fn: (rows: readonly AnyRow[]) => void | Promise<void>, options?: QueryOptions): Promise<void> {
     checkFunction("foreachPartition", fn, { mayBeAsync: true });
-    for await (const batch of this.batches(checkQueryOptions("foreachPartition", options))) await fn(batch);
+    for await (const batch of this.iterate("foreachPartition", checkQueryOptions("foreachPartition", options)))
+      await fn(batch);
   }
 
   async toColumns(given?: QueryOptions): Promise<Record<string, ArrayLike<unknown>>> {
-    const options = checkQueryOptions("toColumns", given);
-    const signal = signalOf(options);
-    const plan = await this.session.resolve(this.plan, signal);
-    const parts: ArrayLike<unknown>[][] = plan.schema.map(() => []);
-    // Copies the columns, because the engine may reuse the memory of a chunk.
-    for await (const { columns } of this.#run(plan, { ...options, signal }))
-      columns.forEach((column, index) => parts[index]?.push(copy(column)));
-    return Object.fromEntries(plan.schema.map(({ name }, index) => [name, joined(parts[index] ?? [])]));
+    return await this.#run("toColumns", checkQueryOptions("toColumns", given), async (query) => {
+      const plan = await this.session.resolve(this.plan, query.signal);
+      const parts: ArrayLike<unknown>[][] = plan.schema.map(() => []);
+      // Copies the columns, because the engine may reuse the memory of a chunk.
+      for await (const { columns } of this.#columns(query, plan))
+        columns.forEach((column, index) => parts[index]?.push(copy(column)));
+      return Object.fromEntries(plan.schema.map(({ name }, index) => [name, joined(parts[index] ?? [])]));
+    });
   }
 
   async collectJson(options?: CollectOptions): Promise<unknown[]> {
-    const rows = await this.collect(checkCollectOptions("collectJson", options));
-    const convert = localTimestampsAsText((await this.session.analyze(this.plan)).schema);
-    return rows.map((row) => jsonValue(convert(row)));
+    return await this.#collect("collectJson", checkCollectOptions("collectJson", options), (schema) => {
+      const convert = localTimestampsAsText(schema);
+      return (row) => jsonValue(convert(row));
+    });
   }
 
   toJSON(given?: QueryOptions): Promise<string> {
@@ -237,15 +285,14 @@ export abstract class FrameActions {
   }
 
   jsonPieces(options?: QueryOptions): AsyncGenerator<string> {
-    return this.#jsonPieces(checkQueryOptions("jsonPieces", options));
+    const call = { name: "jsonPieces", plan: this.plan, options: checkQueryOptions("jsonPieces", options) };
+    return this.session.queries.iterate(call, (query) => this.#jsonPieces(query));
   }
 
-  async *#jsonPieces(options: QueryOptions): AsyncGenerator<string> {
+  async *#jsonPieces(query: RunningQuery): AsyncGenerator<string> {
     let before = "[";
-    let convert: ((row: unknown) => unknown) | undefined;
-    for await (const batch of this.batches(options)) {
-      convert ??= localTimestampsAsText((await this.session.analyze(this.plan)).schema);
-      if (batch.length > 0) yield `${before}${batch.map(convert).map(jsonText).join(",")}`;
+    for await (const batch of this.#rows(query, { convert: localTimestampsAsText })) {
+      if (batch.length > 0) yield `${before}${batch.map(jsonText).join(",")}`;
       before = batch.length > 0 ? "," : before;
     }
     yield before === "[" ? "[]" : "]";
@@ -254,30 +301,41 @@ export abstract class FrameActions {
   async toArrow(given?: ArrowOptions): Promise<unknown> {
     const { arrow, ...options } = checkArrowOptions("toArrow", given);
     const { arrowTable } = await import("./rows/arrow-table.ts");
-    const signal = signalOf(options);
-    const plan = await this.session.resolve(this.plan, signal);
-    return await arrowTable(plan.schema, this.#run(plan, { ...options, signal }), arrow);
+    return await this.#run("toArrow", options, async (query) => {
+      const plan = await this.session.resolve(this.plan, query.signal);
+      return await arrowTable(plan.schema, this.#columns(query, plan), arrow);
+    });
   }
 
   /** Returns the rows as an RDD, which splits them anew in each action. */
   protected rows(as: FrameForm): Rdd<unknown> {
-    return this.session.host.createRdd({ kind: "frame", as, open: () => this.split() });
+    return this.session.host.createRdd({ kind: "frame", as, open: (signal) => this.split(signal) });
   }
 
   /** Splits the rows into parts for tasks. */
   async split(signal?: AbortSignal): Promise<readonly FrameSplit[]> {
-    const { host, rowsOf, keep } = this.session;
-    const plan = await this.session.resolve(this.plan, signal);
-    const engine = await host.engine();
-    await keep(plan, signal);
-    return await engine.split(plan, host.slotCount(), { local: rowsOf(plan), signal });
+    return await this.#run("rdd", { signal }, async (query) => {
+      const { engine, plan, run } = await this.session.prepare(
+        query,
+        await this.session.resolve(this.plan, query.signal),
+      );
+      return await engine.split(plan, this.session.host.slotCount(), run);
+    });
   }
 
-  async toLocal(context: Pick<FrameSource, "createDataFrame">, given?: QueryOptions): Promise<unknown> {
+  async toLocal(
+    context: Pick<FrameSource, "createDataFrame"> & Partial<FrameSource>,
+    given?: QueryOptions,
+  ): Promise<unknown> {
     const options = checkQueryOptions("toLocal", given);
     if (typeof context?.createDataFrame !== "function")
       throw new DatasetError("invalid-argument", `toLocal: expected a context, got ${shorten(context)}`);
     const struct = { schema: await this.schema(options) } as Struct<AnyRow>;
+    if (context.readRows !== undefined)
+      return await context.readRows(
+        oneByOne(() => this.iterate("toLocal", options)),
+        struct,
+      );
     return context.createDataFrame(await this.collect(options), struct);
   }
 

@@ -213,7 +213,7 @@ export interface FrameResults<S extends Shape> {
   /**
    * Converts batches of a few thousand rows with `fn`, in parallel tasks of the executor. A batch is a chunk of the
    * engine. The returned rows are checked against the schema. They are computed when a query first needs them, and kept
-   * in memory.
+   * as those of `rdd.toDF` are.
    * @param fn Returns any number of rows for a batch. It is serialized and sent to the tasks.
    * @param schema The columns of the result.
    * @throws `cannot-travel` if `fn` cannot be serialized, and `task-failed` if it throws.
@@ -225,7 +225,7 @@ export interface FrameResults<S extends Shape> {
   /**
    * Converts each row with an asynchronous function, such as a lookup in a database. The calls run in this process and
    * overlap, and the results keep the order of the rows. They are checked against the schema, computed when a query
-   * first needs them, and kept in memory. A stream calls the function for the rows of each batch, and again if the
+   * first needs them, and kept, many of them in files. A stream calls the function for the rows of each batch, and again if the
    * batch is repeated.
    * @param fn Returns one row for each row.
    * @param schema The columns of the result.
@@ -266,7 +266,7 @@ export interface FrameResults<S extends Shape> {
   toRdd(options?: QueryOptions): Promise<Rdd<RowOf<S>>>;
   /**
    * Runs the query and creates a frame of its rows in another context. So a query can reduce its data on a cluster, and
-   * go on here with functions. The rows are in memory.
+   * go on here with functions.
    * @param context The context of the new frame.
    * @param options `signal`, `timeoutMs` and `onProgress`.
    * @throws `invalid-argument` if `context` is not a context.

@@ -3,7 +3,7 @@ import type { Context } from "../context.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { throwIfAborted } from "../base/aborted.ts";
-import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
+import { storeBatches } from "../frame/computed/store-rows.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";
 import { recordRows, type RecordFormat, type RecordShape } from "./record-format.ts";
@@ -28,7 +28,7 @@ const checkNames: OptionChecker<Partial<KafkaReadOptions>> = optionChecker<Parti
   { aliases: { ...readAliases, endingOffsets: "end", endingTimestamp: "end" } },
 );
 
-/** Returns a frame with the records of topics. The first query on it reads them, and they stay in memory. */
+/** Returns a frame with the records of topics. The first query on it reads them, and the frame keeps them. */
 export function readKafka<K = "text", V = "text">(
   tutti: Context,
   {
@@ -54,12 +54,13 @@ export function readKafka<K = "text", V = "text">(
     const reader = await log.openReader({ skipsDeleted: deletedRecords === "skip" });
     try {
       const ranges = (await Promise.all(topics.map((name) => rangesOf(reader, name, places)))).flat();
-      const rows: Readonly<Record<string, unknown>>[] = [];
-      for await (const records of reader.read(ranges)) {
-        throwIfAborted(signal);
-        for (const row of rowsOf(records, { timeZone: session.host.timeZone ?? "UTC" })) rows.push(row);
-      }
-      return rowsInMemory(rows, columns.schema);
+      const batches = async function* (): AsyncGenerator<readonly unknown[]> {
+        for await (const records of reader.read(ranges)) {
+          throwIfAborted(signal);
+          yield rowsOf(records, { timeZone: session.host.timeZone ?? "UTC" });
+        }
+      };
+      return await storeBatches(batches(), { host: session.host, schema: columns.schema, signal });
     } finally {
       await reader.close();
     }

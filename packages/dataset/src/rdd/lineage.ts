@@ -1,4 +1,5 @@
 import type { AnyFunction, KeepPlace } from "@tutti/runtime";
+import { hideSecrets } from "../base/hide-secrets.ts";
 import type { FrameForm, FrameSplit } from "./frame-split.ts";
 import type { NumberRange } from "./number-range.ts";
 
@@ -15,7 +16,11 @@ export type SourceNode =
   | { readonly kind: "objects"; readonly path: string }
   | { readonly kind: "files"; readonly path: string; readonly as: "text" | "bytes"; readonly encoding?: string }
   /** The rows of a frame. The work of its tasks is determined when an action runs. */
-  | { readonly kind: "frame"; readonly as: FrameForm; readonly open: () => Promise<readonly FrameSplit[]> }
+  | {
+      readonly kind: "frame";
+      readonly as: FrameForm;
+      readonly open: (signal?: AbortSignal) => Promise<readonly FrameSplit[]>;
+    }
   | {
       readonly kind: "parquet";
       readonly path: string;
@@ -115,6 +120,17 @@ export function drawLineage(lineage: Lineage): string {
     for (const input of inputsOf(node).toReversed()) pending.push({ node: input, depth: depth + 1 });
   }
   return lines.join("\n");
+}
+
+const summarizedStepsMax = 8;
+
+/** Names the last steps of a lineage on one line, along its first inputs. */
+export function summarizeLineage(lineage: Lineage): string {
+  const steps: string[] = [];
+  let node: Lineage | undefined = lineage;
+  for (; node !== undefined && steps.length < summarizedStepsMax; node = inputsOf(node)[0])
+    steps.unshift(describe(node));
+  return hideSecrets([...(node === undefined ? [] : ["…"]), ...steps].join(" → "));
 }
 
 function describe(node: Lineage): string {

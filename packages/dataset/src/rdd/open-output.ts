@@ -1,6 +1,7 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
+import { openFrameOutput } from "../embedded-engine.ts";
 import { encodeBlock } from "../formats/object/object-blocks.ts";
 import { openPartFile, type PartFile } from "../files/output-directory.ts";
 import { encodeLines } from "../formats/text/text-lines.ts";
@@ -43,6 +44,10 @@ export async function openOutput(sink: Sink, context: TaskContext, signal: Abort
         await openPartFile(sink.directory, context, signal),
         sink.as === "text" ? encodeLines : encodeBlock,
       );
+    case "frame": {
+      const { append, ...output } = await openFrameOutput(sink, context, signal);
+      return { ...draining(append), ...output };
+    }
     case "combine":
       return combineOutput(sink, context);
     case "exchange":

@@ -11,7 +11,7 @@ export type ActionSink =
   | Extract<Sink, { kind: "collect" }>
   | { readonly kind: "count" }
   | { readonly kind: "reduce"; readonly fn: AnyFunction; readonly initial?: { readonly value: unknown } }
-  | Extract<Sink, { kind: "file" }>;
+  | Extract<Sink, { kind: "file" | "frame" }>;
 
 export interface PlanOptions {
   readonly name: string;
@@ -22,6 +22,8 @@ export interface PlanOptions {
   readonly hasEffects?: boolean;
   /** Partition counts of the persisted RDDs that the executor keeps, by key. */
   readonly kept: ReadonlyMap<string, number>;
+  /** Result stage: the executor also keeps its outputs under this key. */
+  readonly keepAs?: string;
   /** Result stage: stop after this number of rows. */
   readonly rowsWanted?: number;
   /** Result stage: fail with `too-many-rows` if there are more rows. */
@@ -47,13 +49,19 @@ function planStages(lineage: Lineage, sink: ActionSink, options: PlanOptions): P
   const recursion = new BoundedRecursion();
   const planner = new Planner(options, recursion, new Planner(options, recursion));
   recursion.run(() =>
-    planner.close(lineage, sink.kind, (stage) =>
-      sink.kind === "reduce" ? { ...sink, fn: stage.closure(sink.fn) } : sink,
-    ),
+    planner.close(lineage, sink.kind, (stage, partitionCount) => {
+      if (sink.kind === "frame") return { ...sink, returnedBytesMax: sink.returnedBytesMax / partitionCount };
+      return sink.kind === "reduce" ? { ...sink, fn: stage.closure(sink.fn) } : sink;
+    }),
   );
   const last = planner.stages.at(-1);
-  const { hasEffects, rowsMax } = options;
-  const ofLast = { ...(hasEffects === true ? { hasEffects } : {}), ...(rowsMax === undefined ? {} : { rowsMax }) };
+  const { hasEffects, rowsMax, keepAs } = options;
+  if (keepAs !== undefined) planner.keeps.set(keepAs, last?.partitionCount ?? 0);
+  const ofLast = {
+    ...(hasEffects === true ? { hasEffects } : {}),
+    ...(rowsMax === undefined ? {} : { rowsMax }),
+    ...(keepAs === undefined ? {} : { keepAs }),
+  };
   const stages = planner.stages.map((stage) => (stage === last ? { ...stage, ...ofLast } : stage));
   return { graph: { name: options.name, stages }, keeps: planner.keeps };
 }
@@ -252,7 +260,11 @@ class Planner {
       });
     }
     const splits = this.#options.splits.get(node) ?? [];
-    const source = sourceOf(node);
+    const { keptAs: kept } = (node.kind === "frame" && (splits[0] as { readonly keptAs?: string })) || {};
+    const input = kept && {
+      input: stage.input({ kind: "listed", from: { kept }, lists: identityLists(splits.length), first }),
+    };
+    const source = { ...sourceOf(node), ...input };
     const labels = {
       range: "range",
       text: "textFile",

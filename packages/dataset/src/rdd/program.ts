@@ -1,3 +1,4 @@
+import type { FrameSink } from "./frame-sink.ts";
 import type { FrameForm } from "./frame-split.ts";
 
 /**
@@ -34,7 +35,7 @@ export type Source =
   /** Rows of a Parquet file. The task's argument has the range. */
   | { readonly kind: "parquet" }
   /** Rows of a frame. The task's argument has the query or the rows. */
-  | { readonly kind: "frame"; readonly as: FrameForm }
+  | { readonly kind: "frame"; readonly as: FrameForm; readonly input?: number }
   /** One pair per key, combined from the pairs of a slice. */
   | {
       readonly kind: "combined";
@@ -95,6 +96,7 @@ export type Sink =
    */
   | { readonly kind: "collect"; readonly rowsMax?: number; readonly enoughRows?: number }
   | { readonly kind: "count" }
+  | FrameSink
   /** `initial` must be plain data. Without it, the first row is the initial value. */
   | { readonly kind: "reduce"; readonly fn: number; readonly initial?: { readonly value: unknown } }
   /** Writes a part file into a directory that is not yet visible. */

@@ -1,20 +1,20 @@
-import { RuntimeError, type AnyFunction, type Executor, type JobResult, type TaskModule } from "@tutti/runtime";
+import { inspect } from "node:util";
+import type { AnyFunction, Executor, JobResult, TaskModule } from "@tutti/runtime";
+import { linkSignals } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { reportingAbort } from "../base/aborted.ts";
 import { jobLabel } from "../base/job-label.ts";
+import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
 import { shorten } from "../base/shorten.ts";
 import { planParquetRanges } from "../embedded-engine.ts";
 import { planTextSplits } from "../formats/text/text.ts";
 import { planWholeFiles } from "../formats/text/whole-file.ts";
 import { addNotes, type AccumulatorState } from "./accumulator.ts";
 import type { ActionOptions } from "./actions.ts";
-import { sourcesOf, type Lineage, type SourceNode } from "./lineage.ts";
+import { sourcesOf, summarizeLineage, type Lineage, type SourceNode } from "./lineage.ts";
 import type { Struct } from "../frame/columns/schema.ts";
 import type { Rdd } from "./rdd.ts";
 import { planJob, type ActionSink, type PlanOptions } from "./plan-job.ts";
-
-/** Maximum number of attempts at a job whose persisted input was lost with a worker. */
-const attemptsMax = 4;
 
 /** The parts of the context that RDDs use. */
 export interface RddHost {
@@ -35,6 +35,8 @@ export interface RunParts {
   readonly sink: ActionSink;
   readonly options?: ActionOptions | undefined;
   readonly rowsWanted?: number;
+  /** The executor also keeps the result under this key. */
+  readonly keepAs?: string;
   /** Fail with `too-many-rows` if the result has more rows. */
   readonly rowsMax?: number;
   /** True if the functions have side effects. Then two attempts at a task never run at the same time. */
@@ -49,6 +51,14 @@ export class RddHandle {
   constructor(host: RddHost, lineage: Lineage) {
     this.host = host;
     this.lineage = Object.freeze(lineage);
+  }
+
+  /** Gives other modules of this package what users must not see as methods. */
+  static partsOf(rdd: RddHandle): {
+    readonly host: RddHost;
+    readonly run: (name: string, parts: RunParts) => Promise<JobResult>;
+  } {
+    return { host: rdd.host, run: (name, parts) => rdd.runJob(name, parts) };
   }
 
   protected derive(lineage: Lineage): this {
@@ -66,24 +76,28 @@ export class RddHandle {
    */
   protected async runJob(name: string, parts: RunParts): Promise<JobResult> {
     const label = jobLabel(name);
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        return await this.#runOnce({ name, label }, parts);
-      } catch (thrown) {
-        const isLost = thrown instanceof RuntimeError && thrown.code === "kept-lost";
-        if (!isLost || attempt === attemptsMax) throw DatasetError.from(thrown);
-      }
+    try {
+      return await retryLostOutputs(() => this.#runOnce({ name, label }, parts));
+    } catch (thrown) {
+      throw DatasetError.from(thrown);
     }
   }
 
   async #runOnce(
     { name, label }: { readonly name: string; readonly label: string },
-    { sink, options, rowsWanted, rowsMax, hasEffects }: RunParts,
+    { sink, options, rowsWanted, rowsMax, hasEffects, keepAs }: RunParts,
   ): Promise<JobResult> {
     const executor = this.host.executor();
-    const plan = await this.planOptions(name, options?.signal);
+    // Planning may run a whole query on a frame. The executor rejects an invalid timeout.
+    const { signal, timeoutMs = -1 } = options ?? {};
+    const planning = linkSignals([
+      signal,
+      timeoutMs >= 0 && timeoutMs < 2 ** 31 ? AbortSignal.timeout(Math.ceil(timeoutMs)) : undefined,
+    ]);
+    const plan = await this.planOptions(name, planning.signal).finally(planning[Symbol.dispose]);
     const { graph, keeps } = planJob(this.lineage, sink, {
       ...plan,
+      ...(keepAs === undefined ? {} : { keepAs }),
       ...(rowsWanted === undefined ? {} : { rowsWanted }),
       ...(rowsMax === undefined ? {} : { rowsMax }),
       ...(hasEffects === undefined ? {} : { hasEffects }),
@@ -106,6 +120,12 @@ export class RddHandle {
   }
 }
 
+Object.defineProperty(RddHandle.prototype, inspect.custom, {
+  value(this: RddHandle): string {
+    return `Rdd[${summarizeLineage(this.lineage)}]`;
+  },
+});
+
 async function planSource(source: SourceNode, signal: AbortSignal | undefined): Promise<readonly unknown[]> {
   switch (source.kind) {
     case "text":
@@ -114,9 +134,9 @@ async function planSource(source: SourceNode, signal: AbortSignal | undefined): 
     case "files":
       return await planWholeFiles(source.path, signal);
     case "parquet":
-      return await planParquetRanges(source.path, source);
+      return await planParquetRanges(source.path, { ...source, signal });
     case "frame":
-      return await source.open();
+      return await source.open(signal);
     case "rows":
     case "range":
       return source.partitions;

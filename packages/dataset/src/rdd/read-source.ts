@@ -1,5 +1,5 @@
-import type { TaskContext, TaskMeter } from "@tutti/runtime";
-import { readParquetRows, readSplitWork, type ParquetRange } from "../embedded-engine.ts";
+import type { TaskContext } from "@tutti/runtime";
+import { readParquetRows, readSplitWork, type ParquetRange, type SplitTask } from "../embedded-engine.ts";
 import { objectBuilder } from "../base/object-builder.ts";
 import { locate } from "../files/location.ts";
 import type { FrameForm, FrameSplit } from "./frame-split.ts";
@@ -47,10 +47,14 @@ export async function* batchesOf(
       yield [await readWholeFile(context.partitionArgs as string, source, signal)];
       break;
     case "parquet":
-      yield* readParquetRows(context.partitionArgs as ParquetRange, meter);
+      yield* readParquetRows(context.partitionArgs as ParquetRange, { meter, signal });
       break;
     case "frame":
-      yield* readSplit(context.partitionArgs as FrameSplit, source.as, meter);
+      yield* readSplit(context.partitionArgs as FrameSplit, source.as, {
+        meter,
+        signal,
+        blocks: source.input === undefined ? [] : blocksAt(context, source.input),
+      });
       break;
     case "combined":
       yield* combinePairs(source, context);
@@ -76,13 +80,9 @@ async function fileBytesOf({ kind }: Source, partitionArgs: unknown, signal: Abo
   return (await files.look(path).catch(() => undefined))?.bytes ?? 0;
 }
 
-async function* readSplit(
-  split: FrameSplit,
-  as: FrameForm,
-  meter: TaskMeter | undefined,
-): AsyncGenerator<readonly unknown[]> {
+async function* readSplit(split: FrameSplit, as: FrameForm, task: SplitTask): AsyncGenerator<readonly unknown[]> {
   const build = objectBuilder(split.schema.map(({ name }) => name));
-  const batches = split.kind === "work" ? readSplitWork(split.work, split.schema, meter) : split.batches;
+  const batches = split.kind === "work" ? readSplitWork(split.work, split.schema, task) : split.batches;
   for await (const batch of batches) {
     if (as === "columns") yield [batch];
     else {

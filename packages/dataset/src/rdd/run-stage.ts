@@ -15,11 +15,12 @@ import { batchesOf } from "./read-source.ts";
 export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
   registerPairChecks();
   const { sink, branches } = context.args as StageProgram;
-  const hasFiles =
-    sink.kind === "file" || branches.some(({ source }) => ["text", "objects", "files"].includes(source.kind));
+  const mayWait =
+    ["file", "frame"].includes(sink.kind) ||
+    branches.some(({ source }) => ["text", "objects", "files", "parquet", "frame"].includes(source.kind));
   const ended = new AbortController();
-  // A remote store may retry a request for many seconds.
-  const stopWatching = hasFiles ? watchTask(context, () => ended.abort()) : undefined;
+  // A remote store may retry a request for many seconds, and a query may wait for admission.
+  const stopWatching = mayWait ? watchTask(context, () => ended.abort()) : undefined;
   try {
     return await withAccumulators(() => runProgram(context, ended.signal));
   } finally {

@@ -74,7 +74,7 @@ export interface Transformations<T> {
   ): Rdd<U>;
   /**
    * Returns the elements as a frame. They must be objects with the columns of the schema. They are computed when a
-   * query first needs them.
+   * query first needs them, and kept: few in memory, and more in temporary files or on the workers that computed them.
    * @param schema The columns of the frame.
    * @throws `invalid-argument` if the schema is not a `struct({ … })`.
    * @example

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { assert } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { FrameEngine, QueryRun, SaveTarget, TableTarget } from "../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
@@ -45,8 +46,10 @@ export function createSparkEngine(session: SparkSession): SparkEngine {
 
   const leavesOf = async ({ local, signal }: QueryRun): Promise<PlanLeaves> => {
     const relations = new Map<string, LocalRows>();
-    for (const [id, rows] of local)
+    for (const [id, rows] of local) {
+      assert(rows.columns !== undefined, "an engine without a row store gets rows in memory");
       relations.set(id, { relation: await locals.relationOf(rows, signal), columnCount: rows.schema.length });
+    }
     const leaf: PlanLeaves["leaf"] = (leaf, names) => {
       switch (leaf.kind) {
         case "scan": {

@@ -2,7 +2,7 @@ import type { Shape } from "../frame/columns/column-types.ts";
 import { createFrame } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import type { RowsInMemory } from "../frame/session/frame-engine.ts";
-import type { FrameSession } from "../frame/session/frame-host.ts";
+import type { FrameSession } from "../frame/session/frame-session.ts";
 import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";

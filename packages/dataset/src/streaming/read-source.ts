@@ -1,7 +1,7 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
-import type { FrameSession } from "../frame/session/frame-host.ts";
+import type { FrameSession } from "../frame/session/frame-session.ts";
 import { findPlan, planOf } from "../frame/frame-plan.ts";
 import { jsonText } from "../frame/rows/json-rows.ts";
 import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";

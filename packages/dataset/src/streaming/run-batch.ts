@@ -1,6 +1,6 @@
 import { warnOnce } from "@tutti/stdx";
 import type { ComputedRows } from "../frame/computed/computed-rows.ts";
-import type { FrameSession } from "../frame/session/frame-host.ts";
+import type { FrameSession } from "../frame/session/frame-session.ts";
 import { Groups, updateGroups } from "../frame/computed/update-groups.ts";
 import { columnAt } from "../plan/analyze/scope.ts";
 import type { Schema } from "../plan/data-type.ts";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { entryName } from "../files/location.ts";
-import type { FrameSession } from "../frame/session/frame-host.ts";
+import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import type { SequenceParts } from "./batch-sequence.ts";
 import { checkStream } from "./check-stream.ts";

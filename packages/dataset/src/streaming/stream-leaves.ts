@@ -1,6 +1,6 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import { markStreamLeaf } from "../frame/computed/computed-rows.ts";
-import type { FrameSession } from "../frame/session/frame-host.ts";
+import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { Attachment, PlanNode } from "../plan/plan-node.ts";
 import type { StreamSource } from "./stream-source.ts";

@@ -1,5 +1,5 @@
 import { computedRowsOf, isStreamLeaf } from "../frame/computed/computed-rows.ts";
-import type { FrameSession } from "../frame/session/frame-host.ts";
+import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { Attachment, PlanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan, TextFlow, TextPlan } from "../plan/resolved-plan.ts";
 import { foldPlan, inputsOf, mapPlan, walkPlan } from "../plan/walk-plan.ts";

@@ -10,7 +10,7 @@ import {
   type JsonReadOptions,
   type ParquetReadOptions,
 } from "../frame/io/frame-reader.ts";
-import type { FrameSession } from "../frame/session/frame-host.ts";
+import type { FrameSession } from "../frame/session/frame-session.ts";
 import { planOf } from "../frame/frame-plan.ts";
 import type { FrameSource } from "../frame/session/frame-source.ts";
 import { t, struct, type Struct } from "../frame/columns/schema.ts";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { assert } from "@tutti/stdx";
 import { afterAll, expect, test } from "vitest";
 import { createContext, type Context } from "../../src/index.ts";
-import { connectEngine } from "../../src/duckdb/connection/duckdb.ts";
+import { connectEngine } from "../../src/duckdb/connection/engine-instance.ts";
 import { fromEngineType } from "../../src/duckdb/values/engine-type.ts";
 import { typeText, type DataType } from "../../src/plan/data-type.ts";
 import { answerOf, answersOf, compiledCases, isSame, keyOf, parseCase, type Answer, type Case } from "./run-case.ts";
@@ -119,6 +119,6 @@ test("the engine's results have the types that the analyzer determines", async (
       if (stored(given) !== stored(type)) wrong.push(`${text}: ${typeText(given)} instead of ${typeText(type)}`);
     }
   }
-  engine.close();
+  await engine.close();
   expect(wrong).toEqual([]);
 });

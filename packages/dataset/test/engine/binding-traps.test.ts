@@ -19,7 +19,8 @@ import {
   mode,
   udf,
 } from "../../src/index.ts";
-import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
+import { connectEngine } from "../../src/duckdb/connection/engine-instance.ts";
+import { sqlText } from "../../src/plan/functions/sql-type.ts";
 import { runFragment } from "../../src/worker.ts";
 
 const tutti = createContext();
@@ -117,7 +118,7 @@ test("a function over a dictionary-encoded column never receives NULL", async ()
     await engine.run(
       `COPY (SELECT 'Word ' || (i % 5) AS word FROM range(100000) t(i)) TO ${sqlText(file)} (FORMAT parquet)`,
     );
-    engine.close();
+    await engine.close();
     const loud = udf([t.string], t.string, (word) => word.toUpperCase());
     const words = tutti.read.schema(struct({ word: t.string })).parquet(file);
     const rows = await words

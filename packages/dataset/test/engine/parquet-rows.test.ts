@@ -1,6 +1,7 @@
 import path from "node:path";
 import { expect, test } from "vitest";
-import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
+import { connectEngine } from "../../src/duckdb/connection/engine-instance.ts";
+import { sqlText } from "../../src/plan/functions/sql-type.ts";
 import { openWithFolder } from "../open-with-folder.ts";
 import { planParquetRanges } from "../../src/duckdb/scan/parquet-rows.ts";
 
@@ -10,7 +11,7 @@ async function write(name: string, query: string, options = ""): Promise<string>
   const file = path.join(directory, name);
   const engine = await connectEngine();
   await engine.run(`copy (${query}) to ${sqlText(file)} (format parquet${options})`);
-  engine.close();
+  await engine.close();
   return file;
 }
 

@@ -1,7 +1,7 @@
 import { mkdtemp } from "node:fs/promises";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { connectEngine } from "../../src/duckdb/connection/duckdb.ts";
+import { connectEngine } from "../../src/duckdb/connection/engine-instance.ts";
 import { struct, t } from "../../src/index.ts";
 import { memorySink, stream } from "../../src/streaming/index.ts";
 import { collectWarnings } from "../collect-warnings.ts";
@@ -14,7 +14,7 @@ async function filesOf(...lists: readonly string[]): Promise<string> {
   const top = await mkdtemp(path.join(directory, "files-"));
   const engine = await connectEngine();
   for (const [index, list] of lists.entries()) await engine.run(`COPY (SELECT ${list}) TO '${top}/${index}.parquet'`);
-  engine.close();
+  await engine.close();
   return top;
 }
 

@@ -2,8 +2,8 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { createFileRelease } from "../../src/duckdb/scan/file-release.ts";
-import { connectEngine } from "../../src/duckdb/connection/duckdb.ts";
+import { releaseFiles } from "../../src/duckdb/scan/release-files.ts";
+import { connectEngine } from "../../src/duckdb/connection/engine-instance.ts";
 import { createScanFinder } from "../../src/duckdb/scan/scan-finder.ts";
 import { createTextCopies } from "../../src/duckdb/scan/text-copies.ts";
 import { createRemoteCopies } from "../../src/files/remote-copies.ts";
@@ -18,20 +18,19 @@ test("a file can be read again, whenever another query has released its copy", a
   const scan = { kind: "scan", format: "json", paths: [name], options: {} } as unknown as ScanNode;
   const tools = { copies: createTextCopies(), remoteCopies: createRemoteCopies() };
   const scans = createScanFinder(tools);
-  const { track, releaseFiles } = createFileRelease(scans, tools);
   const engine = await connectEngine();
   for (let turnCount = 0, isFound = false; !isFound; turnCount += 1) {
-    const other = track(await connectEngine());
+    const other = await connectEngine();
     const finding = scans.find(scan, other).then(() => true);
     for (let turn = 0; turn < turnCount; turn += 1) isFound = await Promise.race([finding, nextTurn(false)]);
-    await releaseFiles([name]);
+    await releaseFiles([name], { ...tools, scans, connections: new Set([other]) });
     await finding;
-    other.close();
+    await other.close();
     const { files, relationOf } = await scans.find(scan, engine);
     await engine.rows("SELECT 1");
     expect(await engine.rows(`SELECT a FROM ${relationOf(files)}`)).toEqual([["1"]]);
-    await releaseFiles([name]);
+    await releaseFiles([name], { ...tools, scans, connections: new Set() });
   }
-  engine.close();
+  await engine.close();
   await tools.copies.close();
 });

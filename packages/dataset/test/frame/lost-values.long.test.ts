@@ -2,7 +2,7 @@ import { mkdtemp, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { connectEngine } from "../../src/duckdb/connection/duckdb.ts";
+import { connectEngine } from "../../src/duckdb/connection/engine-instance.ts";
 import { struct, t } from "../../src/index.ts";
 import { collectWarnings } from "../collect-warnings.ts";
 import { openWithFolder } from "../open-with-folder.ts";
@@ -22,7 +22,7 @@ async function parquetFolder(...queries: readonly string[]): Promise<string> {
   const engine = await connectEngine();
   for (const [index, query] of queries.entries())
     await engine.run(`COPY (${query}) TO '${top}/${index}' (FORMAT parquet)`);
-  engine.close();
+  await engine.close();
   return top;
 }
 

@@ -14,9 +14,9 @@ test("rows in memory are released with the last plan that reads them", async () 
   // Objects that were used in the previous turn of the event loop can be collected only after it.
   await new Promise(setImmediate);
   collect();
-  const [held] = session.rowsOf(resolved).values();
+  const [held] = session.presentRowsOf(resolved).values();
   expect(held?.columns).toEqual([[1, 2]]);
-  const gone = await (async () => new WeakRef([...session.rowsOf(await resolve()).values()][0] ?? {}))();
+  const gone = await (async () => new WeakRef([...session.presentRowsOf(await resolve()).values()][0] ?? {}))();
   await expect
     .poll(() => {
       collect();

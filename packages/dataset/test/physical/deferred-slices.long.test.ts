@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { count, createContext, struct, sum, t, type Context } from "../../src/index.ts";
-import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
+import { connectEngine } from "../../src/duckdb/connection/engine-instance.ts";
+import { sqlText } from "../../src/plan/functions/sql-type.ts";
 import { startTestCluster } from "../../../runtime/test/cluster/worker-processes.ts";
 import { packageFolder } from "../rdd/on-workers.ts";
 
@@ -20,7 +21,7 @@ beforeAll(async () => {
   const engine = await connectEngine();
   const rows = `SELECT i, CASE WHEN i % 4 > 0 THEN 7 ELSE i % 1000 END AS often, md5(i::VARCHAR) AS word FROM range(${rowCount}) t(i)`;
   await engine.run(`COPY (${rows}) TO ${sqlText(file)} (FORMAT parquet, ROW_GROUP_SIZE 40960)`);
-  engine.close();
+  await engine.close();
   cluster = await startTestCluster({ workerCount: 2, cwd: packageFolder });
   cluster.executor.events.on("taskFinished", (event) => {
     fetchedBytes += event.fetchedBytes ?? 0;

@@ -22,7 +22,8 @@ import {
 } from "../../src/index.ts";
 import { startTestCluster } from "../../../runtime/test/cluster/worker-processes.ts";
 import { packageFolder } from "../rdd/on-workers.ts";
-import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
+import { connectEngine } from "../../src/duckdb/connection/engine-instance.ts";
+import { sqlText } from "../../src/plan/functions/sql-type.ts";
 
 const Rows = struct({ i: t.long, k: t.long, d: t.decimal(10, 2) });
 
@@ -35,7 +36,7 @@ beforeAll(async () => {
   await engine.run(
     `COPY (SELECT i, (i * 7) % 13 AS k, (i / 8)::DECIMAL(10, 2) AS d FROM range(10000) t(i)) TO ${sqlText(file)} (FORMAT parquet, ROW_GROUP_SIZE 2048)`,
   );
-  engine.close();
+  await engine.close();
 });
 afterAll(() => rm(directory, { recursive: true }));
 

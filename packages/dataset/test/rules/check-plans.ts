@@ -1,9 +1,9 @@
 import type { Executor } from "@tutti/runtime";
 import fc from "fast-check";
 import { expect } from "vitest";
-import { createFrameEngine } from "../../src/duckdb/duckdb-engine.ts";
+import { DuckDbEngine } from "../../src/duckdb/duckdb-engine.ts";
 import { createFrame } from "../../src/frame/data-frame-handle.ts";
-import { createFrameSession, type FrameSession } from "../../src/frame/session/frame-host.ts";
+import { createFrameSession, type FrameSession } from "../../src/frame/session/frame-session.ts";
 import { planOf } from "../../src/frame/frame-plan.ts";
 import { rowsInMemory } from "../../src/frame/rows/rows-in-memory.ts";
 import type { DataFrame, Row } from "../../src/index.ts";
@@ -39,7 +39,7 @@ export async function checkPlans(place: PlanPlace, { numRuns, seed }: PlanRuns):
     const engine = await session.host.engine();
     const build = objectBuilder(plan.schema.map(({ name }) => name));
     const rows: Row[] = [];
-    for await (const batch of engine.run(plan, { local: session.rowsOf(plan) }))
+    for await (const batch of engine.run(plan, { local: session.presentRowsOf(plan) }))
       rows.push(...build(batch.columns, batch.rowCount));
     return rows;
   };
@@ -73,7 +73,7 @@ export async function checkPlans(place: PlanPlace, { numRuns, seed }: PlanRuns):
 /** Creates a session for frames without a context. */
 export function openSession(place: PlanPlace): FrameSession {
   const common = { timeZone: "UTC", sqlReadsFiles: false };
-  const engine = createFrameEngine(
+  const engine = new DuckDbEngine(
     place.kind === "whole"
       ? common
       : {

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { DuckDBInstance, type DuckDBConnection } from "@duckdb/node-api";
-import { sqlText } from "../../src/duckdb/connection/duckdb.ts";
+import { sqlText } from "../../src/plan/functions/sql-type.ts";
 import { isDecimal, isTimestamp } from "../../src/frame/rows/values.ts";
 import { tableNames } from "./tables.ts";
 

@@ -1,5 +1,6 @@
 import path from "node:path";
-import { connectEngine, sqlText } from "../../src/duckdb/connection/duckdb.ts";
+import { connectEngine } from "../../src/duckdb/connection/engine-instance.ts";
+import { sqlText } from "../../src/plan/functions/sql-type.ts";
 
 const list = (words: string): string => `[${words.split("|").map(sqlText).join(", ")}]`;
 
@@ -66,6 +67,6 @@ export async function generateTables(directory: string, scale: number): Promise<
       await engine.run(`copy (${query}) to ${sqlText(path.join(directory, `${name}.parquet`))} (format parquet)`);
     }
   } finally {
-    engine.close();
+    await engine.close();
   }
 }

@@ -1,133 +1,243 @@
-import type { DuckDBConnection, DuckDBType } from "@duckdb/node-api";
+import type { DuckDBConnection, DuckDBMaterializedResult } from "@duckdb/node-api";
 import { runNative, runNativeSync } from "@tutti/runtime";
-import { openResult, type EngineResult } from "./engine-result.ts";
+import { throwIfAborted } from "../../base/aborted.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryProgress } from "../../frame/data-frame.ts";
+import { beginWait } from "../../frame/session/query-signal.ts";
+import { admission } from "./admission.ts";
+import { NativeResult, type EngineColumn, type EngineResult } from "./engine-result.ts";
+import type { JsLoans } from "./js-registry.ts";
 
-/** A column of a result, in the engine's own type. */
-export interface EngineColumn {
-  readonly name: string;
-  readonly type: DuckDBType;
-}
-
-/**
- * A connection to the engine. All queries go through it, because a thread must not end in the middle of a native call. An
- * open result owns its connection: the engine rejects a second statement.
- */
-export interface EngineConnection {
-  /** Runs statements. Returns how many rows the last one changed. Only these may change settings or create temporary objects. */
-  run(sql: string): Promise<number>;
-  /** All rows of a small result. */
-  rows(sql: string): Promise<readonly (readonly unknown[])[]>;
-  /** The columns of a query, which is planned and not run. */
-  columns(sql: string): Promise<readonly EngineColumn[]>;
-  /**
-   * Runs a query whose result is read chunk by chunk. `isShort`: the result is computed at once, which is faster for few rows.
-   */
-  open(sql: string, options?: { readonly isShort: boolean }): Promise<EngineResult>;
-  /** Ends the query in flight, and rejects all later ones. */
-  interrupt(): void;
-  /** undefined: the engine does not know. */
-  progress(): EngineProgress | undefined;
-  close(): void;
-}
-
-export interface EngineProgress {
-  /** From 0 to 1. */
-  readonly share: number;
-  readonly rowsDone: number;
-  readonly rowsTotal: number;
-}
-
-export interface ConnectionOptions {
-  /** True if queries may call JavaScript functions of this thread now. */
-  readonly callsBack: () => boolean;
-  /** Registers the functions that an SQL text calls. Awaited before the text runs. */
-  readonly prepare: (sql: string) => Promise<void>;
+export interface ConnectionParts {
+  readonly loans: JsLoans;
+  readonly signal: AbortSignal | undefined;
   /** Takes the connection instead of closing it, if it has only run queries to their end, and so is as good as new. */
   readonly recycle: () => void;
 }
 
-/** A query that still waits for its turn misses an interrupt, so it is repeated. */
+/**
+ * How admission control treats a call.
+ * - `brief`: it computes no rows, and needs no permit.
+ * - `restartable`: an interrupt leaves no effects, so it may be preempted.
+ * - `pinned`: it must run to its end.
+ */
+export type CallKind = "brief" | "restartable" | "pinned";
+
+function kindOf(sql: string): CallKind {
+  if (/^(?:DROP |SET (?!VARIABLE \w+ = \())/.test(sql)) return "brief";
+  // The engine rolls back tables, but not files.
+  return sql.startsWith("COPY ") ? "pinned" : "restartable";
+}
+
+/** A query that still waits for a thread misses an interrupt, so it is repeated. */
 const interruptEveryMs = 20;
+const reportEveryMs = 200;
+/** Chunks that a stream fetches at its start if later fetches would have to wait for long calls. */
+const prefetchedChunksMax = 8;
 
-export function createEngineConnection(
-  connection: DuckDBConnection,
-  { callsBack, prepare, recycle }: ConnectionOptions,
-): EngineConnection {
-  let isInterrupted = false;
-  let isClosed = false;
-  let isAsNew = true;
-  let inFlight = 0;
-  let timer: NodeJS.Timeout | undefined;
+/**
+ * Owns all that a query holds in the engine: the native connection, its open result, and the functions and rows that it has borrowed.
+ * `close` releases them however the query has ended. Statements run in turn.
+ */
+export class EngineConnection {
+  readonly loans: JsLoans;
+  readonly #native: DuckDBConnection;
+  readonly #parts: ConnectionParts;
+  readonly #ended: AbortController = new AbortController();
+  readonly #closed: PromiseWithResolvers<void> = Promise.withResolvers();
+  #result: NativeResult | undefined;
+  #lastCall: Promise<unknown> = Promise.resolve();
+  #isInCall: boolean = false;
+  #isAsNew: boolean = true;
+  #closing: Promise<void> | undefined;
+  /** Set while the call in flight is being interrupted. */
+  #interrupting: NodeJS.Timeout | undefined;
+  #reporting: NodeJS.Timeout | undefined;
 
-  const interrupt = (): void => connection.interrupt();
-  const keepInterrupting = (): void => {
-    interrupt();
-    timer ??= setInterval(interrupt, interruptEveryMs);
-  };
-  const native = async <T>(run: () => Promise<T>): Promise<T> => {
-    if (isInterrupted) throw new Error("INTERRUPT Error: Interrupted!");
-    if (isClosed) throw new Error("Connection Error: the connection is closed");
-    inFlight += 1;
+  constructor(native: DuckDBConnection, parts: ConnectionParts) {
+    this.#native = native;
+    this.#parts = parts;
+    this.loans = parts.loans;
+    if (parts.signal?.aborted === true) this.#end();
+    else parts.signal?.addEventListener("abort", this.#end);
+  }
+
+  /** Resolves when the connection has released everything. */
+  get closed(): Promise<void> {
+    return this.#closed.promise;
+  }
+
+  /** Runs statements. Returns how many rows the last one changed. Only these may change settings or create temporary objects. */
+  run(sql: string, kind: CallKind = kindOf(sql)): Promise<number> {
+    this.#isAsNew = false;
+    return this.#runWhole(sql, kind, ({ rowsChanged }) => rowsChanged);
+  }
+
+  /** Returns all rows of a small result. */
+  rows(sql: string, kind: CallKind = kindOf(sql)): Promise<readonly (readonly unknown[])[]> {
+    return this.#runWhole(sql, kind, (result) => result.getRowsJS());
+  }
+
+  /** Returns the columns of a query, which is planned and not run. */
+  columns(sql: string): Promise<readonly EngineColumn[]> {
+    return this.#statement(sql, "restartable", async (text) => {
+      const statement = await this.#native.prepare(text);
+      try {
+        return Array.from({ length: statement.columnCount }, (_, index) => ({
+          name: statement.columnName(index),
+          type: statement.columnType(index),
+        }));
+      } finally {
+        // A statement's finalizer locks the connection, so it would deadlock with a query that waits for JavaScript.
+        statement.destroySync();
+      }
+    });
+  }
+
+  /** Runs a query whose result is read chunk by chunk. `isShort`: the result is computed at once, which is faster for few rows. */
+  async open(sql: string, { isShort }: { readonly isShort: boolean } = { isShort: false }): Promise<EngineResult> {
+    const result = await this.#statement(sql, "restartable", async (text) =>
+      isShort ? (this.#result = new NativeResult(await this.#native.run(text))) : await this.#stream(text),
+    );
+    return {
+      columns: () => this.#call("brief", () => Promise.resolve(result.columns())),
+      next: (read) =>
+        this.#call(result.mustCompute ? "pinned" : "brief", async () => {
+          const chunk = await result.next();
+          this.throwIfEnded();
+          return chunk && read(chunk);
+        }),
+    };
+  }
+
+  /** Reports the progress of statements until the connection closes. */
+  async followProgress(onProgress: (progress: QueryProgress) => void): Promise<void> {
+    // The engine tracks progress only with its progress bar enabled.
+    await this.run("SET enable_progress_bar = true; SET enable_progress_bar_print = false; SET progress_bar_time = 0");
+    this.throwIfEnded();
+    this.#reporting ??= setInterval(() => {
+      const progress = runNativeSync(() => progressOf(this.#native));
+      if (progress !== undefined) onProgress(progress);
+    }, reportEveryMs);
+  }
+
+  /** Code that tolerates failed statements must call this before it trusts their outcome. */
+  throwIfEnded(): void {
+    throwIfAborted(this.#parts.signal);
+    if (this.#ended.signal.aborted) throw new DatasetError("canceled", "the connection to the engine is closed");
+  }
+
+  /** Ends the query, and resolves when the engine has stopped working on it. */
+  close(): Promise<void> {
+    return (this.#closing ??= this.#release().finally(this.#closed.resolve));
+  }
+
+  async #release(): Promise<void> {
+    this.#parts.signal?.removeEventListener("abort", this.#end);
+    this.#end();
+    await this.#lastCall;
+    // This fails only in a thread that is ending, which takes the engine with it.
+    if (this.#result !== undefined) await this.#enter(() => this.#closeResult()).catch(() => undefined);
+    this.loans.takeBack();
+    runNativeSync(this.#isAsNew ? this.#parts.recycle : () => this.#native.closeSync());
+  }
+
+  /** Computes the first rows within the restartable call. Later fetches are pinned, because the caller has seen rows by then. */
+  async #stream(sql: string): Promise<NativeResult> {
+    this.#isAsNew = false;
+    const result = (this.#result = new NativeResult(await this.#native.stream(sql)));
     try {
-      return await runNative(run, { interrupt, callsBack: callsBack() });
+      await result.prefetch(admission?.blocksPinnedCalls === true ? prefetchedChunksMax : 1);
+      // An interrupt that came too late for these rows would end the next fetch.
+      if (this.#interrupting !== undefined) throw new DatasetError("canceled", "the query was interrupted");
+      return result;
     } catch (thrown) {
-      isAsNew = false;
+      await this.#closeResult();
       throw thrown;
-    } finally {
-      inFlight -= 1;
-      if (inFlight === 0) clearInterval(timer);
     }
-  };
-  const begin = async (sql: string, { leavesState }: { readonly leavesState: boolean }): Promise<void> => {
+  }
+
+  #runWhole<T>(sql: string, kind: CallKind, read: (result: DuckDBMaterializedResult) => T | Promise<T>): Promise<T> {
+    return this.#statement(sql, kind, async (text) => {
+      const result = await this.#native.run(text);
+      try {
+        return await read(result);
+      } finally {
+        result.closeSync();
+      }
+    });
+  }
+
+  #statement<T>(sql: string, kind: CallKind, run: (text: string) => Promise<T>): Promise<T> {
     // `setseed` is the only function that changes its connection.
-    if (leavesState || /setseed/i.test(sql)) isAsNew = false;
-    await prepare(sql);
+    if (/setseed/i.test(sql)) this.#isAsNew = false;
+    const text = this.#ended.signal.aborted ? sql : this.loans.prepare(sql);
+    return this.#call(kind, async () => {
+      if (this.#result !== undefined) await this.#closeResult();
+      return await run(text);
+    });
+  }
+
+  #call<T>(kind: CallKind, run: () => Promise<T>): Promise<T> {
+    const attempt = (): Promise<T> => {
+      this.throwIfEnded();
+      return this.#enter(run);
+    };
+    const preempt = kind === "restartable" ? this.#keepInterrupting : undefined;
+    const onWait = (): (() => void) => beginWait(this.#parts.signal);
+    const call = this.#lastCall.then(() =>
+      kind === "brief" || admission === undefined
+        ? attempt()
+        : admission.run({ attempt, preempt, onWait, signal: this.#ended.signal }),
+    );
+    this.#lastCall = call.then(
+      () => undefined,
+      () => (this.#isAsNew = false),
+    );
+    return call.catch((thrown: unknown) => {
+      this.throwIfEnded();
+      throw thrown;
+    });
+  }
+
+  /** All native calls go through here, because a thread must not end in the middle of one. */
+  async #enter<T>(run: () => Promise<T>): Promise<T> {
+    this.#isInCall = true;
+    try {
+      return await runNative(run, { interrupt: this.#interrupt, callsBack: this.loans.callsBack() });
+    } finally {
+      this.#isInCall = false;
+      clearInterval(this.#interrupting);
+      this.#interrupting = undefined;
+    }
+  }
+
+  async #closeResult(): Promise<void> {
+    await this.#result?.close(this.#interrupt);
+    this.#result = undefined;
+  }
+
+  readonly #interrupt = (): void => {
+    this.#isAsNew = false;
+    this.#native.interrupt();
   };
 
-  return {
-    async run(sql) {
-      await begin(sql, { leavesState: true });
-      return await native(async () => (await connection.run(sql)).rowsChanged);
-    },
-    async rows(sql) {
-      await begin(sql, { leavesState: false });
-      return await native(async () => (await connection.runAndReadAll(sql)).getRowsJS());
-    },
-    async columns(sql) {
-      await begin(sql, { leavesState: false });
-      return await native(async () => {
-        const statement = await connection.prepare(sql);
-        try {
-          return Array.from({ length: statement.columnCount }, (_, index) => ({
-            name: statement.columnName(index),
-            type: statement.columnType(index),
-          }));
-        } finally {
-          // A statement's finalizer locks the connection, so it would deadlock with a query that waits for JavaScript.
-          statement.destroySync();
-        }
-      });
-    },
-    async open(sql, { isShort } = { isShort: false }) {
-      await begin(sql, { leavesState: !isShort });
-      const result = await native(() => (isShort ? connection.run(sql) : connection.stream(sql)));
-      return openResult({ result, native });
-    },
-    interrupt() {
-      isInterrupted = true;
-      if (inFlight > 0) keepInterrupting();
-    },
-    progress: () => runNativeSync(() => progressOf(connection)),
-    close() {
-      if (isClosed) return;
-      isClosed = true;
-      runNativeSync(isAsNew && !isInterrupted && inFlight === 0 ? recycle : () => connection.closeSync());
-    },
+  readonly #keepInterrupting = (): void => {
+    if (!this.#isInCall) return;
+    this.#interrupt();
+    this.#interrupting ??= setInterval(this.#interrupt, interruptEveryMs);
+  };
+
+  readonly #end = (): void => {
+    clearInterval(this.#reporting);
+    // The default reason would cost a stack trace for each query.
+    this.#ended.abort("ended");
+    this.#keepInterrupting();
   };
 }
 
-function progressOf(connection: DuckDBConnection): EngineProgress | undefined {
-  const { percentage, rows_processed: rowsDone, total_rows_to_process: rowsTotal } = connection.progress;
+function progressOf(native: DuckDBConnection): QueryProgress | undefined {
+  const { percentage, rows_processed: rowsDone, total_rows_to_process: rowsTotal } = native.progress;
   // The engine reports a negative percentage if it does not know the progress.
   if (percentage < 0) return undefined;
   return { share: Math.min(1, percentage / 100), rowsDone: Number(rowsDone), rowsTotal: Number(rowsTotal) };

@@ -1,7 +1,12 @@
-import type { DuckDBDataChunk, DuckDBMaterializedResult, DuckDBResult } from "@duckdb/node-api";
-import type { EngineColumn } from "./engine-connection.ts";
+import type { DuckDBDataChunk, DuckDBMaterializedResult, DuckDBResult, DuckDBType } from "@duckdb/node-api";
 
-/** A result that is read chunk by chunk. */
+/** A column of a result, in the engine's own type. */
+export interface EngineColumn {
+  readonly name: string;
+  readonly type: DuckDBType;
+}
+
+/** A result that is read chunk by chunk. It ends with the next statement of its connection. */
 export interface EngineResult {
   columns(): Promise<readonly EngineColumn[]>;
   /**
@@ -13,28 +18,65 @@ export interface EngineResult {
 
 const ownChunksMax = 4;
 
-interface ResultParts {
-  readonly result: DuckDBResult | DuckDBMaterializedResult;
-  readonly native: <T>(run: () => Promise<T>) => Promise<T>;
-}
+/** The handle of a result. All methods must run inside a native call. */
+export class NativeResult {
+  readonly #result: DuckDBResult | DuckDBMaterializedResult;
+  readonly #fetched: DuckDBDataChunk[] = [];
+  #readCount: number = 0;
+  /** True while threads of the engine may compute rows. */
+  #isRunning: boolean;
+  readonly #isStream: boolean;
 
-export function openResult({ result, native }: ResultParts): EngineResult {
-  let fetchedCount = 0;
-  const fetchChunk = (): Promise<DuckDBDataChunk | null> | DuckDBDataChunk | null => {
+  constructor(result: DuckDBResult | DuckDBMaterializedResult) {
+    this.#result = result;
+    this.#isStream = !("getChunk" in result);
+    this.#isRunning = this.#isStream;
+  }
+
+  /** True if `next` may have to compute rows, which can take any time. */
+  get mustCompute(): boolean {
+    return this.#isRunning && this.#fetched.length === 0;
+  }
+
+  columns(): readonly EngineColumn[] {
+    const names = this.#result.columnNames();
+    return this.#result.columnTypes().map((type, index) => ({ name: names[index] ?? "", type }));
+  }
+
+  /** Fetches from a stream until this number of chunks is ready, or the stream has ended. */
+  async prefetch(chunkCount: number): Promise<void> {
+    while (this.#isRunning && this.#fetched.length < chunkCount) {
+      const chunk = await this.#result.fetchChunk();
+      if (chunk === null || chunk.rowCount === 0) this.#isRunning = false;
+      else this.#fetched.push(chunk);
+    }
+  }
+
+  /** undefined: there are no more rows. */
+  async next(): Promise<DuckDBDataChunk | undefined> {
+    if (this.#isStream) {
+      await this.prefetch(1);
+      return this.#fetched.shift();
+    }
+    const result = this.#result as DuckDBMaterializedResult;
+    if (this.#readCount === result.chunkCount) return undefined;
+    this.#readCount += 1;
     // A small result is read in this thread, which saves two round trips to the thread pool. Others let the event loop turn.
-    if (!("getChunk" in result) || result.chunkCount > ownChunksMax) return result.fetchChunk();
-    return fetchedCount < result.chunkCount ? result.getChunk(fetchedCount++) : null;
-  };
-  return {
-    columns: () =>
-      native(() => {
-        const names = result.columnNames();
-        return Promise.resolve(result.columnTypes().map((type, index) => ({ name: names[index] ?? "", type })));
-      }),
-    next: (read) =>
-      native(async () => {
-        const chunk = await fetchChunk();
-        return chunk === null || chunk.rowCount === 0 ? undefined : read(chunk);
-      }),
-  };
+    return result.chunkCount <= ownChunksMax
+      ? result.getChunk(this.#readCount - 1)
+      : ((await result.fetchChunk()) ?? undefined);
+  }
+
+  /**
+   * Ends the query, and frees the result. Freeing a running query blocks until its tasks end, and they may wait for JavaScript on this
+   * thread. So a thread of the pool first fetches until the interrupt has ended them.
+   */
+  async close(interrupt: () => void): Promise<void> {
+    while (this.#isRunning) {
+      this.#fetched.length = 0;
+      interrupt();
+      await this.prefetch(1).catch(() => (this.#isRunning = false));
+    }
+    this.#result.closeSync();
+  }
 }

@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { TaskMeter } from "@tutti/runtime";
 import { readWhole } from "../../files/read-file.ts";
-import { sqlText } from "./duckdb.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "./engine-connection.ts";
 
 interface Profile {

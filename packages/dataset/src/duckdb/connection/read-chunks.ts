@@ -1,10 +1,12 @@
 import type { DuckDBDataChunk } from "@duckdb/node-api";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
-import { throwIfAborted } from "../../base/aborted.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ColumnReader } from "../values/column-reader.ts";
 import type { EngineConnection } from "./engine-connection.ts";
 import { readerOf } from "../values/value-reader.ts";
+
+/** Smaller results are not streamed, because the engine plans a stream twice, which takes milliseconds. */
+export const streamedRowsMin = 2048;
 
 /** A query in flight whose first batch has been read. */
 export interface OpenedQuery {
@@ -27,15 +29,8 @@ export async function openQuery(
 }
 
 /** Returns the rows of a query in batches, one for each chunk. */
-export async function* batchesOf(
-  { first, next }: OpenedQuery,
-  signal: AbortSignal | undefined,
-): AsyncGenerator<ColumnBatch> {
-  for (let batch = first; ; batch = await next()) {
-    throwIfAborted(signal);
-    if (batch === undefined) return;
-    yield batch;
-  }
+export async function* batchesOf({ first, next }: OpenedQuery): AsyncGenerator<ColumnBatch> {
+  for (let batch = first; batch !== undefined; batch = await next()) yield batch;
 }
 
 function readChunk(chunk: DuckDBDataChunk, readers: readonly ColumnReader[]): ColumnBatch {

@@ -1,7 +1,7 @@
 import { DuckDBTypeId, type DuckDBDataChunk } from "@duckdb/node-api";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { mapItems, mapRaw, readItems, readRaw, type ColumnReader } from "../values/column-reader.ts";
-import type { EngineColumn } from "./engine-connection.ts";
+import type { EngineColumn } from "./engine-result.ts";
 import { objectBuilder } from "../../base/object-builder.ts";
 
 /** Converts a chunk into one object for each row. */

@@ -109,6 +109,10 @@ export function createBuiltIn(name: string): DuckDBScalarFunction {
   const { params, result, fn, canRunAway } = builtIns[name] as BuiltIn;
   const signature = { id: name, name: name.replace("tutti_js_", ""), params, result };
   const call = fn as (...args: unknown[]) => unknown;
-  if (canRunAway !== true) return scalarFunction({ signature, fn: call });
-  return scalarFunction({ signature, fn: call }, (deadlineMs, run) => regex.runUntil(deadlineMs as number, run));
+  if (canRunAway !== true) return scalarFunction(signature, () => ({ signature, fn: call }));
+  return scalarFunction(
+    signature,
+    () => ({ signature, fn: call }),
+    (deadlineMs, run) => regex.runUntil(deadlineMs as number, run),
+  );
 }

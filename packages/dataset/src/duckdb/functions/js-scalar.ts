@@ -4,17 +4,19 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { JsFunction } from "../../frame/session/js-functions.ts";
 import { fitsType } from "../../frame/rows/rows-in-memory.ts";
 import { typeText } from "../../plan/data-type.ts";
+import type { JsSignature } from "../../plan/functions/js-call.ts";
 import { shorten } from "../../base/shorten.ts";
 import { writerOf } from "../values/local-rows.ts";
 import { toEngineType } from "../values/to-engine-type.ts";
 import { readerOf } from "../values/value-reader.ts";
 
 /**
- * Wraps a JavaScript function for the engine. It is never called with NULL; the result is NULL then. `runAll` runs the
+ * Wraps the function that `current` returns. It is never called with NULL; the result is NULL then. `runAll` runs the
  * calls for a chunk, and gets the last argument, which is the same in all rows.
  */
 export function scalarFunction(
-  { signature, fn }: JsFunction,
+  signature: JsSignature,
+  current: () => JsFunction,
   runAll: (last: unknown, run: () => unknown[]) => unknown[] = (_, run) => run(),
 ): DuckDBScalarFunction {
   const readers = signature.params.map((type, index) =>
@@ -22,20 +24,19 @@ export function scalarFunction(
   );
   const fits = fitsType(signature.result);
   // The engine passes on only the message of an error.
-  const callOnce = (args: readonly unknown[]): unknown => {
+  const callOnce = ({ fn, signature: { name } }: JsFunction, args: readonly unknown[]): unknown => {
     let value: unknown;
     try {
       value = fn(...args) ?? null;
     } catch (thrown) {
       if (thrown instanceof DatasetError) throw engineError(thrown);
-      throw new Error(
-        `tutti:task-failed:the function ${signature.name} failed for ${shorten(args)}: ${String(thrown)}`,
-        { cause: thrown },
-      );
+      throw new Error(`tutti:task-failed:the function ${name} failed for ${shorten(args)}: ${String(thrown)}`, {
+        cause: thrown,
+      });
     }
     if (value === null || fits(value)) return value;
     throw new Error(
-      `tutti:type-mismatch:the function ${signature.name} must return a value of type ${typeText(signature.result)}, got ${shorten(value)}`,
+      `tutti:type-mismatch:the function ${name} must return a value of type ${typeText(signature.result)}, got ${shorten(value)}`,
     );
   };
   const runEach: typeof runAll = (last, run) => {
@@ -52,13 +53,14 @@ export function scalarFunction(
     specialHandling: signature.takesBatches === true,
     mainFunction: (_, input, output) => {
       const { rowCount } = input;
+      const target = current();
       const columns = readers.map((read, index) => read(input.getColumnVector(index), rowCount));
       const callAll = (): unknown[] =>
         signature.takesBatches === true
-          ? (fn({ columns, rowCount }) as unknown[])
+          ? (target.fn({ columns, rowCount }) as unknown[])
           : Array.from({ length: rowCount }, (_row, row) => {
               const args = columns.map((column) => column[row]);
-              return args.some((arg) => arg === null || arg === undefined) ? null : callOnce(args);
+              return args.some((arg) => arg === null || arg === undefined) ? null : callOnce(target, args);
             });
       const values = runCallback(() => runEach(columns.at(-1)?.[0], callAll));
       writerOf({ name: signature.name, type: signature.result, nullable: true }, values)(output, {

@@ -15,18 +15,14 @@ const whole = new WeakSet<FoundScan>();
 export async function checkWhole(found: FoundScan, options: ColumnFetchOptions): Promise<void> {
   if (whole.has(found)) return;
   const { engine, signal } = options;
-  const interrupt = (): void => engine.interrupt();
-  signal?.addEventListener("abort", interrupt, { once: true });
   try {
     await found.fetch?.([], options);
     for (const file of found.compressed ?? []) await checkCompressed(file, signal);
     await found.audit?.(options);
-    signal?.throwIfAborted();
+    engine.throwIfEnded();
   } catch (thrown) {
     throwIfAborted(signal);
     throw thrown;
-  } finally {
-    signal?.removeEventListener("abort", interrupt);
   }
   whole.add(found);
 }

@@ -3,7 +3,7 @@ import type { ScanNode } from "../../plan/plan-node.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { badRowError, badRowOf, badValueOf, withPlace } from "./read-error.ts";
 import type { FoundScan } from "./scan-format.ts";
-import { sqlText } from "../connection/duckdb.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
 
 interface LocateOptions {
   readonly scans: readonly ScanNode[];

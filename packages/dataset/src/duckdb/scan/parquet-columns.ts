@@ -1,6 +1,7 @@
 import { timestampType } from "../../plan/data-type.ts";
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
-import type { EngineColumn, EngineConnection } from "../connection/engine-connection.ts";
+import type { EngineColumn } from "../connection/engine-result.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngineType } from "../values/engine-type.ts";
 import { truncateNanos } from "../values/truncate-nanos.ts";
 import { fileList, type FoundColumn } from "./scan-format.ts";

@@ -1,7 +1,9 @@
 import type { TaskMeter } from "@tutti/runtime";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
-import { connectEngine, sqlName } from "../connection/duckdb.ts";
-import type { EngineColumn, EngineConnection } from "../connection/engine-connection.ts";
+import { connectEngine } from "../connection/engine-instance.ts";
+import { sqlName } from "../../plan/functions/sql-type.ts";
+import type { EngineColumn } from "../connection/engine-result.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { meterQueries } from "../connection/meter-queries.ts";
@@ -21,10 +23,18 @@ export interface ParquetRange {
 /** Cuts Parquet files at their row groups, into at least `partitionsMin` ranges if there are as many row groups. */
 export async function planParquetRanges(
   pattern: string,
-  { columns, partitionsMin }: { readonly columns: readonly string[] | undefined; readonly partitionsMin: number },
+  {
+    columns,
+    partitionsMin,
+    signal,
+  }: {
+    readonly columns: readonly string[] | undefined;
+    readonly partitionsMin: number;
+    readonly signal?: AbortSignal | undefined;
+  },
 ): Promise<readonly ParquetRange[]> {
   const files = await findDirectFiles(pattern);
-  const engine = await connectEngine();
+  const engine = await connectEngine({ signal });
   try {
     const layouts = [];
     for (const file of files) layouts.push(await layoutOf(engine, plainName(file.path), columns));
@@ -32,7 +42,7 @@ export async function planParquetRanges(
     const rangeRows = Math.max(1, Math.ceil(rowCount / partitionsMin));
     return layouts.flatMap((layout) => rangesOf(layout, rangeRows));
   } finally {
-    engine.close();
+    await engine.close();
   }
 }
 
@@ -83,10 +93,10 @@ function rangesOf({ path, columns, groupEnds }: ParquetLayout, rangeRows: number
 /** Reads the rows of a range as batches of objects, in the order of the file. */
 export async function* readParquetRows(
   { path, columns, start, end }: ParquetRange,
-  meter?: TaskMeter,
+  { meter, signal }: { readonly meter?: TaskMeter | undefined; readonly signal?: AbortSignal } = {},
 ): AsyncGenerator<Record<string, unknown>[]> {
   const directory = meter && (await openFragmentDirectory());
-  const engine = await connectEngine();
+  const engine = await connectEngine({ signal });
   let report: (() => Promise<void>) | undefined;
   try {
     report = meter && directory && (await meterQueries(engine, meter, directory.path));
@@ -104,7 +114,7 @@ export async function* readParquetRows(
   } catch (thrown) {
     throw thrown instanceof DatasetError ? thrown : unreadable(path, thrown);
   } finally {
-    engine.close();
+    await engine.close();
     await report?.();
     await directory?.remove();
   }

@@ -88,6 +88,8 @@ export function createScanFinder(tools: Pick<ScanTools, "copies" | "remoteCopies
       signal,
       partitions: only && prunableColumns(scan, files),
     });
+    // Probes that an abort has ended count as failed, and would give later queries wrong types.
+    engine.throwIfEnded();
     if (scans.size >= scansMax) scans.clear();
     // Otherwise the result may name a copy that was released meanwhile.
     if (clearCount === clearsBefore) scans.set(key, { version, found, files });

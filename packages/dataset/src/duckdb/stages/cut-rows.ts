@@ -1,8 +1,8 @@
 import path from "node:path";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import type { Schema } from "../../plan/data-type.ts";
-import { sqlText } from "../connection/duckdb.ts";
-import { exchangeColumns } from "../sql/exchange-columns.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
+import { parquetColumns } from "../sql/exchange-columns.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { exchangeFormat, readPieces, type Piece } from "./parquet-pieces.ts";
 
@@ -15,7 +15,7 @@ export function cutRows(schema: Schema, count: number): Cutting {
     const file = path.join(directory.path, "leaf.parquet");
     try {
       await connection.run(
-        `CREATE OR REPLACE TEMP TABLE tutti_leaf AS SELECT ${exchangeColumns(schema)} FROM (${query})`,
+        `CREATE OR REPLACE TEMP TABLE tutti_leaf AS SELECT ${parquetColumns(schema)} FROM (${query})`,
       );
       const [[rows = 0n] = []] = (await connection.rows("SELECT count(*) FROM tutti_leaf")) as bigint[][];
       const parts = Math.max(1, Math.min(count, Number(rows)));

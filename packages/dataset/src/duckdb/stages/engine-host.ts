@@ -5,20 +5,29 @@ import type { Schema } from "../../plan/data-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type { FoundScan } from "../scan/scan-format.ts";
+import type { TaskConnectOptions } from "./engine-options.ts";
 
 export interface CompileOptions {
   /** True if decimals have room for large sums. */
   readonly isWide?: boolean;
   /** Set if the query runs next. Then the files that it reads are brought to this machine. */
-  readonly run?: Pick<QueryRun, "signal" | "onProgress">;
+  readonly run?: QueryRun;
 }
 
 export type Compile = (plan: ResolvedPlan, connection: EngineConnection, options?: CompileOptions) => Promise<string>;
 
-/** Functions of the engine that runs in parts need. */
+/** A plan, or a query with the types of its columns. */
+export type SqlSource = ResolvedPlan | { readonly sql: string; readonly schema: Schema };
+
+/** Runs SQL on the engine of a context. */
 export interface EngineHost {
-  readonly timeZone: string;
-  readonly withConnection: <T>(use: (connection: EngineConnection) => Promise<T>) => Promise<T>;
+  readonly taskOptions: TaskConnectOptions;
+  /** True if tasks run in other processes. */
+  readonly isRemote: boolean;
+  readonly withConnection: <T>(
+    use: (connection: EngineConnection) => Promise<T>,
+    signal: AbortSignal | undefined,
+  ) => Promise<T>;
   readonly find: (scan: ScanNode, connection: EngineConnection) => Promise<FoundScan>;
   readonly compile: Compile;
   readonly execute: <T>(
@@ -26,6 +35,6 @@ export interface EngineHost {
     use: (query: string, connection: EngineConnection) => Promise<T>,
     run: QueryRun,
   ) => Promise<T>;
-  /** Runs a query whose columns have the types of this schema. */
-  readonly stream: (query: string, schema: Schema, run: QueryRun) => AsyncGenerator<ColumnBatch>;
+  /** Leaving the loop ends the query. `isShort`: the result is computed at once. */
+  readonly stream: (source: SqlSource, run: QueryRun, isShort?: boolean) => AsyncGenerator<ColumnBatch>;
 }

@@ -4,11 +4,27 @@ export interface FrameEngineOptions {
   readonly timeZone: string;
   /** True if SQL texts may read files with functions of the engine. */
   readonly sqlReadsFiles: boolean;
-  /** Memory that the engine may use before it spills. The process has one limit, which the last context sets. */
-  readonly memoryBytesMax?: number | undefined;
-  readonly spillDirectory?: string | undefined;
+  /** undefined: the context shares an instance of the engine with others. */
+  readonly limits?: EngineLimits | undefined;
+  /** True if tasks run in other processes. */
+  readonly isRemote?: boolean;
   /** undefined: every plan runs as a single stage. */
   readonly partitioned?: PartitionedOptions | undefined;
+}
+
+/** The settings of an instance of the engine. */
+export interface EngineLimits {
+  /** Memory that the engine may use before it spills. */
+  readonly memoryBytesMax?: number | undefined;
+  readonly threads?: number | undefined;
+  readonly spillDirectory?: string | undefined;
+}
+
+/** The settings of a context that its tasks connect with. Plain data. */
+export interface TaskConnectOptions {
+  readonly timeZone: string;
+  /** The instance of a context with its own limits. Other threads do not have it, and use their shared one. */
+  readonly instanceId?: string;
 }
 
 /** When and how plans are cut into stages. */

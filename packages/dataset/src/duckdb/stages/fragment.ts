@@ -2,16 +2,19 @@ import type { FileForm } from "../write/file-form.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Staging } from "../tables/stage-rows.ts";
 import type { SentCode } from "../tables/store-code.ts";
+import type { StoredLeaf } from "../stored/stored-rows-sql.ts";
+import type { TaskConnectOptions } from "./engine-options.ts";
 import type { RemotePart } from "./remote-part.ts";
 import type { JsSignature } from "../../plan/functions/js-call.ts";
 
 /** The program of the tasks of one stage: plain data from the driver. Its texts are SQL. */
-export interface FragmentProgram {
-  readonly timeZone: string;
+export interface FragmentProgram extends TaskConnectOptions {
   /** Version of the driver's engine. Tasks refuse to run on another one. */
   readonly engineVersion: string;
   readonly branches: readonly FragmentBranch[];
   readonly output: FragmentOutput;
+  /** Converts columns of slices that Parquet cannot keep. undefined: there are none. */
+  readonly parquetColumns?: string;
   /** JavaScript functions that the texts call, in the order of the stage's closures. */
   readonly functions: readonly JsSignature[];
 }
@@ -48,6 +51,10 @@ export interface FragmentRead {
   readonly input: number;
   /** A query with the same columns and no rows. */
   readonly empty: string;
+  /** Restores columns that Parquet cannot keep. undefined: there are none. */
+  readonly columns?: string;
+  /** Set if the blocks are a partition of stored rows. */
+  readonly stored?: StoredLeaf;
 }
 
 export type FragmentOutput =

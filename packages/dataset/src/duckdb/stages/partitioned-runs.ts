@@ -1,7 +1,7 @@
 import type { Executor, JobGraph } from "@tutti/runtime";
 import type { QueryRun, StagedRows } from "../../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
-import type { DataType } from "../../plan/data-type.ts";
+import { retryLostOutputs } from "../../base/retry-lost-outputs.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";
 import { cutPlan } from "../../plan/physical/cut-plan.ts";
@@ -21,7 +21,7 @@ import type { LeafPart } from "./fragment.ts";
 import { remotePartOf } from "./remote-part.ts";
 import { plannedTableOf } from "../tables/open-tables.ts";
 import type { Staging } from "../tables/stage-rows.ts";
-import { splitRange, splitScan } from "./split-leaf.ts";
+import { splitRange, splitScan, splitStored } from "./split-leaf.ts";
 
 export interface PartitionedRuns {
   /** Cuts a plan into stages. undefined: the plan runs as a single stage. `isGathered`: one task has the result. */
@@ -40,6 +40,9 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
   const split = async (leaf: LeafPlan, run: QueryRun): Promise<LeafSplit> => {
     const count = sliceCount();
     if (leaf.kind === "range") return { kind: "queries", parts: splitRange(leaf, count).map((query) => ({ query })) };
+    const stored = leaf.kind === "local" ? await splitStored(leaf, { run, count, isRemote: host.isRemote }) : undefined;
+    if (stored !== undefined)
+      return Array.isArray(stored) ? { kind: "queries", parts: stored.map((query) => ({ query })) } : stored;
     if (leaf.kind !== "scan")
       return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count), run) };
     const { rows } = plannedTableOf(leaf.scan) ?? {};
@@ -58,7 +61,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
           remote: await remotePartOf(part, found, reading),
         })),
       );
-    });
+    }, run.signal);
     if (parts !== undefined) return { kind: "queries", parts };
     return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count), run) };
   };
@@ -68,11 +71,12 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
     return await jobOfStages(
       physical,
       {
-        timeZone: host.timeZone,
+        taskOptions: host.taskOptions,
         isRemote: options.executor().isRemote,
         sliceCount: sliceCount(),
         skewedRowsMin: options.skewedRowsMin,
-        compile: (one, isWide) => host.withConnection((connection) => host.compile(one, connection, { isWide })),
+        compile: (one, isWide) =>
+          host.withConnection((connection) => host.compile(one, connection, { isWide }), run.signal),
         split: (leaf) => split(leaf, run),
       },
       target,
@@ -80,10 +84,15 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
   };
 
   /** Returns the results of the tasks of the last stage. */
-  const write = async (physical: PhysicalPlan, target: CopyTarget | Staging, run: QueryRun): Promise<unknown[]> => {
-    const job = await jobOf(physical, run, target);
+  const runJob = async (
+    physical: PhysicalPlan,
+    run: QueryRun,
+    target?: CopyTarget | Staging,
+  ): Promise<readonly (readonly unknown[])[]> => {
     try {
-      return (await runStages(job, { ...run, executor: options.executor() })).flat();
+      return await retryLostOutputs(async () =>
+        runStages(await jobOf(physical, run, target), { ...run, executor: options.executor() }),
+      );
     } catch (thrown) {
       throwIfAborted(run.signal);
       throw fromEngine(thrown);
@@ -92,9 +101,10 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
 
   return {
     async cut(plan, run, isGathered = false) {
-      const isAuto = options.mode === "auto";
+      // Rows that workers keep would have to come to the driver for a single stage.
+      const isOnWorkers = [...run.local.values()].some((rows) => "partitions" in rows);
+      const isAuto = options.mode === "auto" && !isOnWorkers;
       if (isAuto && !isSpread(options.executor(), plan)) return undefined;
-      if (holdsInterval(plan)) return undefined;
       const sizes = await sizesOf(plan, run, host);
       const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
       if (isAuto && total < options.bytesMin) return undefined;
@@ -106,19 +116,12 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
       });
     },
     async *run(physical, run) {
-      const job = await jobOf(physical, run);
-      try {
-        const blocks = await runStages(job, { ...run, executor: options.executor() });
-        yield* readResult(blocks, physical, { run, host });
-      } catch (thrown) {
-        throwIfAborted(run.signal);
-        throw fromEngine(thrown);
-      }
+      yield* readResult(await runJob(physical, run), physical, { run, host });
     },
     copy: async (physical, target, run) =>
-      filesOfTasks((await write(physical, target, run)) as CopiedFile[], target.form),
+      filesOfTasks((await runJob(physical, run, target)).flat() as CopiedFile[], target.form),
     async stage(physical, staging, run) {
-      const staged = (await write(physical, staging, run)) as StagedRows[];
+      const staged = (await runJob(physical, run, staging)).flat() as StagedRows[];
       const rowCount = staged.reduce((sum, one) => sum + one.rowCount, 0);
       return { results: staged.flatMap(({ results }) => results), rowCount };
     },
@@ -153,7 +156,7 @@ async function* readResult(
   try {
     const files = await writePieces(blocks, { directory: directory.path, name: "result" });
     if (files.length === 0) return;
-    yield* host.stream(`SELECT ${exchangeColumns(schema)} FROM ${parquetOf(files)}`, schema, run);
+    yield* host.stream({ sql: `SELECT ${exchangeColumns(schema)} FROM ${parquetOf(files)}`, schema }, run);
   } finally {
     await directory.remove();
   }
@@ -167,9 +170,14 @@ async function sizesOf(plan: ResolvedPlan, run: QueryRun, host: EngineHost): Pro
     if (one.kind === "scan" || one.kind === "local" || one.kind === "range") leaves.push(one);
   });
   for (const leaf of leaves) {
-    if (leaf.kind === "scan") sizes.set(keyOf(leaf), await scanBytes(leaf, host));
-    if (leaf.kind === "local")
-      sizes.set(keyOf(leaf), (run.local.get(leaf.attachment.id)?.rowCount ?? 0) * valueBytes * leaf.schema.length);
+    if (leaf.kind === "scan") sizes.set(keyOf(leaf), await scanBytes(leaf, { run, host }));
+    if (leaf.kind === "local") {
+      const rows = run.local.get(leaf.attachment.id);
+      sizes.set(
+        keyOf(leaf),
+        rows && !rows.columns ? rows.bytes : (rows?.rowCount ?? 0) * valueBytes * leaf.schema.length,
+      );
+    }
     if (leaf.kind === "range")
       sizes.set(keyOf(leaf), Math.abs((Number(leaf.end) - Number(leaf.start)) / Number(leaf.step)) * valueBytes);
   }
@@ -184,32 +192,11 @@ function keyOf({ schema, ...leaf }: LeafPlan): string {
 }
 
 /** Estimates the size of the columns that are read. */
-async function scanBytes({ scan, schema }: Extract<ResolvedPlan, { kind: "scan" }>, host: EngineHost): Promise<number> {
-  const { bytes, columns } = await host.withConnection((connection) => host.find(scan, connection));
+async function scanBytes(
+  { scan, schema }: Extract<ResolvedPlan, { kind: "scan" }>,
+  { run, host }: ResultParts,
+): Promise<number> {
+  const { bytes, columns } = await host.withConnection((connection) => host.find(scan, connection), run.signal);
   const share = scan.format === "parquet" && columns.length > 0 ? schema.length / columns.length : 1;
   return bytes * share;
-}
-
-/** True if a column has intervals. Such plans are not cut, because intervals in Parquet have no microseconds. */
-function holdsInterval(plan: ResolvedPlan): boolean {
-  let isFound = false;
-  walkPlan(plan, ({ schema }) => {
-    isFound ||= schema.some(({ type }) => isInterval(type));
-  });
-  return isFound;
-}
-
-function isInterval(type: DataType): boolean {
-  switch (type.kind) {
-    case "interval":
-      return true;
-    case "array":
-      return isInterval(type.element);
-    case "map":
-      return isInterval(type.key) || isInterval(type.value);
-    case "struct":
-      return type.fields.some((field) => isInterval(field.type));
-    default:
-      return false;
-  }
 }

@@ -1,40 +1,51 @@
-import type { TaskMeter } from "@tutti/runtime";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { Schema } from "../../plan/data-type.ts";
-import { connectEngine } from "../connection/duckdb.ts";
+import { connectEngine } from "../connection/engine-instance.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { meterQueries } from "../connection/meter-queries.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { parquetOf, writePieces } from "./parquet-pieces.ts";
 import { batchesOf, openQuery } from "../connection/read-chunks.ts";
 import { withRoom } from "../sql/with-room.ts";
-import type { SplitWork } from "./split-work.ts";
+import { exchangeColumns } from "../sql/exchange-columns.ts";
+import { partitionFiles } from "../stored/partition-files.ts";
+import { storedRowsSql } from "../stored/stored-rows-sql.ts";
+import type { SplitTask, SplitWork } from "./split-work.ts";
 
 /** Reads a part of a frame with the columns of `schema`. */
 export async function* readFrameSplit(
-  { timeZone, rows }: SplitWork,
+  { rows, ...options }: SplitWork,
   schema: Schema,
-  meter?: TaskMeter,
+  { meter, signal, blocks }: SplitTask,
 ): AsyncGenerator<ColumnBatch> {
   const directory = await openFragmentDirectory();
-  const connection = await connectEngine(timeZone);
+  const connection = await connectEngine({ ...options, signal });
   let report: (() => Promise<void>) | undefined;
   try {
     report = meter && (await meterQueries(connection, meter, directory.path));
-    if (rows.kind === "query")
-      await connection.run(`CREATE OR REPLACE TEMP VIEW "${rows.leaf.name}" AS ${rows.leaf.query}`);
+    if (rows.kind === "query") {
+      const { leaf } = rows;
+      const target = { directory: directory.path, signal };
+      const sql = "query" in leaf ? leaf.query : storedRowsSql(leaf.stored, await partitionFiles(blocks, target));
+      await connection.run(`CREATE OR REPLACE TEMP VIEW "${leaf.name}" AS ${sql}`);
+    }
     const files =
       rows.kind === "query" ? [] : await writePieces([rows.pieces], { directory: directory.path, name: "rows" });
     if (rows.kind === "pieces" && files.length === 0) return;
     const opened = await withRoom(async (isWide) => {
-      const query = rows.kind === "pieces" ? `SELECT * FROM ${parquetOf(files)}` : isWide ? rows.wideQuery : rows.query;
+      const query =
+        rows.kind === "pieces"
+          ? `SELECT ${exchangeColumns(schema)} FROM ${parquetOf(files)}`
+          : isWide
+            ? rows.wideQuery
+            : rows.query;
       return await openQuery(query, schema, { connection });
     });
-    yield* batchesOf(opened, undefined);
+    yield* batchesOf(opened);
   } catch (thrown) {
     throw fromEngine(thrown);
   } finally {
-    connection.close();
+    await connection.close();
     await report?.();
     await directory.remove();
   }

@@ -3,7 +3,8 @@ import path from "node:path";
 import { version } from "@duckdb/node-api";
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { connectEngine, registerFunction, sqlText } from "../connection/duckdb.ts";
+import { connectEngine, useConnection } from "../connection/engine-instance.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { meterQueries } from "../connection/meter-queries.ts";
@@ -14,7 +15,9 @@ import { watchTask } from "../../base/watch-task.ts";
 import { copyTo } from "../write/copy-files.ts";
 import { queriesOf, type DeferredSlice } from "./deferred-slice.ts";
 import type { FragmentBranch, FragmentOutput, FragmentProgram, LeafPart } from "./fragment.ts";
-import { scalarFunction } from "../functions/js-scalar.ts";
+import { partitionFiles } from "../stored/partition-files.ts";
+import { storedRowsSql } from "../stored/stored-rows-sql.ts";
+import type { EngineHost } from "./engine-host.ts";
 import { exchangeFormat } from "./parquet-pieces.ts";
 import { createPieceOutput } from "./piece-output.ts";
 import { openRemotePart } from "./remote-part.ts";
@@ -36,21 +39,19 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
   if (branch === undefined)
     throw new DatasetError("invalid-plan", `stage ${context.stageName} has no task ${partition}`);
   checkVersion(program.engineVersion);
-  for (const [index, signature] of program.functions.entries()) {
-    const fn = context.closures[index] as (...args: unknown[]) => unknown;
-    await registerFunction(signature.id, () => scalarFunction({ signature, fn }));
-  }
   const directory = await openFragmentDirectory();
-  const connection = await connectEngine(program.timeZone);
-  const { table } = branch;
-  const splits = table && createSplitStore(receiveCode(table.reader, context.closures), table.columns);
   const ended = new AbortController();
-  const stopWatching = watchTask(context, () => {
-    ended.abort();
-    connection.interrupt();
-  });
+  const connection = await connectEngine({ ...program, signal: ended.signal });
+  const withConnection: EngineHost["withConnection"] = (use, signal) =>
+    useConnection(connectEngine({ ...program, signal }), use);
+  const { table } = branch;
+  const splits =
+    table && createSplitStore(receiveCode(table.reader, context.closures), table.columns, { withConnection });
+  const stopWatching = watchTask(context, () => ended.abort());
   let report: (() => Promise<void>) | undefined;
   try {
+    for (const [index, signature] of program.functions.entries())
+      connection.loans.lendFunction({ signature, fn: context.closures[index] as (...args: unknown[]) => unknown });
     const task: FragmentTask = {
       context,
       connection,
@@ -76,7 +77,7 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
     throw fromEngine(thrown);
   } finally {
     stopWatching();
-    connection.close();
+    await connection.close();
     await report?.();
     await splits?.close();
     await directory.remove();
@@ -148,10 +149,16 @@ async function openInputs(
     const here = remote === undefined ? query : await openRemotePart(query, remote, { directory, signal });
     views.push([branch.leafName, here]);
   }
-  for (const { name, input, empty } of branch.reads) {
-    const queries = await queriesOf(context.inputs[input] ?? [], { directory, name });
+  for (const { name, input, empty, columns, stored } of branch.reads) {
+    const blocks = context.inputs[input] ?? [];
+    if (stored !== undefined) {
+      views.push([name, storedRowsSql(stored, await partitionFiles(blocks, { directory, signal }))]);
+      continue;
+    }
+    const queries = await queriesOf(blocks, { directory, name });
     readsFiles ||= queries.some((text) => !text.includes(path.basename(directory)));
-    views.push([name, queries.length === 0 ? empty : queries.join(" UNION ALL ")]);
+    const restored = columns === undefined ? queries : queries.map((text) => `SELECT ${columns} FROM (${text})`);
+    views.push([name, queries.length === 0 ? empty : restored.join(" UNION ALL ")]);
   }
   for (const [name, text] of views) await connection.run(`CREATE OR REPLACE TEMP VIEW "${name}" AS ${text}`);
   return readsFiles;
@@ -231,7 +238,9 @@ function slicedSql(query: string, columns: string, slice: string): string {
 async function writePartitions(query: string, sliceCount: number, task: FragmentTask): Promise<TaskOutput> {
   const target = path.join(task.directory, "slices");
   const format = `${exchangeFormat}, PARTITION_BY (tutti_slice), OVERWRITE true, RETURN_STATS true`;
-  const files = await task.connection.rows(`COPY (${query}) TO ${sqlText(target)} (${format})`);
+  const { parquetColumns } = task.context.args as FragmentProgram;
+  const sliced = parquetColumns === undefined ? query : `SELECT ${parquetColumns}, tutti_slice FROM (${query})`;
+  const files = await task.connection.rows(`COPY (${sliced}) TO ${sqlText(target)} (${format})`);
   const output = createPieceOutput(sliceCount, task.context);
   for (const [name, rows] of files) {
     const slice = Number(/^tutti_slice=(\d+)$/.exec(path.basename(path.dirname(String(name))))?.[1]);

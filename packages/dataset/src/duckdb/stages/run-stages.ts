@@ -3,7 +3,6 @@ import type { AnyFunction, Executor, JobGraph, SliceDivision, Stage, StageInput 
 import { DatasetError } from "../../base/dataset-error.ts";
 import { jobLabel } from "../../base/job-label.ts";
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
-import { jsFunctionOf, type JsFunction } from "../../frame/session/js-functions.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type {
@@ -16,7 +15,7 @@ import type {
   UnreducedPlan,
 } from "../../plan/physical/physical-plan.ts";
 import { workerModule } from "../../worker-module.ts";
-import { exchangeColumns, exchangeType } from "../sql/exchange-columns.ts";
+import { emptySql, exchangeColumns, parquetColumns } from "../sql/exchange-columns.ts";
 import { compileExpression, compileSortKeys } from "../sql/compile-expression.ts";
 import { mayDefer } from "./deferred-slice.ts";
 import type {
@@ -28,14 +27,16 @@ import type {
   UnreducedQuery,
 } from "./fragment.ts";
 import type { CopyTarget } from "../write/copy-files.ts";
-import { jsFunctionIds } from "../connection/js-plan-functions.ts";
+import { jsFunctionsOf } from "../connection/js-plan-functions.ts";
 import type { Staging } from "../tables/stage-rows.ts";
 import { sendCode, type StoreCode } from "../tables/store-code.ts";
+import type { TaskConnectOptions } from "./engine-options.ts";
+import type { KeptSplit } from "./split-leaf.ts";
 import type { Piece } from "./parquet-pieces.ts";
 
 /** Functions of the driver that a job of fragments needs. */
 export interface StageHost {
-  readonly timeZone: string;
+  readonly taskOptions: TaskConnectOptions;
   /** True if tasks run in other processes. */
   readonly isRemote: boolean;
   /** Number of slices into which rows are shuffled. */
@@ -49,6 +50,7 @@ export interface StageHost {
 }
 
 export type LeafSplit =
+  | KeptSplit
   | { readonly kind: "queries"; readonly parts: readonly LeafPart[]; readonly reader?: StoreCode }
   | { readonly kind: "pieces"; readonly pieces: readonly (readonly Piece[])[] };
 
@@ -104,7 +106,7 @@ async function jobStage({ branches, schema, output }: PhysicalStage, { host, sta
   const wholes = new Map<number, number>();
   const partitionArgs: LeafPart[] = [];
   const programs: FragmentBranch[] = [];
-  const functions = functionsIn(branches);
+  const functions = jsFunctionsOf(branches.map(({ plan }) => plan));
   const closures: AnyFunction[] = functions.map(({ fn }) => fn);
   const whole = (read: StageRead): FragmentRead => {
     const input = wholes.get(read.stage) ?? inputs.push({ kind: "all", from: { stage: read.stage } }) - 1;
@@ -134,10 +136,11 @@ async function jobStage({ branches, schema, output }: PhysicalStage, { host, sta
   }
   const division = divisionOf(branches, programs, host);
   const program: FragmentProgram = {
-    timeZone: host.timeZone,
+    ...host.taskOptions,
     engineVersion: version(),
     branches: programs,
     output: outputOf(output, schema, host.sliceCount),
+    ...(needsConversion(schema) && { parquetColumns: parquetColumns(schema) }),
     functions: functions.map(({ signature }) => signature),
   };
   return {
@@ -162,7 +165,7 @@ interface OpenedSource {
   /** The argument of each task of the branch. */
   readonly parts: readonly LeafPart[];
   readonly table?: { readonly reader: StoreCode; readonly columns: Schema } | undefined;
-  readonly inputs: readonly { readonly read: StageRead; readonly input: StageInput }[];
+  readonly inputs: readonly { readonly read: SourceRead; readonly input: StageInput }[];
 }
 
 async function openSource(
@@ -177,6 +180,11 @@ async function openSource(
         return { parts, inputs: [], table: reader && { reader, columns: source.leaf.schema } };
       }
       const read = { name: source.name, stage: -1, schema: source.leaf.schema };
+      if (split.kind === "kept") {
+        const lists = Array.from({ length: split.count }, (_, partition) => [partition]);
+        const kept = { kind: "listed", from: { kept: split.key }, lists, first } as const;
+        return { parts: lists.map(() => ({})), inputs: [{ read: { ...read, stored: split.stored }, input: kept }] };
+      }
       const input = { kind: "rows", partitions: split.pieces, first } as const;
       return { parts: split.pieces.map(() => ({})), inputs: [{ read, input }] };
     }
@@ -205,9 +213,15 @@ async function openSource(
   }
 }
 
-function readAt({ name, schema }: StageRead, input: number): FragmentRead {
-  const columns = schema.map(({ type }, index) => `CAST(NULL AS ${exchangeType(type)}) AS c${index}`);
-  return { name, input, empty: `SELECT ${columns.join(", ")} WHERE false` };
+type SourceRead = StageRead & Pick<FragmentRead, "stored">;
+
+function readAt({ name, schema, stored }: SourceRead, input: number): FragmentRead {
+  const columns = needsConversion(schema) && { columns: exchangeColumns(schema) };
+  return { name, input, empty: emptySql(schema), ...columns, ...(stored && { stored }) };
+}
+
+function needsConversion(schema: Schema): boolean {
+  return parquetColumns(schema) !== exchangeColumns(schema);
 }
 
 function unique(reads: readonly FragmentRead[]): FragmentRead[] {
@@ -226,7 +240,7 @@ function outputOf(output: StageOutput, schema: Schema, sliceCount: number): Frag
   };
   switch (output.kind) {
     case "gather":
-      return { kind: "gather", columns };
+      return { kind: "gather", columns: parquetColumns(schema) };
     case "hash": {
       const keys = output.keys.map((key) => compileExpression(key, scope));
       return { kind: "slices", columns, slice: `hash(${keys.join(", ")}) % ${sliceCount}`, sliceCount };
@@ -242,15 +256,6 @@ function outputOf(output: StageOutput, schema: Schema, sliceCount: number): Frag
         sliceCount,
       };
   }
-}
-
-function functionsIn(branches: readonly Branch[]): JsFunction[] {
-  const ids = new Set(branches.flatMap(({ plan }) => [...jsFunctionIds(plan)]));
-  return Array.from(ids, (id) => {
-    const made = jsFunctionOf(id);
-    if (made !== undefined) return made;
-    throw new DatasetError("invalid-plan", "a JavaScript function of the query is not registered in this process");
-  });
 }
 
 /** Returns the name of a stage for progress and errors. */

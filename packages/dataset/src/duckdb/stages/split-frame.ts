@@ -7,7 +7,7 @@ import type { EngineConnection } from "../connection/engine-connection.ts";
 import { cutRows } from "./cut-rows.ts";
 import type { EngineHost } from "./engine-host.ts";
 import { jsFunctionIds } from "../connection/js-plan-functions.ts";
-import { splitRange, splitScan } from "./split-leaf.ts";
+import { splitRange, splitScan, splitStored } from "./split-leaf.ts";
 import type { QuerySplit, SplitWork } from "./split-work.ts";
 
 interface SplitFrameOptions {
@@ -17,38 +17,51 @@ interface SplitFrameOptions {
 }
 
 /**
- * Cuts a frame into parts for tasks. If each row depends on one row of files or of a range, tasks run the query on their parts of
+ * Cuts a frame into parts for tasks. If each row depends on one row of files, a range or stored rows, tasks run the query on their parts of
  * those. All other queries run here first.
  */
 export async function splitFrame(plan: ResolvedPlan, options: SplitFrameOptions): Promise<readonly FrameSplit[]> {
-  const { timeZone } = options.host;
-  const { schema } = plan;
-  const queries = await rowByRow(plan, options);
-  const split = (rows: SplitWork["rows"]): FrameSplit => ({ kind: "work", schema, work: { timeZone, rows } });
-  if (queries !== undefined) return queries.map(split);
-  const parts = await options.host.execute(plan, cutRows(schema, options.count), options.run);
-  return parts.map((pieces) => split({ kind: "pieces", pieces }));
+  const { host, count, run } = options;
+  const splits = await rowByRow(plan, options);
+  if (splits !== undefined) return splits;
+  const parts = await host.execute(plan, cutRows(plan.schema, count), run);
+  return parts.map((pieces) => splitOf({ kind: "pieces", pieces }, plan, host));
 }
 
-async function rowByRow(plan: ResolvedPlan, { count, host }: SplitFrameOptions): Promise<QuerySplit[] | undefined> {
+function splitOf(rows: SplitWork["rows"], { schema }: ResolvedPlan, host: EngineHost): FrameSplit & { kind: "work" } {
+  return { kind: "work", schema, work: { ...host.taskOptions, rows } };
+}
+
+async function rowByRow(
+  plan: ResolvedPlan,
+  { count, host, run }: SplitFrameOptions,
+): Promise<FrameSplit[] | undefined> {
   if (jsFunctionIds(plan).size > 0) return undefined;
   const { stages } = cutPlan(plan, { broadcastBytesMax: 0, bytesOf: () => Infinity });
   const [stage, ...others] = stages;
   const [branch, ...more] = stage?.branches ?? [];
   if (branch === undefined || others.length > 0 || more.length > 0 || branch.source.kind !== "leaf") return undefined;
   const { leaf, name } = branch.source;
-  if (leaf.kind !== "scan" && leaf.kind !== "range") return undefined;
+  if (leaf.kind !== "scan" && leaf.kind !== "range" && leaf.kind !== "local") return undefined;
   // The table is closed before the tasks of the RDD run.
   if (leaf.kind === "scan" && leaf.scan.format === "table") return undefined;
   return await host.withConnection(async (connection) => {
-    const parts = leaf.kind === "range" ? splitRange(leaf, count) : await splitFiles(leaf, { connection, count, host });
+    const parts =
+      leaf.kind === "range"
+        ? splitRange(leaf, count)
+        : leaf.kind === "local"
+          ? await splitStored(leaf, { run, count, isRemote: host.isRemote })
+          : await splitFiles(leaf, { connection, count, host });
     if (parts === undefined) return undefined;
     const [query, wideQuery] = [
       await host.compile(branch.plan, connection, { isWide: false }),
       await host.compile(branch.plan, connection, { isWide: true }),
     ];
-    return parts.map((part): QuerySplit => ({ kind: "query", query, wideQuery, leaf: { name, query: part } }));
-  });
+    const split = (own: QuerySplit["leaf"]): ReturnType<typeof splitOf> =>
+      splitOf({ kind: "query", query, wideQuery, leaf: own }, plan, host);
+    if (Array.isArray(parts)) return parts.map((part) => split({ name, query: part }));
+    return Array.from({ length: parts.count }, () => ({ ...split({ name, stored: parts.stored }), keptAs: parts.key }));
+  }, run.signal);
 }
 
 interface SplitFilesOptions {

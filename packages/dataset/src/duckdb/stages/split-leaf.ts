@@ -4,6 +4,9 @@ import { compileLiteral } from "../sql/compile-expression.ts";
 import { isSplittable, scanSql, selectFrom } from "../scan/scan.ts";
 import { fileList, hidesVirtualColumn, type FoundScan, type RowSpan } from "../scan/scan-format.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import type { QueryRun } from "../../frame/session/frame-engine.ts";
+import { withoutOrigins } from "../../plan/analyze/aliases.ts";
+import { storedRowsSql, type StoredLeaf } from "../stored/stored-rows-sql.ts";
 
 type ScanPlan = Extract<ResolvedPlan, { kind: "scan" }>;
 type RangePlan = Extract<ResolvedPlan, { kind: "range" }>;
@@ -77,6 +80,28 @@ function bordersOf(
   if (isFine && sizes.length < parts) return even;
   const ends = sizes.reduce<number[]>((all, size) => [...all, (all.at(-1) ?? 0) + size], [0]);
   return even.map((wanted) => ends.find((end) => end >= wanted) ?? rows);
+}
+
+/** Cuts stored rows for tasks: into queries on their files, or into the partitions that workers keep. undefined: only the driver can read them. */
+export async function splitStored(
+  { attachment, schema, columns }: Extract<ResolvedPlan, { kind: "local" }>,
+  { run, count, isRemote }: { readonly run: QueryRun; readonly count: number; readonly isRemote: boolean },
+): Promise<string[] | KeptSplit | undefined> {
+  const rows = run.local.get(attachment.id);
+  const stored = { schema: withoutOrigins(schema), columns };
+  if (rows === undefined || rows.columns !== undefined) return undefined;
+  if (rows.partitions !== undefined) return { kind: "kept", stored, ...(await rows.partitions(run.signal)) };
+  return isRemote
+    ? undefined
+    : evenly(await rows.files(run.signal), count).map((files) => storedRowsSql(stored, files));
+}
+
+/** A leaf whose tasks each read one partition of the outputs that the executor keeps under `key`. */
+export interface KeptSplit {
+  readonly kind: "kept";
+  readonly stored: StoredLeaf;
+  readonly key: string;
+  readonly count: number;
 }
 
 /** Cuts a range of numbers into queries. */

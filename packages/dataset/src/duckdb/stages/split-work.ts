@@ -1,8 +1,10 @@
+import type { TaskMeter } from "@tutti/runtime";
+import type { StoredLeaf } from "../stored/stored-rows-sql.ts";
+import type { TaskConnectOptions } from "./engine-options.ts";
 import type { Piece } from "./parquet-pieces.ts";
 
 /** The work of one task that reads a part of a frame. Plain data. */
-export interface SplitWork {
-  readonly timeZone: string;
+export interface SplitWork extends TaskConnectOptions {
   readonly rows: QuerySplit | PieceSplit;
 }
 
@@ -13,11 +15,19 @@ export interface QuerySplit {
   /** The query for decimals that overflowed in the engine's narrow types. */
   readonly wideQuery: string;
   /** The task's part of the leaf, and the name by which `query` reads it. */
-  readonly leaf: { readonly name: string; readonly query: string };
+  readonly leaf: { readonly name: string } & ({ readonly query: string } | { readonly stored: StoredLeaf });
 }
 
 /** Rows that the driver has computed. */
 export interface PieceSplit {
   readonly kind: "pieces";
   readonly pieces: readonly Piece[];
+}
+
+/** The parts of a task that the reader of a split uses. */
+export interface SplitTask {
+  readonly meter: TaskMeter | undefined;
+  readonly signal: AbortSignal;
+  /** The task's partition of stored rows, if workers keep them. */
+  readonly blocks: Iterable<readonly unknown[]>;
 }

@@ -130,11 +130,17 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
   const used = columnsOf(use, table.schema);
   // A query may read only the names of files.
   const columns = used.length > 0 ? used : table.schema.slice(0, 1);
-  const filters = await withConnection((connection) => tableFiltersOf(hints.conditions, { columns, connection }));
+  const filters = await withConnection(
+    (connection) => tableFiltersOf(hints.conditions, { columns, connection }),
+    signal,
+  );
   const request: ScanRequest = { columns, filters, limit: hints.limit, splitCount: tools.splitCount(), signal };
   const result = await table.scan(request);
   if (result !== undefined && "files" in result) {
-    const found = await withConnection((engine) => findTableFiles(result, { columns, remoteCopies, engine, signal }));
+    const found = await withConnection(
+      (engine) => findTableFiles(result, { columns, remoteCopies, engine, signal }),
+      signal,
+    );
     scan.format = result.files.every(isParquetFile) ? "parquet" : "csv";
     // The size of a scan of Parquet is scaled by the share of its columns.
     const others = table.schema.filter((field) => !columns.includes(field));
@@ -153,7 +159,7 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
       `${source.name}: a split must be an object such as { part }; read gets its part`,
     );
   const reader = storeCodeOf(source, "read", result.read);
-  const store = createSplitStore(reader, columns, tools.spillDirectory);
+  const store = createSplitStore(reader, columns, tools);
   tools.closers.push(store.close);
   const { limit } = hints;
   const concurrency = Math.min(tools.concurrency, request.splitCount);

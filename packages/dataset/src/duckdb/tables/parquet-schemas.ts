@@ -1,5 +1,6 @@
 import { versionKey } from "../../files/file-version.ts";
-import type { EngineColumn, EngineConnection } from "../connection/engine-connection.ts";
+import type { EngineColumn } from "../connection/engine-result.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fileList, type ScanFile } from "../scan/scan-format.ts";
 
 /** The schema in the footer of a Parquet file. */

@@ -9,9 +9,8 @@ import type { Row } from "../../frame/columns/column-types.ts";
 import { rowsInMemory } from "../../frame/rows/rows-in-memory.ts";
 import type { CsvBatch, ReadSplit } from "../../frame/tables/table-source.ts";
 import type { Schema } from "../../plan/data-type.ts";
-import { sqlType } from "../../plan/functions/sql-type.ts";
-import { connectEngine, lendRows } from "../connection/duckdb.ts";
-import { fromEngine } from "../connection/engine-error.ts";
+import { emptySql } from "../sql/exchange-columns.ts";
+import type { EngineHost } from "../stages/engine-host.ts";
 import { copySourceRows } from "./copy-source-rows.ts";
 import { csvBatchesSql } from "./csv-batches.ts";
 import { callCode, type StoreCode } from "./store-code.ts";
@@ -40,12 +39,19 @@ const insertRowsMin = 4096;
 const fileBytesMax = 16 * 1024 * 1024;
 const lineFeed = 0x0a;
 
-export function createSplitStore(reader: StoreCode, columns: Schema, spillDirectory?: string): SplitStore {
-  const rows = createRowTables(columns);
+export function createSplitStore(
+  reader: StoreCode,
+  columns: Schema,
+  {
+    withConnection,
+    spillDirectory,
+  }: Pick<EngineHost, "withConnection"> & { readonly spillDirectory?: string | undefined },
+): SplitStore {
+  const rows = createRowTables(columns, withConnection);
   const csv = createCsvFiles(columns, spillDirectory);
   return {
     async load(part, { signal, onRows }) {
-      const [table, files] = [rows.add(), csv.add()];
+      const [table, files] = [rows.add(signal), csv.add(signal)];
       try {
         await callCode(reader, signal, async (read: ReadSplit<unknown>, task) => {
           for await (const batch of read(part, { ...task, columns })) {
@@ -72,11 +78,6 @@ export function createSplitStore(reader: StoreCode, columns: Schema, spillDirect
   };
 }
 
-/** Returns a query with these columns and no rows. */
-function emptySql(columns: Schema): string {
-  return `SELECT ${columns.map(({ type }, index) => `CAST(NULL AS ${sqlType(type)}) AS c${index}`).join(", ")} WHERE false`;
-}
-
 function checkCsv(batch: unknown, name: string): CsvBatch {
   const { csv, rowCount } = (batch ?? {}) as Partial<CsvBatch>;
   if (csv instanceof Uint8Array && typeof rowCount === "number") {
@@ -90,7 +91,7 @@ function checkCsv(batch: unknown, name: string): CsvBatch {
 
 interface Holder<Appender> {
   /** Starts a split. */
-  readonly add: () => Appender;
+  readonly add: (signal: AbortSignal) => Appender;
   readonly queries: () => readonly string[];
   readonly close: () => Promise<void>;
 }
@@ -101,24 +102,28 @@ interface RowAppender {
 }
 
 /** All splits share one table, because each table takes memory for each column. */
-function createRowTables(columns: Schema): Holder<RowAppender> {
+function createRowTables(columns: Schema, withConnection: EngineHost["withConnection"]): Holder<RowAppender> {
   const table = `tutti_split_${randomUUID().replaceAll("-", "")}`;
   const indexes = columns.map((_, index) => index).join(",");
   let creating: Promise<void> | undefined;
-  const insert = async (rows: readonly Row[]): Promise<void> => {
+  const run = async (sql: string): Promise<void> =>
+    void (await withConnection((one) => one.run(sql, "brief"), undefined));
+  const insert = async (rows: readonly Row[], signal: AbortSignal): Promise<void> => {
     const checked = rowsInMemory(rows, columns);
     await (creating ??= run(`CREATE TABLE ${table} AS ${emptySql(columns)}`));
     const id = randomUUID();
-    const takeBack = await lendRows(id, checked);
-    await run(`INSERT INTO ${table} SELECT * FROM tutti_local('${id}', '${indexes}')`).finally(takeBack);
+    await withConnection((connection) => {
+      connection.loans.lendRows(id, checked);
+      return connection.run(`INSERT INTO ${table} SELECT * FROM tutti_local('${id}', '${indexes}')`);
+    }, signal);
   };
   return {
-    add() {
+    add(signal) {
       let pending: Row[] = [];
       const flush = async (): Promise<void> => {
         const rows = pending;
         pending = [];
-        if (rows.length > 0) await insert(rows);
+        if (rows.length > 0) await insert(rows, signal);
       };
       return {
         async append(rows) {
@@ -131,17 +136,6 @@ function createRowTables(columns: Schema): Holder<RowAppender> {
     queries: () => (creating === undefined ? [] : [`SELECT * FROM ${table}`]),
     close: async () => await (creating && run(`DROP TABLE IF EXISTS ${table}`)),
   };
-}
-
-async function run(sql: string): Promise<void> {
-  const connection = await connectEngine();
-  try {
-    await connection.run(sql);
-  } catch (thrown) {
-    throw fromEngine(thrown);
-  } finally {
-    connection.close();
-  }
 }
 
 interface CsvAppender {

@@ -54,7 +54,7 @@ export async function stageRows(query: string, staging: Staging, task: StagingTa
   let failure: DatasetError | undefined;
   const batches = async function* (): AsyncGenerator<readonly Row[]> {
     try {
-      for await (const batch of batchesOf(opened, signal)) {
+      for await (const batch of batchesOf(opened)) {
         rowCount += batch.rowCount;
         yield build(batch.columns, batch.rowCount) as Row[];
       }

@@ -126,7 +126,7 @@ async function valuesOf(
   const values: unknown[] = [];
   try {
     const opened = await openQuery(query, [field], { connection, isShort: true });
-    for await (const { columns } of batchesOf(opened, undefined)) values.push(...Array.from(columns[0] ?? []));
+    for await (const { columns } of batchesOf(opened)) values.push(...Array.from(columns[0] ?? []));
   } catch {
     // The query itself reports a constant that cannot be computed.
     return undefined;

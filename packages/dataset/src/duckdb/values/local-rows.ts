@@ -15,28 +15,25 @@ import {
 } from "@duckdb/node-api";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { epochMicrosOf, type Decimal, type Interval, type Timestamp } from "../../frame/rows/values.ts";
-import type { DataType, Field, Schema } from "../../plan/data-type.ts";
+import type { SizedRows } from "../../frame/computed/row-buffer.ts";
+import type { RowsInMemory } from "../../frame/session/frame-engine.ts";
+import type { DataType, Field } from "../../plan/data-type.ts";
 import { toEngineType } from "./to-engine-type.ts";
 
-/** Rows in memory, by column. The values have been checked against the schema. */
-export interface LocalRows {
-  readonly schema: Schema;
-  readonly rowCount: number;
-  readonly columns: readonly (readonly unknown[])[];
-}
-
 const chunkRowsMax = 2048;
+/** Copying a chunk blocks the event loop, so rows with large arrays or strings come in smaller chunks. */
+const chunkBytesMax = 512 * 1024;
 
 /**
  * Creates the table function `tutti_local(id, columns)`, which reads these columns of the rows with this id. Values are copied only
  * while the engine scans them.
  */
-export function createLocalRowsFunction(lent: ReadonlyMap<string, LocalRows>): DuckDBTableFunction {
+export function createLocalRowsFunction(rowsOf: (id: string) => RowsInMemory | undefined): DuckDBTableFunction {
   return DuckDBTableFunction.create({
     name: "tutti_local",
     parameterTypes: [VARCHAR, VARCHAR],
     bindFunction: (bind) => {
-      const rows = lent.get(String(bind.getParameter(0)));
+      const rows = rowsOf(String(bind.getParameter(0)));
       if (rows === undefined)
         throw new DatasetError("invalid-plan", "the in-memory rows of this query are not registered");
       const indexes = String(bind.getParameter(1)).split(",").map(Number);
@@ -46,16 +43,16 @@ export function createLocalRowsFunction(lent: ReadonlyMap<string, LocalRows>): D
         return writerOf({ name: `c${index}`, type, nullable: true }, rows.columns[index] ?? []);
       });
       bind.setCardinality(rows.rowCount, true);
-      bind.setBindData({ writers, rowCount: rows.rowCount });
+      bind.setBindData({ writers, rowCount: rows.rowCount, chunkRows: chunkRowsOf(rows) });
     },
     initFunction: (init) => {
       init.setInitData({ next: 0 });
       init.setMaxThreads(1);
     },
     mainFunction: (info, output) => {
-      const { writers, rowCount } = info.bindData as unknown as BoundRows;
+      const { writers, rowCount, chunkRows } = info.bindData as unknown as BoundRows;
       const state = info.initData as { next: number };
-      const count = Math.min(chunkRowsMax, rowCount - state.next);
+      const count = Math.min(chunkRows, rowCount - state.next);
       output.rowCount = count;
       if (count === 0) return;
       writers.forEach((write, index) => {
@@ -66,7 +63,12 @@ export function createLocalRowsFunction(lent: ReadonlyMap<string, LocalRows>): D
   });
 }
 
+function chunkRowsOf({ rowCount, bytes = 0 }: RowsInMemory & Partial<SizedRows>): number {
+  return bytes === 0 ? chunkRowsMax : Math.min(chunkRowsMax, Math.ceil((rowCount * chunkBytesMax) / bytes));
+}
+
 interface BoundRows {
+  readonly chunkRows: number;
   readonly writers: readonly ColumnWriter[];
   readonly rowCount: number;
 }

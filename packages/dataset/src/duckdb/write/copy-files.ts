@@ -6,7 +6,7 @@ import { localFiles } from "../../files/local-files.ts";
 import { formatPartitionName, parsePartitionName } from "../../files/paths/partition-name.ts";
 import { upload } from "../../files/upload.ts";
 import { partName } from "../../files/output-directory.ts";
-import { sqlText } from "../connection/duckdb.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { sliceColumn, type FileForm } from "./file-form.ts";
 import { numberFiles } from "./number-files.ts";

@@ -4,7 +4,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import { shorten } from "../../base/shorten.ts";
 import { computedPlan, keyColumn } from "./computed-rows.ts";
-import type { FrameSession } from "../session/frame-host.ts";
+import type { FrameSession } from "../session/frame-session.ts";
 import type { GroupParts } from "../groups/grouped-frame-handle.ts";
 import { rowsInMemory } from "../rows/rows-in-memory.ts";
 import type { Struct } from "../columns/schema.ts";

@@ -9,7 +9,7 @@ import { textFormatOf } from "../../formats/text/text-format.ts";
 import type { Row, Shape } from "../columns/column-types.ts";
 import type { DataFrame } from "../data-frame.ts";
 import { createFrame } from "../data-frame-handle.ts";
-import type { FrameSession } from "../session/frame-host.ts";
+import type { FrameSession } from "../session/frame-session.ts";
 import type { Struct } from "../columns/schema.ts";
 import { planOfSource } from "../tables/source-scan.ts";
 import type { TableSource } from "../tables/table-source.ts";

@@ -9,9 +9,8 @@ import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { reportingAbort } from "../../base/aborted.ts";
-import { signalOf } from "../session/query-signal.ts";
 import type { QueryOptions } from "../data-frame.ts";
-import type { FrameSession } from "../session/frame-host.ts";
+import type { FrameSession } from "../session/frame-session.ts";
 import type { FrameWriter, TableOptions, WriteOptions, WrittenFrame, WrittenTable } from "./frame-writer.ts";
 import type { SaveMode } from "../../files/save-mode.ts";
 import { checkCount } from "../../base/check-argument.ts";
@@ -139,7 +138,7 @@ export function createFrameWriter(
     toBuffer: async (format, options) => Buffer.concat(await toStream(format, options).toArray()),
     async to(sink, given) {
       const options = checkSinkOptions("write.to", given);
-      const call = { sink, ...state, stream: undefined, signal: signalOf(options), onProgress: options.onProgress };
+      const call = { sink, ...state, stream: undefined, options };
       const rowCount = await writeToSink(session, plan, call);
       return { table: sink.name, rowCount };
     },
@@ -161,27 +160,27 @@ async function writeTable(
     ? checkQueryOptions("insertInto", given)
     : checkTableOptions("saveAsTable", given);
   checkTexts(isInsert ? "insertInto" : "saveAsTable", [table, format ?? ""]);
-  const engine = await session.host.engine();
-  if (engine.saveTable === undefined) {
+  const { saveTable } = await session.host.engine();
+  if (saveTable === undefined) {
     const what =
       "the embedded engine has no catalog of tables; write files instead, such as with write.parquet(directory)";
     throw new DatasetError("invalid-argument", what);
   }
-  const signal = signalOf(options);
-  const resolved = await session.resolve(plan, signal);
-  await session.keep(resolved, signal);
-  // Rows are added to a table that exists, unless the caller says otherwise.
-  const mode = isInsert && state.mode === "errorIfExists" ? "append" : state.mode;
-  const target = {
-    table,
-    mode,
-    format,
-    isInsert,
-    partitionBy: partitionNames(resolved, state),
-    layout: layoutOfWrite(plan, resolved.schema),
-  };
-  const run = { signal, onProgress: options.onProgress, local: session.rowsOf(resolved) };
-  return { table, rowCount: await engine.saveTable(resolved, target, run) };
+  return await session.queries.run({ name: isInsert ? "insertInto" : "saveAsTable", plan, options }, async (query) => {
+    const { plan: resolved, run } = await session.prepare(query, await session.resolve(plan, query.signal));
+    // Rows are added to a table that exists, unless the caller says otherwise.
+    const mode = isInsert && state.mode === "errorIfExists" ? "append" : state.mode;
+    const target = {
+      table,
+      mode,
+      format,
+      isInsert,
+      partitionBy: partitionNames(resolved, state),
+      layout: layoutOfWrite(plan, resolved.schema),
+    };
+    query.rowCount = await saveTable(resolved, target, run);
+    return { table, rowCount: query.rowCount };
+  });
 }
 
 /** Returns the partition columns in the spelling of the frame. */
@@ -209,29 +208,27 @@ async function writeFrame(
       'singleFile cannot be combined with partitionBy or the save mode "append"',
     );
   }
-  const signal = signalOf(options);
-  const resolved = await session.resolve(plan, signal);
-  const partitionBy = partitionNames(resolved, state);
-  checkColumns(resolved, format, partitionBy);
-  warnOfNullValue(
-    resolved.schema.filter(({ name }) => !partitionBy.includes(name)),
-    options,
-  );
-  const layout = layoutOfWrite(plan, resolved.schema);
-  if (options.singleFile === true && isDivided(plan, options)) {
-    throw new DatasetError(
-      "invalid-argument",
-      "singleFile cannot be combined with fileBytesMax, or with repartition into several parts",
+  return await session.queries.run({ name: `write.${format}`, plan, options }, async (query) => {
+    const { signal } = query;
+    const resolved = await session.resolve(plan, signal);
+    const partitionBy = partitionNames(resolved, state);
+    checkColumns(resolved, format, partitionBy);
+    warnOfNullValue(
+      resolved.schema.filter(({ name }) => !partitionBy.includes(name)),
+      options,
     );
-  }
-  const engine = await session.host.engine();
-  await session.keep(resolved, signal);
-  const run = { signal, onProgress: options.onProgress, local: session.rowsOf(resolved) };
-  const rowCount = await reportingAbort(
-    () => engine.save(resolved, { directory, mode: state.mode, format, options, partitionBy, layout }, run),
-    signal,
-  );
-  return { directory, rowCount };
+    const layout = layoutOfWrite(plan, resolved.schema);
+    if (options.singleFile === true && isDivided(plan, options)) {
+      throw new DatasetError(
+        "invalid-argument",
+        "singleFile cannot be combined with fileBytesMax, or with repartition into several parts",
+      );
+    }
+    const { engine, plan: prepared, run } = await session.prepare(query, resolved);
+    const target = { directory, mode: state.mode, format, options, partitionBy, layout };
+    query.rowCount = await reportingAbort(() => engine.save(prepared, target, run), signal);
+    return { directory, rowCount: query.rowCount };
+  });
 }
 
 /** True if the plan or the options ask for several files. */

@@ -17,15 +17,19 @@ import { isDecimal, isInterval, isTimestamp } from "./values.ts";
 
 type AnyRow = Readonly<Record<string, unknown>>;
 
-/** Checks rows of the program against a schema. Without one, derives the schema from the values. */
-export function rowsInMemory(rows: readonly AnyRow[], declared: Schema | undefined): RowsInMemory {
+/** Checks rows of the program against a schema. Without one, derives the schema from the values. Errors count rows from `firstIndex`. */
+export function rowsInMemory(
+  rows: readonly AnyRow[],
+  declared: Schema | undefined,
+  firstIndex: number = 0,
+): RowsInMemory {
   const schema = declared ?? inferSchema(rows);
   const checks = schema.map(checkOf);
   const columns = schema.map(({ name }, index) => {
     const check = checks[index];
     return rows.map((row, at) => {
       const value = row[name] ?? null;
-      check?.(value, at);
+      check?.(value, firstIndex + at);
       return value;
     });
   });

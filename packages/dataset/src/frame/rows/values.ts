@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import { registerValueClass } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { isAfterMonthEnd } from "../../base/month-end.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -123,6 +124,13 @@ class IntervalValue implements Interval {
   toJSON(): string {
     return this.toString();
   }
+}
+
+/** Lets rows with these values cross threads. Each thread must call it. */
+export function registerValueClasses(): void {
+  registerValueClass("decimal", DecimalValue.prototype);
+  registerValueClass("timestamp", TimestampValue.prototype);
+  registerValueClass("interval", IntervalValue.prototype);
 }
 
 function floorDivide(a: bigint, b: bigint): bigint {

@@ -3,6 +3,7 @@ import type { Schema } from "../../plan/data-type.ts";
 import type { Expression } from "../../plan/expression.ts";
 import type { FileFormat, RowLayout, ScanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan, TextFlow, TextPlan } from "../../plan/resolved-plan.ts";
+import type { FrameJob } from "../../rdd/frame-sink.ts";
 import type { FrameSplit } from "../../rdd/frame-split.ts";
 import type { QueryOptions } from "../data-frame.ts";
 import type { WriteOptions } from "../io/frame-writer.ts";
@@ -16,13 +17,45 @@ export interface RowsInMemory {
   readonly columns: readonly (readonly unknown[])[];
 }
 
+/** Rows from JavaScript that are too many for the heap. */
+export interface StoredRows {
+  readonly schema: Schema;
+  readonly rowCount: number;
+  readonly columns?: never;
+  /** Their estimated size without compression. */
+  readonly bytes: number;
+  /** Returns Parquet files of this machine with the rows in their order. */
+  readonly files: (signal: AbortSignal | undefined) => Promise<readonly string[]>;
+  /** Returns the outputs under which workers keep the rows. undefined: the driver has them. */
+  readonly partitions?: (signal: AbortSignal | undefined) => Promise<{ readonly key: string; readonly count: number }>;
+  readonly release: () => Promise<void>;
+}
+
+/** The rows of a node of the kind `local`. */
+export type LocalRows = RowsInMemory | StoredRows;
+
+/** Checks and stores rows from JavaScript batch by batch. */
+export interface RowStore {
+  readonly storeBatches: (
+    schema: Schema,
+    batches: AsyncIterable<readonly unknown[]>,
+    signal: AbortSignal | undefined,
+  ) => Promise<LocalRows>;
+  readonly storeRdd: (schema: Schema, job: FrameJob, signal: AbortSignal | undefined) => Promise<LocalRows>;
+}
+
+export interface EngineUsage {
+  readonly memoryBytes: number;
+  readonly spilledBytes: number;
+}
+
 export interface QueryRun {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: QueryOptions["onProgress"] | undefined;
   /** True if the caller keeps all rows, so that the engine need not hand them out as it computes them. */
   readonly keepsAllRows?: boolean;
-  /** Rows in memory that the plan reads, by the ids of their attachments. */
-  readonly local: ReadonlyMap<string, RowsInMemory>;
+  /** Rows from JavaScript that the plan reads, by the ids of their attachments. */
+  readonly local: ReadonlyMap<string, LocalRows>;
 }
 
 export interface SchemaRun extends QueryRun {
@@ -80,7 +113,7 @@ export interface FrameEngine {
   /** Called unless a query on the scan directly follows `schemaOf`. Until then, the engine may keep its listing for that query. */
   readonly forgetFiles?: (scan: ScanNode) => void;
   /** Returns the parts of a text as the engine must run them. Default: unchanged. */
-  readonly partsOf?: (text: TextPlan) => Promise<readonly string[]>;
+  readonly partsOf?: (text: TextPlan, signal: AbortSignal) => Promise<readonly string[]>;
   /** Parses a text, and finds out how it uses the inputs that are streams. undefined: the engine does not run streams. */
   readonly flowOf?: (text: TextPlan, streams: readonly number[]) => Promise<TextFlow>;
   readonly run: (plan: ResolvedPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;
@@ -104,6 +137,9 @@ export interface FrameEngine {
   readonly split: (plan: ResolvedPlan, count: number, run: QueryRun) => Promise<readonly FrameSplit[]>;
   /** Removes the local copies of files that will not be read again. */
   readonly releaseFiles?: (names: readonly string[]) => Promise<void>;
-  /** Removes temporary files. Called when the context closes. */
+  /** undefined: the engine reads only rows in memory. */
+  readonly rowStore?: RowStore;
+  readonly usage?: () => Promise<EngineUsage>;
+  /** Ends all statements, and removes temporary files. Called when the context closes. */
   readonly close?: () => Promise<void>;
 }

@@ -5,9 +5,11 @@ import type { Rdd } from "../../rdd/rdd.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { AnyFrame, Literal, Row, Shape, ShapeOfRows } from "../columns/column-types.ts";
 import type { DataFrame } from "../data-frame.ts";
-import type { FrameEngine } from "./frame-engine.ts";
+import type { FrameEngine, LocalRows } from "./frame-engine.ts";
+import { inBatches, storeBatches, storeRdd, type StoreParts } from "../computed/store-rows.ts";
 import { createFrame, frameOfRdd } from "../data-frame-handle.ts";
-import { createFrameSession, type FrameHost, type FrameSession, type SqlDialect } from "./frame-host.ts";
+import { createFrameSession, type FrameSession } from "./frame-session.ts";
+import type { FrameHost, SqlDialect } from "./frame-host.ts";
 import { createFrameReader, type FrameReader } from "../io/frame-reader.ts";
 import { rowsInMemory } from "../rows/rows-in-memory.ts";
 import { withHoles, type SqlText } from "../sql/sql-holes.ts";
@@ -43,13 +45,14 @@ export interface FrameSource {
   readonly catalog: Catalog;
   /**
    * Creates a frame of rows of the program. With a struct, the rows are checked against it. Without one, their values
-   * decide the types: numbers are doubles, bigints are 64-bit integers, and dates are instants.
+   * decide the types: numbers are doubles, bigints are 64-bit integers, and dates are instants. The call blocks the event loop while
+   * it checks the rows; in a server, use `readRows` for many.
    */
   createDataFrame<S extends Shape>(rows: Iterable<RowOf<S>>, schema: Struct<S>): DataFrame<S>;
   createDataFrame<R extends object>(rows: Iterable<R>): DataFrame<ShapeOfRows<R>>;
-  /** Creates a frame of rows from an async source. The rows are in memory. */
+  /** Creates a frame of rows from an async source. It lets the event loop turn, and stores many rows in temporary files. */
   readRows<S extends Shape>(rows: AsyncIterable<RowOf<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
-  /** Runs a job and creates a frame of the elements of an RDD, which must be objects. The rows are in memory. */
+  /** Runs a job and creates a frame of the elements of an RDD, which must be objects. Unlike `toDF`, it runs the job at once. */
   rddToFrame<S extends Shape>(rdd: Rdd<RowOf<S>>, schema: Struct<S>): Promise<DataFrame<S>>;
   /** Creates a frame with the column `id`: integers from `start` to `end`, without `end`. Default of `start`: 0. */
   rangeFrame(end: number | bigint): DataFrame<{ readonly id: bigint }>;
@@ -92,6 +95,8 @@ interface SourceParts extends Pick<
   | "newKey"
   | "toRdd"
   | "createRdd"
+  | "ownsRdd"
+  | "observer"
   | "slotCount"
   | "isRemote"
   | "startStream"
@@ -141,16 +146,23 @@ export function createFrameSource({ openEngine, sqlDialect = "duckdb", sqlAccess
     const list = Array.isArray(rows) ? (rows as readonly Row[]) : ([...rows] as Row[]);
     return createFrame<F>(session, session.local(rowsInMemory(list, schema?.schema)));
   };
+  const store = <F>(
+    name: string,
+    struct: Struct<unknown>,
+    read: (parts: StoreParts) => Promise<LocalRows>,
+  ): Promise<F> =>
+    session.queries.run({ name, options: {} }, async (query) => {
+      const rows = await read({ host: session.host, schema: struct?.schema, signal: query.signal });
+      query.rowCount = rows.rowCount;
+      return createFrame<F>(session, session.local(rows));
+    });
   const source: FrameSource = {
     read: createFrameReader(session),
     catalog: catalogOf(views),
     createDataFrame: <F>(rows: Iterable<unknown>, schema?: Struct<unknown>): F => fromRows<F>(rows, schema),
-    async readRows(rows, schema) {
-      const list: unknown[] = [];
-      for await (const row of rows) list.push(row);
-      return fromRows(list, schema);
-    },
-    rddToFrame: async (rdd, schema) => fromRows(await rdd.collect(), schema),
+    readRows: (rows, struct) =>
+      store("readRows", struct, (parts) => storeBatches(inBatches(rows, parts.signal), parts)),
+    rddToFrame: (rdd, struct) => store("rddToFrame", struct, (parts) => storeRdd(rdd, parts)),
     rangeFrame(first: number | bigint, second?: number | bigint, step: number | bigint = 1) {
       const [start, end] = second === undefined ? [0, first] : [first, second];
       const [from, to, by] = [start, end, step].map(wholeText);

@@ -1,28 +1,53 @@
-import { showValue } from "@tutti/stdx";
+import { setMaxListeners } from "node:events";
 import { throwIfAborted } from "../../base/aborted.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
-import type { QueryOptions } from "../data-frame.ts";
 
-/** Ends of queries in milliseconds since 1970, by their signals. A timer cannot fire while JavaScript is busy. */
-const deadlines = new WeakMap<AbortSignal, number>();
+/** The waits of a query for admission. */
+export interface QueryWaits {
+  pendingCount: number;
+  totalMs: number;
+}
 
-/** Returns one signal for the caller's signal and the timeout. undefined: the query has neither. */
-export function signalOf({ signal, timeoutMs }: QueryOptions): AbortSignal | undefined {
-  if (timeoutMs === undefined) return signal;
-  if (!Number.isFinite(timeoutMs) || timeoutMs < 0)
-    throw new DatasetError(
-      "invalid-argument",
-      `timeoutMs must be a finite non-negative number, got ${showValue(timeoutMs)}`,
-    );
-  const timeout = AbortSignal.timeout(timeoutMs);
-  const both = signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
-  deadlines.set(both, Date.now() + timeoutMs);
-  return both;
+interface QueryFacts {
+  /** In milliseconds since 1970. A timer cannot fire while JavaScript is busy. */
+  readonly deadline: number;
+  readonly waits: readonly QueryWaits[];
+}
+
+/** The signal of a query reaches all of its work, so it also leads to these facts. */
+const facts = new WeakMap<AbortSignal, QueryFacts>();
+
+/** Creates the controller of work that serves the query of `parent`. It inherits deadline and waits, and does not abort with it. */
+export function createQueryController(
+  parent: AbortSignal | undefined,
+  { waits, timeoutMs = Infinity }: { readonly waits?: QueryWaits; readonly timeoutMs?: number | undefined } = {},
+): AbortController {
+  const controller = new AbortController();
+  setMaxListeners(0, controller.signal);
+  const { deadline = Infinity, waits: inherited = [] } = (parent && facts.get(parent)) ?? {};
+  facts.set(controller.signal, {
+    deadline: Math.min(deadline, Date.now() + timeoutMs),
+    waits: waits ? [...inherited, waits] : inherited,
+  });
+  return controller;
 }
 
 /** Returns when the time of a query is over, in milliseconds since 1970. undefined: it has no bound. */
 export function deadlineOf(signal: AbortSignal | undefined): number | undefined {
-  return signal && deadlines.get(signal);
+  const deadline = signal && facts.get(signal)?.deadline;
+  return deadline === Infinity ? undefined : deadline;
+}
+
+/** Counts a wait of a query for admission. Returns the function that ends it. */
+export function beginWait(signal: AbortSignal | undefined): () => void {
+  const waits = (signal && facts.get(signal)?.waits) ?? [];
+  const startedMs = performance.now();
+  for (const one of waits) one.pendingCount += 1;
+  return () => {
+    for (const one of waits) {
+      one.pendingCount -= 1;
+      one.totalMs += performance.now() - startedMs;
+    }
+  };
 }
 
 /** Rejects as soon as the signal is aborted. Only for work without side effects, because the work may continue in the background. */

@@ -4,7 +4,7 @@ import { suggest } from "../../plan/nearest-names.ts";
 import { withPosition } from "../../plan/parse/sql-error.ts";
 import type { QueryInput } from "../../plan/parse/syntax-tree.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
-import type { FrameSession } from "../session/frame-host.ts";
+import type { FrameSession } from "../session/frame-session.ts";
 import { findPlan, planOf } from "../frame-plan.ts";
 import { createFrameReader } from "../io/frame-reader.ts";
 import { planOfSource } from "../tables/source-scan.ts";

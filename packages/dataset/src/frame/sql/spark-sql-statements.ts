@@ -5,7 +5,7 @@ import type { Query, Statement } from "../../plan/parse/syntax-tree.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import { createFrame } from "../data-frame-handle.ts";
 import type { DataFrame } from "../data-frame.ts";
-import type { FrameSession } from "../session/frame-host.ts";
+import type { FrameSession } from "../session/frame-session.ts";
 import { rowsInMemory } from "../rows/rows-in-memory.ts";
 import type { ParsedText } from "./spark-sql-text.ts";
 import { createView } from "./spark-sql-view.ts";

@@ -1,6 +1,7 @@
 import type { Query, QueryInput } from "../../plan/parse/syntax-tree.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
-import type { FrameSession, View } from "../session/frame-host.ts";
+import type { FrameSession } from "../session/frame-session.ts";
+import type { View } from "../session/frame-host.ts";
 
 interface ViewText {
   readonly name: string;

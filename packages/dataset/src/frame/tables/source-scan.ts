@@ -3,7 +3,7 @@ import { shorten } from "../../base/shorten.ts";
 import { checkDistinct } from "../../plan/column-names.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Attachment, PlanNode, ScanNode } from "../../plan/plan-node.ts";
-import type { FrameSession } from "../session/frame-host.ts";
+import type { FrameSession } from "../session/frame-session.ts";
 import { callStore } from "./store-error.ts";
 import type { AnyTableSource, OpenTable } from "./table-source.ts";
 

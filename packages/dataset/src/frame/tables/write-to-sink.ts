@@ -6,13 +6,13 @@ import { shorten } from "../../base/shorten.ts";
 import { withoutOrigins } from "../../plan/analyze/aliases.ts";
 import { indexOfName } from "../../plan/analyze/scope.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
-import type { QueryRun } from "../session/frame-engine.ts";
-import type { FrameSession } from "../session/frame-host.ts";
+import type { QueryCall, RunningQuery } from "../session/running-query.ts";
+import type { FrameSession } from "../session/frame-session.ts";
 import { layoutOf } from "../io/row-layout.ts";
 import { callStore } from "./store-error.ts";
 import type { AnyTableSink, TableWrite, WriteJob } from "./table-sink.ts";
 
-export interface SinkCall extends Pick<WriteJob, "mode" | "partitionBy" | "stream">, Omit<QueryRun, "local"> {
+export interface SinkCall extends Pick<WriteJob, "mode" | "partitionBy" | "stream">, Pick<QueryCall, "options"> {
   readonly sink: AnyTableSink;
 }
 
@@ -31,7 +31,18 @@ function nextTimestampMicros(): bigint {
 
 /** Begins a write, runs its tasks, and commits or aborts it. Returns the number of rows. */
 export async function writeToSink(session: FrameSession, plan: PlanNode, call: SinkCall): Promise<number> {
-  const { sink, mode, stream, signal, onProgress } = call;
+  const write = async (query: RunningQuery): Promise<number> =>
+    (query.rowCount = await runWrite(session, query, { ...call, plan }));
+  return await session.queries.run({ name: "write.to", plan, options: call.options }, write);
+}
+
+async function runWrite(
+  session: FrameSession,
+  query: RunningQuery,
+  call: SinkCall & { readonly plan: PlanNode },
+): Promise<number> {
+  const { sink, mode, stream, plan } = call;
+  const { signal } = query;
   if (!isTableSink(sink)) {
     const got =
       typeof sink === "object" && sink !== null ? `an object with ${Object.keys(sink).join(", ")}` : shorten(sink);
@@ -45,15 +56,14 @@ export async function writeToSink(session: FrameSession, plan: PlanNode, call: S
   const resolved = await session.resolve(plan, signal);
   const schema = withoutOrigins(resolved.schema);
   const partitionBy = call.partitionBy.map((name) => schema[indexOfName(schema, name)]?.name ?? name);
-  await session.keep(resolved, signal);
+  const { plan: prepared, run } = await session.prepare(query, resolved);
   const timestampMicros = nextTimestampMicros();
   const job: WriteJob = { id: randomUUID(), schema, mode, partitionBy, timestampMicros, stream, signal };
   const write: TableWrite<unknown, unknown> | undefined = await callStore(sink, () => sink.begin(job), signal);
   if (write === undefined) return 0;
   checkWrite(sink, write);
   try {
-    const run = { signal, onProgress, local: session.rowsOf(resolved) };
-    const { results, rowCount } = await engine.stage(resolved, { sink, job, write }, run);
+    const { results, rowCount } = await engine.stage(prepared, { sink, job, write }, run);
     throwIfAborted(signal);
     await callStore(sink, () => write.commit(results));
     return rowCount;

@@ -55,7 +55,11 @@ async function readBatches(
   const selected = frame.select(...columns.map((column, index) => column.as(`c${index}`)));
   const splits = await (selected as unknown as FrameActions).split(signal);
   const { host } = sessionOf(frame);
-  const batches = host.createRdd({ kind: "frame", as: "columns", open: () => Promise.resolve(splits) });
+  // Rows that workers keep can be lost. The function also keeps the frame, and so its stored rows, alive.
+  const isOnWorkers = splits.some((split) => "keptAs" in split);
+  const reopen = async (own?: AbortSignal): Promise<typeof splits> =>
+    isOnWorkers ? await (selected as unknown as FrameActions).split(own) : splits;
+  const batches = host.createRdd({ kind: "frame", as: "columns", open: reopen });
   const blocks = (batches as unknown as TransformationsHandle).operate(open) as unknown as Rdd<unknown>;
   return splits.length < host.slotCount() ? blocks.repartition(host.slotCount()) : blocks;
 }

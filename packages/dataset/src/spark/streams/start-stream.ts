@@ -1,5 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { FrameSession } from "../../frame/session/frame-host.ts";
+import type { FrameSession } from "../../frame/session/frame-session.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";
 import { checkStreamOptions } from "../../streaming/check-stream-options.ts";

@@ -21,7 +21,13 @@ export function tableStreamSink(sink: AnyTableSink, outputMode: OutputMode): Str
     async write({ batch, rows, signal }) {
       if (queryId === undefined || !(rows instanceof FrameActions)) throw new TypeError("the sink is not open");
       if (mode === "append" && (await rows.isEmpty())) return;
-      await writeToSink(rows.session, rows.plan, { sink, mode, partitionBy: [], stream: { queryId, batch }, signal });
+      await writeToSink(rows.session, rows.plan, {
+        sink,
+        mode,
+        partitionBy: [],
+        stream: { queryId, batch },
+        options: { signal },
+      });
     },
   };
 }

@@ -7,7 +7,7 @@ import type { AnyFrame } from "../../frame/columns/column-types.ts";
 import { createFrame } from "../../frame/data-frame-handle.ts";
 import { rowsInMemory } from "../../frame/rows/rows-in-memory.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import type { FrameSession } from "../../frame/session/frame-host.ts";
+import type { FrameSession } from "../../frame/session/frame-session.ts";
 import { createFrameReader, type CsvReadOptions } from "../../frame/io/frame-reader.ts";
 import { allowingNull, intType, typeText, type Schema } from "../../plan/data-type.ts";
 import { errorIn } from "../read-source.ts";

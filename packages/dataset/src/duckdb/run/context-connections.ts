@@ -1,0 +1,47 @@
+import { randomUUID } from "node:crypto";
+import { contextClosed } from "../../base/aborted.ts";
+import { sqlName } from "../../plan/functions/sql-type.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { addInstance, connectEngine } from "../connection/engine-instance.ts";
+import type { FrameEngineOptions, TaskConnectOptions } from "../stages/engine-options.ts";
+
+/** The connections of one context, and its instance of the engine if it has limits of its own. */
+export interface ContextConnections {
+  readonly taskOptions: TaskConnectOptions;
+  readonly isRemote: boolean;
+  readonly connect: (signal: AbortSignal | undefined) => Promise<EngineConnection>;
+  /** Connections that have not closed yet. */
+  readonly open: ReadonlySet<EngineConnection>;
+  /** Returns the table of a kept result. Contexts can share an instance, and each keeps its own copy of a frame. */
+  readonly tableOf: (id: string) => string;
+  readonly close: () => Promise<void>;
+}
+
+export function openContextConnections({ timeZone, limits, isRemote = false }: FrameEngineOptions): ContextConnections {
+  const instanceId = randomUUID();
+  const closeInstance = limits && addInstance(instanceId, limits);
+  const open = new Set<EngineConnection>();
+  let isClosed = false;
+  return {
+    // A detached job must have the same arguments when another process resumes it.
+    taskOptions: isRemote ? { timeZone } : { timeZone, instanceId },
+    isRemote,
+    open,
+    tableOf: (id) => sqlName(`${id}_${instanceId}`),
+    async connect(signal) {
+      const connection = isClosed ? undefined : await connectEngine({ timeZone, signal, instanceId });
+      if (connection === undefined || isClosed) {
+        await connection?.close();
+        throw contextClosed();
+      }
+      open.add(connection);
+      void connection.closed.then(() => open.delete(connection));
+      return connection;
+    },
+    async close() {
+      isClosed = true;
+      await Promise.all(Array.from(open, (connection) => connection.close()));
+      await closeInstance?.();
+    },
+  };
+}

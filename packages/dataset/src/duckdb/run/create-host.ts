@@ -1,0 +1,69 @@
+import type { QueryRun } from "../../frame/session/frame-engine.ts";
+import { deadlineOf } from "../../frame/session/query-signal.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import { fromEngine } from "../connection/engine-error.ts";
+import { useConnection } from "../connection/engine-instance.ts";
+import { lendJsFunctions } from "../connection/js-plan-functions.ts";
+import { batchesOf, openQuery } from "../connection/read-chunks.ts";
+import type { ScanFinder } from "../scan/scan-finder.ts";
+import { compilePlan } from "../sql/compile-plan.ts";
+import { withRoom } from "../sql/with-room.ts";
+import type { Compile, EngineHost, SqlSource } from "../stages/engine-host.ts";
+import { plannedTableOf } from "../tables/open-tables.ts";
+import type { ContextConnections } from "./context-connections.ts";
+import { openLeaves } from "./open-leaves.ts";
+
+/** Runs statements on the connections of a context. Each has its own connection, which ends with it. */
+export function createHost(connections: ContextConnections, scans: ScanFinder): EngineHost {
+  const { connect, tableOf, taskOptions, isRemote } = connections;
+  const find: EngineHost["find"] = async (scan, connection) =>
+    plannedTableOf(scan)?.found ?? (await scans.find(scan, connection));
+  const compile: Compile = async (plan, connection, { isWide = false, run } = {}) => {
+    if (run !== undefined) lendJsFunctions(plan, connection);
+    return compilePlan(plan, { ...(await openLeaves(plan, { connection, run, find, tableOf })), isWide });
+  };
+  const withConnection: EngineHost["withConnection"] = (use, signal) => useConnection(connect(signal), use);
+
+  /** Queries that group or sort overflow before their first rows, and run again. A later overflow is an error. */
+  const start = async <T>(source: SqlSource, { connection, run, use }: StartParts<T>): Promise<T> => {
+    if (run.onProgress !== undefined) await connection.followProgress(run.onProgress);
+    return await withRoom(async (isWide) => {
+      const sql = "kind" in source ? await compile(source, connection, { isWide, run }) : source.sql;
+      // Tells regular expressions in JavaScript when they must stop.
+      const deadline = sql.includes("tutti_deadline()") ? deadlineOf(run.signal) : undefined;
+      if (deadline !== undefined) await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(deadline)}`);
+      return await use(sql, connection);
+    });
+  };
+
+  return {
+    taskOptions,
+    isRemote,
+    withConnection,
+    find,
+    compile,
+    execute: (plan, use, run) => withConnection((connection) => start(plan, { connection, run, use }), run.signal),
+    async *stream(source, run, isShort = false) {
+      const connection = await connect(run.signal);
+      try {
+        const opened = await start(source, {
+          connection,
+          run,
+          use: (sql) => openQuery(sql, source.schema, { connection, isShort }),
+        });
+        yield* batchesOf(opened);
+      } catch (thrown) {
+        connection.throwIfEnded();
+        throw fromEngine(thrown);
+      } finally {
+        await connection.close();
+      }
+    },
+  };
+}
+
+interface StartParts<T> {
+  readonly connection: EngineConnection;
+  readonly run: QueryRun;
+  readonly use: (sql: string, connection: EngineConnection) => Promise<T>;
+}

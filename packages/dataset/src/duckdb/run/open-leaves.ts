@@ -1,0 +1,76 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryRun } from "../../frame/session/frame-engine.ts";
+import type { ScanNode } from "../../plan/plan-node.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { walkPlan } from "../../plan/walk-plan.ts";
+import type { EngineConnection } from "../connection/engine-connection.ts";
+import type { FoundScan } from "../scan/scan-format.ts";
+import { scanSql } from "../scan/scan.ts";
+import type { LeafCompiler } from "../sql/compile-plan.ts";
+import { emptySql } from "../sql/exchange-columns.ts";
+import type { EngineHost } from "../stages/engine-host.ts";
+import { storedRowsSql } from "../stored/stored-rows-sql.ts";
+import { plannedTableOf } from "../tables/open-tables.ts";
+
+interface LeafParts extends Pick<EngineHost, "find"> {
+  readonly connection: EngineConnection;
+  /** undefined: the query does not run on this connection, so nothing is loaded. */
+  readonly run?: QueryRun | undefined;
+  /** undefined: only the columns of the query are needed, so kept results and rows of the program need not exist. */
+  readonly tableOf?: (id: string) => string;
+}
+
+/** Finds the data of the leaves of a plan, and makes it readable for a connection. */
+export async function openLeaves(
+  plan: ResolvedPlan,
+  { connection, run, find, tableOf }: LeafParts,
+): Promise<LeafCompiler> {
+  const found = new Map<ScanNode, FoundScan>();
+  const loaded = new Map<ScanNode, string | undefined>();
+  for (const [scan, columns] of columnsOfScans(plan)) {
+    if (run !== undefined) loaded.set(scan, await plannedTableOf(scan)?.rows?.load(run));
+    const one = await find(scan, connection);
+    if (run !== undefined) await one.fetch?.([...columns], { ...run, engine: connection });
+    found.set(scan, one);
+  }
+  const localIds = new Set<string>();
+  walkPlan(plan, (node) => void (node.kind === "local" && localIds.add(node.attachment.id)));
+  const storedFiles = new Map<string, readonly string[]>();
+  for (const id of localIds) {
+    const rows = run?.local.get(id);
+    if (rows?.columns !== undefined) connection.loans.lendRows(id, rows);
+    else if (rows !== undefined) storedFiles.set(id, await rows.files(run?.signal));
+  }
+  return {
+    leaf(leaf) {
+      if (leaf.kind === "scan") {
+        const scan = found.get(leaf.scan);
+        if (scan === undefined) throw new DatasetError("invalid-plan", "the files of a scan were not resolved");
+        return loaded.get(leaf.scan) ?? scanSql(leaf.scan, scan, { fields: leaf.schema });
+      }
+      if (leaf.kind === "input") return `SELECT * FROM "${leaf.name}"`;
+      if (tableOf === undefined) return emptySql(leaf.schema);
+      if (leaf.kind === "kept") return `SELECT * FROM ${tableOf(leaf.attachment)}`;
+      const files = storedFiles.get(leaf.attachment.id);
+      if (files !== undefined) return storedRowsSql(leaf, files);
+      const names = leaf.columns.map((index, position) => `c${index} AS c${position}`);
+      return `SELECT ${names.join(", ")} FROM tutti_local('${leaf.attachment.id}', '${leaf.columns.join(",")}')`;
+    },
+  };
+}
+
+export function scansIn(plan: ResolvedPlan): readonly ScanNode[] {
+  return [...columnsOfScans(plan).keys()];
+}
+
+/** Returns the scans of a plan with the columns that it reads. */
+function columnsOfScans(plan: ResolvedPlan): ReadonlyMap<ScanNode, ReadonlySet<string>> {
+  const scans = new Map<ScanNode, Set<string>>();
+  walkPlan(plan, (node) => {
+    if (node.kind !== "scan") return;
+    const columns = scans.get(node.scan) ?? new Set();
+    for (const { name } of node.schema) columns.add(name);
+    scans.set(node.scan, columns);
+  });
+  return scans;
+}

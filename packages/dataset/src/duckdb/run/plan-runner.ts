@@ -1,0 +1,133 @@
+import { throwIfAborted } from "../../base/aborted.ts";
+import { attemptName } from "../../files/attempt-name.ts";
+import { writeDirectory } from "../../files/output-directory.ts";
+import { writeFile } from "../../files/output-file.ts";
+import type { QueryRun, SaveTarget, StagedRows } from "../../frame/session/frame-engine.ts";
+import type { ColumnBatch } from "../../plan/column-batch.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { isBlocking, rowsMaxOf } from "../../plan/row-bound.ts";
+import { streamedRowsMin } from "../connection/read-chunks.ts";
+import { checkWhole, endsAtLimit } from "../scan/compressed-scans.ts";
+import { locateError } from "../scan/locate-error.ts";
+import type { ScanFinder } from "../scan/scan-finder.ts";
+import type { TextCopies } from "../scan/text-copies.ts";
+import type { EngineHost } from "../stages/engine-host.ts";
+import type { PartitionedRuns } from "../stages/partitioned-runs.ts";
+import { stageRows, type Staging } from "../tables/stage-rows.ts";
+import { copyTo, filesOfQuery, type CopiedFile, type CopyTarget, type WrittenFiles } from "../write/copy-files.ts";
+import { fileFormOf } from "../write/file-form.ts";
+import { scansIn } from "./open-leaves.ts";
+
+export interface RunnerTools {
+  readonly host: EngineHost;
+  readonly scans: ScanFinder;
+  readonly copies: TextCopies;
+  /** undefined: every plan runs as a single stage. */
+  readonly stages: PartitionedRuns | undefined;
+}
+
+/** Runs one plan whose files and tables are fixed, as a whole or in stages. */
+export class PlanRunner {
+  readonly #plan: ResolvedPlan;
+  readonly #run: QueryRun;
+  readonly #tools: RunnerTools;
+
+  constructor(plan: ResolvedPlan, run: QueryRun, tools: RunnerTools) {
+    this.#plan = plan;
+    this.#run = run;
+    this.#tools = tools;
+  }
+
+  /** Returns the result in batches, one for each chunk of the engine. Leaving the loop ends the query. */
+  async *batches(): AsyncGenerator<ColumnBatch> {
+    const [plan, run, { host, stages }] = [this.#plan, this.#run, this.#tools];
+    let rowCount = 0;
+    try {
+      const physical = await stages?.cut(plan, run);
+      const rowsMax = rowsMaxOf(plan, (id) => run.local.get(id)?.rowCount);
+      const isShort = rowsMax < streamedRowsMin || (run.keepsAllRows === true && isBlocking(plan));
+      for await (const batch of (physical && stages?.run(physical, run)) ?? host.stream(plan, run, isShort)) {
+        rowCount += batch.rowCount;
+        yield batch;
+      }
+    } catch (thrown) {
+      await this.#recover(thrown, { mayRepeat: rowCount === 0 });
+      return yield* this.batches();
+    }
+    if (rowCount < rowsMaxOf(plan) || !endsAtLimit(plan)) await this.#checkFiles();
+  }
+
+  /** Runs work that reads all rows of the plan. */
+  async readAll<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      await this.#checkFiles();
+      return await work();
+    } catch (thrown) {
+      await this.#recover(thrown, { mayRepeat: true });
+      return await this.readAll(work);
+    }
+  }
+
+  async save(target: SaveTarget): Promise<number> {
+    const { directory: output, mode, options } = target;
+    const { signal } = this.#run;
+    const into = (directory: string): CopyTarget => ({ form: fileFormOf(this.#plan.schema, target), directory });
+    if (options.singleFile === true)
+      return await writeFile(output, mode, (pending) => this.readAll(() => this.#copyWhole(into(pending))), signal);
+    const written = await writeDirectory(
+      output,
+      mode,
+      (pending) => this.readAll(() => this.#copy(into(pending))),
+      signal,
+    );
+    return written?.rowCount ?? 0;
+  }
+
+  async stage(staging: Staging): Promise<StagedRows> {
+    const [plan, run, { host, stages }] = [this.#plan, this.#run, this.#tools];
+    await this.#checkFiles();
+    const physical = await stages?.cut(plan, run);
+    if (stages !== undefined && physical !== undefined) return await stages.stage(physical, staging, run);
+    const { signal } = run;
+    return await host.execute(
+      plan,
+      (query, connection) => stageRows(query, staging, { connection, partition: 0, signal }),
+      run,
+    );
+  }
+
+  async #copy(target: CopyTarget): Promise<WrittenFiles> {
+    const { stages } = this.#tools;
+    const physical = await stages?.cut(this.#plan, this.#run, target.form.hasOneWriter);
+    if (stages !== undefined && physical !== undefined) return await stages.copy(physical, target, this.#run);
+    return filesOfQuery(await this.#copyWhole(target), target.form);
+  }
+
+  /** Writes the result with a single task. */
+  #copyWhole(target: CopyTarget): Promise<CopiedFile> {
+    const task = { ...target, attempt: attemptName({ partition: 0, attempt: 0 }), signal: this.#run.signal };
+    return this.#tools.host.execute(this.#plan, (query, connection) => copyTo(query, task, connection), this.#run);
+  }
+
+  /** Checks compressed files before a result counts as complete, because the engine reads truncated ones without an error. */
+  async #checkFiles(): Promise<void> {
+    const { withConnection, find } = this.#tools.host;
+    const scans = scansIn(this.#plan).filter((scan) => scan.format !== "parquet");
+    if (scans.length === 0) return;
+    await withConnection(async (engine) => {
+      for (const scan of scans) await checkWhole(await find(scan, engine), { ...this.#run, engine });
+    }, this.#run.signal);
+  }
+
+  /**
+   * Returns if the engine can read a file after all, in a copy or with larger buffers. Otherwise it throws the error, for a read with
+   * its file and line.
+   */
+  async #recover(thrown: unknown, { mayRepeat }: { readonly mayRepeat: boolean }): Promise<void> {
+    const { host, scans, copies } = this.#tools;
+    throwIfAborted(this.#run.signal);
+    if (copies.learnFrom(thrown) && mayRepeat) return scans.clear();
+    const place = { scans: scansIn(this.#plan), find: host.find };
+    throw await host.withConnection((connection) => locateError(thrown, { ...place, connection }), this.#run.signal);
+  }
+}

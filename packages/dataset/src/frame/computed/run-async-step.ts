@@ -1,0 +1,133 @@
+import { throwIfAborted } from "../../base/aborted.ts";
+import { createPacer } from "../../base/create-pacer.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { shorten } from "../../base/shorten.ts";
+import type { Row } from "../columns/column-types.ts";
+import { createQueryController } from "../session/query-signal.ts";
+import type { AsyncStep } from "./map-async.ts";
+
+/** Rows whose results may wait for that of a slower, earlier call. */
+const aheadRowsMax = 2048;
+
+/** Calls a function for all rows, and returns its results in their order. After a failure, starts no more calls. */
+export async function* runAsyncStep(
+  open: (signal: AbortSignal) => AsyncIterable<readonly Row[]>,
+  step: AsyncStep,
+  outer: AbortSignal,
+): AsyncGenerator<readonly Row[]> {
+  const calls = new OrderedCalls(step, outer);
+  const pendingMax = step.concurrency + Math.ceil(aheadRowsMax / step.batchSize);
+  const pace = createPacer();
+  let input: Row[] = [];
+  try {
+    for await (const rows of open(calls.signal)) {
+      for (const row of rows) {
+        if (input.push(row) < step.batchSize) continue;
+        calls.start(input);
+        input = [];
+        while (calls.runningCount >= step.concurrency || calls.pendingCount >= pendingMax)
+          yield await calls.nextResults();
+        await pace();
+      }
+    }
+    if (input.length > 0) calls.start(input);
+    while (calls.pendingCount > 0) yield await calls.nextResults();
+  } catch (thrown) {
+    calls.throwIfEnded();
+    throw thrown;
+  } finally {
+    calls.close();
+  }
+}
+
+/** The calls of one step whose results have not been taken. */
+class OrderedCalls {
+  /** Aborts when a call fails, or when the query ends before all calls have. */
+  readonly signal: AbortSignal;
+  runningCount: number = 0;
+  readonly #step: AsyncStep;
+  readonly #outer: AbortSignal;
+  readonly #controller: AbortController;
+  readonly #pending: { rows?: readonly Row[] }[] = [];
+  #wake: (() => void) | undefined;
+
+  constructor(step: AsyncStep, outer: AbortSignal) {
+    throwIfAborted(outer);
+    this.#step = step;
+    this.#outer = outer;
+    this.#controller = createQueryController(outer);
+    this.signal = this.#controller.signal;
+    outer.addEventListener("abort", this.#followOuter);
+  }
+
+  get pendingCount(): number {
+    return this.#pending.length;
+  }
+
+  start(input: readonly Row[]): void {
+    this.throwIfEnded();
+    const result: { rows?: readonly Row[] } = {};
+    this.#pending.push(result);
+    this.runningCount += 1;
+    callStep(input, this.#step, this.signal).then(
+      (rows) => {
+        result.rows = rows;
+        this.runningCount -= 1;
+        this.#wake?.();
+      },
+      (thrown: unknown) => this.#abort(thrown),
+    );
+  }
+
+  /** Takes the results that have no running call before them. If there are none, it first waits for the end of any call. */
+  async nextResults(): Promise<readonly Row[]> {
+    if (this.#pending[0]?.rows === undefined && !this.signal.aborted)
+      await new Promise<void>((wake) => (this.#wake = wake));
+    this.throwIfEnded();
+    const end = this.#pending.findIndex(({ rows }) => rows === undefined);
+    return this.#pending.splice(0, end < 0 ? Infinity : end).flatMap(({ rows = [] }) => rows);
+  }
+
+  throwIfEnded(): void {
+    throwIfAborted(this.#outer);
+    this.signal.throwIfAborted();
+  }
+
+  close(): void {
+    this.#outer.removeEventListener("abort", this.#followOuter);
+    if (this.runningCount > 0) this.#abort(undefined);
+  }
+
+  #abort(reason: unknown): void {
+    this.#controller.abort(reason);
+    this.#wake?.();
+  }
+
+  readonly #followOuter = (): void => this.#abort(this.#outer.reason);
+}
+
+async function callStep(
+  input: readonly Row[],
+  { method, call, batchSize }: AsyncStep,
+  signal: AbortSignal,
+): Promise<readonly Row[]> {
+  const output = await call(input, { signal }).catch((cause: unknown) => {
+    const what = batchSize === 1 ? shorten(input[0]) : `${input.length} rows`;
+    throw new DatasetError("task-failed", `the function of ${method} failed for ${what}: ${String(cause)}`, { cause });
+  });
+  return rowsIn(output, method);
+}
+
+function rowsIn(output: unknown, method: string): readonly Row[] {
+  const isList = typeof output === "object" && output !== null && Symbol.iterator in output;
+  const rows = isList ? [...(output as Iterable<unknown>)] : undefined;
+  const wrong = rows?.findIndex(
+    (row) => typeof row !== "object" || row === null || Array.isArray(row) || row instanceof Promise,
+  );
+  if (rows !== undefined && wrong === -1) return rows as readonly Row[];
+  const wanted = method === "mapAsync" ? "an object; to drop or add rows, use mapBatchesAsync" : "an array of objects";
+  throw new DatasetError(
+    "type-mismatch",
+    `the function of ${method} returned ${shorten(rows === undefined ? output : rows[wrong ?? 0])}, but must resolve to ${wanted}`,
+  );
+}

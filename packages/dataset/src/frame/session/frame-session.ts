@@ -1,0 +1,103 @@
+import { createSpools, type Spools } from "../../files/spool.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import type { Attachment, PlanNode } from "../../plan/plan-node.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { readPivotValues } from "../groups/pivot-values.ts";
+import { AttachedRows, type ComputeRows } from "./attached-rows.ts";
+import type { EngineUsage, FrameEngine, LocalRows, QueryRun } from "./frame-engine.ts";
+import type { FrameHost } from "./frame-host.ts";
+import { KeptResults } from "./kept-results.ts";
+import { createPlanAnalysis, type PlanAnalysis } from "./plan-analysis.ts";
+import { RunningQueries } from "./running-queries.ts";
+import type { RunningQuery } from "./running-query.ts";
+
+/** A query that the engine can run now. */
+export interface PreparedQuery {
+  readonly engine: FrameEngine;
+  readonly plan: ResolvedPlan;
+  readonly run: QueryRun;
+}
+
+/** The state of the frames of a context: their plans, their rows and their running queries. */
+export interface FrameSession extends PlanAnalysis {
+  readonly host: FrameHost;
+  readonly queries: RunningQueries;
+  /** Stores a buffer or a stream, and returns the paths of a scan for it. */
+  readonly spool: Spools["add"];
+  /** Computes the cached frames and deferred rows that a query reads. */
+  readonly prepare: (query: RunningQuery, resolved: ResolvedPlan) => Promise<PreparedQuery>;
+  /** Computes the same for a plan that runs later. */
+  readonly keep: (plan: ResolvedPlan, signal: AbortSignal | undefined) => Promise<void>;
+  /** Returns the rows from JavaScript that a plan reads, without those that a query would compute first. */
+  readonly presentRowsOf: (plan: ResolvedPlan) => ReadonlyMap<string, LocalRows>;
+  /** Creates a plan for rows from JavaScript. The rows live as long as the plan. */
+  readonly local: (rows: LocalRows) => PlanNode;
+  /** Like `local`, for rows that are computed when a query first needs them. */
+  readonly later: (schema: Schema, compute: ComputeRows) => PlanNode;
+  /** Returns the number of rows of a kept result. undefined: it is not computed yet, or the engine does not tell. */
+  readonly keptRowCount: (attachment: string) => number | undefined;
+  readonly release: (...attachments: readonly string[]) => Promise<void>;
+  readonly usage: () => Promise<EngineUsage & { readonly cachedCount: number; readonly storedBytes: number }>;
+  /** Ends the running queries, and releases everything. */
+  readonly close: () => Promise<void>;
+}
+
+export function createFrameSession(host: FrameHost): FrameSession {
+  const spools = createSpools();
+  const rows = new AttachedRows();
+  const kept = new KeptResults(host, rows);
+  const queries = new RunningQueries(host.observer);
+  const { closing } = queries;
+  const analysis = createPlanAnalysis(host, {
+    spools,
+    closing,
+    readValues: (values, signal) =>
+      kept.use(values, signal, async (plan) =>
+        readPivotValues((await host.engine()).run(plan, { signal, local: rows.allOf(plan) })),
+      ),
+  });
+  const newAttachment = (): Attachment => Object.freeze({ id: host.newKey() });
+  return {
+    ...analysis,
+    host,
+    queries,
+    spool(content, options) {
+      host.checkOpen();
+      return spools.add(content, options);
+    },
+    async prepare(query, resolved) {
+      const { signal, call } = query;
+      const plan = await kept.compute(resolved, query);
+      return {
+        engine: await host.engine(),
+        plan,
+        run: { signal, onProgress: call.options.onProgress, local: rows.allOf(plan) },
+      };
+    },
+    keep: (plan, signal = closing) => kept.use(plan, signal, () => Promise.resolve()),
+    presentRowsOf: (plan) => rows.presentOf(plan),
+    local(given) {
+      const attachment = newAttachment();
+      rows.attach(attachment, given);
+      return analysis.node({ kind: "local", attachment, schema: given.schema, rowCount: given.rowCount });
+    },
+    later(schema, compute) {
+      const attachment = newAttachment();
+      rows.attachLater(attachment, compute);
+      return analysis.node({ kind: "local", attachment, schema, rowCount: 0 });
+    },
+    keptRowCount: (attachment) => kept.rowCountOf(attachment),
+    release: (...attachments) => kept.release(attachments),
+    async usage() {
+      const engine = closing.aborted ? undefined : await host.loadedEngine();
+      const ofEngine = (await engine?.usage?.()) ?? { memoryBytes: 0, spilledBytes: 0 };
+      return { ...ofEngine, cachedCount: kept.count, storedBytes: rows.storedBytes };
+    },
+    async close() {
+      await queries.close();
+      await kept.close();
+      await (await host.loadedEngine())?.close?.();
+      await Promise.all([rows.close(), spools.close()]);
+    },
+  };
+}

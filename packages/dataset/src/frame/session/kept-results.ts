@@ -1,0 +1,134 @@
+import { warnOnce } from "@tutti/stdx";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { optimize } from "../../plan/rules/optimize.ts";
+import { foldPlan, mapPlan, walkPlan } from "../../plan/walk-plan.ts";
+import type { AttachedRows } from "./attached-rows.ts";
+import type { FrameHost } from "./frame-host.ts";
+import { SharedWork } from "./shared-work.ts";
+
+type KeptPlan = Extract<ResolvedPlan, { kind: "kept" }>;
+
+interface KeptResult {
+  readonly attachment: string;
+  /** Its id in the engine. It differs from the attachment only if a released result of the same frame still has readers. */
+  readonly id: string;
+  /** Gives the number of rows, if the engine tells. */
+  readonly work: SharedWork<number | undefined>;
+  /** Number of queries that compute or read it. */
+  readerCount: number;
+}
+
+/** A query that reads kept results. They stay until it has ended, even if their frames are released. */
+export interface KeptReader {
+  readonly signal: AbortSignal;
+  readonly ended: Promise<unknown>;
+}
+
+/** The results that the engine keeps for a context: cached frames, and the states of streams. */
+export class KeptResults {
+  readonly #host: FrameHost;
+  readonly #rows: AttachedRows;
+  /** By attachment, without the released ones. */
+  readonly #current: Map<string, KeptResult> = new Map();
+  /** By id, until they are dropped. */
+  readonly #all: Map<string, KeptResult> = new Map();
+  #lastDrop: Promise<void> = Promise.resolve();
+
+  constructor(host: FrameHost, rows: AttachedRows) {
+    this.#host = host;
+    this.#rows = rows;
+  }
+
+  get count(): number {
+    return [...this.#all.values()].filter(({ work }) => work.done !== undefined).length;
+  }
+
+  rowCountOf(attachment: string): number | undefined {
+    return this.#current.get(attachment)?.work.done?.value;
+  }
+
+  /** Computes the kept results and the deferred rows that a plan reads. Returns the plan that the engine must run. */
+  async compute(plan: ResolvedPlan, { signal, ended }: KeptReader): Promise<ResolvedPlan> {
+    await this.#rows.compute(plan, signal);
+    const results = new Map<string, KeptResult>();
+    walkPlan(plan, (node) => void (node.kind === "kept" && results.set(node.attachment, this.#resultOf(node))));
+    if (results.size === 0) return plan;
+    for (const result of results.values()) result.readerCount += 1;
+    // `close` tries again what cannot be dropped here.
+    ended.then(() => this.#letGo([...results.values()])).catch(() => undefined);
+    for (const { work } of results.values()) await work.result(signal);
+    if ([...results].every(([attachment, { id }]) => id === attachment)) return plan;
+    return foldPlan<ResolvedPlan>(plan, (node, madeOf) =>
+      node.kind === "kept"
+        ? { ...node, attachment: results.get(node.attachment)?.id ?? node.attachment }
+        : mapPlan(node, madeOf),
+    );
+  }
+
+  /** Like `compute` for work outside a query. The results stay until `use` has settled. */
+  async use<T>(plan: ResolvedPlan, signal: AbortSignal, use: (plan: ResolvedPlan) => Promise<T>): Promise<T> {
+    const { promise: ended, resolve } = Promise.withResolvers<void>();
+    return await this.compute(plan, { signal, ended }).then(use).finally(resolve);
+  }
+
+  /** Later queries compute these results again. */
+  async release(attachments: readonly string[]): Promise<void> {
+    const results = attachments.flatMap((attachment) => this.#current.get(attachment) ?? []);
+    for (const attachment of attachments) this.#current.delete(attachment);
+    await this.#dropUnused(results);
+  }
+
+  async close(): Promise<void> {
+    this.#current.clear();
+    await this.#drop([...this.#all.values()]);
+  }
+
+  #resultOf({ attachment, input, isState }: KeptPlan): KeptResult {
+    const known = this.#current.get(attachment);
+    if (known !== undefined) return known;
+    if (isState === true)
+      warnOnce(
+        "the frame of a batch was read after its sink had returned, so the result ignores the rows of earlier batches; await the frame's action in the sink",
+      );
+    const id = this.#all.has(attachment) ? this.#host.newKey() : attachment;
+    // Without its input, a computed result keeps neither the plans of earlier batches nor their rows alive.
+    let pending: ResolvedPlan | undefined = input;
+    const work = new SharedWork(async (signal) => {
+      const engine = await this.#host.engine();
+      const keep = (plan: ResolvedPlan): Promise<number | undefined> =>
+        engine.keep(plan, id, { signal, local: this.#rows.allOf(plan) });
+      const rowCount = await this.use(optimize(pending as ResolvedPlan), signal, keep);
+      pending = undefined;
+      return rowCount;
+    });
+    const result = { attachment, id, work, readerCount: 0 };
+    this.#current.set(attachment, result);
+    this.#all.set(id, result);
+    return result;
+  }
+
+  async #letGo(results: readonly KeptResult[]): Promise<void> {
+    for (const result of results) result.readerCount -= 1;
+    await this.#dropUnused(results);
+  }
+
+  /** Drops the results without readers that are released or have failed. */
+  async #dropUnused(results: readonly KeptResult[]): Promise<void> {
+    const isCurrent = (result: KeptResult): boolean => this.#current.get(result.attachment) === result;
+    const unused = results.filter((one) => one.readerCount === 0 && !(isCurrent(one) && one.work.done));
+    for (const { attachment } of unused.filter(isCurrent)) this.#current.delete(attachment);
+    await this.#drop(unused);
+  }
+
+  /** Drops run in turn, because two drops of one table conflict. */
+  #drop(results: readonly KeptResult[]): Promise<void> {
+    if (results.length === 0) return Promise.resolve();
+    const dropping = this.#lastDrop.then(async () => {
+      const ids = results.filter(({ id, work }) => this.#all.has(id) && work.done).map(({ id }) => id);
+      if (ids.length > 0) await (await this.#host.loadedEngine())?.drop(ids);
+      for (const { id } of results) this.#all.delete(id);
+    });
+    this.#lastDrop = dropping.catch(() => undefined);
+    return dropping;
+  }
+}

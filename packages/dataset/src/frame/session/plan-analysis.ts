@@ -1,0 +1,164 @@
+import { throwIfAborted } from "../../base/aborted.ts";
+import { callSite } from "../../base/call-site.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { frameTooDeep, isStackOverflow } from "../../base/too-deep.ts";
+import type { Spools } from "../../files/spool.ts";
+import {
+  analyzePlan,
+  analyzeSqlText,
+  SchemaUnknown,
+  type AnalyzerEnvironment,
+  type SqlNode,
+} from "../../plan/analyze/analyze-plan.ts";
+import { OuterUnknown } from "../../plan/analyze/scope.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import type { LiteralValue } from "../../plan/expression.ts";
+import { leavesOf } from "../../plan/leaves.ts";
+import type { PlanNode, PlanShape } from "../../plan/plan-node.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { optimize } from "../../plan/rules/optimize.ts";
+import { walkPlan } from "../../plan/walk-plan.ts";
+import { withPivotLists } from "../groups/pivot-lists.ts";
+import { pivotValuesPlan } from "../groups/pivot-values.ts";
+import { withOwnScan, withWholeScans, type ScanConditions } from "../io/scan-schemas.ts";
+import { withColumnNames } from "../sql/aliases-in-text.ts";
+import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
+import type { FrameHost } from "./frame-host.ts";
+import { untilAborted } from "./query-signal.ts";
+
+/** Analyzes the plans of a context, and remembers the columns of their files and SQL texts. */
+export interface PlanAnalysis {
+  /** Creates a frozen plan node with the position of the caller. Checks it immediately if all its columns are known. */
+  readonly node: (shape: PlanShape) => PlanNode;
+  /** Looks up the files of a plan, and returns the analyzed and optimized plan. */
+  readonly resolve: (plan: PlanNode, signal?: AbortSignal) => Promise<ResolvedPlan>;
+  readonly analyze: (plan: PlanNode, signal?: AbortSignal) => Promise<ResolvedPlan>;
+  /** Returns the columns of a plan without reading anything. undefined: they depend on files or SQL text that no query has looked at. */
+  readonly knownSchemaOf: (plan: PlanNode) => Schema | undefined;
+}
+
+interface AnalysisParts {
+  readonly spools: Spools;
+  /** The signal of calls without one. */
+  readonly closing: AbortSignal;
+  /** Runs the query for the values of a pivot. */
+  readonly readValues: (plan: ResolvedPlan, signal: AbortSignal) => Promise<readonly LiteralValue[]>;
+}
+
+/** Returns the columns of the rows in memory that a plan reads. To describe a text, the engine needs no rows. */
+function columnsIn(plan: ResolvedPlan): ReadonlyMap<string, RowsInMemory> {
+  const found = new Map<string, RowsInMemory>();
+  walkPlan(plan, (one) => {
+    if (one.kind !== "local") return;
+    found.set(one.attachment.id, { schema: one.schema, rowCount: 0, columns: one.schema.map(() => []) });
+  });
+  return found;
+}
+
+export function createPlanAnalysis(host: FrameHost, { spools, closing, readValues }: AnalysisParts): PlanAnalysis {
+  const schemas = new WeakMap<PlanNode, Schema>();
+  const sqlParts = new WeakMap<PlanNode, readonly string[]>();
+  const pivotValues = new WeakMap<PlanNode, readonly LiteralValue[]>();
+  const conditions: ScanConditions = new WeakMap();
+  let environment: AnalyzerEnvironment = {
+    schemaOf: (node) => schemas.get(node),
+    sqlPartsOf: (node) => sqlParts.get(node),
+    pivotValuesOf: (node) => pivotValues.get(node),
+    known: new WeakMap(),
+  };
+
+  const node = (shape: PlanShape): PlanNode => {
+    host.checkOpen();
+    const site = shape.kind === "analyzed" || shape.kind === "local" ? undefined : callSite();
+    const state = { schemas, conditions };
+    const plan = withWholeScans(
+      withOwnScan(Object.freeze(site === undefined ? shape : { ...shape, site }), state),
+      state,
+    );
+    try {
+      analyzePlan(plan, environment);
+    } catch (thrown) {
+      if (isStackOverflow(thrown)) throw frameTooDeep(thrown);
+      if (!(thrown instanceof SchemaUnknown || thrown instanceof OuterUnknown)) throw thrown;
+    }
+    return plan;
+  };
+
+  const pivotValuesIn = (query: PlanNode, signal: AbortSignal): Promise<readonly LiteralValue[]> =>
+    readValues(optimize(analyzePlan(query, environment)), signal);
+
+  /** Returns the parts of a text. In a `filter` or a `selectExpr` they can name columns by the aliases of frames. */
+  const withoutAliases = ({ parts, holes: [input], isNarrow }: SqlNode, engine: FrameEngine): readonly string[] => {
+    if (isNarrow !== true || input?.kind !== "frame") return parts;
+    const { schema } = analyzePlan(input.plan, environment);
+    return parts.map((part) => withColumnNames(part, schema, engine.nameQuote ?? '"'));
+  };
+
+  /** Adds the leaves whose columns it infers to `inferred`. */
+  const look = async (plan: PlanNode, signal: AbortSignal, inferred: PlanNode[]): Promise<void> => {
+    const engine = await host.engine();
+    for (const leaf of leavesOf(plan)) {
+      if (leaf.kind === "scan") engine.forgetFiles?.(leaf);
+      const storing = leaf.kind === "scan" ? spools.whenStored(leaf.paths) : undefined;
+      if (storing !== undefined) await untilAborted(() => storing, signal);
+      if (schemas.has(leaf) || (leaf.kind === "scan" && leaf.schema !== undefined)) continue;
+      if (!pivotValues.has(leaf)) inferred.push(leaf);
+      if (leaf.kind === "scan") {
+        schemas.set(
+          leaf,
+          await engine.schemaOf(leaf, { signal, local: new Map(), conditions: conditions.get(leaf) ?? [] }),
+        );
+      } else if (leaf.kind === "aggregate") {
+        if (pivotValues.has(leaf)) continue;
+        pivotValues.set(leaf, await pivotValuesIn(pivotValuesPlan(leaf), signal));
+      } else if (leaf.kind === "sql") {
+        const valuesOf = async (query: PlanNode): Promise<readonly LiteralValue[]> => {
+          await look(query, signal, inferred);
+          return await pivotValuesIn(query, signal);
+        };
+        const named = { ...leaf, parts: withoutAliases(leaf, engine) };
+        const listed = engine.partsOf === undefined ? named.parts : await withPivotLists(named, valuesOf);
+        const text = analyzeSqlText({ ...leaf, parts: listed }, environment);
+        const parts = (await engine.partsOf?.(text, signal)) ?? text.parts;
+        sqlParts.set(leaf, parts);
+        schemas.set(leaf, await engine.schemaOf({ ...text, parts }, { signal, local: columnsIn(text) }));
+      }
+    }
+  };
+
+  const analyze = async (plan: PlanNode, signal: AbortSignal, inferred: PlanNode[]): Promise<ResolvedPlan> => {
+    try {
+      await look(plan, signal, inferred);
+      return analyzePlan(plan, environment);
+    } catch (thrown) {
+      if (thrown instanceof OuterUnknown) throw new DatasetError("invalid-plan", thrown.message);
+      throwIfAborted(signal);
+      if (!(thrown instanceof DatasetError)) throw thrown;
+      // The query may need a column or a type that only the excluded files show.
+      const narrowed = inferred.filter((leaf) => leaf.kind === "scan" && conditions.delete(leaf));
+      if (narrowed.length === 0) throw thrown;
+      for (const leaf of inferred) for (const known of [schemas, pivotValues]) known.delete(leaf);
+      environment = { ...environment, known: new WeakMap() };
+      return await analyze(plan, signal, inferred);
+    }
+  };
+
+  return {
+    node,
+    analyze: async (plan, signal = closing) => {
+      const inferred: PlanNode[] = [];
+      const analyzed = await analyze(plan, signal, inferred);
+      const engine = await host.loadedEngine();
+      for (const leaf of inferred) if (leaf.kind === "scan") engine?.forgetFiles?.(leaf);
+      return analyzed;
+    },
+    resolve: async (plan, signal = closing) => {
+      try {
+        return optimize(await analyze(plan, signal, []));
+      } catch (thrown) {
+        throw isStackOverflow(thrown) ? frameTooDeep(thrown) : thrown;
+      }
+    },
+    knownSchemaOf: (plan) => environment.known.get(plan)?.schema,
+  };
+}

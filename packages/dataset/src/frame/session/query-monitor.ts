@@ -1,0 +1,128 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { EventSource, JobEvents } from "@tutti/runtime";
+import { guardLogger, prometheusMetric, warningSinks, type WithWarningSinks } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { jobLabel } from "../../base/job-label.ts";
+import type { Logger } from "../../base/logger.ts";
+import type { FrameSession } from "./frame-session.ts";
+import type { QueryObserver } from "./running-queries.ts";
+import type { RunningQuery } from "./running-query.ts";
+
+/** The emitter behind an executor's events. A program's own executor may have none. */
+interface Emitter extends EventSource<JobEvents> {
+  emit?<Name extends keyof JobEvents>(name: Name, ...event: JobEvents[Name]): unknown;
+  listenerCount?(name: keyof JobEvents): number;
+}
+
+/** A warning that recurs is logged again after this time. */
+const warningEveryMs = 60_000;
+/** The caller has ended these queries, so they are no failures for an operator. */
+const endedByCaller: ReadonlySet<string> = new Set(["canceled", "executor-closed"]);
+
+/** Contexts can share an executor and its events, so ids are unique in the thread. */
+let queryCount = 0;
+
+/** Reports the queries of a context as events, log messages and metrics. */
+export class QueryMonitor implements QueryObserver {
+  readonly #emitter: Emitter;
+  readonly #logger: Logger | undefined;
+  readonly #countsByOutcome: Map<string, number> = new Map([["succeeded", 0]]);
+  readonly #totals: Record<"durationMs" | "queuedMs" | "rowCount", number> = {
+    durationMs: 0,
+    queuedMs: 0,
+    rowCount: 0,
+  };
+  readonly #warned: Set<string> = new Set();
+  #warnedSinceMs: number = 0;
+
+  constructor(events: EventSource<JobEvents>, logger: Logger | undefined) {
+    this.#emitter = events;
+    this.#logger = logger ? guardLogger(logger) : undefined;
+  }
+
+  /** Sends the warnings of a step to the logger. Without loggers there is no asynchronous context, which would cost time. */
+  around<T>(step: () => T): T {
+    const global = globalThis as WithWarningSinks;
+    if (this.#logger !== undefined) global[warningSinks] ??= new AsyncLocalStorage();
+    const sinks = global[warningSinks];
+    return sinks === undefined ? step() : sinks.run(this.#logger && this.#warn, step);
+  }
+
+  onStart(query: RunningQuery): ReturnType<QueryObserver["onStart"]> {
+    const { name } = query.call;
+    const isHeard = (["queryStarted", "queryFinished"] as const).some((one) => this.#emitter.listenerCount?.(one));
+    // The call site costs a stack trace.
+    const about = { queryId: (queryCount += 1), name, label: isHeard || this.#logger ? jobLabel(name) : name };
+    const startedMs = performance.now();
+    this.#emitter.emit?.("queryStarted", { ...about, atMs: startedMs });
+    return (failure) => {
+      const atMs = performance.now();
+      const error = failure && DatasetError.from(failure.error);
+      this.#onFinished({
+        ...about,
+        outcome: error === undefined ? "succeeded" : "failed",
+        ...(error && { error: { code: error.code, message: error.message } }),
+        rowCount: query.rowCount,
+        durationMs: atMs - startedMs,
+        queuedMs: query.waits.totalMs,
+        atMs,
+      });
+    };
+  }
+
+  async metrics(session: FrameSession): Promise<string> {
+    const { memoryBytes, spilledBytes, cachedCount, storedBytes } = await session.usage();
+    const queries = session.queries.all;
+    const waitingCount = queries.filter(({ waits }) => waits.pendingCount > 0).length;
+    const outcomes = Array.from(this.#countsByOutcome, ([outcome, count]) => [{ outcome }, count] as const);
+    const { durationMs, queuedMs, rowCount } = this.#totals;
+    return [
+      prometheusMetric(
+        "tutti_queries_running",
+        "Queries that have started and do not wait",
+        queries.length - waitingCount,
+      ),
+      prometheusMetric("tutti_queries_waiting", "Queries that wait for admission", waitingCount),
+      prometheusMetric(
+        "tutti_queries_finished_total",
+        "Queries that have succeeded, or failed with an error code",
+        outcomes,
+      ),
+      prometheusMetric("tutti_query_seconds_total", "Duration of finished queries", durationMs / 1000),
+      prometheusMetric(
+        "tutti_query_queued_seconds_total",
+        "Time that finished queries waited for admission",
+        queuedMs / 1000,
+      ),
+      prometheusMetric("tutti_query_rows_total", "Rows that finished queries returned or wrote", rowCount),
+      prometheusMetric("tutti_engine_memory_bytes", "Memory of the engine that the context uses", memoryBytes),
+      prometheusMetric("tutti_engine_spilled_bytes", "Data that this engine has in temporary files", spilledBytes),
+      prometheusMetric("tutti_cached_frames", "Results that the context keeps in the engine", cachedCount),
+      prometheusMetric(
+        "tutti_stored_rows_bytes",
+        "Uncompressed size of rows from JavaScript outside the heap",
+        storedBytes,
+      ),
+    ].join("");
+  }
+
+  #onFinished(event: JobEvents["queryFinished"][0]): void {
+    const { queryId, label, error, rowCount, durationMs, queuedMs } = event;
+    const outcome = error?.code ?? "succeeded";
+    this.#countsByOutcome.set(outcome, (this.#countsByOutcome.get(outcome) ?? 0) + 1);
+    for (const field of ["durationMs", "queuedMs", "rowCount"] as const) this.#totals[field] += event[field];
+    this.#logger?.[error === undefined || endedByCaller.has(outcome) ? "debug" : "warn"](
+      `query ${queryId} (${label}) ended after ${Math.round(durationMs)} ms, ${Math.round(queuedMs)} ms of them queued: ${error?.message ?? `${rowCount} rows`}`,
+    );
+    this.#emitter.emit?.("queryFinished", event);
+  }
+
+  readonly #warn = (message: string): void => {
+    if (performance.now() - this.#warnedSinceMs > warningEveryMs) {
+      this.#warned.clear();
+      this.#warnedSinceMs = performance.now();
+    }
+    if (!this.#warned.has(message)) this.#logger?.warn(message);
+    this.#warned.add(message);
+  };
+}

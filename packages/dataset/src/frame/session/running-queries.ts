@@ -1,0 +1,141 @@
+import { setMaxListeners } from "node:events";
+import { warnOnce } from "@tutti/stdx";
+import { contextClosed, throwIfAborted } from "../../base/aborted.ts";
+import { RunningQuery, type QueryCall } from "./running-query.ts";
+
+/** Watches the queries of a context. */
+export interface QueryObserver {
+  /** Returns the function to call at the end of the query. undefined as its argument: the query has succeeded. */
+  readonly onStart: (query: RunningQuery) => (failure: { readonly error: unknown } | undefined) => void;
+  /** Runs a step of a query. */
+  readonly around: <T>(step: () => T) => T;
+}
+
+/** A source or a sink of the program may ignore its signal. */
+const closeWaitMsMax = 10_000;
+
+interface IteratorState {
+  /** undefined: the caller has not asked for rows yet. */
+  query?: RunningQuery;
+  /** True while the caller waits for rows. */
+  isWaiting: boolean;
+}
+
+/** Ends the query of an iterator that the program has dropped without `return`. */
+const abandoned = new FinalizationRegistry<IteratorState>(({ query }) => query?.abort("abandoned"));
+
+/** The queries of one context that have not ended. */
+export class RunningQueries {
+  readonly #observer: QueryObserver | undefined;
+  readonly #running: Set<RunningQuery> = new Set();
+  readonly #closing: AbortController = new AbortController();
+
+  constructor(observer: QueryObserver | undefined) {
+    this.#observer = observer;
+    setMaxListeners(0, this.#closing.signal);
+  }
+
+  /** For work that belongs to no action. */
+  get closing(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  get all(): readonly RunningQuery[] {
+    return [...this.#running];
+  }
+
+  async run<T>(call: QueryCall, work: (query: RunningQuery) => Promise<T>): Promise<T> {
+    const { query, end } = this.#start(call);
+    try {
+      const result = await this.#around(() => work(query));
+      end(undefined);
+      return result;
+    } catch (thrown) {
+      const error = query.errorOf(thrown);
+      end({ error });
+      throw error;
+    }
+  }
+
+  /** Like `run` for a result that the caller iterates. An abort releases the query even while the caller does not ask for more. */
+  iterate<T>(call: QueryCall, open: (query: RunningQuery) => AsyncGenerator<T>): AsyncGenerator<T> {
+    const state: IteratorState = { isWaiting: false };
+    const iterator = this.#iterate(call, open, state);
+    abandoned.register(iterator, state);
+    // A generator would queue these calls until its next rows have come. A destroyed `Readable` makes them.
+    for (const name of ["return", "throw"] as const) {
+      const leave = iterator[name].bind(iterator);
+      iterator[name] = (value: unknown) => {
+        if (state.isWaiting) state.query?.abort("abandoned");
+        return leave(value);
+      };
+    }
+    return iterator;
+  }
+
+  /** Aborts all queries, and waits until they have released their resources. */
+  async close(): Promise<void> {
+    this.#closing.abort(contextClosed());
+    for (const query of this.#running) query.abort("closed");
+    const late = Promise.withResolvers<void>();
+    const timer = setTimeout(late.resolve, closeWaitMsMax);
+    await Promise.race([Promise.all(this.all.map(({ ended }) => ended)), late.promise]);
+    clearTimeout(timer);
+    for (const { call } of this.#running)
+      warnOnce(
+        `${call.name} has not ended ${closeWaitMsMax} ms after close(); a source or a sink may ignore its signal`,
+      );
+  }
+
+  async *#iterate<T>(
+    call: QueryCall,
+    open: (query: RunningQuery) => AsyncGenerator<T>,
+    state: IteratorState,
+  ): AsyncGenerator<T> {
+    const { query, end } = this.#start(call);
+    state.query = query;
+    const inner = open(query);
+    let finishing: Promise<unknown> | undefined;
+    const finish = (failure?: { readonly error: unknown }): Promise<unknown> =>
+      (finishing ??= this.#around(() => inner.return(undefined)).finally(() => end(failure)));
+    // The caller gets the error at its next call.
+    const onAbort = (): void => void finish({ error: query.errorOf(query.signal.reason) }).catch(() => undefined);
+    query.signal.addEventListener("abort", onAbort);
+    try {
+      for (;;) {
+        state.isWaiting = true;
+        const step = await this.#around(() => inner.next());
+        state.isWaiting = false;
+        throwIfAborted(query.signal);
+        if (step.done === true) return;
+        yield step.value;
+      }
+    } catch (thrown) {
+      const error = query.errorOf(thrown);
+      await finish({ error });
+      throw error;
+    } finally {
+      query.signal.removeEventListener("abort", onAbort);
+      await finish();
+    }
+  }
+
+  #start(call: QueryCall): { readonly query: RunningQuery; readonly end: ReturnType<QueryObserver["onStart"]> } {
+    throwIfAborted(this.closing);
+    const query = new RunningQuery(call);
+    this.#running.add(query);
+    const report = this.#observer?.onStart(query);
+    return {
+      query,
+      end: (failure) => {
+        this.#running.delete(query);
+        query.end();
+        report?.(failure);
+      },
+    };
+  }
+
+  #around<T>(step: () => T): T {
+    return this.#observer === undefined ? step() : this.#observer.around(step);
+  }
+}

@@ -1,0 +1,75 @@
+import { showValue } from "@tutti/stdx";
+import { contextClosed, throwIfAborted } from "../../base/aborted.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { PlanNode } from "../../plan/plan-node.ts";
+import type { QueryOptions } from "../data-frame.ts";
+import { createQueryController, type QueryWaits } from "./query-signal.ts";
+
+/** An action on a frame. */
+export interface QueryCall {
+  /** The name of its method. */
+  readonly name: string;
+  /** It keeps the functions and the rows of the query alive. undefined: the action creates a frame. */
+  readonly plan?: PlanNode;
+  readonly options: { readonly [Name in keyof QueryOptions]?: QueryOptions[Name] | undefined };
+}
+
+/** A longer delay would make a timer fire at once. */
+const delayMsMax = 2 ** 31 - 1;
+
+/** One action from its start to its end. All that it opens follows its signal. */
+export class RunningQuery {
+  readonly call: QueryCall;
+  /** Aborts with the caller's signal, at the timeout, and when the context closes. */
+  readonly signal: AbortSignal;
+  readonly waits: QueryWaits = { pendingCount: 0, totalMs: 0 };
+  /** Rows that it has returned or written. */
+  rowCount: number = 0;
+  readonly #controller: AbortController;
+  readonly #timer: NodeJS.Timeout | undefined;
+  readonly #ended: PromiseWithResolvers<void> = Promise.withResolvers();
+
+  constructor(call: QueryCall) {
+    const { signal, timeoutMs } = call.options;
+    if (timeoutMs !== undefined && !(Number.isFinite(timeoutMs) && timeoutMs >= 0))
+      throw new DatasetError(
+        "invalid-argument",
+        `timeoutMs must be a finite non-negative number, got ${showValue(timeoutMs)}`,
+      );
+    this.call = call;
+    this.#controller = createQueryController(signal, { waits: this.waits, timeoutMs });
+    this.signal = this.#controller.signal;
+    if (signal?.aborted === true) this.#followCaller();
+    else signal?.addEventListener("abort", this.#followCaller);
+    const timeOut = (): void => this.#controller.abort(new DOMException("the query timed out", "TimeoutError"));
+    this.#timer = timeoutMs === undefined ? undefined : setTimeout(timeOut, Math.min(timeoutMs, delayMsMax)).unref();
+  }
+
+  /** Resolves after `end`. */
+  get ended(): Promise<void> {
+    return this.#ended.promise;
+  }
+
+  abort(reason: "closed" | "abandoned"): void {
+    this.#controller.abort(reason === "closed" ? contextClosed() : undefined);
+  }
+
+  /** Returns the error for the caller. Jobs and stores call every abort a cancellation, whatever its reason was. */
+  errorOf(thrown: unknown): unknown {
+    try {
+      if (thrown === this.signal.reason || (thrown instanceof DatasetError && thrown.code === "canceled"))
+        throwIfAborted(this.signal);
+      return thrown;
+    } catch (aborted) {
+      return aborted;
+    }
+  }
+
+  end(): void {
+    clearTimeout(this.#timer);
+    this.call.options.signal?.removeEventListener("abort", this.#followCaller);
+    this.#ended.resolve();
+  }
+
+  readonly #followCaller = (): void => this.#controller.abort(this.call.options.signal?.reason);
+}

@@ -1,0 +1,35 @@
+import type { FrameJob } from "./frame-sink.ts";
+import { RddHandle } from "./rdd-handle.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { planJob } from "./plan-job.ts";
+import type { Lineage } from "./lineage.ts";
+
+/** Returns the job that stores the rows of an RDD for a frame. undefined: its executor cannot keep outputs. */
+export function frameJobOf(rdd: RddHandle): FrameJob | undefined {
+  const { host, run } = RddHandle.partsOf(rdd);
+  const executor = host.executor();
+  if (executor.isDetached === true) return undefined;
+  const { isRemote } = executor;
+  const key = host.newKey();
+  return {
+    isRemote,
+    key,
+    run: async (sink, signal) =>
+      (await run("toDF", { sink, options: { signal }, ...(isRemote && { keepAs: key }) })).partitions.flat(),
+    keptCount: () => host.kept.get(key),
+    async fetch(partition, signal) {
+      const input: Lineage = { kind: "persist", key, input: rdd.lineage, keepIn: "memory-and-disk" };
+      // The plan must read the kept outputs even if they are lost, because they are not the elements of the RDD.
+      const options = { name: "fetch", module: host.module, splits: new Map(), kept: new Map([[key, partition + 1]]) };
+      const { graph } = planJob({ kind: "partition", input, partition }, { kind: "collect" }, options);
+      try {
+        return (await executor.run(graph, { signal })).partitions.flat();
+      } catch (thrown) {
+        throw DatasetError.from(thrown);
+      }
+    },
+    release() {
+      if (host.kept.delete(key)) executor.release(key);
+    },
+  };
+}

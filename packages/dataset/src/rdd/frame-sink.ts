@@ -1,0 +1,33 @@
+import type { TaskOutput } from "@tutti/runtime";
+import type { Schema } from "../plan/data-type.ts";
+
+/** The end of a stage whose rows become a frame. */
+export interface FrameSink {
+  readonly kind: "frame";
+  readonly schema: Schema;
+  /** Rows up to this size go to the driver as values. An action gives it for all tasks together, and the planner divides it. */
+  readonly returnedBytesMax: number;
+  /** A directory of the driver for more rows. undefined: tasks cannot reach the driver's files, and the executor keeps their rows. */
+  readonly directory: string | undefined;
+}
+
+/** The sink of one task. */
+export interface FrameOutput {
+  readonly append: (rows: readonly unknown[]) => Promise<void>;
+  readonly finish: () => Promise<TaskOutput>;
+  readonly release: () => Promise<void>;
+}
+
+/** The job that computes the rows of an RDD for one frame. */
+export interface FrameJob {
+  /** True if tasks run in other processes. The executor then keeps their outputs under `key`. */
+  readonly isRemote: boolean;
+  readonly key: string;
+  /** Returns the first slices of all tasks. */
+  readonly run: (sink: FrameSink, signal: AbortSignal | undefined) => Promise<readonly unknown[]>;
+  /** Returns the number of kept partitions. undefined: they are lost. */
+  readonly keptCount: () => number | undefined;
+  /** Brings all slices of a kept partition to the driver. */
+  readonly fetch: (partition: number, signal: AbortSignal) => Promise<readonly unknown[]>;
+  readonly release: () => void;
+}
