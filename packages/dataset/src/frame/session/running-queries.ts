@@ -15,7 +15,7 @@ export interface QueryObserver {
 const closeWaitMsMax = 10_000;
 
 interface IteratorState {
-  /** undefined: the caller has not asked for rows yet. */
+  /** Set only while it runs, because the reason of an abort can lead back to the iterator, which would then never be collected. */
   query?: RunningQuery;
   /** True while the caller waits for rows. */
   isWaiting: boolean;
@@ -97,7 +97,10 @@ export class RunningQueries {
     const inner = open(query);
     let finishing: Promise<unknown> | undefined;
     const finish = (failure?: { readonly error: unknown }): Promise<unknown> =>
-      (finishing ??= this.#around(() => inner.return(undefined)).finally(() => end(failure)));
+      (finishing ??= this.#around(() => inner.return(undefined)).finally(() => {
+        delete state.query;
+        end(failure);
+      }));
     // The caller gets the error at its next call.
     const onAbort = (): void => void finish({ error: query.errorOf(query.signal.reason) }).catch(() => undefined);
     query.signal.addEventListener("abort", onAbort);
