@@ -21,7 +21,7 @@ function removeAllNow(): void {
   for (const directory of removedAtExit) if (existsSync(directory)) rmSync(directory, { recursive: true, force: true });
 }
 
-/** `process.exit()` leaves the owner no time, so the directory is also removed then. After a kill, `sweep` finds it by its name. */
+/** `process.exit()` leaves the owner no time, so the directory is also removed then. After a kill, `sweepOnce` finds it by its name. */
 function ownDirectory(directory: string): ReservedDirectory {
   if (removedAtExit.add(directory).size === 1) process.on("exit", removeAllNow);
   return {
@@ -40,9 +40,9 @@ export function reserveDirectory(parent?: string): ReservedDirectory {
 
 /** Creates a reserved directory, which only this user can read. */
 export async function createPrivateDirectory(directory: string): Promise<void> {
-  await mkdir(directory, { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
+  await mkdir(directory, { recursive: true, mode: 0o700 }).catch((cause: NodeJS.ErrnoException) => {
     const remedy = "set spillDirectory or TMPDIR to a writable directory";
-    throw new DatasetError("write-failed", `rows cannot be stored in ${directory}: ${String(cause)}; ${remedy}`, {
+    throw new DatasetError("write-failed", `${path.dirname(directory)} cannot be written (${cause.code}); ${remedy}`, {
       cause,
     });
   });
@@ -59,7 +59,7 @@ export function temporaryName(parent: string = tmpdir()): string {
   return path.resolve(parent, `${fragmentPrefix(process.pid)}${randomUUID()}`);
 }
 
-let sweeping: Promise<void> | undefined;
+const swept = new Set<string>();
 
 /** A directory for the files of one task. The task removes it. */
 export interface FragmentDirectory {
@@ -71,7 +71,7 @@ export interface FragmentDirectory {
 
 /** `parent`: default is the system's temporary directory. */
 export async function openFragmentDirectory(parent?: string): Promise<FragmentDirectory> {
-  await (sweeping ??= sweep());
+  await sweepOnce(parent ?? tmpdir());
   if (parent !== undefined) await mkdir(parent, { recursive: true });
   const made = await mkdtemp(path.join(parent ?? tmpdir(), fragmentPrefix(process.pid)));
   return {
@@ -85,13 +85,17 @@ export async function openFragmentDirectory(parent?: string): Promise<FragmentDi
 const staleMs = 24 * 60 * 60 * 1000;
 
 /** Removes the directories of killed processes that are older than a day. */
-async function sweep(): Promise<void> {
-  for (const name of await readdir(tmpdir())) {
+export async function sweepOnce(parent: string): Promise<void> {
+  if (swept.has(parent)) return;
+  swept.add(parent);
+  for (const name of await readdir(parent).catch(() => [])) {
     const pid = new RegExp(`^${prefix}(\\d+)-`).exec(name)?.[1];
     if (pid === undefined || isAlive(Number(pid))) continue;
-    const left = path.join(tmpdir(), name);
+    const left = path.join(parent, name);
     const found = await stat(left).catch(() => undefined);
-    if (found !== undefined && Date.now() - found.mtimeMs > staleMs) await rm(left, { recursive: true, force: true });
+    // It may belong to another user.
+    if (found !== undefined && Date.now() - found.mtimeMs > staleMs)
+      await rm(left, { recursive: true, force: true }).catch(() => undefined);
   }
 }
 

@@ -399,7 +399,9 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   async unpersist(): Promise<void> {
-    if (this.plan.kind === "kept") await this.session.release(this.plan.attachment);
+    if (this.plan.kind !== "kept") return;
+    for (const query of this.session.queries.all) query.unpersisted.add(this.plan.attachment);
+    await this.session.release(this.plan.attachment);
   }
 
   createOrReplaceTempView(name: string): void {

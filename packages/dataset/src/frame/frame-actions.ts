@@ -240,14 +240,30 @@ export abstract class FrameActions {
 
   async foreach(fn: (row: AnyRow) => void | Promise<void>, options?: QueryOptions): Promise<void> {
     checkFunction("foreach", fn, { mayBeAsync: true });
-    for await (const batch of this.iterate("foreach", checkQueryOptions("foreach", options)))
+    await this.#forEachBatch("foreach", options, async (batch) => {
       for (const row of batch) await fn(row);
+    });
   }
 
   async foreachPartition(fn: (rows: readonly AnyRow[]) => void | Promise<void>, options?: QueryOptions): Promise<void> {
     checkFunction("foreachPartition", fn, { mayBeAsync: true });
-    for await (const batch of this.iterate("foreachPartition", checkQueryOptions("foreachPartition", options)))
-      await fn(batch);
+    await this.#forEachBatch("foreachPartition", options, fn);
+  }
+
+  async #forEachBatch(
+    name: string,
+    options: QueryOptions | undefined,
+    fn: (rows: readonly AnyRow[]) => void | Promise<void>,
+  ): Promise<void> {
+    const batches = this.iterate(name, checkQueryOptions(name, options));
+    for await (const batch of batches) {
+      try {
+        await fn(batch);
+      } catch (thrown) {
+        // Ends the query as failed, and throws the error.
+        await batches.throw(thrown);
+      }
+    }
   }
 
   async toColumns(given?: QueryOptions): Promise<Record<string, ArrayLike<unknown>>> {
@@ -278,10 +294,11 @@ export abstract class FrameActions {
   }
 
   async #jsonText(given: QueryOptions | undefined): Promise<string> {
-    const options = checkQueryOptions("toJSON", given);
-    let text = "";
-    for await (const piece of this.jsonPieces(options)) text += piece;
-    return text;
+    return await this.#run("toJSON", checkQueryOptions("toJSON", given), async (query) => {
+      let text = "";
+      for await (const piece of this.#jsonPieces(query)) text += piece;
+      return text;
+    });
   }
 
   jsonPieces(options?: QueryOptions): AsyncGenerator<string> {

@@ -82,3 +82,10 @@ test("the main thread makes room for the calls of other threads", async () => {
   await vi.advanceTimersByTimeAsync(2 * shortMsMax);
   expect(busy.count).toBe(1);
 });
+
+test("a preempted call ends beside two endless ones once no other call arrives", async () => {
+  const { start } = createPool();
+  const [, , medium] = [Infinity, Infinity, 2000, 5].map((durationMs) => start(durationMs));
+  await vi.advanceTimersByTimeAsync(4000);
+  expect(medium?.outcome).toBe("done");
+});

@@ -169,3 +169,28 @@ test("events, the logger and metrics report each query", async () => {
 test("an RDD prints its steps", () => {
   expect(inspect(open().range(5).map(String))).toBe("Rdd[range (1 partitions) → map]");
 });
+
+test("a loop that reads ahead can leave, and a query that unpersist overtakes leaves no cache", async () => {
+  const tutti = open();
+  const batches = endless(tutti).batches();
+  const ahead = batches.next();
+  await batches.return?.(undefined);
+  expect((await ahead).done).toBe(true);
+  const cached = tutti.rangeFrame(3).cache();
+  expect(await Promise.all([cached.count(), cached.unpersist()])).toEqual([3, undefined]);
+  await expect.poll(() => metric(tutti, "cached_frames")).toBe(0);
+});
+
+test("readRows copies a reused row, and close ends it if its source stalls", async () => {
+  const tutti = open();
+  const stalled = Promise.withResolvers<void>();
+  async function* cursor(stalls: boolean) {
+    for (const row = { id: 0 }; row.id < 2; row.id += 1) yield row;
+    if (stalls) await new Promise(() => stalled.resolve());
+  }
+  expect(await (await tutti.readRows(cursor(false), struct({ id: t.int }))).collect()).toEqual([{ id: 0 }, { id: 1 }]);
+  const reading = outcome(tutti.readRows(cursor(true), struct({ id: t.int })));
+  await stalled.promise;
+  await tutti.close();
+  expect(await reading).toBe("executor-closed");
+});

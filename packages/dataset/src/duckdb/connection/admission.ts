@@ -1,4 +1,5 @@
 import { isMainThread } from "node:worker_threads";
+import { warnOnce } from "@tutti/stdx";
 import { engineCallsMax, sharePinnedSlots, type PinnedSlots } from "./pinned-slots.ts";
 
 /** A call of the engine that may hold a thread of libuv's pool for a long time. */
@@ -20,13 +21,19 @@ interface Attempt {
   readonly preempt: (() => void) | undefined;
   startedMs: number;
   isPreempted: boolean;
+  /** True if it got an idle permit before its turn. Its preemption does not count as a restart. */
+  isEarly?: boolean;
   onAdmitted?: () => void;
 }
 
 /** A call that has run for this time counts as long. */
 export const shortMsMax = 250;
+/** A preempted call takes a permit before its turn if no call has started for this time. */
+const idleMsMin = 1000;
 /** Other threads do not announce that they have taken or released a slot. */
 const pollMs = isMainThread ? 10 : 1;
+/** A task that waits for longer causes a warning. */
+const taskWaitMsMax = 1000;
 
 /**
  * Admission control for libuv's pool. If long calls hold all permits and a new call arrives, the latest of them is preempted. It starts
@@ -39,6 +46,7 @@ export class Admission {
   /** Both are in the order of the tickets. */
   readonly #running: Attempt[] = [];
   readonly #waiting: Attempt[] = [];
+  #lastStartMs: number = 0;
   #ticketCount: number = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -58,7 +66,7 @@ export class Admission {
 
   async run<T>(call: EngineCall<T>): Promise<T> {
     const ticket = (this.#ticketCount += 1);
-    for (let restartCount = 0; ; restartCount += 1) {
+    for (let restartCount = 0; ;) {
       call.signal.throwIfAborted();
       const preempt = restartCount < this.#restartsMax ? call.preempt : undefined;
       const attempt: Attempt = { ticket, isRestart: restartCount > 0, preempt, startedMs: 0, isPreempted: false };
@@ -69,6 +77,7 @@ export class Admission {
         return await call.attempt();
       } catch (thrown) {
         if (!attempt.isPreempted) throw thrown;
+        if (attempt.isEarly !== true) restartCount += 1;
       } finally {
         if (!remove(this.#running, attempt)) remove(this.#waiting, attempt);
         else if (preempt === undefined) this.#slots.release();
@@ -84,11 +93,11 @@ export class Admission {
       if (attempt.isRestart && (isForNewCall || !this.#hasTurn(attempt))) continue;
       if (attempt.preempt === undefined && !this.#slots.take()) continue;
       freeCount -= 1;
-      remove(this.#waiting, attempt);
-      insert(this.#running, attempt);
-      attempt.startedMs = performance.now();
-      attempt.onAdmitted?.();
+      this.#admit(attempt);
     }
+    const isIdle = freeCount > 0 && !isForNewCall && performance.now() - this.#lastStartMs >= idleMsMin;
+    const early = isIdle ? this.#waiting.findLast(({ preempt }) => preempt !== undefined) : undefined;
+    if (early !== undefined) this.#admit(Object.assign(early, { isEarly: true }));
     const lacksOnlyPermit = ({ isRestart, preempt }: Attempt): boolean =>
       !isRestart && (preempt !== undefined || !this.#slots.isFull);
     // Other threads take their slots without a permit, so there can be too many calls.
@@ -99,6 +108,13 @@ export class Admission {
       clearInterval(this.#timer);
       this.#timer = undefined;
     }
+  }
+
+  #admit(attempt: Attempt): void {
+    remove(this.#waiting, attempt);
+    insert(this.#running, attempt);
+    attempt.startedMs = this.#lastStartMs = performance.now();
+    attempt.onAdmitted?.();
   }
 
   /** True if a preempted call would not be the next victim, or is the oldest call. */
@@ -126,7 +142,12 @@ async function waitForAdmission(attempt: Attempt, { signal, onWait }: EngineCall
   attempt.onAdmitted = wake;
   signal.addEventListener("abort", wake);
   const endWait = onWait?.();
+  const startedMs = performance.now();
   await promise;
+  if (!isMainThread && performance.now() - startedMs > taskWaitMsMax)
+    warnOnce(
+      "queries in tasks wait for Node.js's thread pool; to use all threads, set UV_THREADPOOL_SIZE to twice their number",
+    );
   endWait?.();
   signal.removeEventListener("abort", wake);
   signal.throwIfAborted();

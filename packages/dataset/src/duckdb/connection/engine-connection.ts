@@ -2,8 +2,10 @@ import type { DuckDBConnection, DuckDBMaterializedResult } from "@duckdb/node-ap
 import { runNative, runNativeSync } from "@tutti/runtime";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { localFiles } from "../../files/local-files.ts";
 import type { QueryProgress } from "../../frame/data-frame.ts";
 import { beginWait } from "../../frame/session/query-signal.ts";
+import { sqlText } from "../../plan/functions/sql-type.ts";
 import { admission } from "./admission.ts";
 import { NativeResult, type EngineColumn, type EngineResult } from "./engine-result.ts";
 import type { JsLoans } from "./js-registry.ts";
@@ -25,7 +27,7 @@ export type CallKind = "brief" | "restartable" | "pinned";
 
 function kindOf(sql: string): CallKind {
   if (/^(?:DROP |SET (?!VARIABLE \w+ = \())/.test(sql)) return "brief";
-  // The engine rolls back tables, but not files.
+  // The engine rolls back tables, but not files. `copy` removes those.
   return sql.startsWith("COPY ") ? "pinned" : "restartable";
 }
 
@@ -70,12 +72,22 @@ export class EngineConnection {
   /** Runs statements. Returns how many rows the last one changed. Only these may change settings or create temporary objects. */
   run(sql: string, kind: CallKind = kindOf(sql)): Promise<number> {
     this.#isAsNew = false;
-    return this.#runWhole(sql, kind, ({ rowsChanged }) => rowsChanged);
+    return this.#statement(sql, kind, (text) => this.#runWhole(text, ({ rowsChanged }) => rowsChanged));
   }
 
   /** Returns all rows of a small result. */
   rows(sql: string, kind: CallKind = kindOf(sql)): Promise<readonly (readonly unknown[])[]> {
-    return this.#runWhole(sql, kind, (result) => result.getRowsJS());
+    return this.#statement(sql, kind, (text) => this.#runWhole(text, (result) => result.getRowsJS()));
+  }
+
+  /** Writes a query to a new file or directory, and returns the rows of the statement's result. A restart first removes the target. */
+  copy(query: string, target: string, options: string): Promise<readonly (readonly unknown[])[]> {
+    let isRestart = false;
+    return this.#statement(`COPY (${query}) TO ${sqlText(target)} (${options})`, "restartable", async (text) => {
+      if (isRestart) await localFiles.remove(target);
+      isRestart = true;
+      return await this.#runWhole(text, (result) => result.getRowsJS());
+    });
   }
 
   /** Returns the columns of a query, which is planned and not run. */
@@ -157,15 +169,13 @@ export class EngineConnection {
     }
   }
 
-  #runWhole<T>(sql: string, kind: CallKind, read: (result: DuckDBMaterializedResult) => T | Promise<T>): Promise<T> {
-    return this.#statement(sql, kind, async (text) => {
-      const result = await this.#native.run(text);
-      try {
-        return await read(result);
-      } finally {
-        result.closeSync();
-      }
-    });
+  async #runWhole<T>(text: string, read: (result: DuckDBMaterializedResult) => T | Promise<T>): Promise<T> {
+    const result = await this.#native.run(text);
+    try {
+      return await read(result);
+    } finally {
+      result.closeSync();
+    }
   }
 
   #statement<T>(sql: string, kind: CallKind, run: (text: string) => Promise<T>): Promise<T> {

@@ -4,19 +4,19 @@ import { isMainThread } from "node:worker_threads";
 import { DuckDBInstance, type DuckDBConnection } from "@duckdb/node-api";
 import { nativeMemoryBytes, runNative, runNativeSync } from "@tutti/runtime";
 import { contextClosed } from "../../base/aborted.ts";
-import { reserveDirectory, type ReservedDirectory } from "../../files/fragment-directory.ts";
+import { reserveDirectory, sweepOnce, type ReservedDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import { macros } from "../functions/macros.ts";
 import { stableMathMacros } from "../functions/stable-math.ts";
-import type { EngineLimits, TaskConnectOptions } from "../stages/engine-options.ts";
+import type { EngineLimits, TaskOptions } from "../stages/engine-options.ts";
 import { keepByteOrderMarks } from "../values/keep-byte-order-marks.ts";
 import { EngineConnection } from "./engine-connection.ts";
 import { fromEngine } from "./engine-error.ts";
 import { JsRegistry } from "./js-registry.ts";
 import { dialectSettings } from "./stable-dialect.ts";
 
-export interface ConnectOptions extends Partial<TaskConnectOptions> {
+export interface ConnectOptions extends Partial<TaskOptions> {
   /** Aborting ends the statement in flight, and rejects later ones. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -69,8 +69,10 @@ class EngineInstance {
   /** The engine neither downloads nor loads extensions. */
   async #open(): Promise<OpenedInstance> {
     keepByteOrderMarks();
+    const parent = path.dirname(this.#directory.path);
+    await sweepOnce(parent);
     // The engine creates only the last part of the path. It reports a directory that it cannot use when a query has to spill.
-    await localFiles.makeDirectory(path.dirname(this.#directory.path)).catch(() => undefined);
+    await localFiles.makeDirectory(parent).catch(() => undefined);
     const database = await DuckDBInstance.create(":memory:", {
       ...settingsOf(this.#limits),
       ...dialectSettings,

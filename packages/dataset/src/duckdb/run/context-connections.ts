@@ -3,11 +3,11 @@ import { contextClosed } from "../../base/aborted.ts";
 import { sqlName } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { addInstance, connectEngine } from "../connection/engine-instance.ts";
-import type { FrameEngineOptions, TaskConnectOptions } from "../stages/engine-options.ts";
+import type { FrameEngineOptions, TaskOptions } from "../stages/engine-options.ts";
 
 /** The connections of one context, and its instance of the engine if it has limits of its own. */
 export interface ContextConnections {
-  readonly taskOptions: TaskConnectOptions;
+  readonly taskOptions: TaskOptions;
   readonly isRemote: boolean;
   readonly connect: (signal: AbortSignal | undefined) => Promise<EngineConnection>;
   /** Connections that have not closed yet. */
@@ -23,8 +23,7 @@ export function openContextConnections({ timeZone, limits, isRemote = false }: F
   const open = new Set<EngineConnection>();
   let isClosed = false;
   return {
-    // A detached job must have the same arguments when another process resumes it.
-    taskOptions: isRemote ? { timeZone } : { timeZone, instanceId },
+    taskOptions: isRemote ? { timeZone } : { timeZone, instanceId, spillDirectory: limits?.spillDirectory },
     isRemote,
     open,
     tableOf: (id) => sqlName(`${id}_${instanceId}`),

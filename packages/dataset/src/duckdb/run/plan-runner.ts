@@ -6,6 +6,7 @@ import type { QueryRun, SaveTarget, StagedRows } from "../../frame/session/frame
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isBlocking, rowsMaxOf } from "../../plan/row-bound.ts";
+import { admission } from "../connection/admission.ts";
 import { streamedRowsMin } from "../connection/read-chunks.ts";
 import { checkWhole, endsAtLimit } from "../scan/compressed-scans.ts";
 import { locateError } from "../scan/locate-error.ts";
@@ -45,7 +46,9 @@ export class PlanRunner {
     try {
       const physical = await stages?.cut(plan, run);
       const rowsMax = rowsMaxOf(plan, (id) => run.local.get(id)?.rowCount);
-      const isShort = rowsMax < streamedRowsMin || (run.keepsAllRows === true && isBlocking(plan));
+      // A whole result can restart, so it need not wait for pinned calls.
+      const gainsNothingFromStream = isBlocking(plan) || admission?.blocksPinnedCalls === true;
+      const isShort = rowsMax < streamedRowsMin || (run.keepsAllRows === true && gainsNothingFromStream);
       for await (const batch of (physical && stages?.run(physical, run)) ?? host.stream(plan, run, isShort)) {
         rowCount += batch.rowCount;
         yield batch;

@@ -5,7 +5,7 @@ import type { Schema } from "../../plan/data-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type { FoundScan } from "../scan/scan-format.ts";
-import type { TaskConnectOptions } from "./engine-options.ts";
+import type { TaskOptions } from "./engine-options.ts";
 
 export interface CompileOptions {
   /** True if decimals have room for large sums. */
@@ -21,7 +21,7 @@ export type SqlSource = ResolvedPlan | { readonly sql: string; readonly schema: 
 
 /** Runs SQL on the engine of a context. */
 export interface EngineHost {
-  readonly taskOptions: TaskConnectOptions;
+  readonly taskOptions: TaskOptions;
   /** True if tasks run in other processes. */
   readonly isRemote: boolean;
   readonly withConnection: <T>(

@@ -20,11 +20,12 @@ export interface EngineLimits {
   readonly spillDirectory?: string | undefined;
 }
 
-/** The settings of a context that its tasks connect with. Plain data. */
-export interface TaskConnectOptions {
+/** The settings of a context for its tasks. Plain data. */
+export interface TaskOptions {
   readonly timeZone: string;
   /** The instance of a context with its own limits. Other threads do not have it, and use their shared one. */
   readonly instanceId?: string;
+  readonly spillDirectory?: string | undefined;
 }
 
 /** When and how plans are cut into stages. */

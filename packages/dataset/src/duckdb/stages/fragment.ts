@@ -3,12 +3,12 @@ import type { Schema } from "../../plan/data-type.ts";
 import type { Staging } from "../tables/stage-rows.ts";
 import type { SentCode } from "../tables/store-code.ts";
 import type { StoredLeaf } from "../stored/stored-rows-sql.ts";
-import type { TaskConnectOptions } from "./engine-options.ts";
+import type { TaskOptions } from "./engine-options.ts";
 import type { RemotePart } from "./remote-part.ts";
 import type { JsSignature } from "../../plan/functions/js-call.ts";
 
 /** The program of the tasks of one stage: plain data from the driver. Its texts are SQL. */
-export interface FragmentProgram extends TaskConnectOptions {
+export interface FragmentProgram extends TaskOptions {
   /** Version of the driver's engine. Tasks refuse to run on another one. */
   readonly engineVersion: string;
   readonly branches: readonly FragmentBranch[];

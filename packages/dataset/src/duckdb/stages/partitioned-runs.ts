@@ -44,7 +44,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
     if (stored !== undefined)
       return Array.isArray(stored) ? { kind: "queries", parts: stored.map((query) => ({ query })) } : stored;
     if (leaf.kind !== "scan")
-      return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count), run) };
+      return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count, host.taskOptions), run) };
     const { rows } = plannedTableOf(leaf.scan) ?? {};
     if (rows !== undefined) {
       const own = rows.splits.map(({ part }): LeafPart => ({ split: { part } }));
@@ -63,7 +63,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
       );
     }, run.signal);
     if (parts !== undefined) return { kind: "queries", parts };
-    return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count), run) };
+    return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count, host.taskOptions), run) };
   };
 
   const jobOf = async (physical: PhysicalPlan, run: QueryRun, target?: CopyTarget | Staging): Promise<JobGraph> => {
@@ -152,7 +152,7 @@ async function* readResult(
   { run, host }: ResultParts,
 ): AsyncGenerator<ColumnBatch> {
   const schema = stages.at(-1)?.schema ?? [];
-  const directory = await openFragmentDirectory();
+  const directory = await openFragmentDirectory(host.taskOptions.spillDirectory);
   try {
     const files = await writePieces(blocks, { directory: directory.path, name: "result" });
     if (files.length === 0) return;

@@ -18,7 +18,7 @@ export async function* readFrameSplit(
   schema: Schema,
   { meter, signal, blocks }: SplitTask,
 ): AsyncGenerator<ColumnBatch> {
-  const directory = await openFragmentDirectory();
+  const directory = await openFragmentDirectory(options.spillDirectory);
   const connection = await connectEngine({ ...options, signal });
   let report: (() => Promise<void>) | undefined;
   try {

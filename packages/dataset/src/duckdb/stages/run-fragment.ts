@@ -4,7 +4,6 @@ import { version } from "@duckdb/node-api";
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { connectEngine, useConnection } from "../connection/engine-instance.ts";
-import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
 import { meterQueries } from "../connection/meter-queries.ts";
@@ -39,7 +38,7 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
   if (branch === undefined)
     throw new DatasetError("invalid-plan", `stage ${context.stageName} has no task ${partition}`);
   checkVersion(program.engineVersion);
-  const directory = await openFragmentDirectory();
+  const directory = await openFragmentDirectory(program.spillDirectory);
   const ended = new AbortController();
   const connection = await connectEngine({ ...program, signal: ended.signal });
   const withConnection: EngineHost["withConnection"] = (use, signal) =>
@@ -240,7 +239,7 @@ async function writePartitions(query: string, sliceCount: number, task: Fragment
   const format = `${exchangeFormat}, PARTITION_BY (tutti_slice), OVERWRITE true, RETURN_STATS true`;
   const { parquetColumns } = task.context.args as FragmentProgram;
   const sliced = parquetColumns === undefined ? query : `SELECT ${parquetColumns}, tutti_slice FROM (${query})`;
-  const files = await task.connection.rows(`COPY (${sliced}) TO ${sqlText(target)} (${format})`);
+  const files = await task.connection.copy(sliced, target, format);
   const output = createPieceOutput(sliceCount, task.context);
   for (const [name, rows] of files) {
     const slice = Number(/^tutti_slice=(\d+)$/.exec(path.basename(path.dirname(String(name))))?.[1]);
@@ -252,7 +251,7 @@ async function writePartitions(query: string, sliceCount: number, task: Fragment
 /** Writes the rows of a query as the only slice. */
 async function writeWhole(query: string, { context, connection, directory }: FragmentTask): Promise<TaskOutput> {
   const file = path.join(directory, "output.parquet");
-  const rowCount = await connection.run(`COPY (${query}) TO ${sqlText(file)} (${exchangeFormat})`);
+  const rowCount = Number((await connection.copy(query, file, exchangeFormat))[0]?.[0]);
   const output = createPieceOutput(1, context);
   if (rowCount > 0) await output.add(0, file, rowCount);
   return output.finish();

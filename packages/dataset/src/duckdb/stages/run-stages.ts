@@ -30,13 +30,13 @@ import type { CopyTarget } from "../write/copy-files.ts";
 import { jsFunctionsOf } from "../connection/js-plan-functions.ts";
 import type { Staging } from "../tables/stage-rows.ts";
 import { sendCode, type StoreCode } from "../tables/store-code.ts";
-import type { TaskConnectOptions } from "./engine-options.ts";
+import type { TaskOptions } from "./engine-options.ts";
 import type { KeptSplit } from "./split-leaf.ts";
 import type { Piece } from "./parquet-pieces.ts";
 
 /** Functions of the driver that a job of fragments needs. */
 export interface StageHost {
-  readonly taskOptions: TaskConnectOptions;
+  readonly taskOptions: TaskOptions;
   /** True if tasks run in other processes. */
   readonly isRemote: boolean;
   /** Number of slices into which rows are shuffled. */

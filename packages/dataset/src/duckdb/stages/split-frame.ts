@@ -24,7 +24,7 @@ export async function splitFrame(plan: ResolvedPlan, options: SplitFrameOptions)
   const { host, count, run } = options;
   const splits = await rowByRow(plan, options);
   if (splits !== undefined) return splits;
-  const parts = await host.execute(plan, cutRows(plan.schema, count), run);
+  const parts = await host.execute(plan, cutRows(plan.schema, count, host.taskOptions), run);
   return parts.map((pieces) => splitOf({ kind: "pieces", pieces }, plan, host));
 }
 

@@ -1,10 +1,10 @@
 import type { TaskMeter } from "@tutti/runtime";
 import type { StoredLeaf } from "../stored/stored-rows-sql.ts";
-import type { TaskConnectOptions } from "./engine-options.ts";
+import type { TaskOptions } from "./engine-options.ts";
 import type { Piece } from "./parquet-pieces.ts";
 
 /** The work of one task that reads a part of a frame. Plain data. */
-export interface SplitWork extends TaskConnectOptions {
+export interface SplitWork extends TaskOptions {
   readonly rows: QuerySplit | PieceSplit;
 }
 

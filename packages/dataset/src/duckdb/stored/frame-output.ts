@@ -21,10 +21,11 @@ export function openFrameOutput(sink: FrameSink, context: TaskContext, signal: A
   const own = reserveDirectory();
   const pieces = createPieceOutput(2, context);
   const files: string[] = [];
-  const buffer = new RowBuffer(sink.schema, async (rows) => {
+  const directory = sink.directory ?? own.path;
+  const buffer = new RowBuffer(sink.schema, directory, async (rows) => {
     // A task with few rows does not load the engine.
     const { writeRowFile } = await import("./write-row-file.ts");
-    const file = await writeRowFile(rows, { directory: sink.directory ?? own.path, signal });
+    const file = await writeRowFile(rows, { directory, signal });
     if (sink.directory !== undefined) return void files.push(file);
     await pieces.add(1, file, rows.rowCount);
     await localFiles.remove(file);

@@ -1,3 +1,4 @@
+import { DatasetError } from "../../base/dataset-error.ts";
 import { retryLostOutputs } from "../../base/retry-lost-outputs.ts";
 import { reserveDirectory, type ReservedDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
@@ -26,7 +27,11 @@ export function createRowStore(spillDirectory: string | undefined): RowStore {
       withDirectory(async (directory) => {
         const files: string[] = [];
         const target = { directory: directory.path, signal };
-        const buffer = new RowBuffer(schema, async (rows) => void files.push(await writeRowFile(rows, target)));
+        const buffer = new RowBuffer(
+          schema,
+          directory.path,
+          async (rows) => void files.push(await writeRowFile(rows, target)),
+        );
         for await (const batch of batches) await buffer.append(batch);
         const { rows, ...size } = await buffer.finish();
         return rows ?? inFiles({ schema, ...size }, files, directory);
@@ -38,7 +43,12 @@ export function createRowStore(spillDirectory: string | undefined): RowStore {
 type Described = Pick<StoredRows, "schema" | "rowCount" | "bytes">;
 
 function inFiles(described: Described, files: readonly string[], { remove }: ReservedDirectory): StoredRows {
-  return { ...described, files: () => Promise.resolve(files), release: remove };
+  const checked = async (): Promise<readonly string[]> => {
+    if ((await localFiles.look(files[0] ?? "")) !== undefined) return files;
+    const remedy = "create the frame again, and choose a spillDirectory that no cleaner empties";
+    throw new DatasetError("not-found", `the rows of a frame were in ${files[0]}, which has been removed; ${remedy}`);
+  };
+  return { ...described, files: checked, release: remove };
 }
 
 interface RddTarget {

@@ -1,8 +1,6 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
-import { createPrivateDirectory } from "../../files/fragment-directory.ts";
 import type { SizedRows } from "../../frame/computed/row-buffer.ts";
-import { sqlText } from "../../plan/functions/sql-type.ts";
 import { connectEngine, useConnection } from "../connection/engine-instance.ts";
 import { parquetColumns } from "../sql/exchange-columns.ts";
 import { exchangeFormat } from "../stages/parquet-pieces.ts";
@@ -11,25 +9,19 @@ import { exchangeFormat } from "../stages/parquet-pieces.ts";
 const groupBytes = 2 * 1024 * 1024;
 
 export interface RowFileTarget {
-  /** Created if it is missing. */
   readonly directory: string;
   readonly signal: AbortSignal | undefined;
 }
 
 /** Writes rows into a new Parquet file, and returns its path. */
 export async function writeRowFile(rows: SizedRows, { directory, signal }: RowFileTarget): Promise<string> {
-  await createPrivateDirectory(directory);
   const id = randomUUID();
   const file = path.join(directory, `${id}.parquet`);
   const source = `tutti_local('${id}', '${rows.schema.map((_, index) => index).join(",")}')`;
   const format = `${exchangeFormat}, ROW_GROUP_SIZE ${Math.ceil((rows.rowCount * groupBytes) / rows.bytes)}`;
   await useConnection(connectEngine({ signal }), async (connection) => {
     connection.loans.lendRows(id, rows);
-    // A second attempt replaces the file.
-    await connection.rows(
-      `COPY (SELECT ${parquetColumns(rows.schema)} FROM ${source}) TO ${sqlText(file)} (${format})`,
-      "restartable",
-    );
+    await connection.copy(`SELECT ${parquetColumns(rows.schema)} FROM ${source}`, file, format);
   });
   return file;
 }

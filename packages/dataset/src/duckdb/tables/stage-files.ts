@@ -10,7 +10,7 @@ import { syncFile } from "../../files/sync-files.ts";
 import { upload } from "../../files/upload.ts";
 import type { ColumnStatistics, WrittenTableFile } from "../../frame/tables/table-sink.ts";
 import type { Field, Schema } from "../../plan/data-type.ts";
-import { sqlError, sqlName, sqlText } from "../../plan/functions/sql-type.ts";
+import { sqlError, sqlName } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 
 /** The files that the tasks of a write add to a table. Plain data. */
@@ -51,8 +51,10 @@ export async function stageFiles(
   const local = await openFragmentDirectory();
   try {
     const root = path.join(local.path, "files");
-    const rows = await connection.rows(
-      `COPY (SELECT ${items.join(", ")} FROM (${query})) TO ${sqlText(root)} (FORMAT parquet, COMPRESSION snappy, RETURN_STATS true, ${division})`,
+    const rows = await connection.copy(
+      `SELECT ${items.join(", ")} FROM (${query})`,
+      root,
+      `FORMAT parquet, COMPRESSION snappy, RETURN_STATS true, ${division}`,
     );
     const written: WrittenTableFile[] = [];
     for (const [file, rowCount, bytes, , statistics] of rows as readonly CopyRow[]) {

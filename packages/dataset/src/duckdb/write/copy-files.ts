@@ -6,7 +6,6 @@ import { localFiles } from "../../files/local-files.ts";
 import { formatPartitionName, parsePartitionName } from "../../files/paths/partition-name.ts";
 import { upload } from "../../files/upload.ts";
 import { partName } from "../../files/output-directory.ts";
-import { sqlText } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { sliceColumn, type FileForm } from "./file-form.ts";
 import { numberFiles } from "./number-files.ts";
@@ -35,8 +34,8 @@ export async function copyTo(
   const { division } = form;
   const slice = division?.slice === undefined ? "" : `, ${division.slice} AS ${sliceColumn}`;
   const target = entryName(directory, attempt);
-  const copy = (rows: string, file: string, clauses: readonly string[]): Promise<number> =>
-    connection.run(`COPY (${rows}) TO ${sqlText(file)} (${clauses.join(", ")})`);
+  const copy = async (rows: string, file: string, clauses: readonly string[]): Promise<number> =>
+    Number((await connection.copy(rows, file, clauses.join(", ")))[0]?.[0]);
   const write = async (file: string): Promise<number> => {
     const rowCount = await copy(`SELECT ${form.columns}${slice} FROM (${query})`, file, form.clauses);
     if (form.isPartitioned && rowCount === 0) return 0;

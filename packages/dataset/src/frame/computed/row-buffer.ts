@@ -1,5 +1,8 @@
 import { getHeapStatistics } from "node:v8";
+import { warnOnce } from "@tutti/stdx";
 import { createPacer } from "../../base/create-pacer.ts";
+import type { DatasetError } from "../../base/dataset-error.ts";
+import { createPrivateDirectory } from "../../files/fragment-directory.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Row } from "../columns/column-types.ts";
 import { rowsInMemory } from "../rows/rows-in-memory.ts";
@@ -20,14 +23,18 @@ const sliceRows = 256;
 /** Checks rows against a schema and collects them by column. It passes them to `spill` whenever they exceed `heldBytesMax`. */
 export class RowBuffer {
   readonly #schema: Schema;
+  readonly #directory: string;
   readonly #spill: (rows: SizedRows) => Promise<void>;
   readonly #sizers: readonly ((value: unknown) => number)[];
   readonly #pace: () => Promise<void> | undefined = createPacer();
   readonly #spilled: { rowCount: number; bytes: number } = { rowCount: 0, bytes: 0 };
+  #creating: Promise<boolean> | undefined;
   #held: { readonly schema: Schema; readonly columns: unknown[][]; rowCount: number; bytes: number };
 
-  constructor(schema: Schema, spill: (rows: SizedRows) => Promise<void>) {
+  /** `directory` is created before the first spill. If that fails, all rows stay in the heap. */
+  constructor(schema: Schema, directory: string, spill: (rows: SizedRows) => Promise<void>) {
     this.#schema = schema;
+    this.#directory = directory;
     this.#spill = spill;
     this.#sizers = schema.map(({ type }) => sizerOf(type));
     this.#held = { schema, columns: schema.map(() => []), rowCount: 0, bytes: 0 };
@@ -46,7 +53,7 @@ export class RowBuffer {
         }
       }
       held.rowCount += slice.length;
-      await (held.bytes > heldBytesMax ? this.#flush() : this.#pace());
+      await (held.bytes > heldBytesMax && (await this.#canSpill()) ? this.#flush() : this.#pace());
     }
   }
 
@@ -55,9 +62,20 @@ export class RowBuffer {
     bytesMax: number = heldBytesMax,
   ): Promise<Pick<SizedRows, "rowCount" | "bytes"> & { readonly rows: SizedRows | undefined }> {
     const { rowCount, bytes } = this.#held;
-    if (this.#spilled.rowCount === 0 && bytes <= bytesMax) return { rowCount, bytes, rows: this.#held };
+    if (this.#spilled.rowCount === 0 && (bytes <= bytesMax || !(await this.#canSpill())))
+      return { rowCount, bytes, rows: this.#held };
     if (rowCount > 0) await this.#flush();
     return { ...this.#spilled, rows: undefined };
+  }
+
+  #canSpill(): Promise<boolean> {
+    return (this.#creating ??= createPrivateDirectory(this.#directory).then(
+      () => true,
+      ({ plainMessage }: DatasetError) => {
+        warnOnce(`rows stay in the heap, because ${plainMessage}`);
+        return false;
+      },
+    ));
   }
 
   async #flush(): Promise<void> {

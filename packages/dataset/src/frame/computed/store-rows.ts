@@ -8,6 +8,7 @@ import type { Row } from "../columns/column-types.ts";
 import { rowsInMemory } from "../rows/rows-in-memory.ts";
 import type { LocalRows } from "../session/frame-engine.ts";
 import type { FrameHost } from "../session/frame-host.ts";
+import { untilAborted } from "../session/query-signal.ts";
 
 export interface StoreParts {
   readonly host: FrameHost;
@@ -44,16 +45,27 @@ export async function storeRdd(
 
 const batchRows = 256;
 
-/** Groups rows. It lets the event loop turn even if the source never waits. */
+/** Groups rows. An abort ends it at once, even if the source has stalled. */
 export async function* inBatches(
   rows: AsyncIterable<unknown>,
   signal: AbortSignal,
 ): AsyncGenerator<readonly unknown[]> {
+  const batches = readBatches(rows, signal);
+  try {
+    for (let step; (step = await untilAborted(() => batches.next(), signal)).done !== true;) yield step.value;
+  } finally {
+    const leaving = batches.return(undefined).catch(() => undefined);
+    if (!signal.aborted) await leaving;
+  }
+}
+
+async function* readBatches(rows: AsyncIterable<unknown>, signal: AbortSignal): AsyncGenerator<readonly unknown[]> {
   const pace = createPacer();
   let batch: unknown[] = [];
   for await (const row of rows) {
     throwIfAborted(signal);
-    if (batch.push(row) < batchRows) continue;
+    // A cursor may reuse its object.
+    if (batch.push((row as Row | null)?.constructor === Object ? { ...(row as Row) } : row) < batchRows) continue;
     yield batch;
     batch = [];
     await pace();

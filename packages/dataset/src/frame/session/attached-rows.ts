@@ -7,9 +7,17 @@ import { SharedWork } from "./shared-work.ts";
 
 export type ComputeRows = (signal: AbortSignal) => Promise<LocalRows>;
 
+/** V8 collects whenever buffers have grown by about this size. */
+const ballastBytesMax = 64 * 1024 * 1024;
+
 /** The rows from JavaScript that the plans of a context read. They live as long as a plan has their attachment, or until `close`. */
 export class AttachedRows {
   readonly #rows: WeakMap<Attachment, LocalRows | SharedWork<void>> = new WeakMap();
+  /**
+   * The garbage collector does not see files, so a driver with a quiet heap would never release them. A buffer of their size makes it
+   * run. Nothing writes to the buffer, so the system gives it no memory.
+   */
+  readonly #ballast: WeakMap<Attachment, ArrayBuffer> = new WeakMap();
   readonly #stored: Set<StoredRows> = new Set();
   /** Files that cannot be removed now are removed when the process exits. */
   readonly #unused: FinalizationRegistry<StoredRows> = new FinalizationRegistry(
@@ -24,6 +32,7 @@ export class AttachedRows {
     this.#rows.set(attachment, rows);
     if (rows.columns !== undefined) return;
     this.#stored.add(rows);
+    this.#ballast.set(attachment, new ArrayBuffer(Math.min(rows.bytes, ballastBytesMax)));
     this.#unused.register(attachment, rows);
   }
 
@@ -65,7 +74,9 @@ export class AttachedRows {
   }
 
   async #release(rows: StoredRows): Promise<void> {
-    if (this.#stored.delete(rows)) await rows.release();
+    // They count until they are gone, so that `close` also waits for them.
+    if (this.#stored.has(rows)) await rows.release();
+    this.#stored.delete(rows);
   }
 }
 

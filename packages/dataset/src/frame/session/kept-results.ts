@@ -22,6 +22,8 @@ interface KeptResult {
 export interface KeptReader {
   readonly signal: AbortSignal;
   readonly ended: Promise<unknown>;
+  /** Results that are computed for this reader alone, unless they exist. */
+  readonly unpersisted?: ReadonlySet<string>;
 }
 
 /** The results that the engine keeps for a context: cached frames, and the states of streams. */
@@ -48,10 +50,15 @@ export class KeptResults {
   }
 
   /** Computes the kept results and the deferred rows that a plan reads. Returns the plan that the engine must run. */
-  async compute(plan: ResolvedPlan, { signal, ended }: KeptReader): Promise<ResolvedPlan> {
+  async compute(plan: ResolvedPlan, { signal, ended, unpersisted }: KeptReader): Promise<ResolvedPlan> {
     await this.#rows.compute(plan, signal);
     const results = new Map<string, KeptResult>();
-    walkPlan(plan, (node) => void (node.kind === "kept" && results.set(node.attachment, this.#resultOf(node))));
+    walkPlan(plan, (node) => {
+      if (node.kind !== "kept" || results.has(node.attachment)) return;
+      const result = this.#current.get(node.attachment) ?? this.#add(node);
+      results.set(node.attachment, result);
+      if (unpersisted?.has(node.attachment) !== true) this.#current.set(node.attachment, result);
+    });
     if (results.size === 0) return plan;
     for (const result of results.values()) result.readerCount += 1;
     // `close` tries again what cannot be dropped here.
@@ -83,9 +90,7 @@ export class KeptResults {
     await this.#drop([...this.#all.values()]);
   }
 
-  #resultOf({ attachment, input, isState }: KeptPlan): KeptResult {
-    const known = this.#current.get(attachment);
-    if (known !== undefined) return known;
+  #add({ attachment, input, isState }: KeptPlan): KeptResult {
     if (isState === true)
       warnOnce(
         "the frame of a batch was read after its sink had returned, so the result ignores the rows of earlier batches; await the frame's action in the sink",
@@ -102,7 +107,6 @@ export class KeptResults {
       return rowCount;
     });
     const result = { attachment, id, work, readerCount: 0 };
-    this.#current.set(attachment, result);
     this.#all.set(id, result);
     return result;
   }

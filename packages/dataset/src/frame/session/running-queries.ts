@@ -19,6 +19,8 @@ interface IteratorState {
   query?: RunningQuery;
   /** True while the caller waits for rows. */
   isWaiting: boolean;
+  /** True if the caller has ended the iteration meanwhile. */
+  hasLeft?: boolean;
 }
 
 /** Ends the query of an iterator that the program has dropped without `return`. */
@@ -66,7 +68,8 @@ export class RunningQueries {
     for (const name of ["return", "throw"] as const) {
       const leave = iterator[name].bind(iterator);
       iterator[name] = (value: unknown) => {
-        if (state.isWaiting) state.query?.abort("abandoned");
+        state.hasLeft ||= state.isWaiting;
+        if (state.hasLeft) state.query?.abort("abandoned");
         return leave(value);
       };
     }
@@ -116,7 +119,7 @@ export class RunningQueries {
     } catch (thrown) {
       const error = query.errorOf(thrown);
       await finish({ error });
-      throw error;
+      if (state.hasLeft !== true) throw error;
     } finally {
       query.signal.removeEventListener("abort", onAbort);
       await finish();

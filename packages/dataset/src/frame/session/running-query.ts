@@ -25,6 +25,8 @@ export class RunningQuery {
   readonly waits: QueryWaits = { pendingCount: 0, totalMs: 0 };
   /** Rows that it has returned or written. */
   rowCount: number = 0;
+  /** Cached frames that were released after its start. It must not cache them again. */
+  readonly unpersisted: Set<string> = new Set();
   readonly #controller: AbortController;
   readonly #timer: NodeJS.Timeout | undefined;
   readonly #ended: PromiseWithResolvers<void> = Promise.withResolvers();
