@@ -15,7 +15,7 @@ export type CallAnswer =
   | { readonly kind: "error"; readonly error: unknown };
 
 export interface BatchEnd {
-  /** One for each call that ran, in order. A batch may end early, after at least one call. */
+  /** One for each call that ran, in order, except for those in a note. A batch may end early, after at least one call. */
   readonly answers: readonly CallAnswer[];
   /** How long the calls ran, without their way to the worker and back. undefined: the worker is older and does not say. */
   readonly ranMs: number | undefined;
@@ -23,7 +23,7 @@ export interface BatchEnd {
 
 /** The place of a batch, and the receiver of the notes of its calls. */
 export interface BatchStart extends BatchPlace {
-  readonly onNote: (note: CallNote) => void;
+  readonly onNote: (note: CallNote<CallAnswer>) => void;
 }
 
 /** A batch that runs on a worker. */

@@ -105,13 +105,20 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
     slot.computing = id;
     slot.batches.add(id);
     slots.add(slot);
-    const onNote = (note: CallNote): void => {
+    /** Number of calls that were answered by a note. */
+    let answeredCount = 0;
+    const onNote = (note: CallNote<CallAnswer>): void => {
       if (!slot.batches.has(id)) return;
-      if (note.kind === "progress") return passProgress(batch.calls[note.index], note.value);
-      const left = batch.calls.slice(note.index + 1);
-      batch = queue.shorten(batch, note.index + 1);
-      for (const call of left) running.get(sent)?.delete(call.id);
-      if (slot.computing === id) slot.computing = undefined;
+      const index = note.index - answeredCount;
+      if (note.kind === "progress") return passProgress(batch.calls[index], note.value);
+      batch = queue.shorten(batch, index + 1);
+      if (note.kind === "alone") {
+        for (const [at, call] of batch.calls.slice(0, index).entries()) settleOne(call, note.answers[at]);
+        batch = { calls: batch.calls.slice(index) };
+        answeredCount = note.index;
+      } else if (slot.computing === id) slot.computing = undefined;
+      running.set(sent, new Set(batch.calls.map((call) => call.id).filter((one) => open.has(one))));
+      stopIfUnwanted(sent);
       wake();
     };
     const sent = lane.run(calls.slice(0, batch.calls.length), { id, beside, onNote });
@@ -185,11 +192,16 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
     if (call === undefined) return;
     queue.remove(id);
     call.done.reject(error);
-    for (const [batch, ids] of running) {
-      if (!ids.delete(id) || ids.size > 0) continue;
-      const timer = setTimeout(() => running.has(batch) && batch.abandon(), stopGraceMs);
-      timer.unref();
-    }
+    for (const [batch, ids] of running) if (ids.delete(id)) stopIfUnwanted(batch);
+  };
+
+  const stopIfUnwanted = (batch: RunningBatch): void => {
+    if (running.get(batch)?.size !== 0) return;
+    // A promise that never settles does not keep the program alive for the calls that wait, so the timer does.
+    const timer = setTimeout(batch.abandon, stopGraceMs);
+    if (isClosed) timer.unref();
+    const clear = (): void => clearTimeout(timer);
+    batch.end.then(clear, clear);
   };
 
   return {
@@ -228,8 +240,8 @@ function callError(thrown: unknown, attemptCount: number): RuntimeError {
   return new RuntimeError("task-failed", `the submitted function failed${times}: ${message}`, { cause: thrown });
 }
 
-/** The calls behind one that waits for I/O are sent again, which a moved buffer cannot be. So such a call starts a batch. */
+/** The calls after one that is late or waits for I/O are sent again, which a moved buffer cannot be. So such a call starts a batch. */
 function countBeforeMove(calls: readonly Call<unknown>[]): number {
-  const count = calls.findIndex((call, index) => index > 0 && call.wantsWaiting === true && call.transfers.length > 0);
+  const count = calls.findIndex((call, index) => index > 0 && call.transfers.length > 0);
   return count === -1 ? calls.length : count;
 }

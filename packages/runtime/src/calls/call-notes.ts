@@ -1,11 +1,20 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { checkTravels } from "../codec/serialized-values.ts";
+import type { SentAnswer } from "../executor/thread-messages.ts";
 
 /** A message of a running call to its caller. `index` is the position of the call in its batch. */
-export type CallNote =
+export type CallNote<Answer = SentAnswer> =
+  /**
+   * The call is late, or has ended its thread, so its batch shrinks to this call. `answers` are those of the calls before it. The calls
+   * after it will not start. Sent at most once.
+   */
+  | { readonly kind: "alone"; readonly index: number; readonly answers: readonly Answer[] }
   /** The call waits for I/O, and its batch ends with it. Its thread can take another batch meanwhile. */
   | { readonly kind: "waiting"; readonly index: number }
   | { readonly kind: "progress"; readonly index: number; readonly value: unknown };
+
+/** A batch that takes this long has a slow call. The other calls must not wait for it. */
+export const batchLateMs = 50;
 
 /** The notes that the caller wants. */
 export interface WantedNotes {
@@ -45,7 +54,7 @@ export function reportProgress(value: unknown): void {
 export function callWithNotes(
   call: () => unknown,
   { wantsWaiting, wantsProgress }: WantedNotes,
-  { index, send }: { readonly index: number; readonly send: (note: CallNote) => void },
+  { index, send }: { readonly index: number; readonly send: (note: CallNote<never>) => void },
 ): unknown {
   const report: Report = (value) => {
     checkTravels(value, { isSerialized: true });

@@ -2,8 +2,9 @@ import { setImmediate } from "node:timers/promises";
 import { checkClosuresWherePossible } from "../closure/check-where-possible.ts";
 import type { AnyFunction } from "../core/job.ts";
 import { checkTravels } from "../codec/serialized-values.ts";
-import type { BatchEnd, CallAnswer, CallLane } from "./call-lane.ts";
-import { callWithNotes, type CallNote } from "./call-notes.ts";
+import type { BatchEnd, BatchStart, Call, CallAnswer, CallLane } from "./call-lane.ts";
+import { batchLateMs, callWithNotes, type CallNote } from "./call-notes.ts";
+import { RuntimeError } from "../runtime-error.ts";
 
 /** A batch yields to the event loop after this time. */
 const yieldAfterMs = 12;
@@ -19,29 +20,37 @@ export function createInProcessCalls(): CallLane<AnyFunction> {
     },
     forget: () => undefined,
     run(batch, { onNote }) {
-      const runAll = async (): Promise<BatchEnd> => {
-        const startedAtMs = performance.now();
-        const answers: CallAnswer[] = [];
-        let turnStartedAtMs = performance.now();
-        let hasWaited = false;
-        const send = (note: CallNote): void => {
-          hasWaited ||= note.kind === "waiting";
-          onNote(note);
-        };
-        for (const [index, call] of batch.entries()) {
-          const fn = call.code as (...all: readonly unknown[]) => unknown;
-          answers.push(await answerOf(() => callWithNotes(() => fn(...call.args), call, { index, send })));
-          if (hasWaited) break;
-          if (performance.now() - turnStartedAtMs <= yieldAfterMs) continue;
-          await setImmediate();
-          turnStartedAtMs = performance.now();
-        }
-        return { answers, ranMs: performance.now() - startedAtMs };
-      };
-      // Code that runs in this thread cannot be ended from it.
-      return { end: runAll(), abandon: () => undefined };
+      const { promise: end, resolve, reject } = Promise.withResolvers<BatchEnd>();
+      runBatch(batch, onNote).then(resolve, reject);
+      // Code that runs in this thread cannot be ended from it, but later calls need not wait for it.
+      return { end, abandon: () => reject(new RuntimeError("canceled", "the call was canceled")) };
     },
   };
+}
+
+async function runBatch(batch: readonly Call<AnyFunction>[], onNote: BatchStart["onNote"]): Promise<BatchEnd> {
+  const startedAtMs = performance.now();
+  const answers: CallAnswer[] = [];
+  let turnStartedAtMs = startedAtMs;
+  let isLast = false;
+  const send = (note: CallNote<CallAnswer>): void => {
+    isLast ||= note.kind !== "progress";
+    onNote(note);
+  };
+  const shrink = (): void => send({ kind: "alone", index: answers.length, answers: answers.splice(0) });
+  const timer = batch.length > 1 ? setTimeout(shrink, batchLateMs) : undefined;
+  for (const [index, call] of batch.entries()) {
+    const fn = call.code as (...all: readonly unknown[]) => unknown;
+    const answer = await answerOf(() => callWithNotes(() => fn(...call.args), call, { index, send }));
+    if (performance.now() - turnStartedAtMs > yieldAfterMs) {
+      await setImmediate();
+      turnStartedAtMs = performance.now();
+    }
+    answers.push(answer);
+    if (isLast) break;
+  }
+  clearTimeout(timer);
+  return { answers, ranMs: performance.now() - startedAtMs };
 }
 
 async function answerOf(call: () => unknown): Promise<CallAnswer> {

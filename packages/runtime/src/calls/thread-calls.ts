@@ -1,10 +1,10 @@
-import { reviveError } from "../executor/portable-error.ts";
-import { sentCall, type SentAnswer } from "../executor/thread-messages.ts";
+import { sentCall } from "../executor/thread-messages.ts";
 import type { Thread } from "../executor/thread.ts";
 import type { ThreadPool } from "../executor/thread-pool.ts";
 import { createBatchLeases, type WithLease } from "./batch-leases.ts";
-import type { BatchEnd, BatchStart, Call, CallAnswer, CallLane, RunningBatch } from "./call-lane.ts";
+import type { BatchEnd, BatchStart, Call, CallLane, RunningBatch } from "./call-lane.ts";
 import { createFunctionTable, type SentFunction } from "./function-table.ts";
+import { noteReceiver, receivedAnswers } from "./received-answers.ts";
 
 /** Runs calls on the threads of a pool that jobs use, too. */
 export function createThreadCalls(pool: ThreadPool, slotCount: number): CallLane<SentFunction> {
@@ -30,8 +30,8 @@ function runOnThread(
     for (const { code } of batch) announce(thread, code);
     const calls = batch.map((call) => sentCall(call.code.key, call));
     const transfers = batch.flatMap((call) => call.transfers);
-    const { answers, ranMs } = await thread.runCalls({ calls }, transfers, start.onNote);
-    return { answers: answers.map(received), ranMs };
+    const { answers, ranMs } = await thread.runCalls({ calls, mayShrink: true }, transfers, noteReceiver(start));
+    return { answers: receivedAnswers(answers), ranMs };
   };
   return {
     end: withThread(start, run),
@@ -46,8 +46,4 @@ function announce(thread: Thread, { key, bytes, broadcasts }: SentFunction): voi
   for (const broadcast of broadcasts) thread.share(broadcast);
   const broadcastIds = broadcasts.map((one) => one.shipment.id);
   thread.announce(key, () => ({ kind: "function", key, closures: bytes, broadcastIds }));
-}
-
-function received(answer: SentAnswer): CallAnswer {
-  return answer.kind === "value" ? answer : { kind: "error", error: reviveError(answer.error) };
 }

@@ -16,10 +16,10 @@ export type ToThread =
   | { readonly kind: "tasks"; readonly tasks: readonly TaskMessage[]; readonly lastStarted: LastStarted | undefined }
   /** A function for `calls`. Sent once to each thread. */
   | (AnnouncedFunction & Relocated)
-  | ({ readonly kind: "calls"; readonly id: number } & SentBatch)
+  | ({ readonly kind: "calls"; readonly id: number; readonly lastStarted: LastStarted | undefined } & SentBatch)
   | { readonly kind: "forget"; readonly keys: readonly string[] };
 
-/** One word: the index of the last task that the thread has started. The sender sets it to -1 to take the later tasks back. */
+/** One word: the index of the last task or call that the thread has started. The sender sets it to -1 to take the later ones back. */
 export type LastStarted = Int32Array<SharedArrayBuffer>;
 
 export interface TaskMessage {
@@ -54,6 +54,8 @@ export interface SentBatch {
   readonly calls: readonly SentCall[];
   /** Size of the results above which the remaining calls do not run. undefined: all run. */
   readonly resultBytesMax?: number | undefined;
+  /** True if the sender understands the note `alone`. Earlier releases do not. */
+  readonly mayShrink?: boolean;
 }
 
 export type SentAnswer =
@@ -81,6 +83,8 @@ export type FromThread =
   /** The ends of the tasks that have run. */
   | { readonly kind: "ran"; readonly ends: TaskEnds }
   | { readonly kind: "note"; readonly id: number; readonly note: CallNote }
+  /** The answer of a call that is not the last of its batch. It leaves at once, because the next call may never return. */
+  | { readonly kind: "answered"; readonly id: number; readonly answer: SentAnswer }
   | { readonly kind: "called"; readonly id: number; readonly answers: readonly SentAnswer[]; readonly ranMs: number }
   /** An error that nothing in the thread caught. The thread must be ended. */
   | { readonly kind: "crashed"; readonly error: PortableError };

@@ -33,3 +33,13 @@ export function ownThreadWords(): ThreadWords | undefined {
   const words = typeof data === "object" ? data?.[key] : undefined;
   return words instanceof Int32Array ? (words as ThreadWords) : undefined;
 }
+
+let freeWords = new Int32Array(new SharedArrayBuffer(0));
+
+/** Words share their memory, because creating it for each task would take longer than an empty task. */
+export function newSharedWord(): Int32Array<SharedArrayBuffer> {
+  if (freeWords.length === 0) freeWords = new Int32Array(new SharedArrayBuffer(4096));
+  const word = freeWords.subarray(0, 1);
+  freeWords = freeWords.subarray(1);
+  return word;
+}

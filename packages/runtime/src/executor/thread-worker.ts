@@ -138,9 +138,13 @@ async function answerCall(call: SentCall, index: number, send: (note: CallNote) 
   }
 }
 
-async function runCalls({ id, calls, resultBytesMax }: Extract<ToThread, { kind: "calls" }>): Promise<void> {
+async function runCalls({
+  id,
+  calls,
+  resultBytesMax,
+  lastStarted,
+}: Extract<ToThread, { kind: "calls" }>): Promise<void> {
   const startedAtMs = performance.now();
-  const answers: SentAnswer[] = [];
   const seen = new Set<object>();
   let resultBytes = 0;
   let hasWaited = false;
@@ -148,26 +152,29 @@ async function runCalls({ id, calls, resultBytesMax }: Extract<ToThread, { kind:
     hasWaited ||= note.kind === "waiting";
     parentPort?.postMessage(withBuffers({ kind: "note", id, note } satisfies FromThread, [note]));
   };
-  for (const call of calls) {
-    const answer = await answerCall(call, answers.length, send);
-    answers.push(answer);
-    if (hasWaited) break;
-    if (resultBytesMax === undefined) continue;
-    resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
-    if (resultBytes > resultBytesMax) break;
+  for (const [index, call] of calls.entries()) {
+    const answer = await answerCall(call, index, send);
+    if (resultBytesMax !== undefined)
+      resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
+    const isLast = hasWaited || index === calls.length - 1 || resultBytes > (resultBytesMax ?? Infinity);
+    if (isLast || (lastStarted && Atomics.compareExchange(lastStarted, 0, index, index + 1) < 0))
+      return sendAnswer(answer, (last) => ({
+        kind: "called",
+        id,
+        answers: [last],
+        ranMs: performance.now() - startedAtMs,
+      }));
+    sendAnswer(answer, (one) => ({ kind: "answered", id, answer: one }));
   }
-  const ranMs = performance.now() - startedAtMs;
-  const values = answers.map((answer) => (answer.kind === "value" ? answer.value : undefined));
+}
+
+/** Sends an answer, or the reason why it cannot be cloned. */
+function sendAnswer(answer: SentAnswer, toMessage: (answer: SentAnswer) => FromThread): void {
+  const values = answer.kind === "value" ? [answer.value] : [];
   try {
-    parentPort?.postMessage(
-      withBuffers({ kind: "called", id, answers, ranMs } satisfies FromThread, values),
-      transfersOf(values),
-    );
+    parentPort?.postMessage(withBuffers(toMessage(answer), values), transfersOf(values));
   } catch (thrown) {
-    // An answer cannot be cloned. Node.js does not say which one, so all of them fail.
-    const error = portError(thrown);
-    const failed = answers.map(() => ({ kind: "error", error }) as const);
-    parentPort?.postMessage({ kind: "called", id, answers: failed, ranMs } satisfies FromThread);
+    parentPort?.postMessage(toMessage({ kind: "error", error: portError(thrown) }));
   }
 }
 

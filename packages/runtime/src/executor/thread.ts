@@ -21,6 +21,7 @@ import type {
   ToThread,
 } from "./thread-messages.ts";
 import { callsWord, createThreadWords, endingWord, threadData } from "./thread-words.ts";
+import { watchBatch, type OnBatchNews } from "./batch-watch.ts";
 
 const workerUrl: string = urlBeside(import.meta.url, "thread-worker");
 
@@ -66,7 +67,7 @@ type Answer = RanMessage | CalledMessage;
 
 /** A task or a batch of calls without an answer. */
 interface Asked extends PromiseWithResolvers<Answer> {
-  readonly onNote: ((note: CallNote) => void) | undefined;
+  readonly onNews: OnBatchNews | undefined;
 }
 
 /** Batches count from 1. */
@@ -145,9 +146,9 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
         : new RuntimeError("worker-lost", `the thread ended: ${why}`, { cause });
     endWith(error);
   };
-  const ask = (message: ToThread, transfers: readonly ArrayBuffer[], onNote?: Asked["onNote"]): Promise<Answer> => {
+  const ask = (message: ToThread, transfers: readonly ArrayBuffer[], onNews?: OnBatchNews): Promise<Answer> => {
     if (endedBy !== undefined) return Promise.reject(endedBy);
-    const answer = { ...Promise.withResolvers<Answer>(), onNote };
+    const answer = { ...Promise.withResolvers<Answer>(), onNews };
     // This throws if a value cannot be cloned. Nothing was sent then.
     worker.postMessage(message, transfers);
     asked.set(message.kind === "calls" ? message.id : taskId, answer);
@@ -159,7 +160,7 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
     if (message.kind === "crashed") {
       end(message.error.message, reviveError(message.error));
       void endThread(worker, words);
-    } else if (message.kind === "note") asked.get(message.id)?.onNote?.(message.note);
+    } else if (message.kind === "note" || message.kind === "answered") asked.get(message.id)?.onNews?.(message);
     else settle(message.kind === "called" ? message.id : taskId)?.resolve(message);
   });
   worker.on("messageerror", (cause) => end("its response could not be deserialized", cause));
@@ -191,17 +192,12 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
       const args = tasks.map(({ partitionArgs }) => partitionArgs);
       return ((await ask(withBuffers({ kind: "tasks", tasks, lastStarted }, args), [])) as RanMessage).ends;
     },
-    runCalls(batch, transfers, onNote) {
-      const message = { ...batch, kind: "calls", id: (batchCount += 1) } as const;
-      return ask(
-        withBuffers(
-          message,
-          batch.calls.flatMap(({ args }) => args),
-        ),
-        transfers,
-        onNote,
-      ) as Promise<CalledMessage>;
-    },
+    runCalls: (batch, transfers, onNote) =>
+      watchBatch(batch, onNote, (lastStarted, onNews) => {
+        const message = { ...batch, kind: "calls", id: (batchCount += 1), lastStarted } as const;
+        const args = batch.calls.flatMap((call) => call.args);
+        return ask(withBuffers(message, args), transfers, onNews) as Promise<CalledMessage>;
+      }),
     async heldBytes() {
       try {
         const { used_heap_size: heap, external_memory: buffers } = await worker.getHeapStatistics();

@@ -66,7 +66,7 @@ export const plants: readonly Plant[] = [
     "const to = channel;\n",
     'const to = channel;\n      to?.send({ kind: "jobEnded", request, end });\n',
   ]),
-  planted(1, "the driver does not say that it has the end", "cluster/driver/master-connection.ts", [
+  planted(1, "the driver does not say that it has the end", "cluster/driver/driver-jobs.ts", [
     'send({ kind: "received", request });',
     "",
   ]),

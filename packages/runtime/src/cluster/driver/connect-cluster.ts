@@ -15,7 +15,8 @@ import { type ClusterSecurity, linkOptions, securityNames } from "../wire/cluste
 import { type CoordOptions, endOf, openCoord, sessionNames } from "../coordination/coord-place.ts";
 import { followMaster } from "../coordination/follow-master.ts";
 import { watchElection } from "../coordination/leader-watch.ts";
-import { createMasterConnection, type DetachOptions } from "./master-connection.ts";
+import type { DetachOptions } from "./driver-jobs.ts";
+import { createMasterConnection } from "./master-connection.ts";
 import { checkRunOptions } from "../../executor/option-checks.ts";
 
 export const driverOptionNames: OptionNames<ConnectClusterOptions> = {

@@ -5,6 +5,8 @@ import { batchMessage, countFitting } from "../wire/batch-limits.ts";
 import { createClusterFunctions } from "../wire/cluster-functions.ts";
 import type { WorkerHandle } from "./worker-handle.ts";
 import { leasesOf, type WorkerPool } from "./worker-pool.ts";
+import { noteReceiver } from "../../calls/received-answers.ts";
+import { RuntimeError } from "../../runtime-error.ts";
 
 /** Runs calls on the workers that jobs use, too. */
 export function createClusterCalls(pool: WorkerPool): CallLane<SentFunction> {
@@ -23,12 +25,20 @@ export function createClusterCalls(pool: WorkerPool): CallLane<SentFunction> {
     run(batch, start) {
       const id = prefix + start.id;
       let worker: WorkerHandle | undefined;
+      let isAbandoned = false;
       const end = withWorker(start, async (borrowed, isShared) => {
+        if (isAbandoned) throw new RuntimeError("canceled", "the calls were canceled");
         worker = borrowed;
         const place = { id, beside: isShared ? prefix + start.beside : undefined };
-        return batchEndOf(await worker.ask(id, batchMessage(place, functions.announce(worker, batch)), start.onNote));
+        return batchEndOf(
+          await worker.ask(id, batchMessage(place, functions.announce(worker, batch)), noteReceiver(start)),
+        );
       });
-      return { end, abandon: () => worker?.channel.send({ kind: "cancel", ids: [id] }) };
+      const abandon = (): void => {
+        isAbandoned = true;
+        worker?.channel.send({ kind: "cancel", ids: [id] });
+      };
+      return { end, abandon };
     },
   };
 }

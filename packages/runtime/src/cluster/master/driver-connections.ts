@@ -63,13 +63,16 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
   const runCalls = async (batch: Extract<FromDriver, { kind: "calls" }>): Promise<void> => {
     const asked = channel;
     const { id } = batch;
+    calls.set(id, () => calls.delete(id));
     try {
       await withWorker(batch, async (worker, isShared) => {
+        if (!calls.has(id)) throw new RuntimeError("canceled", "the calls were canceled");
         const place = { id: prefix + id, beside: isShared ? prefix + batch.beside : undefined };
         calls.set(id, () => worker.channel.send({ kind: "cancel", ids: [place.id] }));
         for (const { key } of batch.calls) {
           const fn = functions.get(key);
-          if (fn === undefined) throw new RuntimeError("invalid-argument", `the function ${key} was not announced`);
+          // The function of a canceled call is forgotten. Only that call fails.
+          if (fn === undefined) continue;
           for (const one of broadcastsOf(fn.broadcastIds)) worker.share(one);
           worker.bring(fn.bundle === undefined ? undefined : bundles.get(fn.bundle));
           worker.announce(key, () => fn);

@@ -15,7 +15,7 @@ export function batchMessage(
   { id, beside }: BatchPlace,
   calls: readonly SentCall[],
 ): Extract<ToWorker, { kind: "calls" }> {
-  return { kind: "calls", id, beside, calls, resultBytesMax: batchBytesMax };
+  return { kind: "calls", id, beside, calls, resultBytesMax: batchBytesMax, mayShrink: true };
 }
 
 /**

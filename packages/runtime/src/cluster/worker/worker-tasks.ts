@@ -37,6 +37,7 @@ import { watchMemory } from "./memory-watch.ts";
 import { withWorkerNamed } from "./name-worker.ts";
 import { createTaskTurns, type TaskTurn } from "./task-turns.ts";
 import { unpackBundle } from "./unpack-bundle.ts";
+import { newSharedWord } from "../../executor/thread-words.ts";
 
 /** A task that does not notice the end of its job within this time loses its thread. */
 const stopGraceMs = 1_000;
@@ -224,7 +225,8 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
   const runCalls = async ({ id, beside, ...batch }: Extract<ToWorker, { kind: "calls" }>): Promise<WorkerAnswer> => {
     try {
       return await onThread({ id, beside }, async (thread) => {
-        for (const { key } of batch.calls) announce(thread, key);
+        // The function of a canceled call is forgotten. Only that call fails.
+        for (const { key } of batch.calls) if (announcements.has(key)) announce(thread, key);
         const { answers, ranMs } = await thread.runCalls(batch, [], (note) => sendNote({ kind: "note", id, note }));
         return { kind: "called", id, answers, ranMs };
       });
@@ -362,16 +364,6 @@ function withModules<M extends { readonly bundle: string | undefined }>(
   if (message instanceof RuntimeError || message.bundle === undefined) return message;
   const relocation = relocations.get(message.bundle);
   return relocation instanceof RuntimeError ? relocation : { ...message, relocation };
-}
-
-let freeWords = new Int32Array(new SharedArrayBuffer(0));
-
-/** Words share their memory, because creating it for each task would take longer than an empty task. */
-function newSharedWord(): Int32Array<SharedArrayBuffer> {
-  if (freeWords.length === 0) freeWords = new Int32Array(new SharedArrayBuffer(4096));
-  const word = freeWords.subarray(0, 1);
-  freeWords = freeWords.subarray(1);
-  return word;
 }
 
 function isOver({ jobIsOver }: Running): boolean {
