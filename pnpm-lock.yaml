@@ -53,6 +53,12 @@ importers:
       eventemitter3:
         specifier: 5.0.4
         version: 5.0.4
+      ignore:
+        specifier: 7.0.18
+        version: 7.0.18
+      tar:
+        specifier: 8.2.1
+        version: 8.2.1
     devDependencies:
       '@arethetypeswrong/cli':
         specifier: 0.18.5
@@ -508,6 +514,12 @@ importers:
       eventemitter3:
         specifier: 5.0.4
         version: 5.0.4
+      ignore:
+        specifier: 7.0.18
+        version: 7.0.18
+      tar:
+        specifier: 8.2.1
+        version: 8.2.1
     devDependencies:
       '@opentelemetry/api':
         specifier: 1.10.0
@@ -3207,6 +3219,10 @@ packages:
     resolution: {integrity: sha512-wCBiZ77u1tuWde6G/nfOtLaCTYcFDU5yCzARzK10y+rLhzYoL7a7yEemcopcc2Mzow7gZOIjnV2ym1NYmdiJOQ==}
     engines: {node: '>= 4'}
 
+  ignore@7.0.18:
+    resolution: {integrity: sha512-bI/oTzsM5+A0ZoAToYlhqkGAsbmxf8P2umUxhZXW12h2OzBYmy5BqRITFzd7FIzbS7fK15X4t6JmyzXgzdel+g==}
+    engines: {node: '>= 4'}
+
   import-meta-resolve@4.2.0:
     resolution: {integrity: sha512-Iqv2fzaTQN28s/FwZAoFq0ZSs/7hMAHJVX+w8PZl3cY19Pxk6jFFalxQoIfW2826i/fDLXv8IiEZRIT0lDuWcg==}
 
@@ -4047,6 +4063,10 @@ packages:
   tapable@2.3.4:
     resolution: {integrity: sha512-NHFiWnAbMJxNNpBwiO7jJVGDuqMxT9/oV8v57RR+fgBQShkJil5inGD8/xWy0hjLyHQyX1tu27QANhlz3KBqCg==}
     engines: {node: '>=6'}
+
+  tar@8.2.1:
+    resolution: {integrity: sha512-UEFA/1FvBZJDftJjqng+aNGmjCOno9kKg2dpKeXDFwn08CwPCfkPOsVj1ChABiMDs/BMPvRMo11KAsKAxh+C5A==}
+    engines: {node: '>=22'}
 
   thenify-all@1.6.0:
     resolution: {integrity: sha512-RNxQH/qI8/t3thXJDwcstUO4zeqo64+Uy/+sNVRBx4Xn2OX+OZ9oP+iJnNFqplFra2ZUVeKCSa2oVWi3T4uVmA==}
@@ -6770,6 +6790,8 @@ snapshots:
 
   ignore@7.0.14: {}
 
+  ignore@7.0.18: {}
+
   import-meta-resolve@4.2.0: {}
 
   ini@4.1.1: {}
@@ -7745,6 +7767,8 @@ snapshots:
   tabbable@6.5.2: {}
 
   tapable@2.3.4: {}
+
+  tar@8.2.1: {}
 
   thenify-all@1.6.0:
     dependencies:

@@ -90,6 +90,7 @@ export const packageGuides = [
     text: "@tutti/runtime",
     items: [
       page("Threads and jobs", "executor"),
+      page("Modules and state", "modules"),
       page("Run a job on a cluster", "cluster-job"),
       page("Clusters", "cluster"),
       page("Kubernetes", "kubernetes"),

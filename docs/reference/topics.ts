@@ -82,10 +82,10 @@ const runtime: readonly TopicGroup[] = [
   group(
     "Threads",
     "",
-    ["Create an executor", "create", /^create|ExecutorOptions|^nativeMemory/],
+    ["Create an executor", "create", /^create|ExecutorOptions|StateOptions|^nativeMemory/],
     ["Executor", "executor", /^(Executor|Submitter)$/],
     ["Options of calls", "calls", /^(Call|Map|Run)Options|MapProgress|Awaitable|^reportProgress|ProgressSource/],
-    ["Share and move values", "values", /broadcast|closures|^mov|Bindings|ModuleReference/i],
+    ["Share and move values", "values", /broadcast|closures|^mov|Bindings|ModuleReference|perThread/i],
     ["Observe jobs", "events", /Progress|trace|Event|Failure|Outline|Measures|Report/i],
     ["Define stages and tasks", "jobs"],
     ["Handle errors", "errors", /Error|Refusal/],
@@ -94,6 +94,7 @@ const runtime: readonly TopicGroup[] = [
     "Clusters",
     "/cluster",
     ["Run a cluster", "cluster"],
+    ["Send a project", "projects", /Project|ProgramOptions|Omission/],
     ["Launch on Kubernetes or YARN", "launchers", /Launch|Kubernetes|Pod|Yarn/],
   ),
 ];

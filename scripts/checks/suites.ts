@@ -239,6 +239,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "projects",
+    about: "ESM, CommonJS, tsx and a pnpm workspace on the tarballs: in process, on threads and on a worker",
+    program: "scripts/installed/check-projects.ts",
+    nightly: "",
+    short: "--only pnpm",
+  },
+  {
+    kind: "interop",
     name: "releases",
     about: "the documented programs and the examples of each release, on today's tarballs",
     program: "scripts/installed/check-releases.ts",

@@ -7,8 +7,9 @@ import {
   type EventSource,
   type Executor,
   type JobEvents,
+  type StateOptions,
 } from "@tutti/runtime";
-import { checkFlag, checkLoggerMethods } from "@tutti/stdx";
+import { checkFlag, checkLoggerMethods, warnOnce } from "@tutti/stdx";
 import { checkFunction, checkPartitionCount } from "./base/check-argument.ts";
 import { checkRdd, RddHandle } from "./rdd/rdd-handle.ts";
 import { DatasetError } from "./base/dataset-error.ts";
@@ -35,7 +36,7 @@ import { workerModule } from "./worker-module.ts";
 import { checkPartitionOptions, partitionAliases } from "./rdd/rdd-options.ts";
 
 /** Options of a context: the place where jobs and queries run, and their memory. */
-export interface ContextOptions {
+export interface ContextOptions extends StateOptions {
   /** Number of worker threads that run jobs. Default: 0, jobs run in this thread. Spark: `local[N]`. */
   readonly threads?: number;
   /** With `threads`: memory for rows between stages. More rows are spilled to files. See `createThreadExecutor`. */
@@ -129,6 +130,8 @@ const checkContextOptions: OptionChecker<ContextOptions> = optionChecker<Context
     memoryBytesMax: true,
     heapBytesMax: true,
     spillDirectory: true,
+    setup: true,
+    env: true,
     executor: true,
     ownsExecutor: true,
     engineMemoryBytesMax: true,
@@ -357,7 +360,15 @@ function checkEncoding(encoding: string | undefined): { readonly encoding?: stri
   return encoding === undefined ? {} : { encoding: encodingOf(encoding) };
 }
 
-function executorFor({ executor, threads, memoryBytesMax, heapBytesMax, spillDirectory }: ContextOptions): Executor {
+function executorFor({
+  executor,
+  setup,
+  env,
+  threads,
+  memoryBytesMax,
+  heapBytesMax,
+  spillDirectory,
+}: ContextOptions): Executor {
   if (executor !== undefined && threads !== undefined) {
     throw new DatasetError("invalid-argument", "createContext: threads and executor cannot be used together");
   }
@@ -368,10 +379,14 @@ function executorFor({ executor, threads, memoryBytesMax, heapBytesMax, spillDir
   if (executor instanceof Promise) {
     throw new DatasetError("invalid-argument", "createContext: executor must be an executor, got a promise; await it");
   }
+  if (executor !== undefined && (setup ?? env) !== undefined)
+    warnOnce("createContext: setup and env have no effect with the option executor; pass them to that executor");
   if (executor !== undefined) return executor;
-  if (threads === undefined) return createInProcessExecutor();
   try {
+    if (threads === undefined) return createInProcessExecutor({ setup, env });
     return createExecutor({
+      setup,
+      env,
       threads,
       ...(memoryBytesMax === undefined ? {} : { memoryBytesMax }),
       ...(heapBytesMax === undefined ? {} : { heapBytesMax }),

@@ -6,6 +6,8 @@ export type { ModuleReference } from "./closure/graph.ts";
 export { reviveClosures } from "./closure/revive.ts";
 export { withBindings } from "./closure/bindings.ts";
 export { createExecutor, type ExecutorOptions } from "./executor/create-executor.ts";
+export { perThread } from "./state/per-thread.ts";
+export type { StateOptions } from "./state/state-options.ts";
 export { reportProgress } from "./calls/call-notes.ts";
 export { move, type Movable } from "./calls/moved.ts";
 export type {

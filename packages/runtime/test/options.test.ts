@@ -4,6 +4,8 @@ import { startServer } from "@tutti/coord/server";
 import {
   connectCluster,
   kubernetesLauncher,
+  listProject,
+  packProject,
   startClusterExecutor,
   startMaster,
   startWorker,
@@ -18,6 +20,7 @@ import {
   runNative,
   traceJobs,
 } from "../src/index.ts";
+import { writeFolder } from "./project/write-folder.ts";
 
 /** A job that fails its validation, after the check of the options. So no call needs a worker. */
 const invalidJob: JobGraph = { name: "empty", stages: [] };
@@ -50,6 +53,11 @@ test("every function that takes options reports an unknown one once", async () =
     "ClusterWorker.drain": async (unknown) => (await startWorker({ coord, slotCount: 1 })).drain(unknown),
     createExecutor: (unknown) => createExecutor({ threads: 1, ...unknown }).close(),
     createThreadExecutor: (unknown) => createThreadExecutor(unknown).close(),
+    createInProcessExecutor: (unknown) => createInProcessExecutor(unknown).close(),
+    listProject: (unknown) => listProject({ root: writeFolder(), ...unknown }),
+    // An empty folder has no packages, so this fails after the check of the options.
+    packProject: (unknown) =>
+      packProject(`${writeFolder()}/a.tar.gz`, { root: writeFolder(), ...unknown }).catch(ignore),
     runNative: (unknown) => runNative(async () => undefined, unknown),
     traceJobs: async (unknown) => (await traceJobs(executor.events, unknown))(),
     connectCluster: async (unknown) => (await connectCluster(coord, { slotsMin: 0, ...unknown })).close(),

@@ -1,14 +1,14 @@
 // Runs jobs on a real ResourceManager, NodeManager and HDFS, with workers that have only the shipped archive:
 // `npm run test:interop -- yarn [--archive FILE | --packs FOLDER]`. Without a file, it builds the archive from tarballs of the packages.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { globSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, globSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import path from "node:path";
-import { parseArgs } from "node:util";
+import { parseArgs, promisify } from "node:util";
 import { startClusterExecutor, yarnLauncher, type ClusterExecutor, type YarnOptions } from "@tutti/runtime/cluster";
-import { createTally, eventually, runTool } from "@tutti/testkit";
+import { createTally, eventually, makeCertificate, runTool } from "@tutti/testkit";
 import { createContext } from "../../src/index.ts";
 import { startHdfs } from "../remote/start-hdfs.ts";
 import { installPackages } from "./install-packages.ts";
@@ -17,12 +17,12 @@ import { startYarn } from "./start-yarn.ts";
 const { values } = parseArgs({ options: { archive: { type: "string" }, packs: { type: "string" } } });
 const folder = mkdtempSync(path.join(tmpdir(), "tutti-archive-"));
 
+const project = path.join(folder, "project");
+installPackages(project, { packs: values.packs });
+
 function buildArchive(): string {
-  installPackages(folder, { packs: values.packs });
-  runTool(
-    ["tar", "-czf", "program.tar.gz", "package.json", "node_modules", "-C", path.dirname(process.execPath), "node"],
-    { cwd: folder, timeout: 900_000 },
-  );
+  const pack = 'await (await import("@tutti/runtime/cluster")).packProject("../program.tar.gz")';
+  runTool([process.execPath, "--input-type=module", "--eval", pack], { cwd: project, timeout: 900_000 });
   return path.join(folder, "program.tar.gz");
 }
 
@@ -102,6 +102,15 @@ try {
       await untilNothingIsLeft();
     },
   );
+
+  await tally.check("a killed container is replaced, with TLS and the launcher's own archive", async () => {
+    copyFileSync(path.join(import.meta.dirname, "replace-main.ts"), path.join(project, "main.ts"));
+    const { cert, key } = makeCertificate();
+    const settings = JSON.stringify({ yarn: { ...base, archive: undefined }, tls: { cert, key, ca: cert } });
+    const options = { cwd: project, env: { ...process.env, TZ: "Asia/Tokyo", SETTINGS: settings }, timeout: 400_000 };
+    console.log((await promisify(execFile)(process.execPath, ["main.ts"], options)).stdout.trim());
+    await untilNothingIsLeft();
+  });
 
   writeFileSync(path.join(folder, "broken.tar.gz"), "no archive");
   const failures: readonly (readonly [string, Partial<YarnOptions>, RegExp])[] = [

@@ -1,6 +1,6 @@
 /** A pool that lends threads or slots of workers. */
 export interface Lender<Item> {
-  readonly borrow: () => Promise<Item>;
+  readonly borrow: (batchId: string) => Promise<Item>;
   readonly giveBack: (item: Item) => void;
   /** True if others wait for an item. */
   readonly hasWaiters: () => boolean;
@@ -23,7 +23,7 @@ export function createBatchLeases<Item>(lender: Lender<Item>): WithLease<Item> {
   const leases = new Map<string, { readonly item: Item; batchCount: number }>();
   return async ({ id, beside }, run) => {
     const shared = beside === undefined || lender.hasWaiters() ? undefined : leases.get(beside);
-    const lease = shared ?? { item: await lender.borrow(), batchCount: 0 };
+    const lease = shared ?? { item: await lender.borrow(id), batchCount: 0 };
     lease.batchCount += 1;
     leases.set(id, lease);
     try {

@@ -1,6 +1,5 @@
-import type { CapturedBroadcast } from "../broadcast/broadcast.ts";
-import { captureClosures, type CapturedClosures } from "../closure/capture.ts";
-import type { ModuleReference } from "../closure/graph.ts";
+import { captureWithState, type SentClosures } from "../closure/capture.ts";
+import type { StateWatch } from "../state/state-watch.ts";
 import type { AnyFunction } from "../core/job.ts";
 import type { CallLane } from "./call-lane.ts";
 
@@ -8,14 +7,8 @@ import type { CallLane } from "./call-lane.ts";
 const keptFunctionsMax = 1000;
 
 /** A function in the form that workers get. */
-export interface SentFunction {
+export interface SentFunction extends SentClosures {
   readonly key: string;
-  readonly bytes: Uint8Array;
-  readonly broadcasts: readonly CapturedBroadcast[];
-  /** Modules that the function imports. */
-  readonly modules: readonly ModuleReference[];
-  /** True if the function closes over nothing that could change. It is captured once for all its calls. */
-  readonly isConstant: boolean;
 }
 
 /**
@@ -23,6 +16,7 @@ export interface SentFunction {
  * what to forget.
  */
 export function createFunctionTable(
+  watch: StateWatch,
   forgetKeys: (keys: readonly string[]) => void,
 ): Pick<CallLane<SentFunction>, "prepare" | "forget"> {
   /** Weak, so that functions that the program dropped are forgotten. */
@@ -31,11 +25,11 @@ export function createFunctionTable(
   const kept = new Map<string, SentFunction>();
   let functionCount = 0;
 
-  const keep = ({ bytes, modules }: CapturedClosures): SentFunction => {
-    const content = Buffer.from(bytes).toString("latin1");
+  const keep = (captured: SentClosures): SentFunction => {
+    const content = Buffer.from(captured.bytes).toString("latin1");
     const present = kept.get(content);
     if (present !== undefined) return present;
-    const made: SentFunction = { key: `constant ${functionCount++}`, bytes, modules, broadcasts: [], isConstant: true };
+    const made: SentFunction = { key: `constant ${functionCount++}`, ...captured };
     kept.set(content, made);
     const [oldest] = kept;
     if (kept.size > keptFunctionsMax && oldest !== undefined) {
@@ -48,8 +42,8 @@ export function createFunctionTable(
   return {
     prepare(fn) {
       const known = constants.get(fn);
-      if (known !== undefined) return known;
-      const captured = captureClosures([fn]);
+      if (known?.state.isStale() === false) return known;
+      const captured = captureWithState([fn], watch);
       if (!captured.isConstant) return { key: `function ${functionCount++}`, ...captured };
       const made = keep(captured);
       constants.set(fn, made);

@@ -5,12 +5,13 @@ import { checkTravels } from "../codec/serialized-values.ts";
 import type { BatchEnd, BatchStart, Call, CallAnswer, CallLane } from "./call-lane.ts";
 import { batchLateMs, callWithNotes, type CallNote } from "./call-notes.ts";
 import { RuntimeError } from "../runtime-error.ts";
+import type { InProcessState } from "../state/in-process-state.ts";
 
 /** A batch yields to the event loop after this time. */
 const yieldAfterMs = 12;
 
 /** Runs calls one after another in this thread. Functions and values are live, but are checked as if they travelled. */
-export function createInProcessCalls(): CallLane<AnyFunction> {
+export function createInProcessCalls(state: InProcessState): CallLane<AnyFunction> {
   return {
     isSerialized: false,
     slotCount: () => 1,
@@ -20,8 +21,13 @@ export function createInProcessCalls(): CallLane<AnyFunction> {
     },
     forget: () => undefined,
     run(batch, { onNote }) {
-      const { promise: end, resolve, reject } = Promise.withResolvers<BatchEnd>();
-      runBatch(batch, onNote).then(resolve, reject);
+      const { promise, resolve, reject } = Promise.withResolvers<BatchEnd>();
+      const end = state.run(() => {
+        runBatch(batch, onNote).then(resolve, reject);
+        return promise;
+      });
+      // The batch may be abandoned while the setup modules load.
+      promise.catch(() => undefined);
       // Code that runs in this thread cannot be ended from it, but later calls need not wait for it.
       return { end, abandon: () => reject(new RuntimeError("canceled", "the call was canceled")) };
     },

@@ -5,12 +5,13 @@ import { createBatchLeases, type WithLease } from "./batch-leases.ts";
 import type { BatchEnd, BatchStart, Call, CallLane, RunningBatch } from "./call-lane.ts";
 import { createFunctionTable, type SentFunction } from "./function-table.ts";
 import { noteReceiver, receivedAnswers } from "./received-answers.ts";
+import type { StateWatch } from "../state/state-watch.ts";
 
 /** Runs calls on the threads of a pool that jobs use, too. */
-export function createThreadCalls(pool: ThreadPool, slotCount: number): CallLane<SentFunction> {
-  const withThread = createBatchLeases(pool);
+export function createThreadCalls(pool: ThreadPool, slotCount: number, watch: StateWatch): CallLane<SentFunction> {
+  const withThread = createBatchLeases({ ...pool, borrow: () => pool.borrow() });
   return {
-    ...createFunctionTable((keys) => pool.forget(keys)),
+    ...createFunctionTable(watch, (keys) => pool.forget(keys)),
     isSerialized: true,
     slotCount: () => slotCount,
     run: (batch, start) => runOnThread(withThread, batch, start),
@@ -27,6 +28,7 @@ function runOnThread(
   const run = async (borrowed: Thread): Promise<BatchEnd> => {
     thread = borrowed;
     if (isAbandoned) void thread.terminate();
+    thread.updateEnv(batch.some(({ code }) => code.state.readsEnv));
     for (const { code } of batch) announce(thread, code);
     const calls = batch.map((call) => sentCall(call.code.key, call));
     const transfers = batch.flatMap((call) => call.transfers);

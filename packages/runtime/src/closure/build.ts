@@ -68,6 +68,11 @@ export class GraphReader {
     return roots.map(this.#valueOf);
   }
 
+  /** Returns the value of a node, after `read`. */
+  valueAt(id: NodeId): unknown {
+    return this.#values[id];
+  }
+
   readonly #valueOf = (slot: Slot): unknown => {
     return typeof slot === "object" && slot !== null ? this.#values[slot[0]] : slot;
   };
@@ -81,7 +86,7 @@ export class GraphReader {
       case "import": {
         const namespace = this.#namespaces[node.module];
         const value = node.name === undefined ? namespace : (namespace as Record<string, unknown>)[node.name];
-        return this.#settle(id, value);
+        return this.#settle(id, node.member === undefined ? value : (value as Record<string, unknown>)[node.member]);
       }
       case "broadcast":
         if (!this.#broadcasts.has(node.id)) {

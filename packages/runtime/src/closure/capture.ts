@@ -1,11 +1,19 @@
+import { dirname } from "node:path";
 import type { CapturedBroadcast } from "../broadcast/broadcast.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { AnyFunction } from "../core/job.ts";
 import { FunctionReader } from "./function-reader.ts";
 import type { ClosureGraph, GraphNode, ModuleReference } from "./graph.ts";
-import { openFunctionInspector } from "./inspector-session.ts";
+import { threadInspector } from "./inspector-session.ts";
 import { GraphWriter } from "./walk.ts";
 import { encodeGraph } from "./wire.ts";
+import { findExport } from "./find-export.ts";
+import type { ImportedValue } from "./module-imports.ts";
+import { fileOf, isWithin, packageFolderOf } from "../project/project-paths.ts";
+import { isPerThread } from "../state/per-thread.ts";
+import type { LiveGraph } from "../state/reach.ts";
+import type { StateWatch, UsedState } from "../state/state-watch.ts";
+import { readPathsOf } from "./read-paths.ts";
 
 /** Captured functions, ready to send. */
 export interface CapturedClosures {
@@ -19,8 +27,7 @@ export interface CapturedClosures {
   readonly isConstant: boolean;
 }
 
-// One inspector session for the thread's life, because opening one costs more than a hundred captures and an idle one
-// costs nothing. The first capture opens it, so programs without closures never have it.
+// The first capture opens the inspector, so programs without closures never have it.
 let threadReader: FunctionReader | undefined;
 
 /**
@@ -44,7 +51,37 @@ let threadReader: FunctionReader | undefined;
  * ```
  */
 export function captureClosures(functions: readonly AnyFunction[]): CapturedClosures {
-  const { graph, broadcasts } = graphOf(functions);
+  return encoded(graphOf(functions));
+}
+
+/** Captured functions, with the facts that executors need. */
+export interface SentClosures extends CapturedClosures {
+  /** URLs of the files whose `import()`, `require` or folder the functions use. */
+  readonly loaderUrls: readonly string[];
+  readonly state: UsedState;
+}
+
+/** Like {@link captureClosures}. The thread that revives the functions also compares the state that they use with the driver's. */
+export function captureWithState(functions: readonly AnyFunction[], watch: StateWatch): SentClosures {
+  const written = graphOf(functions);
+  const state = watch.read(written);
+  const graph = state.expected === undefined ? written.graph : { ...written.graph, expected: state.expected };
+  const loaderUrls = graph.nodes.flatMap((node) =>
+    node.kind === "loader" ? node.importer : (urlIfHoldsPath(node) ?? []),
+  );
+  return { ...encoded({ ...written, graph }), loaderUrls, state };
+}
+
+/** Returns the URL of a copied function that reads files of its package. */
+function urlIfHoldsPath(node: GraphNode): string | undefined {
+  if (node.kind !== "function" || node.place === undefined) return undefined;
+  const paths = [...readPathsOf(node).values()];
+  const file = paths.length === 0 ? undefined : fileOf(node.place.url);
+  const folder = file && packageFolderOf(dirname(file));
+  return folder !== undefined && paths.some((one) => isWithin(folder, one)) ? node.place.url : undefined;
+}
+
+function encoded({ graph, broadcasts }: Written): CapturedClosures {
   return { bytes: encodeGraph(graph), modules: graph.modules, broadcasts, isConstant: isConstant(graph) };
 }
 
@@ -53,14 +90,38 @@ export function checkClosures(functions: readonly AnyFunction[]): void {
   graphOf(functions);
 }
 
-function graphOf(functions: readonly AnyFunction[]): { graph: ClosureGraph; broadcasts: CapturedBroadcast[] } {
+interface Written extends LiveGraph {
+  readonly broadcasts: readonly CapturedBroadcast[];
+}
+
+/** Copies what can be copied. If a value cannot, the outermost export that holds it is imported instead. */
+function graphOf(functions: readonly AnyFunction[]): Written {
   for (const fn of functions) {
     if (typeof fn !== "function") throw new RuntimeError("invalid-argument", `Expected a function, got ${typeof fn}`);
   }
-  threadReader ??= new FunctionReader(openFunctionInspector());
-  const writer = new GraphWriter(threadReader);
-  const graph = writer.write(functions);
-  return { graph, broadcasts: [...writer.broadcasts.values()] };
+  const reader = (threadReader ??= new FunctionReader(threadInspector()));
+  const imports = new Map<unknown, ImportedValue>();
+  const importOneOf = (values: readonly unknown[]): boolean => {
+    const found = findExport(values, reader);
+    if (found === undefined || imports.has(found[0])) return false;
+    imports.set(...found);
+    return true;
+  };
+  for (;;) {
+    const writer = new GraphWriter(reader, imports);
+    try {
+      const graph = writer.write(functions);
+      const { values } = writer;
+      // A copy of a module's `perThread` would create a second value beside that of the imported module.
+      const isReplaced = graph.nodes.some(
+        ({ kind }, id) => kind === "function" && isPerThread(values[id]) && importOneOf(writer.valuesDownTo(id)),
+      );
+      if (!isReplaced) return { graph, values, reader, broadcasts: [...writer.broadcasts.values()] };
+    } catch (thrown) {
+      if (!(thrown instanceof RuntimeError) || thrown.refusal === undefined || !importOneOf(writer.valuesDownTo()))
+        throw thrown;
+    }
+  }
 }
 
 function isConstant({ nodes }: ClosureGraph): boolean {

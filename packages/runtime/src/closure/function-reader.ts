@@ -3,7 +3,7 @@ import type { AnyFunction } from "../core/job.ts";
 import { bindingsOf, type Bindings } from "./bindings.ts";
 import { analyzeFunction, type FunctionAnalysis } from "./free-variables.ts";
 import { importLoaderName, type SourcePlace } from "./graph.ts";
-import type { FunctionInspector, FunctionInternals, LiveScope } from "./inspector-session.ts";
+import { variableIn, type FunctionInspector, type FunctionInternals, type LiveScope } from "./inspector-session.ts";
 import { isStandardGlobal } from "./intrinsics.ts";
 import { importedValueOf, readScript, type ImportedValue, type ScriptFacts } from "./module-imports.ts";
 import { refuse } from "./refusal.ts";
@@ -32,6 +32,12 @@ export type FunctionReading =
       readonly fileImports: ReadonlyMap<unknown, ImportedValue>;
     };
 
+/** The file of a function, and the variables that it sees. */
+export interface FunctionOrigin {
+  readonly script: ScriptFacts;
+  readonly scopes: readonly LiveScope[];
+}
+
 /** From this length on, the inspector is faster than listing all keys. */
 const manyElements = 1000;
 
@@ -43,7 +49,7 @@ interface Script extends ScriptFacts {
   readonly places: Map<string, SourcePlace | undefined>;
 }
 
-const noFacts: Script = { url: "", isStrict: true, bindings: new Map(), source: "", places: new Map() };
+const noFacts: Script = { ...readScript("", "", true), source: "", places: new Map() };
 const noImports: ReadonlyMap<unknown, ImportedValue> = new Map();
 
 /** Reads functions, and caches facts about their files. */
@@ -89,6 +95,16 @@ export class FunctionReader {
       captures,
       fileImports,
     };
+  }
+
+  /** Returns the origin of a function. undefined: it has no source, or `isWanted` rejects the URL of its file. */
+  originOf(fn: AnyFunction, isWanted: (url: string) => boolean = () => true): FunctionOrigin | undefined {
+    const { scriptId, scopes = [] } = this.#inspector?.internalsOf(fn) ?? {};
+    if (scriptId === undefined) return undefined;
+    const url = this.#inspector?.urlOf(scriptId);
+    if (isNodeUrl(url) || !isWanted(url ?? "")) return undefined;
+    const isModule = scopes.some((scope) => scope.description === "Module");
+    return { script: this.#scriptOf(scriptId, isModule), scopes };
   }
 
   /** Returns the own keys of a typed array that are not elements. */
@@ -268,25 +284,16 @@ function importedFunctions(script: ScriptFacts, scopes: readonly LiveScope[]): M
     const scope = scopes.find((one) => {
       return Object.hasOwn(one.object, name) && (binding.form !== "import" || one.description === "Module");
     });
-    const value = scope === undefined ? undefined : valueOrNothing(scope, name);
+    const value = scope === undefined ? undefined : variableIn([scope], name);
     const imported = value === undefined ? undefined : importedValueOf(binding, script.url, value);
     if (imported === undefined) continue;
     if (typeof value === "function") found.set(value, imported);
     if (imported.name !== undefined || typeof value !== "object" || value === null) continue;
     if (types.isModuleNamespaceObject(value)) found.set(value, imported);
     for (const key of Object.keys(value)) {
-      const member = valueOrNothing({ description: "Module", object: value as Readonly<Record<string, unknown>> }, key);
+      const member = variableIn([{ description: "Module", object: value as Readonly<Record<string, unknown>> }], key);
       if (typeof member === "function" && !found.has(member)) found.set(member, { module: imported.module, name: key });
     }
   }
   return found;
-}
-
-/** Modules that import each other may not have exported everything yet. */
-function valueOrNothing(scope: LiveScope, name: string): unknown {
-  try {
-    return scope.object[name];
-  } catch {
-    return undefined;
-  }
 }

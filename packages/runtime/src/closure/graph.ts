@@ -6,6 +6,8 @@
  * list, so the header names the V8 version.
  */
 
+import type { ExpectedState } from "../state/expected-state.ts";
+
 /** The number of a node: its index in `ClosureGraph.nodes`. */
 export type NodeId = number;
 
@@ -30,6 +32,8 @@ export interface ModuleReference {
   readonly importer: string;
   /** `require` yields `module.exports`, which is not the namespace that `import` yields. */
   readonly load: "import" | "require";
+  /** The import attributes, such as `{ type: "json" }`. */
+  readonly attributes?: Readonly<Record<string, string>>;
 }
 
 export type ErrorName =
@@ -141,8 +145,8 @@ export type GraphNode =
   /** A value that every realm has, as its path from `globalThis`. With `accessor`, half of a property. */
   | { readonly kind: "intrinsic"; readonly path: readonly string[]; readonly accessor?: "get" | "set" }
   | { readonly kind: "symbol"; readonly key: string }
-  /** An export of a module. Without `name`, the whole namespace. */
-  | { readonly kind: "import"; readonly module: number; readonly name?: string }
+  /** An export of a module. Without `name`, the whole namespace. With `member`, a property of the export. */
+  | { readonly kind: "import"; readonly module: number; readonly name?: string; readonly member?: string }
   /** The `import()` or `require` of a file. */
   | { readonly kind: "loader"; readonly load: "import" | "require"; readonly importer: string }
   /** A value that travels separately, once to each thread or worker. */
@@ -155,6 +159,8 @@ export interface ClosureGraph {
   readonly modules: readonly ModuleReference[];
   /** The captured functions, in the order in which they were given. */
   readonly roots: readonly Slot[];
+  /** State of the driver that the functions use but do not carry. Absent if there is none. */
+  readonly expected?: ExpectedState;
 }
 
 /** Class hook: an instance method that returns the data to send instead of the instance. */

@@ -1,15 +1,20 @@
 // `registerHooks` is not imported by name, because Bun does not have it and would refuse the whole package.
 import nodeModule, { createRequire, isBuiltin } from "node:module";
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { ModuleReference } from "./graph.ts";
+import { foldersUpFrom } from "../project/project-paths.ts";
 
 /** Imports modules as the files that refer to them would, in the given order. */
 export async function importModules(modules: readonly ModuleReference[]): Promise<readonly unknown[]> {
   const loaded: unknown[] = [];
-  for (const { specifier, importer, load } of modules) {
-    loaded.push(load === "require" ? requireFrom(importer)(specifier) : await importFrom(importer)(specifier));
+  for (const { specifier, importer, load, attributes } of modules) {
+    loaded.push(
+      load === "require"
+        ? requireFrom(importer)(specifier)
+        : await importFrom(importer)(specifier, attributes && { with: attributes }),
+    );
   }
   return loaded;
 }
@@ -25,14 +30,14 @@ export function requireFrom(importer: string): (specifier: string) => unknown {
 }
 
 /** Returns the `import()` of a file. */
-export function importFrom(importer: string): (specifier: string) => Promise<unknown> {
-  return async (specifier) => {
+export function importFrom(importer: string): (specifier: string, options?: ImportCallOptions) => Promise<unknown> {
+  return async (specifier, options) => {
     const isAbsolute = isBuiltin(specifier) || /^(?:file|data|node):/.test(specifier);
     const url =
       isAbsolute || !isFile(importer)
         ? specifier
         : nearestOf([importer, localImporter(importer)], (from) => resolveFrom(from, specifier));
-    return import(url) as Promise<unknown>;
+    return import(url, options) as Promise<unknown>;
   };
 }
 
@@ -52,9 +57,16 @@ function nearestOf<T>([first, second]: readonly [string, string], resolve: (impo
  */
 function localImporter(importer: string): string {
   if (existsSync(fileURLToPath(importer))) return importer;
-  const inPackage = importer.indexOf("/node_modules/");
-  const here = pathToFileURL(path.join(process.cwd(), "worker.js"));
-  return (inPackage === -1 ? here : new URL(importer.slice(inPackage + 1), here)).href;
+  const here = pathToFileURL(path.join(process.cwd(), "worker.js")).href;
+  if (!importer.includes("/node_modules/")) return here;
+  const tails = [importer.indexOf("/node_modules/"), importer.lastIndexOf("/node_modules/")].map((at) =>
+    importer.slice(at),
+  );
+  const places = foldersUpFrom(process.cwd()).flatMap((folder) =>
+    tails.map((tail) => path.join(folder, decodeURIComponent(tail))),
+  );
+  const found = places.find((file) => existsSync(file));
+  return found === undefined ? new URL(`.${tails[0]}`, here).href : pathToFileURL(realpathSync(found)).href;
 }
 
 function isFile(importer: string): boolean {
@@ -66,8 +78,9 @@ function isFile(importer: string): boolean {
  * choose another entry of a package than `require`. `import.meta.resolve` takes no parent, so a hook sets the parent
  * during this one synchronous call.
  */
-function resolveFrom(importer: string, specifier: string): string {
-  if (/^\.{0,2}\//.test(specifier)) return new URL(specifier, importer).href;
+export function resolveFrom(importer: string, specifier: string): string {
+  if (/^\.{0,2}\//.test(specifier))
+    return new URL(specifier, importer.includes("/node_modules/") ? localImporter(importer) : importer).href;
   const registerHooks = nodeModule.registerHooks as typeof nodeModule.registerHooks | undefined;
   if (registerHooks === undefined) return pathToFileURL(createRequire(importer).resolve(specifier)).href;
   const token = `tutti-resolve:${specifier}`;

@@ -35,6 +35,17 @@ export interface FunctionInspector {
   urlOf(scriptId: string): string | undefined;
   /** Returns the text of a script. This takes milliseconds in a program with many scripts, so cache the result. */
   sourceOf(scriptId: string): string;
+  /** Returns a private field, such as `#rates`. undefined: the object has none of this name. */
+  privateField(value: object, name: string): unknown;
+  /** Lists the scripts that this thread has loaded. This takes milliseconds, too. */
+  scripts(): readonly LoadedScript[];
+}
+
+export interface LoadedScript {
+  readonly scriptId: string;
+  /** A URL or a path. */
+  readonly url: string;
+  readonly isModule?: boolean | undefined;
 }
 
 interface Handle {
@@ -60,11 +71,18 @@ interface Exchange {
 
 const handles = "tutti-closure";
 
+let opened: { readonly inspector: FunctionInspector | undefined } | undefined;
+
+/** Returns the one session of this thread. Opening it costs more than a hundred captures, and an idle one costs nothing. */
+export function threadInspector(): FunctionInspector | undefined {
+  return (opened ??= { inspector: openFunctionInspector() }).inspector;
+}
+
 /**
  * Opens an inspector session on this thread. Returns undefined if the engine does not answer synchronously (Deno), has
  * no inspector, or may not use it. The debugger domain stays off, so nothing becomes slower and nothing pauses.
  */
-export function openFunctionInspector(): FunctionInspector | undefined {
+function openFunctionInspector(): FunctionInspector | undefined {
   const session = connectedSession();
   if (session === undefined) return undefined;
   const contextIds: number[] = [];
@@ -136,6 +154,16 @@ class ThreadInspector implements FunctionInspector {
     });
   }
 
+  privateField(value: object, name: string): unknown {
+    return this.#withHandle(value, (objectId) => {
+      const { privateProperties } = this.#post<{ privateProperties?: readonly InternalProperty[] }>(
+        "Runtime.getProperties",
+        { objectId, ownProperties: true, nonIndexedPropertiesOnly: true },
+      );
+      return this.#fetch(privateProperties?.find((one) => one.name === name)?.value);
+    });
+  }
+
   #withHandle<T>(subject: object, read: (objectId: string) => T): T {
     this.#exchange.subject = subject;
     const objectId = this.#evaluate("subject");
@@ -160,6 +188,10 @@ class ThreadInspector implements FunctionInspector {
     return latestId === scriptId ? source : this.#readSource(scriptId);
   }
 
+  scripts(): readonly LoadedScript[] {
+    return this.#withDebugger((scripts) => scripts);
+  }
+
   #readSource(scriptId: string): string {
     return this.#withDebugger(() => {
       if (!this.#urls.has(scriptId)) return "";
@@ -167,14 +199,16 @@ class ThreadInspector implements FunctionInspector {
     });
   }
 
-  #withDebugger<T>(read: () => T): T {
-    const onParsed = (event: { params: { scriptId: string; url: string } }): void => {
+  #withDebugger<T>(read: (scripts: readonly LoadedScript[]) => T): T {
+    const scripts: LoadedScript[] = [];
+    const onParsed = (event: { params: LoadedScript }): void => {
+      scripts.push(event.params);
       this.#urls.set(event.params.scriptId, event.params.url);
     };
     this.#session.on("Debugger.scriptParsed", onParsed);
     this.#post("Debugger.enable", {});
     try {
-      return read();
+      return read(scripts);
     } finally {
       this.#post("Debugger.disable", {});
       this.#session.off("Debugger.scriptParsed", onParsed);
@@ -249,5 +283,14 @@ class ThreadInspector implements FunctionInspector {
     };
     if (failure !== null) throw new Error(`The inspector rejected ${method}`, { cause: failure });
     return answer as Answer;
+  }
+}
+
+/** Returns the value of a variable. undefined: no scope has it, or it is not initialized yet. */
+export function variableIn(scopes: readonly LiveScope[], name: string): unknown {
+  try {
+    return scopes.find((scope) => Object.hasOwn(scope.object, name))?.object[name];
+  } catch {
+    return undefined;
   }
 }

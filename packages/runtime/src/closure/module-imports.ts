@@ -2,19 +2,24 @@ import { existsSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { dirname, isAbsolute } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { Parser, type AnyNode, type Expression, type Program } from "acorn";
+import { Parser, type AnyNode, type Expression, type Identifier, type Literal, type Program } from "acorn";
 import type { ModuleReference } from "./graph.ts";
+import { warnOnce } from "@tutti/stdx";
+import { projectFileOf } from "../project/project-paths.ts";
 
 /** An export of another file. Without `name`, the whole namespace. */
 export interface ImportedValue {
   readonly module: ModuleReference;
   readonly name?: string;
+  /** A property of the export. */
+  readonly member?: string;
 }
 
 /** How a file binds a local name to another module. */
 export interface ImportBinding {
   readonly specifier: string;
   readonly name?: string;
+  readonly attributes?: Readonly<Record<string, string>>;
   /** `require` and `interop` (a helper around `require`) count only if the live value agrees. */
   readonly form: "import" | "require" | "interop" | "runner";
 }
@@ -25,30 +30,89 @@ export interface ScriptFacts {
   readonly url: string;
   readonly isStrict: boolean;
   readonly bindings: ReadonlyMap<string, ImportBinding>;
+  /**
+   * Imports that are sent as copies if that is possible: those of a file with `export { name }`. Released programs rely on the copies,
+   * for example of a table that they fill at their start.
+   */
+  readonly copiedBindings: ReadonlyMap<string, ImportBinding>;
+  /** Exported names, by local name. An anonymous default export is listed under its text. */
+  readonly exports: ReadonlyMap<string, string>;
+  /** Names that the top level declares with `let`. */
+  readonly reassignable: ReadonlySet<string>;
+  /** Text of the initial value of each top-level variable that reads `process.env`. */
+  readonly envInitializers: ReadonlyMap<string, string>;
 }
 
 /** Reads the imports of a file from its text: ES modules, CommonJS, esbuild's CommonJS, Vite's module runner. */
 export function readScript(url: string, source: string, isModule: boolean): ScriptFacts {
   const bindings = new Map<string, ImportBinding>();
-  const program = /\b(?:import|require|__vite_ssr_import__)\b/.test(source)
-    ? parseQuietly(source, isModule)
-    : undefined;
-  for (const statement of topLevelOf(program)) {
+  const envInitializers = new Map<string, string>();
+  const reassignable = new Set<string>();
+  const isLinked = /\b(?:import|exports?|require|__vite_ssr_import__)\b/.test(source);
+  const program = isLinked ? (parseQuietly(source, isModule) ?? parseQuietly(source, !isModule)) : undefined;
+  if (isLinked && program === undefined && projectFileOf(toUrl(url)) !== undefined)
+    warnOnce(
+      `${url} cannot be parsed, so its functions are sent with copies of their imports; compile it to standard JavaScript`,
+    );
+  const statements = topLevelOf(program);
+  for (const statement of statements) {
     if (statement.type === "ImportDeclaration") addDeclaration(statement, bindings);
-    if (statement.type !== "VariableDeclaration") continue;
-    for (const { id, init } of statement.declarations) if (init != null) addRequire(id, init, bindings);
+    const declaration = statement.type === "ExportNamedDeclaration" ? statement.declaration : statement;
+    if (declaration?.type !== "VariableDeclaration") continue;
+    for (const { id, init } of declaration.declarations) {
+      if (declaration.kind === "let" && id.type === "Identifier") reassignable.add(id.name);
+      if (init == null) continue;
+      if (declaration === statement) addRequire(id, init, bindings);
+      const text = source.slice(init.start, init.end);
+      if (id.type === "Identifier" && text.includes("process.env")) envInitializers.set(id.name, text);
+    }
   }
+  const hasExportList = statements.some(
+    (one) => one.type === "ExportNamedDeclaration" && one.source == null && one.specifiers.length > 0,
+  );
   const isStrict =
     isModule ||
     /^(?:\s|\/\/.*|\/\*(?:[^*]|\*(?!\/))*\*\/|;|\(?function\s*\([^)]*\)\s*\{)*(['"])use strict\1/.test(source);
-  return { url: toUrl(url), isStrict, bindings };
+  return {
+    url: toUrl(url),
+    isStrict,
+    bindings: hasExportList ? new Map() : bindings,
+    copiedBindings: hasExportList ? bindings : new Map(),
+    exports: new Map(statements.flatMap((one) => exportsOf(one, source))),
+    envInitializers,
+    reassignable,
+  };
+}
+
+function exportsOf(node: AnyNode, source: string): readonly (readonly [local: string, exported: string])[] {
+  if (node.type === "ExportDefaultDeclaration") {
+    const { start, end } = ("id" in node.declaration ? node.declaration.id : undefined) ?? node.declaration;
+    return [[source.slice(start, end), "default"]];
+  }
+  if (node.type !== "ExportNamedDeclaration" || node.source != null) return [];
+  const { declaration, specifiers } = node;
+  if (declaration == null) return specifiers.map(({ local, exported }) => [nameOf(local), nameOf(exported)]);
+  const declared = declaration.type === "VariableDeclaration" ? declaration.declarations : [declaration];
+  return declared.flatMap(({ id }) => (id.type === "Identifier" ? [[id.name, id.name] as const] : []));
+}
+
+function nameOf(node: Identifier | Literal): string {
+  return node.type === "Identifier" ? node.name : String(node.value);
 }
 
 /** Returns the import behind a local name if the live value is the one that the file's text implies. */
 export function importedValueOf(binding: ImportBinding, importer: string, value: unknown): ImportedValue | undefined {
   const named = binding.name === undefined ? {} : { name: binding.name };
   if (binding.form === "import")
-    return { module: { specifier: binding.specifier, importer, load: "import" }, ...named };
+    return {
+      module: {
+        specifier: binding.specifier,
+        importer,
+        load: "import",
+        ...(binding.attributes && { attributes: binding.attributes }),
+      },
+      ...named,
+    };
   if (binding.form === "runner") {
     const specifier = runnerSpecifier(binding.specifier, importer);
     return { module: { specifier, importer, load: "import" }, ...named };
@@ -85,6 +149,8 @@ const ScriptParser: typeof Parser = Parser.extend(
   (Base) =>
     class extends Base {
       declareName(): void {}
+      /** Without declarations, every exported name would count as undefined. */
+      checkLocalExport(): void {}
     },
 );
 
@@ -124,14 +190,12 @@ function bodyWithin(statement: AnyNode | undefined): readonly AnyNode[] | undefi
 
 function addDeclaration(node: AnyNode & { type: "ImportDeclaration" }, bindings: Map<string, ImportBinding>): void {
   const specifier = String(node.source.value);
+  const attributes = Object.fromEntries(node.attributes.map(({ key, value }) => [nameOf(key), nameOf(value)]));
   for (const one of node.specifiers) {
-    const base = { specifier, form: "import" } as const;
+    const base = { specifier, form: "import", ...(node.attributes.length > 0 && { attributes }) } as const;
     if (one.type === "ImportNamespaceSpecifier") bindings.set(one.local.name, base);
     else if (one.type === "ImportDefaultSpecifier") bindings.set(one.local.name, { ...base, name: "default" });
-    else {
-      const name = one.imported.type === "Identifier" ? one.imported.name : String(one.imported.value);
-      bindings.set(one.local.name, { ...base, name });
-    }
+    else bindings.set(one.local.name, { ...base, name: nameOf(one.imported) });
   }
 }
 

@@ -10,7 +10,8 @@ const advice: { readonly [R in RefusalReason]: string } = {
   E_ARGUMENTS: "Use rest parameters.",
   E_EVAL: "Avoid dynamic code, because its captured variables cannot be determined.",
   E_IMPORT_META: "Capture the value you need from it in a `const` outside the function.",
-  E_DYNIMPORT: "Use a literal specifier of a package, a `node:` module or an absolute URL.",
+  E_DYNIMPORT:
+    "Use a literal specifier of a package, a `node:` module or an absolute URL. Or export the function from another module.",
   E_NATIVE: "Create it inside the function.",
   E_PROXY: "Pass the proxy's target.",
   E_SYMBOL: "Use Symbol.for, which yields the same symbol everywhere.",
@@ -25,8 +26,19 @@ const advice: { readonly [R in RefusalReason]: string } = {
     "Name the variables of the function: withBindings(fn, { ... }) of @tutti/runtime. Or run it in this thread: threads: 0.",
 };
 
+/** Reasons that concern a value, such as a schema or a client, which each thread could create for itself. */
+const ofValues: ReadonlySet<RefusalReason> = new Set([
+  "E_PRIVATE",
+  "E_NATIVE",
+  "E_PROXY",
+  "E_SYMBOL",
+  "E_UNSERIALIZABLE",
+  "E_PROTO",
+]);
+const forValues = " Or import the value from a module other than the main one, or create it with perThread().";
+
 /** Returns the error for something that cannot be serialized. `finding` is a sentence without its full stop. */
 export function refuse(reason: RefusalReason, path: string, finding: string): RuntimeError {
-  const message = `${finding} (${reason}, at ${path}). ${advice[reason]}`;
+  const message = `${finding} (${reason}, at ${path}). ${advice[reason]}${ofValues.has(reason) ? forValues : ""}`;
   return new RuntimeError("cannot-travel", message, { refusal: { reason, path } });
 }

@@ -1,32 +1,62 @@
 import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
-import type { ClosureGraph } from "./graph.ts";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { ClosureGraph, GraphNode, ModuleReference, Slot } from "./graph.ts";
+import { fileOf } from "../project/project-paths.ts";
+import { readPathsOf } from "./read-paths.ts";
 
 /** Maps a folder of the sender to a folder on this machine. Both are URLs with a slash at the end. */
 export interface Relocation {
   readonly from: string;
   readonly to: string;
+  /** True if importers move although they were not sent, as in the jobs that earlier releases stored. */
+  readonly lacksImporters?: boolean;
 }
 
-/**
- * Returns the graph with the local places of its importing files. If this machine has the importing file itself,
- * packages are resolved from there, because they are then the same.
- */
-export function relocateGraph(graph: ClosureGraph, relocation: Relocation | undefined): ClosureGraph {
-  if (relocation === undefined) return graph;
-  const { from, to } = relocation;
-  const moved = (url: string): string => (url.startsWith(from) ? to + url.slice(from.length) : url);
+/** Returns the place of a file of the driver in the unpacked project. Files of installed packages keep their URL. */
+export function relocateUrl(url: string, { from, to, lacksImporters = false }: Relocation): string {
+  if (!url.startsWith(from)) return url;
+  const moved = to + url.slice(from.length);
+  if (lacksImporters) return moved;
+  return !url.includes("/node_modules/") && (isHere(moved) || !isHere(url)) ? moved : url;
+}
+
+export function relocateModule(module: ModuleReference, relocation: Relocation): ModuleReference {
+  // Such a job does not say where its packages are installed, so a machine with the importer resolves them from there.
+  const isPackage = !/^(?:[./]|file:)/.test(module.specifier);
+  if (relocation.lacksImporters === true && isPackage && module.importer.startsWith("file:") && isHere(module.importer))
+    return module;
   return {
-    ...graph,
-    modules: graph.modules.map((one) => {
-      const isPackage = !/^(?:\.{0,2}\/|file:)/.test(one.specifier);
-      const importer = isPackage && isHere(one.importer) ? one.importer : moved(one.importer);
-      return { ...one, specifier: moved(one.specifier), importer };
-    }),
-    nodes: graph.nodes.map((node) => (node.kind === "loader" ? { ...node, importer: moved(node.importer) } : node)),
+    ...module,
+    specifier: relocateUrl(module.specifier, relocation),
+    importer: relocateUrl(module.importer, relocation),
   };
 }
 
+/** Returns the graph with the local places of its files. */
+export function relocateGraph(graph: ClosureGraph, relocation: Relocation | undefined): ClosureGraph {
+  if (relocation === undefined) return graph;
+  return {
+    ...graph,
+    modules: graph.modules.map((one) => relocateModule(one, relocation)),
+    nodes: graph.nodes.map((node) => relocateNode(node, relocation)),
+  };
+}
+
+function relocateNode(node: GraphNode, relocation: Relocation): GraphNode {
+  if (node.kind === "loader") return { ...node, importer: relocateUrl(node.importer, relocation) };
+  if (node.kind !== "function" || relocation.lacksImporters === true) return node;
+  const moved = new Map<Slot, string>();
+  for (const [slot, file] of readPathsOf(node)) {
+    const url = pathToFileURL(file).href;
+    const isTop = [url, `${url}/`].includes(relocation.from);
+    const here = isTop ? relocation.to : relocateUrl(url, relocation);
+    // Another project may be installed under the same path.
+    if (!isHere(isTop ? (node.place?.url ?? url) : url) && isHere(here))
+      moved.set(slot, slot === file ? fileURLToPath(here) : here);
+  }
+  return { ...node, captures: node.captures.map(([name, slot]) => [name, moved.get(slot) ?? slot]) };
+}
+
 function isHere(url: string): boolean {
-  return url.startsWith("file:") && existsSync(fileURLToPath(url));
+  return existsSync(fileOf(url) ?? "");
 }

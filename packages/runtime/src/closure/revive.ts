@@ -4,6 +4,7 @@ import { importModules } from "./import-modules.ts";
 import { GraphReader } from "./build.ts";
 import { relocateGraph, type Relocation } from "./relocation.ts";
 import { decodeGraph } from "./wire.ts";
+import type { DriverWarning } from "../state/expected-state.ts";
 
 /**
  * Creates functions from the bytes of `captureClosures`, in the same order. It imports the modules that the functions
@@ -31,14 +32,23 @@ export interface Surroundings {
   readonly broadcasts: ReadonlyMap<string, Broadcast<unknown>>;
   /** Local place of the files that the functions come from. */
   readonly relocation?: Relocation | undefined;
+  /** Called for state that differs from the driver's. */
+  readonly warn?: (warning: DriverWarning) => void;
 }
 
 /** Like {@link reviveClosures}, with broadcasts that are here already. */
 export async function reviveWith(
   bytes: Uint8Array,
-  { broadcasts, relocation }: Surroundings,
+  { broadcasts, relocation, warn }: Surroundings,
 ): Promise<readonly AnyFunction[]> {
   const graph = relocateGraph(decodeGraph(bytes), relocation);
   const namespaces = await importModules(graph.modules);
-  return new GraphReader({ graph, namespaces, broadcasts }).read() as readonly AnyFunction[];
+  const reader = new GraphReader({ graph, namespaces, broadcasts });
+  const functions = reader.read() as readonly AnyFunction[];
+  if (graph.expected !== undefined && warn !== undefined) {
+    const { compareState } = await import("../state/compare-state.ts");
+    for (const text of compareState(graph.expected, { valueAt: (id) => reader.valueAt(id), relocation }))
+      warn({ driver: graph.expected.driver, text });
+  }
+  return functions;
 }

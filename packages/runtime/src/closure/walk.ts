@@ -55,10 +55,22 @@ export class GraphWriter {
   readonly broadcasts: Map<string, CapturedBroadcast> = new Map();
   #bufferBytes = 0;
   /** Functions that some file imports and that have not been visited. */
-  readonly #importable = new Map<unknown, ImportedValue>();
+  readonly #importable: Map<unknown, ImportedValue>;
+  /** The live values, by node. */
+  readonly values: unknown[] = [];
+  #current: NodeId | undefined;
 
-  constructor(reader: FunctionReader) {
+  /** `imports`: values that are imported instead of copied. */
+  constructor(reader: FunctionReader, imports: ReadonlyMap<unknown, ImportedValue> = new Map()) {
     this.#reader = reader;
+    this.#importable = new Map(imports);
+  }
+
+  /** Returns the values on the way from a root to a node. Default: to the node at which `write` has thrown. */
+  valuesDownTo(id: NodeId | undefined = this.#current): readonly unknown[] {
+    const values: unknown[] = [];
+    for (let at = id; at !== undefined; at = this.#places[at]!.holder) values.push(this.values[at]);
+    return values.reverse();
   }
 
   write(functions: readonly AnyFunction[]): ClosureGraph {
@@ -69,6 +81,7 @@ export class GraphWriter {
       const { id, value } = this.#pending[next]!;
       // An import that was found meanwhile may have replaced the value.
       if (this.#nodes[id] !== undefined) continue;
+      this.#current = id;
       const node = this.#nodeOf(id, value);
       this.#nodes[id] ??= node;
     }
@@ -83,6 +96,7 @@ export class GraphWriter {
     if (known !== undefined) return [known];
     const id = this.#reserve(place);
     this.#ids.set(value, id);
+    this.values[id] = value;
     this.#pending.push({ id, value });
     return [id];
   }
@@ -112,12 +126,12 @@ export class GraphWriter {
   #nodeOf(id: NodeId, value: unknown): GraphNode {
     const intrinsic = intrinsicPathOf(value);
     if (intrinsic !== undefined) return { kind: "intrinsic", ...intrinsic };
-    if (typeof value === "symbol") return this.#symbolNode(id, value);
-    if (types.isProxy(value)) throw this.#refuse("E_PROXY", id, "A Proxy cannot be serialized");
-    const builtin = builtinExportOf(value);
+    const builtin = typeof value === "symbol" || types.isProxy(value) ? undefined : builtinExportOf(value);
     if (builtin !== undefined) return this.#builtinNode(builtin);
     const imported = this.#importable.get(value);
     if (imported !== undefined) return this.#importNode(imported);
+    if (typeof value === "symbol") return this.#symbolNode(id, value);
+    if (types.isProxy(value)) throw this.#refuse("E_PROXY", id, "A Proxy cannot be serialized");
     if (typeof value === "function") return this.#functionNode(id, value as AnyFunction);
     return this.#objectNode(id, value as object);
   }
@@ -132,12 +146,12 @@ export class GraphWriter {
     return this.#importNode({ module: { specifier, importer: "", load: "import" }, name });
   }
 
-  #importNode({ module, name }: ImportedValue): GraphNode {
+  #importNode({ module, ...names }: ImportedValue): GraphNode {
     let index = this.#modules.findIndex(
       (one) => one.specifier === module.specifier && one.importer === module.importer && one.load === module.load,
     );
     if (index === -1) index = this.#modules.push(module) - 1;
-    return { kind: "import", module: index, ...(name === undefined ? {} : { name }) };
+    return { kind: "import", module: index, ...names };
   }
 
   #functionNode(id: NodeId, fn: AnyFunction): GraphNode {

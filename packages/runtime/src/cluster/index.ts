@@ -16,3 +16,8 @@ export { kubernetesLauncher, type KubernetesOptions } from "./launch/kubernetes-
 export type { KubernetesAccess } from "./launch/kubernetes-api.ts";
 export type { PodContainer, PodTemplate } from "./launch/kubernetes-job.ts";
 export { yarnLauncher, type YarnOptions } from "./launch/yarn-launcher.ts";
+export type { ProgramOptions } from "./wire/driver-program.ts";
+export { listProject, type ProjectListing } from "../project/list-project.ts";
+export { packProject } from "../project/pack-project.ts";
+export type { ProjectOptions } from "../project/project-options.ts";
+export type { OmissionReason } from "../project/walk-project.ts";

@@ -1,8 +1,9 @@
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions, type OptionNames } from "@tutti/stdx";
 import type { Executor } from "./executor.ts";
 import { createInProcessExecutor } from "./in-process.ts";
 import { createCheckedThreadExecutor, type ThreadExecutorOptions } from "./threads.ts";
 import { poolRules } from "./option-checks.ts";
+import { stateNames } from "../state/state-options.ts";
 
 /** Options of {@link createExecutor}. */
 export interface ExecutorOptions extends Omit<ThreadExecutorOptions, "threadsMax"> {
@@ -10,11 +11,12 @@ export interface ExecutorOptions extends Omit<ThreadExecutorOptions, "threadsMax
   readonly threads?: number;
 }
 
-const optionNames: Readonly<Record<keyof ExecutorOptions, true>> = {
+const optionNames: OptionNames<ExecutorOptions> = {
   threads: true,
   memoryBytesMax: true,
   heapBytesMax: true,
   spillDirectory: true,
+  ...stateNames,
 };
 
 /**
@@ -36,6 +38,6 @@ const optionNames: Readonly<Record<keyof ExecutorOptions, true>> = {
 export function createExecutor(options: ExecutorOptions = {}): Executor {
   checkOptions("createExecutor", options, optionNames, poolRules("threads"));
   const { threads, ...others } = options ?? {};
-  if (threads === 0) return createInProcessExecutor();
+  if (threads === 0) return createInProcessExecutor({ setup: others.setup, env: others.env });
   return createCheckedThreadExecutor(threads === undefined ? others : { ...others, threadsMax: threads }, "threads");
 }

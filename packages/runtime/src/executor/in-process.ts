@@ -1,6 +1,6 @@
 import { tmpdir } from "node:os";
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { assert } from "@tutti/stdx";
+import { assert, checkOptions } from "@tutti/stdx";
 import { createInProcessCalls } from "../calls/in-process-calls.ts";
 import { checkClosuresWherePossible } from "../closure/check-where-possible.ts";
 import type { AnyFunction, JobGraph, TaskAttempt } from "../core/job.ts";
@@ -12,6 +12,8 @@ import type { Executor } from "./executor.ts";
 import type { AttemptOutput, Lane } from "./lane.ts";
 import { loadTask } from "./load-task.ts";
 import { readBlock, readingBlocks, type SpilledBlock } from "./stored-block.ts";
+import { createInProcessState, type InProcessState } from "../state/in-process-state.ts";
+import { stateNames, threadStateOf, type StateOptions } from "../state/state-options.ts";
 
 /** A task yields to the event loop after this time, so that timers are at most one frame of a screen late. */
 const yieldAfterMs = 12;
@@ -34,14 +36,19 @@ type RowBlock = readonly unknown[] | SpilledBlock;
  * await executor.close();
  * ```
  */
-export function createInProcessExecutor(): Executor {
+export function createInProcessExecutor(options: StateOptions = {}): Executor {
+  checkOptions("createInProcessExecutor", options, stateNames);
+  const state = createInProcessState(threadStateOf(options ?? {}));
   const store = createBlockStore({ memoryBytesMax: Infinity, workBytesMax: Infinity, spillDirectory: tmpdir() });
   return createExecutorFrom<RowBlock, AnyFunction>({
     slotCount: 1,
-    calls: createInProcessCalls(),
-    openLane: (job) => openLane(job, store),
+    calls: createInProcessCalls(state),
+    openLane: (job) => openLane(job, store, state),
     drop: (blocks) => store.drop(blocks.filter(isSpilled)),
-    close: () => Promise.resolve(store.close()),
+    async close() {
+      store.close();
+      await state.close();
+    },
   });
 }
 
@@ -54,7 +61,7 @@ function rowsOf(block: RowBlock): readonly unknown[] {
   return isSpilled(block) ? readBlock(block) : block;
 }
 
-function openLane(job: JobGraph, store: BlockStore): Lane<RowBlock> {
+function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane<RowBlock> {
   for (const stage of job.stages) checkClosuresWherePossible(stage.closures);
   let isOver = false;
   const running = new Set<Promise<unknown>>();
@@ -98,7 +105,7 @@ function openLane(job: JobGraph, store: BlockStore): Lane<RowBlock> {
     isInMemory: (block) => !isSpilled(block),
     drop: (blocks) => store.drop(blocks.filter(isSpilled)),
     async runAttempt(task, inputs) {
-      const attempt = runTask(task, inputs);
+      const attempt = state.run(() => runTask(task, inputs));
       running.add(attempt);
       try {
         return await attempt;

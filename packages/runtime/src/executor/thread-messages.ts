@@ -5,6 +5,9 @@ import type { TaskNote } from "../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "./announcement.ts";
 import type { AttemptPlace } from "./attempt-blocks.ts";
 import type { StoredBlock } from "./stored-block.ts";
+import type { ModuleReference } from "../closure/graph.ts";
+import type { DriverWarning } from "../state/expected-state.ts";
+import type { Variables } from "../state/state-options.ts";
 
 /** Messages to a thread. A stage is announced to each thread once, before its first task there. */
 export type ToThread =
@@ -17,6 +20,11 @@ export type ToThread =
   /** A function for `calls`. Sent once to each thread. */
   | (AnnouncedFunction & Relocated)
   | ({ readonly kind: "calls"; readonly id: number; readonly lastStarted: LastStarted | undefined } & SentBatch)
+  /** The first message, if there are setup modules. */
+  | { readonly kind: "setup"; readonly modules: readonly ModuleReference[] }
+  | { readonly kind: "env"; readonly changes: Variables }
+  /** Disposes the values of `perThread`. */
+  | { readonly kind: "dispose"; readonly id: number }
   | { readonly kind: "forget"; readonly keys: readonly string[] };
 
 /** One word: the index of the last task or call that the thread has started. The sender sets it to -1 to take the later ones back. */
@@ -86,6 +94,10 @@ export type FromThread =
   /** The answer of a call that is not the last of its batch. It leaves at once, because the next call may never return. */
   | { readonly kind: "answered"; readonly id: number; readonly answer: SentAnswer }
   | { readonly kind: "called"; readonly id: number; readonly answers: readonly SentAnswer[]; readonly ranMs: number }
+  | ({ readonly kind: "warning" } & DriverWarning)
+  /** The thread has created a value of `perThread`. */
+  | { readonly kind: "created" }
+  | { readonly kind: "disposed"; readonly id: number; readonly warnings: readonly string[] }
   /** An error that nothing in the thread caught. The thread must be ended. */
   | { readonly kind: "crashed"; readonly error: PortableError };
 

@@ -23,6 +23,10 @@ import type {
   TaskMessage,
   ToThread,
 } from "./thread-messages.ts";
+import { importModules } from "../closure/import-modules.ts";
+import type { DriverWarning } from "../state/expected-state.ts";
+import { setVariables } from "../state/state-options.ts";
+import { threadValues } from "../state/thread-values.ts";
 
 type StageMessage = Extract<ToThread, { kind: "stage" }>;
 
@@ -43,9 +47,17 @@ function broadcastsOf(ids: readonly string[]): ReadonlyMap<string, Broadcast<unk
   return new Map([...broadcasts].filter(([id]) => ids.includes(id)));
 }
 
+/** Settles when the setup modules have loaded. Their error fails every task and call. */
+let setup: Promise<unknown> | undefined;
+
+const post = (message: FromThread): void => parentPort?.postMessage(message);
+const warn = (warning: DriverWarning): void => post({ kind: "warning", ...warning });
+threadValues.onCreate = () => post({ kind: "created" });
+
 async function loadStage(message: StageMessage): Promise<LoadedStage> {
   const { closures, relocation } = message;
-  const here = { broadcasts: broadcastsOf(message.broadcastIds), relocation };
+  const here = { broadcasts: broadcastsOf(message.broadcastIds), relocation, warn };
+  await setup;
   const run = await loadTask(message.module, message.exportName);
   return { message, run, closures: await reviveWith(closures, here) };
 }
@@ -119,7 +131,9 @@ async function loadFunction({
   broadcastIds,
   relocation,
 }: Extract<ToThread, { kind: "function" }>): Promise<AnyFunction> {
-  const [fn] = await reviveWith(closures, { broadcasts: broadcastsOf(broadcastIds), relocation });
+  const here = { broadcasts: broadcastsOf(broadcastIds), relocation, warn };
+  await setup;
+  const [fn] = await reviveWith(closures, here);
   if (fn === undefined) throw new RuntimeError("invalid-argument", "the announced value is not a function");
   return fn;
 }
@@ -210,6 +224,16 @@ parentPort?.on("message", (message: ToThread) => {
     }
     case "calls":
       void runCalls(message);
+      break;
+    case "setup":
+      setup = runNative(() => importModules(message.modules));
+      setup.catch(() => undefined);
+      break;
+    case "env":
+      setVariables(message.changes);
+      break;
+    case "dispose":
+      void threadValues.dispose().then((warnings) => post({ kind: "disposed", id: message.id, warnings }));
       break;
     case "broadcast":
       broadcasts.set(message.shipment.id, reviveBroadcast(message.shipment));

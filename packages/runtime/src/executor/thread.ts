@@ -20,8 +20,11 @@ import type {
   TaskMessage,
   ToThread,
 } from "./thread-messages.ts";
-import { callsWord, createThreadWords, endingWord, threadData } from "./thread-words.ts";
+import { callsWord, createThreadWords, endingWord, threadData, type ThreadWords } from "./thread-words.ts";
 import { watchBatch, type OnBatchNews } from "./batch-watch.ts";
+import { followEnv, workerOptionsOf, type ThreadProfile } from "./thread-profile.ts";
+import type { DriverWarning } from "../state/expected-state.ts";
+import { disposeMsMax } from "../state/thread-values.ts";
 
 const workerUrl: string = urlBeside(import.meta.url, "thread-worker");
 
@@ -39,6 +42,13 @@ export function checkThreadsStart(): void {
 
 /** A worker thread of the pool. */
 export interface Thread {
+  readonly profile: ThreadProfile;
+  /** True if it has values of `perThread`. */
+  hasValues(): boolean;
+  /** Sends the changes of `process.env`, if the thread follows this process. `isUrgent`: the next function is known to read it. */
+  updateEnv(isUrgent: boolean): void;
+  /** Disposes the values of `perThread`, and ends the thread. */
+  close(): Promise<void>;
   /** Describes a stage or a function, once. Must precede its first task or call. */
   announce(key: string, describe: () => Extract<ToThread, { kind: "stage" | "function" }>): void;
   /** Sends a broadcast, once until it is released. Must precede the first stage that uses it. */
@@ -63,7 +73,7 @@ export interface Thread {
 }
 
 type RanMessage = Extract<FromThread, { kind: "ran" }>;
-type Answer = RanMessage | CalledMessage;
+type Answer = RanMessage | CalledMessage | Extract<FromThread, { kind: "disposed" }>;
 
 /** A task or a batch of calls without an answer. */
 interface Asked extends PromiseWithResolvers<Answer> {
@@ -78,6 +88,10 @@ export interface ThreadOptions {
   readonly heapBytesMax: number | undefined;
   /** See {@link nativeMemoryBytes}. undefined: an equal share of the memory of this process. */
   readonly nativeBytesMax?: number | undefined;
+  readonly profile: ThreadProfile;
+  /** True if the thread has the arguments and the current variables of this process, because that is the driver. */
+  readonly followsProcess: boolean;
+  readonly onWarning: (warning: DriverWarning) => void;
   /** Called once, when the thread cannot run anything more. */
   readonly onEnd: () => void;
 }
@@ -99,23 +113,18 @@ function entryUrl(): URL {
 }
 
 /** Starts a thread. An idle thread does not keep the program alive. */
-export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptions): Thread {
+export function startThread(options: ThreadOptions): Thread {
+  const { profile, followsProcess, onWarning, onEnd } = options;
   const words = createThreadWords();
-  const worker = new Worker(entryUrl(), {
-    name: "tutti-task",
-    workerData: { ...threadData(words), ...nativeMemoryData(nativeBytesMax) },
-    ...limitsOf(heapBytesMax),
-  });
-  worker.unref();
-  const leaveProcessEnd = joinProcessEnd(() => {
-    Atomics.store(words, endingWord, 1);
-    return Atomics.load(words, callsWord) === 0 ? "quiet" : "busy";
-  });
-  worker.once("exit", leaveProcessEnd);
+  const worker = openWorker(options, words);
   const announced = new Set<string>();
   /** Broadcasts that this thread has, by id, each with the function that stops waiting for its release. */
   const shared = new Map<string, () => void>();
   const asked = new Map<number, Asked>();
+  const updateEnv = followsProcess
+    ? followEnv(profile.env, (changes) => worker.postMessage({ kind: "env", changes } satisfies ToThread))
+    : () => undefined;
+  let hasValues = false;
   let batchCount = 0;
   let endedBy: RuntimeError | undefined;
 
@@ -151,7 +160,7 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
     const answer = { ...Promise.withResolvers<Answer>(), onNews };
     // This throws if a value cannot be cloned. Nothing was sent then.
     worker.postMessage(message, transfers);
-    asked.set(message.kind === "calls" ? message.id : taskId, answer);
+    asked.set("id" in message ? Number(message.id) : taskId, answer);
     worker.ref();
     return answer.promise;
   };
@@ -161,17 +170,42 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
       end(message.error.message, reviveError(message.error));
       void endThread(worker, words);
     } else if (message.kind === "note" || message.kind === "answered") asked.get(message.id)?.onNews?.(message);
-    else settle(message.kind === "called" ? message.id : taskId)?.resolve(message);
+    else if (message.kind === "warning") onWarning(message);
+    else if (message.kind === "created") hasValues = true;
+    else settle(message.kind === "ran" ? taskId : message.id)?.resolve(message);
   });
   worker.on("messageerror", (cause) => end("its response could not be deserialized", cause));
   worker.on("error", (cause) => end(cause instanceof Error ? cause.message : String(cause), cause));
   worker.on("exit", (code) => end(`exit code ${code}`));
 
+  const terminate = async (reason?: RuntimeError): Promise<void> => {
+    if (reason !== undefined) endWith(reason);
+    end("it was terminated");
+    await endThread(worker, words);
+  };
+
   return {
+    profile,
+    updateEnv,
+    terminate,
+    hasValues: () => hasValues,
+    async close() {
+      if (hasValues) {
+        // The thread's own time limit does not work while a function blocks it.
+        const timer = setTimeout(() => end("it is blocked"), disposeMsMax + 500);
+        const answer = await ask({ kind: "dispose", id: (batchCount += 1) }, []).catch((thrown: unknown) => ({
+          warnings: [`perThread: dispose failed: ${String(thrown)}`],
+        }));
+        clearTimeout(timer);
+        for (const text of "warnings" in answer ? answer.warnings : []) onWarning({ driver: "", text });
+      }
+      await terminate();
+    },
     announce(key, describe) {
       if (announced.has(key)) return;
-      announced.add(key);
       const message = describe();
+      announced.add(key);
+      if (message.kind === "stage") updateEnv(true);
       worker.postMessage(withBuffers(message, message.kind === "stage" ? [message.args] : []));
     },
     share({ shipment, onRelease }) {
@@ -207,12 +241,28 @@ export function startThread({ heapBytesMax, nativeBytesMax, onEnd }: ThreadOptio
         return 0;
       }
     },
-    async terminate(reason) {
-      if (reason !== undefined) endWith(reason);
-      end("it was terminated");
-      await endThread(worker, words);
-    },
   };
+}
+
+function openWorker(
+  { heapBytesMax, nativeBytesMax, profile, followsProcess }: ThreadOptions,
+  words: ThreadWords,
+): Worker {
+  const worker = new Worker(entryUrl(), {
+    name: "tutti-task",
+    workerData: { ...threadData(words), ...nativeMemoryData(nativeBytesMax) },
+    argv: followsProcess ? process.argv.slice(2) : [],
+    ...workerOptionsOf(profile),
+    ...limitsOf(heapBytesMax),
+  });
+  worker.unref();
+  const leaveProcessEnd = joinProcessEnd(() => {
+    Atomics.store(words, endingWord, 1);
+    return Atomics.load(words, callsWord) === 0 ? "quiet" : "busy";
+  });
+  worker.once("exit", leaveProcessEnd);
+  if (profile.setup.length > 0) worker.postMessage({ kind: "setup", modules: profile.setup } satisfies ToThread);
+  return worker;
 }
 
 function limitsOf(heapBytesMax: number | undefined): WorkerOptions {

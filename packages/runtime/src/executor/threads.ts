@@ -1,8 +1,8 @@
 import { availableParallelism, tmpdir, totalmem } from "node:os";
-import { assert, checkOptions, type OptionNames, showValue } from "@tutti/stdx";
+import { assert, checkOptions, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
 import type { SentFunction } from "../calls/function-table.ts";
 import { createThreadCalls } from "../calls/thread-calls.ts";
-import { captureClosures } from "../closure/capture.ts";
+import { captureWithState } from "../closure/capture.ts";
 import type { JobGraph, TaskAttempt } from "../core/job.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { createExecutorFrom } from "./base-executor.ts";
@@ -16,12 +16,15 @@ import { processMemoryBytes } from "./process-memory.ts";
 import type { ToThread } from "./thread-messages.ts";
 import type { Thread } from "./thread.ts";
 import { poolRules } from "./option-checks.ts";
+import { stateNames, threadStateOf, type StateOptions } from "../state/state-options.ts";
+import { createStateWatch, type StateWatch } from "../state/state-watch.ts";
 
 const optionNames: OptionNames<ThreadExecutorOptions> = {
   threadsMax: true,
   memoryBytesMax: true,
   heapBytesMax: true,
   spillDirectory: true,
+  ...stateNames,
 };
 
 /**
@@ -39,7 +42,7 @@ const workBytesMax = 64 * 1024 * 1024;
 const heapBytesMin = 16 * 1024 * 1024;
 
 /** Options of {@link createThreadExecutor}. */
-export interface ThreadExecutorOptions {
+export interface ThreadExecutorOptions extends StateOptions {
   /** Number of threads, from 1 to 1024. Default: the cores of this machine. Spark: `local[N]`. */
   readonly threadsMax?: number;
   /**
@@ -101,17 +104,25 @@ export function createCheckedThreadExecutor(
       `heapBytesMax must be at least ${heapBytesMin}, got ${showValue(heapBytesMax)}`,
     );
   }
+  const state = threadStateOf(options);
+  const watch = createStateWatch({ ...state, isRemote: false });
   const store = createBlockStore({
     memoryBytesMax,
     workBytesMax: Math.min(workBytesMax, Math.floor(memoryBytesMax / (workShare * threadsMax))),
     spillDirectory: options.spillDirectory ?? tmpdir(),
   });
-  const pool = createThreadPool({ threadsMax, heapBytesMax });
+  const pool = createThreadPool({
+    threadsMax,
+    heapBytesMax,
+    profile: state,
+    followsProcess: true,
+    onWarning: ({ text }) => warnOnce(text),
+  });
   let laneCount = 0;
   return createExecutorFrom<StoredBlock, SentFunction>({
     slotCount: threadsMax,
-    calls: createThreadCalls(pool, threadsMax),
-    openLane: (job) => openLane(job, { pool, store, slotCount: threadsMax, laneId: (laneCount += 1) }),
+    calls: createThreadCalls(pool, threadsMax, watch),
+    openLane: (job) => openLane(job, { pool, store, watch, slotCount: threadsMax, laneId: (laneCount += 1) }),
     drop: (blocks) => store.drop(blocks),
     async close() {
       await pool.close();
@@ -153,16 +164,17 @@ interface LaneParts {
   readonly pool: ThreadPool;
   readonly store: BlockStore;
   readonly slotCount: number;
+  readonly watch: StateWatch;
   readonly laneId: number;
 }
 
 type Inputs = readonly (readonly StoredBlock[])[];
 
-function openLane(job: JobGraph, { pool, store, slotCount, laneId }: LaneParts): Lane<StoredBlock> {
+function openLane(job: JobGraph, { pool, store, watch, slotCount, laneId }: LaneParts): Lane<StoredBlock> {
   // Capture all functions before anything starts, so that a function of the last stage does not fail a job that is half
   // done.
   const captured = job.stages.map((stage) => {
-    const { bytes, broadcasts } = captureClosures(stage.closures);
+    const { bytes, broadcasts } = captureWithState(stage.closures, watch);
     return { bytes: shareBytes(bytes), broadcasts };
   });
   const jobIsOver = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));

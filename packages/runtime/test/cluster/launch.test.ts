@@ -271,6 +271,13 @@ describe("the launcher for Kubernetes", () => {
     expect(readArguments([], environment)).toMatchObject({ master: request.master, masterWaitMs: 5 });
   });
 
+  test("passes TLS in the Secret only, and the time zone in the Job", async () => {
+    const bodies: string[] = [];
+    const launch = await launcherOn((_method, _url, body) => [bodies.push(body) && 200, stored]);
+    await launch.start({ ...request, tls: "the key", env: { TZ: "Asia/Tokyo" } });
+    expect(bodies.map((body) => body.match(/TUTTI_TLS|Tokyo|the key/g))).toEqual([["TUTTI_TLS", "Tokyo"], ["the key"]]);
+  });
+
   test("explains an init container that cannot start", async () => {
     const initContainerStatuses = [{ state: { waiting: { reason: "ErrImagePull", message: "not found" } } }];
     const pods = [{ metadata: { name: "p" }, status: { initContainerStatuses } }];

@@ -4,7 +4,6 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { AnyFunction } from "../../src/index.ts";
-import { bundleModules } from "../../src/closure/module-bundle.ts";
 import { startTestCluster } from "./worker-processes.ts";
 
 let folder: string;
@@ -34,37 +33,13 @@ async function writeProgram(): Promise<string> {
   return await write("main.ts", main);
 }
 
-test("a bundle has the files that a function imports, directly or not, with their module types", async () => {
-  const importer = await writeProgram();
-  const bundle = bundleModules([
-    { specifier: "./lib/triple.ts", importer, load: "import" },
-    { specifier: "node:path", importer, load: "import" },
-    { specifier: "some-package", importer, load: "import" },
-  ]);
-  expect(bundle?.base).toBe(`${pathToFileURL(folder).href}/`);
-  expect(bundle?.files).toEqual([
-    { path: "factor.js", text: "export const factor = 3;", type: "module" },
-    { path: "lib/triple.ts", text: triple, type: "module" },
-  ]);
-  expect(bundleModules([{ specifier: "node:path", importer, load: "import" }])).toBeUndefined();
-});
-
-test("a missing file, or a file that is not a program, is refused by name", async () => {
-  const importer = await write("main.ts", "");
-  const missing = [{ specifier: "./gone.ts", importer, load: "import" }] as const;
-  expect(() => bundleModules(missing)).toThrow(/\[cannot-travel\] a function imports .*gone\.ts, which cannot be read/);
-  await write("broken.ts", "export const = 1;");
-  const broken = [{ specifier: "./broken.ts", importer, load: "import" }] as const;
-  expect(() => bundleModules(broken)).toThrow(/broken\.ts, which cannot be parsed/);
-});
-
 test("a function that imports source files runs on a machine without them", async () => {
   const { fn } = (await import(await writeProgram())) as { readonly fn: AnyFunction };
   const cluster = await startTestCluster({ workerCount: 1 });
   try {
     const { executor } = cluster;
     expect(await executor.submit(fn as (x: number) => string, 2)).toBe("a/6");
-    // Functions are bundled when they are captured. Later changes of the files have no effect.
+    // The project is packed when a function is captured. Later changes of the files have no effect.
     const again = executor.map([1, 2], fn as (x: number) => string);
     await rm(folder, { recursive: true });
     expect(await again).toEqual(["a/3", "a/6"]);

@@ -20,6 +20,7 @@ const planted = (foundBy: number, name: string, file: string, [from, to]: readon
 const lane = "cluster/master/worker-lane.ts";
 const term = "cluster/master/master-term.ts";
 const pool = "cluster/master/worker-pool.ts";
+const exclusions = "cluster/master/worker-exclusions.ts";
 const handle = "cluster/master/worker-handle.ts";
 const connection = "cluster/master/driver-connections.ts";
 const scheduler = "core/scheduler.ts";
@@ -120,7 +121,7 @@ export const plants: readonly Plant[] = [
     "states",
   ]),
   planted(1, "a task is overtaken whose output is on its way", scheduler, ["one.isEnding = true;", ""]),
-  planted(3, "a worker where tasks break gets more of them", pool, [
+  planted(3, "a worker where tasks break gets more of them", exclusions, [
     "if (own === 0) return false;",
     "if (own >= 0) return false;",
   ]),
@@ -134,7 +135,7 @@ export const plants: readonly Plant[] = [
     "all.slice()",
   ]),
   planted(3, "exclusions end with the term", term, ["exclusions: exclusionsIn(log.state, clock),", "exclusions: [],"]),
-  planted(49, "the last worker is excluded too", pool, ["return isOther;", "return true;"]),
+  planted(49, "the last worker is excluded too", exclusions, ["return isOther;", "return true;"]),
   planted(2238, "a master that leads no more says what is not there", detached, [
     "return await log.confirm().then(",
     "return await Promise.resolve().then(",

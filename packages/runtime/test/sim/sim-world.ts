@@ -15,6 +15,7 @@ import { createLinkPair, type LinkPair, type LinkSpy } from "./sim-link.ts";
 import { LogStore, openSimLog, type SimLog } from "./sim-log.ts";
 import { SimWorker } from "./sim-worker.ts";
 import type { VirtualTime } from "./virtual-time.ts";
+import { createDriverProgram } from "../../src/cluster/wire/driver-program.ts";
 
 const graceMs = 300;
 const leaseMs = 2_000;
@@ -323,6 +324,7 @@ export class SimWorld {
     const driver: Driver = {
       name,
       connection: createMasterConnection({
+        program: createDriverProgram("simulation", {}),
         driver: name,
         emitter: new EventEmitter<JobEvents>(),
         masterWaitMs: 20_000,

@@ -41,7 +41,7 @@ Options:
               Worker only: exit with status 3 after this long without a master.
               Default: TUTTI_MASTER_WAIT_MS, or else it waits forever.
   --tls-cert FILE, --tls-key FILE, --tls-ca FILE
-              PEM files for mutual TLS on every connection.
+              PEM files for mutual TLS on every connection. Launchers set TUTTI_TLS instead.
   --advertise host:port
               The address at which others reach this process, if it differs from
               the address that it listens on. Port 0: the port it listens on.

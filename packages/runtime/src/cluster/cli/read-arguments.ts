@@ -5,6 +5,7 @@ import { readPrivateSecret } from "@tutti/stdx/server";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { CoordOptions } from "../coordination/coord-place.ts";
 import type { ClusterAddress, ClusterTls } from "../wire/cluster-link.ts";
+import { decodeTls } from "../wire/shared-tls.ts";
 
 /** Parsed arguments of a command. */
 export interface Arguments {
@@ -80,6 +81,7 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
       "invalid-argument",
       `--master must be host:port without a scheme, got ${JSON.stringify(master)}`,
     );
+  const tlsText = environment["TUTTI_TLS"] ?? "";
   const secretText = environment["TUTTI_SECRET"];
   return {
     master: master === undefined ? undefined : addressOf("--master", master),
@@ -100,7 +102,9 @@ export function readArguments(given: readonly string[], environment: NodeJS.Proc
           ? undefined
           : Buffer.from(secretText)
         : readSecret(secretFile),
-    tls: readTls([values["tls-cert"], values["tls-key"], values["tls-ca"]]),
+    tls:
+      readTls([values["tls-cert"], values["tls-key"], values["tls-ca"]]) ??
+      (tlsText === "" ? undefined : decodeTls(tlsText)),
     allowClosures: values["no-closures"] === true ? false : undefined,
     listen: values.listen === undefined ? undefined : addressOf("--listen", values.listen),
     advertise: values.advertise === undefined ? undefined : addressOf("--advertise", values.advertise),

@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { checkOptions, linkSignals, type OptionNames, withValidCallback } from "@tutti/stdx";
+import { checkOptions, linkSignals, type OptionNames, warnOnce, withValidCallback } from "@tutti/stdx";
 import { createJobEmitter } from "../../executor/job-emitter.ts";
 import { createCallLoop } from "../../calls/call-loop.ts";
 import { createSubmitter } from "../../calls/create-submitter.ts";
@@ -18,17 +18,19 @@ import { watchElection } from "../coordination/leader-watch.ts";
 import type { DetachOptions } from "./driver-jobs.ts";
 import { createMasterConnection } from "./master-connection.ts";
 import { checkRunOptions } from "../../executor/option-checks.ts";
+import { createDriverProgram, programNames, type ProgramOptions } from "../wire/driver-program.ts";
 
 export const driverOptionNames: OptionNames<ConnectClusterOptions> = {
   slotsMin: true,
   masterWaitMs: true,
   onEvent: true,
+  ...programNames,
   ...sessionNames,
   ...securityNames,
 };
 
 /** Options of {@link connectCluster}. */
-export interface ConnectClusterOptions extends ClusterSecurity, Omit<CoordOptions, "coord"> {
+export interface ConnectClusterOptions extends ClusterSecurity, ProgramOptions, Omit<CoordOptions, "coord"> {
   /** Number of slots to wait for before the promise resolves. Default: 1. */
   readonly slotsMin?: number;
   /** How long to wait for a master and these slots, and later for a new master. Default: 30,000. */
@@ -105,7 +107,8 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
   const { slotsMin = 1, masterWaitMs = 30_000, onEvent = () => undefined } = options;
   const driver = randomUUID();
   const emitter = createJobEmitter();
-  const connection = createMasterConnection({ driver, emitter, masterWaitMs });
+  const program = createDriverProgram("connectCluster", options, driver);
+  const connection = createMasterConnection({ driver, program, emitter, masterWaitMs });
   const closing = new AbortController();
   const about = {
     role: "driver",
@@ -142,7 +145,20 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
   }
   const startDetached = async (job: JobGraph, detach: DetachOptions): Promise<string> => {
     checkJob(job);
-    return await connection.detach(captureJob(job), detach);
+    const captured = captureJob(job, program);
+    try {
+      return await connection.detach(captured, detach);
+    } catch (thrown) {
+      const hasProject = captured.code.some(
+        ({ bundle }) => bundle !== undefined && "project" in bundle && bundle.project !== undefined,
+      );
+      if (!hasProject || !(thrown instanceof RuntimeError) || thrown.code !== "too-large") throw thrown;
+      warnOnce(
+        "the masters cannot store the whole project, so detached jobs get only its modules and project.include; give them a blobDirectory",
+      );
+      const bundle = program.snapshot.minimalBundle();
+      return await connection.detach({ ...captured, code: captured.code.map((one) => ({ ...one, bundle })) }, detach);
+    }
   };
   const attach = (job: string, run: RunOptions): Promise<JobResult> =>
     interruptibly(`the wait for ${job}`, run, (interrupt) => connection.attach(job, interrupt));
@@ -164,7 +180,7 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
   });
   const executor = executorWith(async (job, run = {}) => {
     checkJob(job);
-    const captured = captureJob(job);
+    const captured = captureJob(job, program);
     return await interruptibly(job.name, run, (interrupt) => connection.run(captured, interrupt));
   });
   return Object.assign(executor, {

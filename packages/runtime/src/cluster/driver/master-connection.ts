@@ -1,5 +1,6 @@
 import type { EventEmitter } from "eventemitter3";
 import type { Link } from "@tutti/link";
+import { warnOnce } from "@tutti/stdx";
 import type { CallLane } from "../../calls/call-lane.ts";
 import type { SentFunction } from "../../calls/function-table.ts";
 import { processClock, type Clock } from "../../clock.ts";
@@ -14,6 +15,7 @@ import { createMasterCalls } from "./master-calls.ts";
 import type { CallNote } from "../../calls/call-notes.ts";
 import { noteReceiver } from "../../calls/received-answers.ts";
 import { createDriverJobs, type JobRequests } from "./driver-jobs.ts";
+import type { DriverProgram } from "../wire/driver-program.ts";
 
 /** The driver's connection to the elected master. It outlives single links and masters. */
 export interface MasterConnection extends JobRequests {
@@ -32,6 +34,7 @@ export interface MasterConnection extends JobRequests {
 export interface MasterConnectionOptions {
   /** The name of the driver. */
   readonly driver: string;
+  readonly program: DriverProgram;
   readonly emitter: EventEmitter<JobEvents>;
   /** How long requests wait for a master. */
   readonly masterWaitMs: number;
@@ -91,6 +94,9 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
       case "detached":
         jobs.handle(message);
         break;
+      case "warning":
+        warnOnce(message.text);
+        break;
       case "note":
         batches.get(message.id)?.onNote(message.note);
         break;
@@ -108,6 +114,7 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
   };
 
   const calls = createMasterCalls({
+    program: options.program,
     driver,
     announcer,
     slotCount: () => slots,

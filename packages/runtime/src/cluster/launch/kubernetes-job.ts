@@ -48,7 +48,8 @@ export function backoffLimitOf(count: number): number {
 }
 
 /** Returns the Job of the workers. They read the secret from the Secret with the Job's name. */
-export function jobOf({ metadata, spec }: PodTemplate, { name, master, count, owner, masterWaitMs }: JobParts): object {
+export function jobOf({ metadata, spec }: PodTemplate, parts: JobParts): object {
+  const { name, master, count, owner, masterWaitMs, tls, env = {} } = parts;
   const [given, ...others] = spec.containers as [PodContainer, ...PodContainer[]];
   const command = given.command ?? ["node_modules/.bin/tutti", "worker"];
   // Another command, such as a shell, would take the flags for its own. Its worker reads the variables.
@@ -58,6 +59,10 @@ export function jobOf({ metadata, spec }: PodTemplate, { name, master, count, ow
     { name: "TUTTI_MASTER", value: formatAddress(master) },
     { name: "TUTTI_MASTER_WAIT_MS", value: String(masterWaitMs) },
     { name: "TUTTI_SECRET", valueFrom: { secretKeyRef: { name, key: "secret" } } },
+    ...(tls === undefined ? [] : [{ name: "TUTTI_TLS", valueFrom: { secretKeyRef: { name, key: "tls" } } }]),
+    ...Object.entries(env).flatMap(([variable, value]) =>
+      setsVariable(given, variable) ? [] : { name: variable, value },
+    ),
   ];
   const worker = {
     name: "worker",
@@ -86,4 +91,9 @@ export function jobOf({ metadata, spec }: PodTemplate, { name, master, count, ow
       template: { metadata, spec: { ...pod, restartPolicy: "Never", containers: [worker, ...others] } },
     },
   };
+}
+
+/** True if the template has decided about a variable. `LC_ALL` would override the other variables of the locale. */
+function setsVariable({ env = [] }: PodContainer, variable: string): boolean {
+  return env.some((one) => String(Reflect.get(one, "name")).replace(/^(?:LANG|LC_\w+)$/, "LC_ALL") === variable);
 }

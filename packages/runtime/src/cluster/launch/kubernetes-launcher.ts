@@ -61,14 +61,19 @@ export function kubernetesLauncher(options: KubernetesOptions): Launcher {
   return {
     async start(request) {
       const name = `tutti-workers-${randomBytes(4).toString("hex")}`;
-      const manifest = jobOf(podTemplate, { ...request, name, masterWaitMs, owner: await ownerOf(api, options) });
+      // Workers with certificates of their own do not get the key of the driver.
+      const tls = /--tls-cert|TUTTI_TLS/.test(JSON.stringify(podTemplate)) ? undefined : request.tls;
+      const manifest = jobOf(podTemplate, { ...request, tls, name, masterWaitMs, owner: await ownerOf(api, options) });
       const close = async (): Promise<void> => void (await api("DELETE", `jobs/${name}?propagationPolicy=Background`));
       try {
         // The Job may exist although the response is lost.
         const job = (await api<Stored>("POST", "jobs?fieldValidation=Strict", manifest)) as Stored;
         // The pods wait for the Secret. It comes second, so that the Job can own it.
         const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid: job.metadata.uid }];
-        await api("POST", "secrets", { metadata: { name, ownerReferences }, stringData: { secret: request.secret } });
+        await api("POST", "secrets", {
+          metadata: { name, ownerReferences },
+          stringData: { secret: request.secret, tls },
+        });
       } catch (thrown) {
         await close().catch(() => undefined);
         throw thrown;

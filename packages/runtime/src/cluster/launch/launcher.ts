@@ -1,4 +1,5 @@
 import type { ClusterAddress } from "../wire/cluster-link.ts";
+import type { ProjectOptions } from "../../project/project-options.ts";
 
 /** The data with which workers register. */
 export interface LaunchRequest {
@@ -8,6 +9,12 @@ export interface LaunchRequest {
   readonly secret: string;
   /** Number of workers to start. */
   readonly count: number;
+  /** The certificates and the key of the option `tls`, for the variable `TUTTI_TLS`. It must not appear in a command line. */
+  readonly tls?: string | undefined;
+  /** The variables that give a worker the time zone and the locale of the driver. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  /** The driver's project, for {@link packProject}. */
+  readonly project?: ProjectOptions | undefined;
 }
 
 /** Why workers are missing. */
@@ -20,10 +27,15 @@ export interface LaunchProblem {
 
 /** The workers that a {@link Launcher} has started. */
 export interface LaunchedWorkers {
-  /** Asks for another number of workers. Does not wait for them. Calls of `scale` and `close` never overlap. */
+  /**
+   * Asks for a number of workers. Does not wait for them. While lost workers are missing, it is called again with the same number, and
+   * should replace them. Calls of `scale` and `close` never overlap.
+   */
   scale(count: number): Promise<void>;
   /** Called about once a second while workers are missing. undefined: no problem is known. */
   explain(): Promise<LaunchProblem | undefined>;
+  /** Called when all requested workers have registered. A worker that is missing after that is lost, and not merely queued. */
+  onComplete?(): void;
   /** Ends all workers, and removes everything that the launcher has created. */
   close(): Promise<void>;
 }

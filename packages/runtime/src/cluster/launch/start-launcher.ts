@@ -29,6 +29,7 @@ export async function startLauncher(
       const problem: LaunchProblem | string | undefined = await launched.explain?.();
       return typeof problem === "string" ? { reason: problem, isFinal: false } : problem;
     },
+    onComplete: () => launched.onComplete?.(),
     close: async () => await launched.close?.(),
   };
 }

@@ -5,6 +5,10 @@ import type { LaunchedWorkers } from "./launcher.ts";
 export interface WorkerScaler {
   /** Asks for a number of workers, and waits for them. A later call for fewer workers ends the wait. */
   scale(count: number): Promise<void>;
+  /** Returns the number of workers that the launcher has last accepted. */
+  wantedCount(): number;
+  /** Asks for that number again. Does not wait for the workers. */
+  repeat(): Promise<void>;
   /** Rejects the calls that wait, and ends all workers. After a timeout, the workers still end if the launcher returns. */
   close(): Promise<void>;
 }
@@ -16,8 +20,9 @@ export interface WorkerScaler {
 export function createWorkerScaler(
   launched: LaunchedWorkers,
   untilWorkers: (count: number, ended: Promise<void>) => Promise<void>,
-  timeoutMs: number,
+  { firstCount, timeoutMs }: { readonly firstCount: number; readonly timeoutMs: number },
 ): WorkerScaler {
+  let wantedCount = firstCount;
   const waits = new Set<{ readonly count: number; readonly end: () => void }>();
   let requests: Promise<unknown> = Promise.resolve();
   let closed: Promise<void> | undefined;
@@ -31,6 +36,7 @@ export function createWorkerScaler(
       const request = requests.then(async () => {
         checkOpen();
         await launched.scale(count);
+        wantedCount = count;
         checkOpen();
         for (const earlier of waits) if (earlier.count > count) earlier.end();
         waits.add(wait);
@@ -39,6 +45,12 @@ export function createWorkerScaler(
       await awaitLauncher("scale", request, timeoutMs);
       await untilWorkers(count, ended).finally(() => waits.delete(wait));
       checkOpen();
+    },
+    wantedCount: () => wantedCount,
+    async repeat() {
+      const request = requests.then(() => (closed === undefined ? launched.scale(wantedCount) : undefined));
+      requests = request.catch(() => undefined);
+      await awaitLauncher("scale", request, timeoutMs);
     },
     close() {
       for (const { end } of waits) end();

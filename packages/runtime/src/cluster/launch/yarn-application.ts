@@ -1,10 +1,9 @@
 import { formatAddress } from "@tutti/stdx";
 import { exitCodes } from "@tutti/stdx/server";
-import { noMasterStatus } from "./launcher.ts";
-import type { ClusterAddress } from "../wire/cluster-link.ts";
+import { noMasterStatus, type LaunchRequest } from "./launcher.ts";
 
 /** The distributed shell copies these files from `HOME/NAME/APPLICATION/` on HDFS into each container. */
-export const stagedFiles = { archive: "program.tar.gz", secret: "secret", script: "start.sh" } as const;
+export const stagedFiles = { archive: "program.tar.gz", secret: "secret", tls: "tls", script: "start.sh" } as const;
 
 export const applicationName = "tutti";
 
@@ -22,14 +21,19 @@ const masterMiB = 512;
 
 const quoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
-/** Returns the script of a container. The distributed shell does not replace a failed container, so the script restarts its worker. */
-export function startScript(master: ClusterAddress, { slotCount, memoryMiB, masterWaitMs }: YarnSettings): string {
+/** Returns the script of a container. It restarts a failed worker, which is faster than a new container. */
+export function startScript(
+  { master, env = {} }: LaunchRequest,
+  { slotCount, memoryMiB, masterWaitMs }: YarnSettings,
+): string {
   const flags = `--master ${quoted(formatAddress(master))} --master-wait-ms ${masterWaitMs} --slots ${slotCount}`;
+  const variables = Object.entries(env).map(([name, value]) => quoted(`${name}=${value}`));
   return `set -e
 mkdir program work
 tar -xzf ${stagedFiles.archive} -C program
-export TUTTI_SECRET="$(cat ${stagedFiles.secret}; echo .)" TMPDIR="$PWD/work" PATH="$PWD/program:$PATH"
+export TUTTI_SECRET="$(cat ${stagedFiles.secret}; echo .)" TMPDIR="$PWD/work" PATH="$PWD/program:$PWD/program/node_modules/.bin:$PATH"
 TUTTI_SECRET="\${TUTTI_SECRET%.}"
+export TUTTI_TLS="$(cat ${stagedFiles.tls})" ${variables.join(" ")}
 cd program
 for attempt in 1 2 3 4; do
   status=0

@@ -5,6 +5,7 @@ import { RuntimeError } from "../../runtime-error.ts";
 import { callHadoop, openStagingFiles } from "./hadoop-rest.ts";
 import type { LaunchedWorkers, Launcher, LaunchProblem, LaunchRequest } from "./launcher.ts";
 import { applicationName, stagedFiles, startScript, submissionOf, type YarnSettings } from "./yarn-application.ts";
+import { openProgramArchive } from "./program-archive.ts";
 
 /** Options of {@link yarnLauncher}. */
 export interface YarnOptions {
@@ -12,8 +13,11 @@ export interface YarnOptions {
   readonly resourceManager: string;
   /** HTTP address of the active NameNode of the cluster's default file system, such as `http://nn:9870`. */
   readonly nameNode: string;
-  /** A local `.tar.gz` file with `node_modules` and the program `node`. It is copied to HDFS for each application. */
-  readonly archive: string;
+  /**
+   * A local `.tar.gz` file with `node_modules` and the program `node`, for nodes with another system or processor. It is copied to HDFS for
+   * each application. Default: the result of {@link packProject}.
+   */
+  readonly archive?: string;
   /** Default: `HADOOP_USER_NAME`, or else the user of this process. */
   readonly user?: string;
   /** The YARN queue of the application. */
@@ -53,7 +57,7 @@ const defaultClassPath = [
  * ```ts no-run
  * import { startClusterExecutor, yarnLauncher } from "@tutti/runtime/cluster";
  *
- * const launch = yarnLauncher({ resourceManager: "http://rm:8088", nameNode: "http://nn:9870", archive: "program.tar.gz" });
+ * const launch = yarnLauncher({ resourceManager: "http://rm:8088", nameNode: "http://nn:9870" });
  * const executor = await startClusterExecutor({ launch, workersMin: 4 });
  * await executor.close();
  * ```
@@ -66,7 +70,8 @@ export function yarnLauncher(options: YarnOptions): Launcher {
   };
   for (const name of ["resourceManager", "nameNode"] as const)
     if (!/^https?:\/\/[^/]+\/?$/.test(options?.[name])) reject(name, "a URL such as http://host:port", options?.[name]);
-  if (typeof archive !== "string" || !existsSync(archive)) reject("archive", "an existing file", archive);
+  if (archive !== undefined && (typeof archive !== "string" || !existsSync(archive)))
+    reject("archive", "an existing file", archive);
   for (const [name, value] of Object.entries({ slotCount, masterWaitMs }))
     if (!Number.isSafeInteger(value) || value < 1) reject(name, "a positive integer", value);
   if (!(memoryBytes >= 256 * 2 ** 20)) reject("memoryBytes", "at least 256 MiB", memoryBytes);
@@ -91,18 +96,25 @@ interface Application {
   readonly directory: string;
   /** 0: it does not run. */
   count: number;
+  /** The most containers that have run at once. */
+  startedCount: number;
+  /** Containers that have ended. The distributed shell does not replace failed ones. */
+  lostCount: number;
 }
 
 interface ApplicationReport {
   readonly state: string;
   readonly finalStatus: string;
   readonly diagnostics: string;
+  /** Includes the container of the application master. */
+  readonly runningContainers?: number;
 }
 
 /** An application has a fixed number of containers. So more workers are another application, and fewer end the newest ones. */
 function openApplications(options: YarnOptions, settings: YarnSettings, request: LaunchRequest): LaunchedWorkers {
   const user = options.user ?? process.env["HADOOP_USER_NAME"] ?? userInfo().username;
   const files = openStagingFiles(options.nameNode, user);
+  const archive = openProgramArchive(options.archive, request.project);
   let applications: readonly Application[] = [];
   const call = async (method: string, resource: string, body?: object): Promise<string> => {
     const url = new URL(`/ws/v1/cluster/apps${resource}`, options.resourceManager);
@@ -116,8 +128,16 @@ function openApplications(options: YarnOptions, settings: YarnSettings, request:
     const what = `${options.resourceManager} is a standby; the active ResourceManager is at ${response.headers.location}`;
     throw new RuntimeError("no-workers", what);
   };
-  const reportOf = async (id: string): Promise<ApplicationReport> =>
-    (JSON.parse(await call("GET", `/${id}`)) as { app: ApplicationReport }).app;
+  const reportOf = async (application: Application): Promise<ApplicationReport> => {
+    // The report may be older than a call of `onComplete` during the request.
+    const { id, startedCount } = application;
+    const { app: report } = JSON.parse(await call("GET", `/${id}`)) as { app: ApplicationReport };
+    const aliveCount = Math.min(application.count, (report.runningContainers ?? 0) - 1);
+    if (aliveCount < 0) return report;
+    application.startedCount = Math.max(application.startedCount, aliveCount);
+    application.lostCount = Math.max(0, startedCount - aliveCount);
+    return report;
+  };
   const kill = async (application: Application): Promise<void> => {
     if (application.count > 0) await call("PUT", `/${application.id}/state`, { state: "KILLED" });
     application.count = 0;
@@ -131,13 +151,14 @@ function openApplications(options: YarnOptions, settings: YarnSettings, request:
   const submit = async (count: number): Promise<void> => {
     const { "application-id": id } = JSON.parse(await call("POST", "/new-application")) as { "application-id": string };
     const home = await files.home();
-    const application = { id, directory: `${home}/${applicationName}/${id}`, count: 0 };
+    const application = { id, directory: `${home}/${applicationName}/${id}`, count: 0, startedCount: 0, lostCount: 0 };
     await files.makeDirectory(application.directory);
     applications = [...applications, application];
     try {
       await files.write(`${application.directory}/${stagedFiles.secret}`, request.secret);
-      await files.write(`${application.directory}/${stagedFiles.script}`, startScript(request.master, settings));
-      await files.write(`${application.directory}/${stagedFiles.archive}`, { file: options.archive });
+      await files.write(`${application.directory}/${stagedFiles.tls}`, `${request.tls ?? ""}\n`);
+      await files.write(`${application.directory}/${stagedFiles.script}`, startScript(request, settings));
+      await files.write(`${application.directory}/${stagedFiles.archive}`, { file: await archive.file() });
       await call("POST", "", submissionOf({ id, count, home }, settings));
     } catch (thrown) {
       // The submission may have arrived although its response did not.
@@ -148,11 +169,11 @@ function openApplications(options: YarnOptions, settings: YarnSettings, request:
     application.count = count;
   };
   const running = (): readonly Application[] => applications.filter(({ count }) => count > 0);
-  const total = (): number => applications.reduce((sum, { count }) => sum + count, 0);
+  const total = (): number => running().reduce((sum, { count, lostCount }) => sum + count - lostCount, 0);
   return {
     async scale(count) {
       for (const application of running()) {
-        if (!hasEnded(await reportOf(application.id))) continue;
+        if (!hasEnded(await reportOf(application))) continue;
         application.count = 0;
         await end(application);
       }
@@ -162,13 +183,17 @@ function openApplications(options: YarnOptions, settings: YarnSettings, request:
     async explain() {
       const problems: LaunchProblem[] = [];
       for (const application of running()) {
-        const report = await reportOf(application.id);
+        const report = await reportOf(application);
         // `scale` may have killed it meanwhile.
-        if (application.count > 0) problems.push(...problemsOf(application.id, report));
+        if (application.count > 0) problems.push(...problemsOf(application, report));
       }
-      return problems.find(({ isFinal }) => isFinal) ?? problems[0];
+      return problems.find(({ isFinal }) => isFinal) ?? problems.at(-1);
+    },
+    onComplete() {
+      for (const application of running()) application.startedCount = application.count;
     },
     async close() {
+      archive.close();
       // One failure must not leave the other applications running, or any secret on HDFS.
       const results = await Promise.allSettled(
         applications.map(async (application) => {
@@ -189,7 +214,7 @@ function hasEnded({ finalStatus }: ApplicationReport): boolean {
   return finalStatus !== "UNDEFINED";
 }
 
-function problemsOf(id: string, report: ApplicationReport): readonly LaunchProblem[] {
+function problemsOf({ id, count, lostCount }: Application, report: ApplicationReport): readonly LaunchProblem[] {
   const { state, finalStatus, diagnostics } = report;
   if (hasEnded(report))
     return [
@@ -198,7 +223,8 @@ function problemsOf(id: string, report: ApplicationReport): readonly LaunchProbl
         isFinal: true,
       },
     ];
+  const lost = lostCount === 0 ? "" : ` and has lost ${lostCount} of ${count} containers`;
   // The text begins with the time, which would make each report another one.
   const waiting = diagnostics.replace(/^\[.*?\] /, "").trim();
-  return [{ reason: `${id} is ${state}${waiting === "" ? "" : `: ${waiting}`}`, isFinal: false }];
+  return [{ reason: `${id} is ${state}${lost}${waiting === "" ? "" : `: ${waiting}`}`, isFinal: false }];
 }

@@ -5,6 +5,7 @@ import { encodeMessage } from "../wire/messages.ts";
 import { problemWithNode } from "../wire/node-version.ts";
 import { isWildcard } from "../wire/own-address.ts";
 import { compareVersions, installedVersions } from "../wire/package-versions.ts";
+import { sharedTls } from "../wire/shared-tls.ts";
 
 /** The checks of a master on workers and drivers that connect. */
 export interface Admission {
@@ -71,6 +72,9 @@ async function problemWithAddress(
     (await dial(address, linkOptions("master", {}, security), signal)).destroy();
     return undefined;
   } catch (thrown) {
+    const tls = "launch" in security && security.tls !== undefined ? sharedTls(security.tls) : undefined;
+    if (tls !== undefined && tls.servername !== security.tls?.servername)
+      return await problemWithAddress(link, { ...security, tls }, signal);
     return `cannot be reached at the address that it advertises (${(thrown as Error).message})`;
   }
 }

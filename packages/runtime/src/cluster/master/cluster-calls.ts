@@ -1,16 +1,17 @@
 import type { CallLane } from "../../calls/call-lane.ts";
 import type { SentFunction } from "../../calls/function-table.ts";
 import { batchEndOf } from "../wire/batch-end.ts";
-import { batchMessage, countFitting } from "../wire/batch-limits.ts";
+import { batchMessage } from "../wire/batch-limits.ts";
 import { createClusterFunctions } from "../wire/cluster-functions.ts";
 import type { WorkerHandle } from "./worker-handle.ts";
 import { leasesOf, type WorkerPool } from "./worker-pool.ts";
 import { noteReceiver } from "../../calls/received-answers.ts";
 import { RuntimeError } from "../../runtime-error.ts";
+import type { DriverProgram } from "../wire/driver-program.ts";
 
 /** Runs calls on the workers that jobs use, too. */
-export function createClusterCalls(pool: WorkerPool): CallLane<SentFunction> {
-  const functions = createClusterFunctions("", (keys) => {
+export function createClusterCalls(pool: WorkerPool, program: DriverProgram): CallLane<SentFunction> {
+  const functions = createClusterFunctions(program, "", (keys) => {
     for (const worker of pool.all()) worker.forget(keys);
   });
   // The queue treats all calls as one job.
@@ -21,7 +22,6 @@ export function createClusterCalls(pool: WorkerPool): CallLane<SentFunction> {
     ...functions,
     isSerialized: true,
     slotCount: () => Math.max(1, pool.slotCount()),
-    countFitting,
     run(batch, start) {
       const id = prefix + start.id;
       let worker: WorkerHandle | undefined;

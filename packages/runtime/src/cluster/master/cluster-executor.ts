@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 import { listenForLinks } from "@tutti/link";
 import { checkOptions, showValue, warnOnce, type OptionNames } from "@tutti/stdx";
 import { createJobEmitter } from "../../executor/job-emitter.ts";
@@ -19,14 +20,18 @@ import {
 } from "../wire/cluster-link.ts";
 import type { ClusterBlock } from "../wire/messages.ts";
 import { awaitWorkers } from "../launch/await-workers.ts";
-import type { LaunchedWorkers, Launcher } from "../launch/launcher.ts";
+import type { LaunchedWorkers, Launcher, LaunchRequest } from "../launch/launcher.ts";
 import { startLauncher, warnOfLeftWorkers } from "../launch/start-launcher.ts";
 import { createWorkerScaler, type WorkerScaler } from "../launch/worker-scaler.ts";
 import { withBoundPort, withParsedAddresses } from "../wire/address-options.ts";
 import { addressToAdvertise } from "../wire/own-address.ts";
 import { createAdmission } from "./admission.ts";
 import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
-import { createWorkerPool } from "./worker-pool.ts";
+import { createWorkerPool, disposeValues, type WorkerPool } from "./worker-pool.ts";
+import { createDriverProgram, programNames, type ProgramOptions } from "../wire/driver-program.ts";
+import { WorkerSupervisor } from "../launch/supervise-workers.ts";
+import { encodeTls } from "../wire/shared-tls.ts";
+import { disposeMsMax } from "../../state/thread-values.ts";
 
 const optionNames: OptionNames<ClusterExecutorOptions> = {
   listen: true,
@@ -37,6 +42,7 @@ const optionNames: OptionNames<ClusterExecutorOptions> = {
   workerGraceMs: true,
   speculation: true,
   onListening: true,
+  ...programNames,
   ...securityNames,
 };
 
@@ -44,12 +50,12 @@ const optionNames: OptionNames<ClusterExecutorOptions> = {
 const defaultWorkerGraceMs = 1_000;
 
 /** Options of {@link startClusterExecutor}. */
-export interface ClusterExecutorOptions extends ClusterSecurity {
+export interface ClusterExecutorOptions extends ClusterSecurity, ProgramOptions {
   /** Address on which workers register. Default: a free port on 127.0.0.1. Other addresses need a secret. */
   readonly listen?: ClusterAddress;
   /**
    * Starts `workersMin` workers, and ends them with this executor. The defaults then are a random secret, and a free port on all
-   * addresses, or the port of `advertise`. Launchers do not pass `tls` on to the workers.
+   * addresses, or the port of `advertise`. Lost workers are replaced. Workers get `tls`, with its key, and the driver's time zone and locale.
    */
   readonly launch?: Launcher;
   /**
@@ -103,9 +109,17 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   const { workerGraceMs = defaultWorkerGraceMs } = options;
   const speculation = speculationOf(options.speculation);
   checkBind(listen.host, options);
+  const program = createDriverProgram("startClusterExecutor", options);
   const emitter = createJobEmitter();
   // Every program counts its jobs from 1, so the outputs of an earlier program would pass for results of this one.
-  const pool = createWorkerPool({ emitter, workerWaitMs, workerGraceMs, inheritsFrom: () => false });
+  const pool = createWorkerPool({
+    emitter,
+    workerWaitMs,
+    workerGraceMs,
+    inheritsFrom: () => false,
+    onWarning: ({ text }) => warnOnce(text),
+    explain: () => supervisor?.reason(),
+  });
   const warnings: string[] = [];
   const admission = createAdmission(options, (line) => {
     warnings.push(line);
@@ -122,8 +136,12 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   let laneCount = 0;
   let launched: LaunchedWorkers | undefined;
   let scaler: WorkerScaler | undefined;
+  let supervisor: WorkerSupervisor | undefined;
   const stop = async (): Promise<void> => {
     admission.close();
+    supervisor?.close();
+    pool.rejectWaiting(new RuntimeError("executor-closed", "the executor was closed"));
+    await Promise.race([disposeValues(pool), delay(disposeMsMax + 1_000, undefined, { ref: false })]);
     pool.close();
     await Promise.all([server.close(), scaler?.close()]);
   };
@@ -142,14 +160,10 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   };
   try {
     options.onListening?.(server.address);
-    const advertised = options.advertise ?? (await addressToAdvertise(server.address));
-    const request = {
-      master: withBoundPort(advertised, server.address),
-      secret: Buffer.from(options.secret ?? []).toString(),
-      count: workersMin,
-    };
-    launched = launch && (await startLauncher(launch, request, workerWaitMs));
-    scaler = launched && createWorkerScaler(launched, untilWorkers, workerWaitMs);
+    launched = launch && (await startLauncher(launch, await launchRequest(options, server.address), workerWaitMs));
+    scaler =
+      launched && createWorkerScaler(launched, untilWorkers, { firstCount: workersMin, timeoutMs: workerWaitMs });
+    supervisor = launched && scaler && supervise({ pool, emitter, launched, scaler });
     await untilWorkers(workersMin);
   } catch (thrown) {
     await stop().catch(warnOfLeftWorkers);
@@ -160,8 +174,8 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
     slotCount: pool.slotCount(),
     isRemote: true,
     speculation,
-    calls: createClusterCalls(pool),
-    openLane: (job) => openClusterLane(captureJob(job), { pool, jobKey: `j${(laneCount += 1)}` }),
+    calls: createClusterCalls(pool, program),
+    openLane: (job) => openClusterLane(captureJob(job, program), { pool, jobKey: `j${(laneCount += 1)}` }),
     drop: (blocks) => pool.drop(blocks),
     watchBlocks: (onGone) =>
       pool.onLost((worker) => onGone((block) => block.kind === "held" && block.worker === worker)),
@@ -176,6 +190,46 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
     address: server.address,
     scale,
   };
+}
+
+async function launchRequest(options: ClusterExecutorOptions, address: ClusterAddress): Promise<LaunchRequest> {
+  const { timeZone = "UTC", locale } = new Intl.DateTimeFormat().resolvedOptions() as {
+    timeZone?: string;
+    locale: string;
+  };
+  return {
+    master: withBoundPort(options.advertise ?? (await addressToAdvertise(address)), address),
+    secret: Buffer.from(options.secret ?? []).toString(),
+    count: options.workersMin ?? 1,
+    tls: options.tls && encodeTls(options.tls),
+    // Node.js reads `C` as `en-US`, and every system has that locale.
+    env: { TZ: timeZone, LC_ALL: `${locale === "en-US" ? "C" : locale.replaceAll("-", "_")}.UTF-8` },
+    project: options.project,
+  };
+}
+
+interface Launch {
+  readonly pool: WorkerPool;
+  readonly emitter: Executor["events"];
+  readonly launched: LaunchedWorkers;
+  readonly scaler: WorkerScaler;
+}
+
+function supervise({ pool, emitter, launched, scaler }: Launch): WorkerSupervisor {
+  const registeredCount = (): number => [...pool.all()].length;
+  const supervisor = new WorkerSupervisor({
+    launched,
+    scaler,
+    registeredCount,
+    onHopeless: (error) => pool.rejectWaiting(error),
+  });
+  const reportComplete = (): void => {
+    if ([...pool.all()].filter(({ isUp }) => isUp).length >= scaler.wantedCount()) launched.onComplete?.();
+  };
+  emitter.on("workerJoined", reportComplete);
+  emitter.on("workerLost", () => supervisor.onLost());
+  reportComplete();
+  return supervisor;
 }
 
 function checkWorkerCount(name: string, count: number): void {

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { deserialize, serialize } from "node:v8";
 import { sharePayload, unsharePayload } from "../../broadcast/payload.ts";
 import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
-import type { ModuleBundle } from "../../closure/module-bundle.ts";
+import type { Bundle } from "../../project/bundle.ts";
 import type { JobGraph } from "../../core/job.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { CapturedJob } from "../wire/captured-job.ts";
@@ -14,7 +14,7 @@ interface Body {
   readonly code: readonly {
     readonly closures: Uint8Array;
     readonly shipments: readonly BroadcastShipment[];
-    readonly bundle: ModuleBundle | undefined;
+    readonly bundle: Bundle | undefined;
   }[];
 }
 

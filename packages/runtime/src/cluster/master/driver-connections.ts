@@ -1,5 +1,5 @@
 import type { EventEmitter } from "eventemitter3";
-import type { ModuleBundle } from "../../closure/module-bundle.ts";
+import type { Bundle } from "../../project/bundle.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import type { StreamReport } from "../../core/stream-report.ts";
 import type { AttemptOutput } from "../../executor/lane.ts";
@@ -10,7 +10,7 @@ import type { Channel } from "../wire/channel.ts";
 import type { DetachAnswer, DriverEvent, FromDriver, JobEnd, SentJob } from "../wire/driver-messages.ts";
 import { holdBroadcast, type HeldBroadcast } from "../wire/held-broadcast.ts";
 import type { ClusterBlock, FunctionAnnouncement } from "../wire/messages.ts";
-import { leasesOf, type WorkerPool } from "./worker-pool.ts";
+import { disposeValues, leasesOf, type WorkerPool } from "./worker-pool.ts";
 
 /** A driver, over all its links. Its broadcasts, functions and kept outputs stay for as long as it may reconnect. */
 export interface DriverConnection {
@@ -29,6 +29,7 @@ export interface DriverConnection {
   /** Assembles a job from parts that were sent before. Throws `invalid-argument` if one is missing. */
   assemble(job: SentJob): CapturedJob;
   tell(event: DriverEvent, request?: string): void;
+  warn(text: string): void;
   tellSlots(slotCount: number): void;
   tellDetached(request: string, answer: DetachAnswer): void;
   /** Sends the results of a job, then its end, over the current link. A driver that reconnects asks again. */
@@ -42,7 +43,7 @@ export type PartKind = "stage" | "function" | "broadcast" | "bundle" | "dropBroa
 
 export function createDriverConnection(driver: string, pool: WorkerPool): DriverConnection {
   const broadcasts = new Map<string, HeldBroadcast>();
-  const bundles = new Map<string, ModuleBundle>();
+  const bundles = new Map<string, Bundle>();
   const functions = new Map<string, FunctionAnnouncement>();
   /** Calls in progress, each with the function that cancels it. */
   const calls = new Map<string, () => void>();
@@ -117,6 +118,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
       return { graph, code: assembled };
     },
     tell: (event, request) => channel?.send({ kind: "event", request, event }),
+    warn: (text) => channel?.send({ kind: "warning", driver, text }),
     tellSlots: (slotCount) => channel?.send({ kind: "slots", slotCount }),
     tellDetached: (request, answer) => channel?.send({ kind: "detached", request, ...answer }),
     async deliver(request, end, results) {
@@ -162,6 +164,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
     close() {
       for (const held of broadcasts.values()) held.release();
       for (const worker of pool.all()) worker.forget([...functions.keys()]);
+      void disposeValues(pool);
       broadcasts.clear();
       bundles.clear();
       functions.clear();

@@ -28,7 +28,11 @@ export interface WorkerHandle extends WorkerLoad, Omit<Announcer, "reset" | "clo
   /** Deletes the files of these ranges. */
   dropFiles(ranges: readonly FileRange[]): void;
   /** Sends a task or calls under an id. Rejects with `worker-lost` if the worker is lost. */
-  ask(id: string, message: Extract<ToWorker, { kind: "task" | "calls" }>, onNote?: OnNote): Promise<WorkerAnswer>;
+  ask(
+    id: string,
+    message: Extract<ToWorker, { kind: "task" | "calls" | "dispose" }>,
+    onNote?: OnNote,
+  ): Promise<WorkerAnswer>;
   /** Waits for a task that an earlier master sent. undefined: the worker does not know it. */
   adopt(id: string): Promise<WorkerAnswer> | undefined;
 }

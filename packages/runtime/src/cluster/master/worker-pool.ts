@@ -8,17 +8,13 @@ import { jobOf } from "../../core/master-state.ts";
 import { createTaskPace } from "../../core/task-pace.ts";
 import { chooseWorker, type WorkerLoad } from "../../core/placement.ts";
 import { RuntimeError } from "../../runtime-error.ts";
-import {
-  createWorkerHealth,
-  defaultHealth,
-  type Exclusion,
-  type KnownExclusion,
-  type WorkerFailure,
-} from "../../core/worker-health.ts";
+import type { Exclusion, KnownExclusion, WorkerFailure } from "../../core/worker-health.ts";
+import type { DriverWarning } from "../../state/expected-state.ts";
 import { openChannel, type Channel } from "../wire/channel.ts";
 import { stageKeyOf, type ClusterBlock, type Registration, type ToMaster } from "../wire/messages.ts";
 import { createSlotQueue, type BorrowWish, type Waiter } from "./slot-queue.ts";
 import { createWorkerHandle, type PoolWorker, type WorkerHandle } from "./worker-handle.ts";
+import { createWorkerExclusions } from "./worker-exclusions.ts";
 
 /** Tasks of a brisk stage that wait on a worker for each of its slots. */
 const aheadMax = 15;
@@ -68,6 +64,8 @@ export interface WorkerPool {
   inherited(partitionId: string): readonly InheritedTask[];
   /** Resolves when `count` workers are registered. */
   untilWorkers(count: number): Promise<void>;
+  /** Rejects the calls of `borrow` that wait. */
+  rejectWaiting(error: RuntimeError): void;
   /** Closes all links. Workers keep their tasks and outputs. */
   close(): void;
 }
@@ -94,6 +92,9 @@ export interface WorkerPoolOptions {
   readonly exclusions?: readonly KnownExclusion[];
   /** Called for each new exclusion, so that later masters can inherit it. */
   readonly onExcluded?: (exclusion: Exclusion) => void;
+  readonly onWarning?: (warning: DriverWarning) => void;
+  /** Returns why workers are missing. undefined: no reason is known. */
+  readonly explain?: () => string | undefined;
   /** For simulators. Default: {@link processClock}. */
   readonly clock?: Clock;
 }
@@ -105,6 +106,15 @@ export function leasesOf(pool: WorkerPool, job: string): WithLease<WorkerHandle>
     giveBack: (worker) => pool.giveBack(worker, job),
     hasWaiters: () => pool.hasWaiters(),
   });
+}
+
+/** Lets the workers dispose their values of `perThread`. Workers of earlier releases would not respond. */
+export async function disposeValues(pool: WorkerPool): Promise<void> {
+  const id = `dispose ${pool.newId()}`;
+  const workers = [...pool.all()].filter(
+    ({ isUp, channel }) => isUp && channel.link.peer.about?.["disposes"] === "true",
+  );
+  await Promise.allSettled(workers.map(async (worker) => await worker.ask(id, { kind: "dispose", id })));
 }
 
 const noLocalBytes: ReadonlyMap<string, number> = new Map();
@@ -135,15 +145,13 @@ function isSameWorker({ link: one }: Channel, { link: other }: Channel): boolean
 }
 
 export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
-  const { emitter, workerWaitMs, workerGraceMs, exclusions = [], onExcluded, clock = processClock } = options;
+  const { emitter, workerWaitMs, workerGraceMs, clock = processClock } = options;
   const workers = new Map<string, PoolWorker>();
   const graceTimers = new Map<string, () => void>();
   const lostNames = new Set<string>();
   const queue = createSlotQueue<PoolWorker>();
   const pace = createTaskPace();
-  const health = createWorkerHealth(defaultHealth, exclusions);
-  /** Exclusions that are ignored because no other worker is available. Each is reported once. */
-  const spared = new Set<string>();
+  const exclusions = createWorkerExclusions({ ...options, clock, workers, onExpiry: () => assignSlots() });
   /** Keys of the stages and jobs whose outputs `dropUnclaimed` keeps. */
   const claimed = new Set<string>();
   const lostListeners = new Set<(worker: string) => void>();
@@ -151,33 +159,6 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
   let workerCount = 0;
   let isClosed = false;
   let cancelNoWorker: (() => void) | undefined;
-  let cancelExpiry: (() => void) | undefined;
-
-  /** True if a more suitable worker is connected, even a busy one: the task waits for it. */
-  const isAvoided = (worker: PoolWorker, { stageKey, failedOn }: Waiter, monotonicMs: number): boolean => {
-    // 0: suitable. 1: this task failed there before. 2: excluded.
-    const penaltyOf = ({ id }: PoolWorker): number =>
-      health.exclusionOf(id, stageKey, monotonicMs) === undefined ? Number(failedOn?.has(id) === true) : 2;
-    const own = penaltyOf(worker);
-    if (own === 0) return false;
-    const isOther = [...workers.values()].some((one) => one.isUp && !one.isDraining && penaltyOf(one) < own);
-    if (!isOther) reportSpared(worker.id, stageKey, monotonicMs);
-    return isOther;
-  };
-
-  const reportSpared = (worker: string, stageKey: string | undefined, monotonicMs: number): void => {
-    const exclusion = health.exclusionOf(worker, stageKey, monotonicMs);
-    const key = `${worker} ${exclusion?.stageKey ?? ""}`;
-    if (exclusion === undefined || spared.has(key)) return;
-    spared.add(key);
-    const what = "no other worker is available; tasks wait for one, or until this worker recovers";
-    emitter.emit("workerSpared", {
-      worker,
-      stage: exclusion.stageKey,
-      reason: `${what}: ${exclusion.reason}`,
-      atMs: monotonicMs,
-    });
-  };
 
   const choose = (waiter: Waiter): PoolWorker | undefined => {
     const monotonicMs = clock.monotonicMs();
@@ -187,31 +168,11 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     const loads = Array.from(workers.values(), (worker) => loadOf(worker, aheadCount));
     const suitable = loads.filter(
       ({ worker, id, freeSlotCount }) =>
-        freeSlotCount > 0 && waiter.overtakes?.includes(id) !== true && !isAvoided(worker, waiter, monotonicMs),
+        freeSlotCount > 0 &&
+        waiter.overtakes?.includes(id) !== true &&
+        !exclusions.isAvoided(worker, waiter, monotonicMs),
     );
     return chooseWorker(suitable, waiter.localBytes ?? noLocalBytes)?.worker;
-  };
-
-  const exclusionsOf = (id: string): Exclusion[] => health.all().filter(({ worker }) => worker === id);
-
-  const emitExcluded = ({ worker, stageKey, reason, untilMs }: Exclusion, atMs: number): void =>
-    void emitter.emit("workerExcluded", { worker, stage: stageKey, reason, forMs: untilMs - atMs, atMs });
-
-  /** Schedules the end of the exclusion that expires next. */
-  const scheduleExpiry = (): void => {
-    cancelExpiry?.();
-    const untilMs = Math.min(...health.all().map((one) => one.untilMs));
-    if (untilMs === Infinity || isClosed) return;
-    const expire = (): void => {
-      const atMs = clock.monotonicMs();
-      for (const { worker, stageKey } of health.expire(atMs)) {
-        spared.delete(`${worker} ${stageKey ?? ""}`);
-        emitter.emit("workerReleased", { worker, stage: stageKey, atMs });
-      }
-      scheduleExpiry();
-      assignSlots();
-    };
-    cancelExpiry = clock.after(Math.max(1, untilMs - clock.monotonicMs()), expire);
   };
 
   const assignSlots = (): void => {
@@ -226,7 +187,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     if (queue.size === 0 || !hasNoWorker || isClosed || workerWaitMs === Infinity) return;
     const giveUp = (): void => {
       const what = `no worker has been available for ${workerWaitMs} ms, and ${queue.size} tasks are waiting`;
-      queue.rejectAll(new RuntimeError("no-workers", what));
+      queue.rejectAll(new RuntimeError("no-workers", [what, options.explain?.() ?? []].flat().join("; ")));
     };
     cancelNoWorker = clock.after(workerWaitMs, giveUp);
   };
@@ -237,7 +198,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     workers.delete(id);
     graceTimers.get(id)?.();
     graceTimers.delete(id);
-    health.forgetWorker(id);
+    exclusions.forgetWorker(id);
     lostNames.add(id);
     const [oldest] = lostNames;
     if (lostNames.size > lostNamesMax && oldest !== undefined) lostNames.delete(oldest);
@@ -298,7 +259,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       atMs,
     });
     // Exclusions inherited from earlier masters. Listeners of this master have not seen them yet.
-    for (const exclusion of exclusionsOf(id)) emitExcluded(exclusion, atMs);
+    exclusions.report(id, atMs);
     assignSlots();
     for (const check of [...countWaiters]) check();
     return worker;
@@ -313,7 +274,6 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     );
   };
 
-  scheduleExpiry();
   return {
     slotCount: () => slotCountOf(workers),
     register(link) {
@@ -336,6 +296,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
             emitter.emit("workerPaused", { worker: worker.id, isPaused, residentBytes, atMs: clock.monotonicMs() });
             assignSlots();
           } else if (received.kind === "beat") worker.residentBytes = received.residentBytes;
+          else if (received.kind === "warning") options.onWarning?.(received);
           else worker.answer(received);
         },
         onDown(reason) {
@@ -350,15 +311,8 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       assignSlots();
       return waiter.lent.promise;
     },
-    blame(failure) {
-      const atMs = clock.monotonicMs();
-      for (const exclusion of health.failed({ ...failure, monotonicMs: atMs })) {
-        onExcluded?.(exclusion);
-        emitExcluded(exclusion, atMs);
-      }
-      scheduleExpiry();
-    },
-    exclusionsOf,
+    blame: exclusions.blame,
+    exclusionsOf: exclusions.exclusionsOf,
     giveBack({ id }, job) {
       queue.giveBack(job);
       const worker = workers.get(id);
@@ -367,6 +321,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       assignSlots();
     },
     hasWaiters: () => queue.size > 0,
+    rejectWaiting: (error) => queue.rejectAll(error),
     ended: (stageKey, ranMs) => pace.ended(stageKey, ranMs),
     drop(blocks) {
       const held = blocks.filter((block) => block.kind === "held");
@@ -380,7 +335,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
     },
     dropStages(stageKeys) {
       for (const key of stageKeys) claimed.delete(key);
-      health.forgetStages(stageKeys);
+      exclusions.forgetStages(stageKeys);
       pace.forget(stageKeys);
       const dropped = new Set(stageKeys);
       for (const worker of workers.values()) worker.forgetInherited(dropped);
@@ -413,7 +368,7 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       isClosed = true;
       cancelNoWorker?.();
       for (const cancel of graceTimers.values()) cancel();
-      cancelExpiry?.();
+      exclusions.close();
       queue.rejectAll(new RuntimeError("executor-closed", "the executor was closed"));
       for (const worker of [...workers.values()]) lose(worker.id, "the executor was closed");
     },

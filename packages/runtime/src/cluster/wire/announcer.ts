@@ -1,6 +1,6 @@
 import type { CapturedBroadcast } from "../../broadcast/broadcast.ts";
 import { unsharePayload } from "../../broadcast/payload.ts";
-import type { ModuleBundle } from "../../closure/module-bundle.ts";
+import type { Bundle } from "../../project/bundle.ts";
 import type { Announcement, ToWorker } from "./messages.ts";
 
 /** Sends a peer the code and data that its tasks need, each part once. */
@@ -10,8 +10,8 @@ export interface Announcer {
   forget(keys: readonly string[]): void;
   /** Sends a broadcast, once until every owner has released it. A job and its driver may own the same one. */
   share(broadcast: CapturedBroadcast): void;
-  /** Sends a bundle of modules, once. */
-  bring(bundle: ModuleBundle | undefined): void;
+  /** Sends a project, once for as long as it is among the recently used ones. */
+  bring(bundle: Bundle | undefined): void;
   /** Starts with the parts that the peer has. Parts that nobody here uses are dropped there. */
   reset(has: ReadonlySet<string>, isNews: boolean): void;
   /** Stops listening for releases. */
@@ -19,6 +19,9 @@ export interface Announcer {
 }
 
 type Part = Announcement | Extract<ToWorker, { kind: "broadcast" | "bundle" | "dropBroadcast" | "forget" }>;
+
+/** Number of projects that a peer keeps. */
+const bundlesMax = 16;
 
 export function createAnnouncer(send: (part: Part) => void): Announcer {
   let announced = new Set<string>();
@@ -58,9 +61,13 @@ export function createAnnouncer(send: (part: Part) => void): Announcer {
       shared.set(id, sharers.set(broadcast, stop));
     },
     bring(bundle) {
-      if (bundle === undefined || bundles.has(bundle.hash)) return;
-      if (!inherited.has(bundle.hash)) send({ kind: "bundle", bundle });
-      bundles.add(bundle.hash);
+      if (bundle === undefined) return;
+      if (!bundles.delete(bundle.hash) && !inherited.has(bundle.hash)) send({ kind: "bundle", bundle });
+      const [oldest = ""] = bundles.add(bundle.hash);
+      if (bundles.size <= bundlesMax) return;
+      bundles.delete(oldest);
+      inherited.delete(oldest);
+      send({ kind: "forget", keys: [oldest] });
     },
     reset(has, isNews) {
       const kept = (known: ReadonlySet<string>): Set<string> => new Set([...known].filter((one) => has.has(one)));

@@ -1,7 +1,8 @@
 import { instancesIn, restoreClasses, type ValueInstances } from "../../codec/value-classes.ts";
 import type { CapturedBroadcast } from "../../broadcast/broadcast.ts";
-import { captureClosures } from "../../closure/capture.ts";
-import { bundleModules, type ModuleBundle } from "../../closure/module-bundle.ts";
+import { captureWithState } from "../../closure/capture.ts";
+import type { Bundle } from "../../project/bundle.ts";
+import type { DriverProgram } from "./driver-program.ts";
 import type { JobGraph, StageInput } from "../../core/job.ts";
 
 /** A job with captured functions, as it is sent to a master or a worker. */
@@ -15,16 +16,18 @@ export interface CapturedJob {
 export interface StageCode {
   readonly closures: Uint8Array;
   readonly broadcasts: readonly CapturedBroadcast[];
-  /** Source files that the closures import. */
-  readonly bundle: ModuleBundle | undefined;
+  /** The project and the settings of its threads. */
+  readonly bundle: Bundle | undefined;
 }
 
 /** Captures all functions of a job. Throws `cannot-travel`. */
-export function captureJob(job: JobGraph): CapturedJob {
-  const code = job.stages.map((stage): StageCode => {
-    const { bytes, broadcasts, modules } = captureClosures(stage.closures);
-    return { closures: bytes, broadcasts, bundle: bundleModules(modules) };
+export function captureJob(job: JobGraph, { snapshot, watch }: DriverProgram): CapturedJob {
+  const captured = job.stages.map((stage) => captureWithState(stage.closures, watch));
+  const bundle = snapshot.bundleFor({
+    modules: captured.flatMap(({ modules }) => modules),
+    loaderUrls: [...captured.flatMap(({ loaderUrls }) => loaderUrls), ...job.stages.map(({ module }) => module.url)],
   });
+  const code = captured.map(({ bytes, broadcasts }): StageCode => ({ closures: bytes, broadcasts, bundle }));
   const stages = job.stages.map((stage) => ({ ...stage, closures: [], inputs: stage.inputs.map(withInstances) }));
   return { graph: { ...job, stages }, code };
 }

@@ -4,7 +4,7 @@ import type { StreamReport } from "../../core/stream-report.ts";
 import type { TaskNote } from "../../core/task.ts";
 import type { PortableError } from "../../executor/thread-messages.ts";
 import type { MasterReport } from "./master-report.ts";
-import type { Announcement, NoteMessage, ToWorker, WorkerAnswer } from "./messages.ts";
+import type { Announcement, NoteMessage, ToWorker, WarningMessage, WorkerAnswer } from "./messages.ts";
 
 /** A job as a driver sends it. Its broadcasts and bundles were sent before, over the same link. */
 export interface SentJob {
@@ -73,6 +73,7 @@ export type ToDriver =
   | ({ readonly kind: "detached"; readonly request: string } & DetachAnswer)
   | WorkerAnswer
   | NoteMessage
+  | WarningMessage
   | { readonly kind: "answer"; readonly id: string; readonly report: MasterReport };
 
 /** The name of a detached job, or the reason why it could not start. */

@@ -2,7 +2,7 @@ import { deserialize, serialize } from "node:v8";
 import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
 import type { BatchPlace } from "../../calls/batch-leases.ts";
 import type { CallNote } from "../../calls/call-notes.ts";
-import type { ModuleBundle } from "../../closure/module-bundle.ts";
+import type { Bundle } from "../../project/bundle.ts";
 import type { TaskMeasures } from "../../core/job-events.ts";
 import type { TaskNote } from "../../core/task.ts";
 import type { AnnouncedFunction, AnnouncedStage } from "../../executor/announcement.ts";
@@ -10,6 +10,7 @@ import type { BlockCodec } from "../../executor/stored-block.ts";
 import type { PortableError, SentAnswer, SentBatch } from "../../executor/thread-messages.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { FromDriver, ToDriver } from "./driver-messages.ts";
+import type { DriverWarning } from "../../state/expected-state.ts";
 
 /** A part of a block file of a worker. */
 export interface FileRange {
@@ -52,10 +53,12 @@ export type ToWorker =
     }
   | ({ readonly kind: "calls" } & BatchPlace & SentBatch)
   | { readonly kind: "broadcast"; readonly shipment: BroadcastShipment }
-  /** Sent once to each worker. */
-  | { readonly kind: "bundle"; readonly bundle: ModuleBundle }
+  /** Sent once to each worker, and again after `forget` has named its hash. */
+  | { readonly kind: "bundle"; readonly bundle: Bundle }
   | { readonly kind: "dropBroadcast"; readonly id: string }
   | { readonly kind: "forget"; readonly keys: readonly string[] }
+  /** A driver has closed, so the values of `perThread` are disposed. Answered by `called`. */
+  | { readonly kind: "dispose"; readonly id: string }
   /** Cancels calls. */
   | { readonly kind: "cancel"; readonly ids: readonly string[] }
   /** Stops the tasks of these stages and deletes their outputs. */
@@ -81,6 +84,7 @@ export type ToMaster =
   | Registration
   | WorkerAnswer
   | NoteMessage
+  | WarningMessage
   | { readonly kind: "leave" }
   | { readonly kind: "drain" }
   /** The worker takes no new tasks because it is short of memory, or takes them again. */
@@ -93,6 +97,11 @@ export interface NoteMessage {
   /** Id of the batch. */
   readonly id: string;
   readonly note: CallNote;
+}
+
+/** A warning on its way from a worker to a driver. Earlier releases ignore it. */
+export interface WarningMessage extends DriverWarning {
+  readonly kind: "warning";
 }
 
 /** Periodic report of a worker. */

@@ -2,7 +2,8 @@ import { hostname } from "node:os";
 import type { PortableError } from "../../executor/thread-messages.ts";
 import type { WorkerAnswer } from "../wire/messages.ts";
 
-const forFiles = "all workers must see files under the same absolute path, or on S3 or HDFS";
+const forFiles =
+  "all workers must see files under the same absolute path, or on S3 or HDFS; a module finds files of the project through import.meta";
 const forPackages = "install the package there";
 
 /** Errors that a function has on a worker although it works in the driver, by their code. */

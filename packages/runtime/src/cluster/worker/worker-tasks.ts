@@ -1,26 +1,15 @@
-import { existsSync, rmSync } from "node:fs";
-import { createRequire } from "node:module";
-import { hostname } from "node:os";
+import { rmSync } from "node:fs";
 import path from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import type { BroadcastShipment } from "../../broadcast/broadcast.ts";
-import { sharePayload } from "../../broadcast/payload.ts";
 import { createBatchLeases, type BatchPlace } from "../../calls/batch-leases.ts";
-import { processClock } from "../../clock.ts";
-import type { ModuleBundle } from "../../closure/module-bundle.ts";
-import { captureClosures } from "../../closure/capture.ts";
-import type { Relocation } from "../../closure/relocation.ts";
 import { scratchPathOf } from "../../executor/attempt-blocks.ts";
 import { nativeShareOf } from "../../executor/native-memory.ts";
 import type { BlockCodec, SpilledBlock } from "../../executor/stored-block.ts";
 import { portError } from "../../executor/portable-error.ts";
 import type { Thread } from "../../executor/thread.ts";
 import { createThreadPool } from "../../executor/thread-pool.ts";
-import type { DoneMessage, ToThread } from "../../executor/thread-messages.ts";
+import type { DoneMessage } from "../../executor/thread-messages.ts";
 import { RuntimeError, type RuntimeErrorCode } from "../../runtime-error.ts";
-import { createAnswerBatch } from "./answer-batch.ts";
 import { damagedBlocks, fetchInputs, type BlockSource } from "./fetch-inputs.ts";
-import { holdBroadcast, type HeldBroadcast } from "../wire/held-broadcast.ts";
 import {
   stageKeyOf,
   type ClusterBlock,
@@ -28,16 +17,17 @@ import {
   type HeldBlock,
   type NoteMessage,
   type Registration,
-  type StageAnnouncement,
+  type WarningMessage,
   type TaskDone,
   type ToWorker,
   type WorkerAnswer,
 } from "../wire/messages.ts";
 import { watchMemory } from "./memory-watch.ts";
-import { withWorkerNamed } from "./name-worker.ts";
 import { createTaskTurns, type TaskTurn } from "./task-turns.ts";
-import { unpackBundle } from "./unpack-bundle.ts";
 import { newSharedWord } from "../../executor/thread-words.ts";
+import { plainProfile } from "../../executor/thread-profile.ts";
+import { createAnswerSender } from "./answer-sender.ts";
+import { createWorkerCode } from "./worker-code.ts";
 
 /** A task that does not notice the end of its job within this time loses its thread. */
 const stopGraceMs = 1_000;
@@ -61,7 +51,7 @@ export interface WorkerTasksParts {
   readonly allowClosures: boolean;
   readonly directory: string;
   /** Sends an answer over the current link. Without a link it is lost, and the next registration reports it. */
-  readonly send: (message: WorkerAnswer | NoteMessage) => void;
+  readonly send: (message: WorkerAnswer | NoteMessage | WarningMessage) => void;
 }
 
 export type WorkerOrder = Exclude<ToWorker, { kind: "registered" | "reset" | "notice" }>;
@@ -78,37 +68,30 @@ export interface WorkerTasks {
 }
 
 interface Running {
+  /** Keys of its stage or its functions. */
+  readonly keys: readonly string[];
   readonly jobIsOver: Int32Array<SharedArrayBuffer>;
   thread: Thread | undefined;
 }
 
 export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
-  const { source, slotCount, workBytesMax, heapBytesMax, memoryBytesMax, allowClosures, directory, send, onPause } =
-    parts;
+  const { source, slotCount, workBytesMax, heapBytesMax, memoryBytesMax, directory, send, onPause } = parts;
   const pool = createThreadPool({
     threadsMax: slotCount,
+    profile: plainProfile,
+    followsProcess: false,
+    onWarning: ({ driver, text }) => send({ kind: "warning", driver, text }),
     heapBytesMax,
     nativeBytesMax: nativeShareOf(memoryBytesMax, slotCount),
   });
-  /** A stage or function that cannot run here has its error, which is reported to the tasks that need it. */
-  const announcements = new Map<string, Extract<ToThread, { kind: "stage" | "function" }> | RuntimeError>();
-  const broadcasts = new Map<string, HeldBroadcast>();
-  /** By hash of the bundle: the place of its files, or the reason why they are missing. */
-  const relocations = new Map<string, Relocation | RuntimeError>();
+  const code = createWorkerCode({
+    ...parts,
+    isInUse: (key) => [...running.values()].some(({ keys }) => keys.includes(key)),
+  });
+  const respond = createAnswerSender(send, source.worker);
   const running = new Map<string, Running>();
   /** Outputs of finished tasks, until they are dropped. */
   const held = new Map<string, TaskDone>();
-
-  const announce = (thread: Thread, key: string): void => {
-    const announcement = announcements.get(key);
-    if (announcement instanceof RuntimeError) throw announcement;
-    if (announcement === undefined) throw new RuntimeError("canceled", `${key} has ended`);
-    for (const id of announcement.broadcastIds) {
-      const broadcast = broadcasts.get(id);
-      if (broadcast !== undefined) thread.share(broadcast);
-    }
-    thread.announce(key, () => announcement);
-  };
 
   const endLargest = async (residentBytes: number): Promise<void> => {
     const holders = [...running].flatMap(([id, { thread }]) => (thread === undefined ? [] : [{ id, thread }]));
@@ -132,17 +115,20 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
 
   const turns = createTaskTurns();
 
-  const start = (id: string): Running => {
-    const one: Running = { jobIsOver: newSharedWord(), thread: undefined };
+  const start = (id: string, keys: readonly string[]): Running => {
+    const one: Running = { keys, jobIsOver: newSharedWord(), thread: undefined };
     running.set(id, one);
     return one;
   };
 
   // The master has decided whether a batch may share a thread.
-  const withThread = createBatchLeases({ ...pool, hasWaiters: () => false });
+  const withThread = createBatchLeases({
+    ...pool,
+    borrow: (id) => pool.borrow(code.profileOf(running.get(id)?.keys ?? [])),
+    hasWaiters: () => false,
+  });
 
-  const onThread = <T>(place: BatchPlace, run: (thread: Thread) => Promise<T>): Promise<T> => {
-    const one = running.get(place.id) ?? start(place.id);
+  const onThread = <T>(place: BatchPlace, one: Running, run: (thread: Thread) => Promise<T>): Promise<T> => {
     return withThread(place, async (thread) => {
       one.thread = thread;
       try {
@@ -158,7 +144,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     const { id, stageKey: key, partition, attempt, partitionArgs } = task;
     const spillPath = path.join(directory, `${filePrefix}${id}`);
     const fetchPath = `${spillPath}.fetched`;
-    const one = start(id);
+    const one = start(id, [key]);
     let turn: TaskTurn | undefined;
     const failed = (thrown: unknown, lost: readonly HeldBlock[]): WorkerAnswer => {
       running.delete(id);
@@ -166,6 +152,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
       return { kind: "failed", id, error: portError(thrown), lost };
     };
     try {
+      await code.untilReady(one.keys);
       const { inputs, fetchedBytes, lost, problem } = await fetchInputs(task.inputs, source, fetchPath);
       if (lost.length > 0)
         return failed(
@@ -186,15 +173,15 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
       });
       const { run } = turn;
       const runOn = (thread: Thread): Promise<DoneMessage | undefined> => {
-        announce(thread, key);
+        code.announce(thread, key);
         return run(thread);
       };
-      let end = await onThread({ id }, runOn);
+      let end = await onThread({ id }, one, runOn);
       while (end === undefined) {
         one.thread = undefined;
         running.set(id, one);
         await turn.leave();
-        end = await onThread({ id }, runOn);
+        end = await onThread({ id }, one, runOn);
       }
       const { slices, rowCount, sliceRows, notes, inputBytes, spilledBytes, ranMs } = end;
       if (isOver(one)) throw new RuntimeError("canceled", "the job has ended");
@@ -223,14 +210,17 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
   };
 
   const runCalls = async ({ id, beside, ...batch }: Extract<ToWorker, { kind: "calls" }>): Promise<WorkerAnswer> => {
+    const one = start(id, [...new Set(batch.calls.map(({ key }) => key))]);
     try {
-      return await onThread({ id, beside }, async (thread) => {
+      await code.untilReady(one.keys);
+      return await onThread({ id, beside }, one, async (thread) => {
         // The function of a canceled call is forgotten. Only that call fails.
-        for (const { key } of batch.calls) if (announcements.has(key)) announce(thread, key);
+        for (const key of one.keys) if (code.has(key)) code.announce(thread, key);
         const { answers, ranMs } = await thread.runCalls(batch, [], (note) => sendNote({ kind: "note", id, note }));
         return { kind: "called", id, answers, ranMs };
       });
     } catch (thrown) {
+      running.delete(id);
       return { kind: "failed", id, error: portError(thrown), lost: [] };
     }
   };
@@ -243,28 +233,6 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
       void running.get(message.id)?.thread?.terminate(RuntimeError.from(thrown));
     }
   };
-
-  /** Sends an answer. If it cannot be sent, a failure is sent instead. */
-  const answerWith = (answer: WorkerAnswer): void => {
-    try {
-      send(answer);
-    } catch (thrown) {
-      send({ kind: "failed", id: answer.id, error: portError(thrown), lost: [] });
-    }
-  };
-
-  /** A batch ends after a large result, so only its last call can have one that is too large to send. */
-  const answerCalls = (answer: WorkerAnswer): void => {
-    if (answer.kind !== "called") return answerWith(answer);
-    try {
-      send(answer);
-    } catch (thrown) {
-      answerWith({ ...answer, answers: answer.answers.with(-1, { kind: "error", error: portError(thrown) }) });
-    }
-  };
-
-  /** A registration may name a task whose answer still waits here. Masters ignore the second answer. */
-  const finished = createAnswerBatch<TaskDone>(answerWith, processClock);
 
   const stop = (id: string): void => {
     const one = running.get(id);
@@ -295,33 +263,23 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     handle(message) {
       switch (message.kind) {
         case "task":
-          void runTask(message).then((answer) =>
-            answer.kind === "done"
-              ? finished.add(answer, running.size - slotCount)
-              : answerWith(withWorkerNamed(answer, source.worker)),
-          );
+          void runTask(message).then((answer) => respond.ofTask(answer, running.size - slotCount));
           break;
         case "calls":
-          void runCalls(message).then((answer) => answerCalls(withWorkerNamed(answer, source.worker)));
+          void runCalls(message).then(respond.ofCalls);
+          break;
+        case "dispose":
+          void pool.disposeValues().then(() => respond.ofCalls({ kind: "called", id: message.id, answers: [] }));
           break;
         case "stage":
-          announcements.set(message.stageKey, withModules(located(message, allowClosures), relocations));
-          break;
         case "function":
-          announcements.set(message.key, allowClosures ? withModules(message, relocations) : noFunctions(message.key));
-          break;
         case "bundle":
-          relocations.set(message.bundle.hash, unpacked(message.bundle, directory));
-          break;
         case "broadcast":
-          broadcasts.set(message.shipment.id, holdBroadcast(sharedShipment(message.shipment)));
-          break;
         case "dropBroadcast":
-          broadcasts.get(message.id)?.release();
-          broadcasts.delete(message.id);
+          code.receive(message);
           break;
         case "forget":
-          for (const key of message.keys) announcements.delete(key);
+          code.forget(message.keys);
           pool.forget(message.keys);
           turns.forget(message.keys);
           break;
@@ -344,26 +302,18 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     report: () => ({
       running: [...running.keys()],
       done: [...held.values()],
-      has: [...announcements.keys(), ...broadcasts.keys(), ...relocations.keys()],
+      has: code.names(),
     }),
     async close() {
       memory.close();
       for (const id of running.keys()) stop(id);
       await pool.close();
+      await code.close();
       const files = [...held.values()].flatMap(({ slices }) => slices.flat().slice(0, 1));
       held.clear();
       for (const { file } of files) removeFile(file);
     },
   };
-}
-
-function withModules<M extends { readonly bundle: string | undefined }>(
-  message: M | RuntimeError,
-  relocations: ReadonlyMap<string, Relocation | RuntimeError>,
-): (M & { readonly relocation?: Relocation | undefined }) | RuntimeError {
-  if (message instanceof RuntimeError || message.bundle === undefined) return message;
-  const relocation = relocations.get(message.bundle);
-  return relocation instanceof RuntimeError ? relocation : { ...message, relocation };
 }
 
 function isOver({ jobIsOver }: Running): boolean {
@@ -379,47 +329,4 @@ function bytesOf(inputs: readonly (readonly ClusterBlock[])[], kind: ClusterBloc
 
 function rangesOf(blocks: readonly unknown[]): FileRange[] {
   return (blocks as readonly SpilledBlock[]).map(({ path: at, ...range }) => ({ ...range, file: path.basename(at) }));
-}
-
-/** Resolves the module of a stage from the worker's folder, or at the driver's path if this machine has it. */
-function located(message: StageAnnouncement, allowClosures: boolean): StageAnnouncement | RuntimeError {
-  const { module } = message;
-  if (!allowClosures && !hasNoClosures(message)) return noFunctions(message.name);
-  try {
-    const resolved = createRequire(path.join(process.cwd(), "worker.js")).resolve(module.specifier);
-    return { ...message, module: { ...module, url: pathToFileURL(resolved).href } };
-  } catch (thrown) {
-    if (allowClosures && module.url.startsWith("file:") && existsSync(fileURLToPath(module.url))) return message;
-    const what = `the worker at ${hostname()}, started in ${process.cwd()}, cannot find the module ${module.specifier}; install it there`;
-    return new RuntimeError("invalid-argument", what, { cause: thrown });
-  }
-}
-
-/**
- * Unpacks a bundle. An error such as a full disk is reported to the tasks that need it, and does not break the link.
- */
-function unpacked(bundle: ModuleBundle, directory: string): Relocation | RuntimeError {
-  try {
-    return unpackBundle(bundle, directory);
-  } catch (cause) {
-    return RuntimeError.from(cause, "spill-failed");
-  }
-}
-
-/** Copies a broadcast into memory that all threads share. */
-function sharedShipment({ id, payload }: BroadcastShipment): BroadcastShipment {
-  return { id, payload: sharePayload(payload) };
-}
-
-/** The encoded form of an empty list of functions. */
-let nothingCaptured: Uint8Array | undefined;
-
-function hasNoClosures({ closures }: StageAnnouncement): boolean {
-  nothingCaptured ??= captureClosures([]).bytes;
-  return Buffer.compare(closures, nothingCaptured) === 0;
-}
-
-function noFunctions(what: string): RuntimeError {
-  const why = "allowClosures is false, so it runs only exports of installed modules";
-  return new RuntimeError("invalid-argument", `${what}: this worker rejects functions from drivers: ${why}`);
 }

@@ -65,6 +65,7 @@ export async function startWorker(options: WorkerOptions): Promise<ClusterWorker
     machine: hostname(),
     pid: String(process.pid),
     node: process.version,
+    disposes: "true",
     namedBy: "coord" in options ? "coord" : "master",
   };
   const packages = JSON.stringify(installedVersions());

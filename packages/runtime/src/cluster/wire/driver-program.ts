@@ -1,0 +1,28 @@
+import type { OptionNames } from "@tutti/stdx";
+import { checkProject, type ProjectOptions } from "../../project/project-options.ts";
+import { createProjectSnapshot, type ProjectSnapshot } from "../../project/project-snapshot.ts";
+import { stateNames, threadStateOf, type StateOptions } from "../../state/state-options.ts";
+import { createStateWatch, type StateWatch } from "../../state/state-watch.ts";
+
+/** The files and the state that a driver gives to workers. */
+export interface ProgramOptions extends StateOptions {
+  /** Chooses the files of the project that are sent. {@link listProject} shows them. */
+  readonly project?: ProjectOptions | undefined;
+}
+
+export const programNames: OptionNames<ProgramOptions> = { ...stateNames, project: true };
+
+/** The surroundings of a driver's functions. */
+export interface DriverProgram {
+  readonly snapshot: ProjectSnapshot;
+  readonly watch: StateWatch;
+}
+
+/** Checks the options. It reads the project only when a function needs it. */
+export function createDriverProgram(caller: string, options: ProgramOptions, driver?: string): DriverProgram {
+  const state = threadStateOf(options);
+  return {
+    snapshot: createProjectSnapshot(checkProject(caller, options.project), state),
+    watch: createStateWatch({ ...state, isRemote: true, driver }),
+  };
+}

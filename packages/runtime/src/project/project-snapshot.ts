@@ -1,0 +1,131 @@
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { gzipSync } from "node:zlib";
+import { warnOnce } from "@tutti/stdx";
+import { createSync } from "tar";
+import type { ModuleReference } from "../closure/graph.ts";
+import { RuntimeError } from "../runtime-error.ts";
+import { hasState, type ThreadState } from "../state/state-options.ts";
+import { entriesOf, readContent, type FileContent } from "./archive-entries.ts";
+import type { PackedProject, ProjectBundle } from "./bundle.ts";
+import { sentFileOf } from "./module-file-of.ts";
+import { ownModuleFlags } from "./module-flags.ts";
+import type { CheckedProject } from "./project-options.ts";
+import { foldersUpFrom, packageFolderOf, pathBelow, projectFileOf, rootAround } from "./project-paths.ts";
+import { warnOfEdits, warnOfOmissions, watchDataFiles } from "./project-warnings.ts";
+import { selectFiles, type Needs, type Selection } from "./select-files.ts";
+
+/** Compressing more would block the driver for so long that its links could fail. */
+const compressedBytesMax = 8 * 1024 * 1024;
+
+/** The imports of some functions. */
+export interface Imports {
+  readonly modules: readonly ModuleReference[];
+  /** URLs of the files from which they may load others. */
+  readonly loaderUrls: readonly string[];
+}
+
+/** The project of one executor. It is packed when a function first needs it, and again only for a module that it lacks. */
+export interface ProjectSnapshot {
+  /** undefined: the functions need neither files nor settings. Throws `cannot-travel`. */
+  bundleFor(imports: Imports): ProjectBundle | undefined;
+  /** Returns a bundle with nothing but the modules and the files of `include`. */
+  minimalBundle(): ProjectBundle;
+}
+
+export function createProjectSnapshot(options: CheckedProject, state: ThreadState): ProjectSnapshot {
+  const flags = ownModuleFlags();
+  const withoutFiles = hasState(state) ? bundleOf(undefined, state) : undefined;
+  /** A later archive has the same versions of these files, so that no job runs two. */
+  const contents = new Map<string, FileContent>();
+  let needs: Needs = { imported: [], importers: [] };
+  let current:
+    | { readonly bundle: ProjectBundle; readonly files: ReadonlySet<string>; readonly check: () => void }
+    | undefined;
+
+  const read = (file: string): FileContent => {
+    try {
+      if (!contents.has(file)) contents.set(file, readContent(file));
+      return contents.get(file)!;
+    } catch (cause) {
+      throw new RuntimeError("cannot-travel", `the project's file ${file} cannot be read: ${String(cause)}`, { cause });
+    }
+  };
+
+  const pack = (selection: Selection): ProjectBundle => {
+    const { root, base, files, folders, modules } = selection;
+    if (root === undefined && options.include.length > 0)
+      warnOnce("project.include has no effect, because the program has no package.json; set project.root");
+    warnOfOmissions(selection);
+    warnOfEdits(
+      [...modules].filter((file) => !contents.has(file)),
+      flags.loaders.length > 0,
+    );
+    const named = process.env["TSX_TSCONFIG_PATH"] ?? process.env["TS_NODE_PROJECT"];
+    const configs =
+      named === undefined
+        ? foldersUpFrom(process.cwd()).map((one) => path.join(one, "tsconfig.json"))
+        : [path.resolve(named)];
+    const tsconfig = configs.find((file) => files.has(file));
+    const tar = Buffer.concat([...createSync({}, [entriesOf(selection, read)])]);
+    const project: PackedProject = {
+      archive: gzipSync(tar, { level: tar.length > compressedBytesMax ? 0 : 3, chunkSize: 1024 * 1024 }),
+      base: pathToFileURL(path.join(base, path.sep)).href,
+      packageFolders: [...folders]
+        .filter((one) => one !== base && existsSync(path.join(one, "node_modules")))
+        .map((one) => pathBelow(base, one))
+        .sort(),
+      flags,
+      tsconfig: tsconfig && pathBelow(base, tsconfig),
+    };
+    return bundleOf(project, state);
+  };
+
+  return {
+    bundleFor({ modules, loaderUrls }) {
+      const own = [...modules, ...state.setup].filter(
+        (one) => sentFileOf(one, options.root) !== undefined || needsManifest(one),
+      );
+      const imported = [
+        ...own.flatMap((one) => sentFileOf(one, options.root) ?? []),
+        ...loaderUrls.flatMap((url) => projectFileOf(url) ?? []),
+      ];
+      const importers = own.flatMap(({ importer }) => projectFileOf(importer) ?? []);
+      if (imported.length + importers.length === 0) return withoutFiles;
+      if (current === undefined || [...imported, ...importers].some((file) => current?.files.has(file) !== true)) {
+        const more = { imported: [...needs.imported, ...imported], importers: [...needs.importers, ...importers] };
+        const selection = selectFiles(options, more);
+        const files = new Set([...selection.files.keys(), ...more.imported, ...more.importers]);
+        current = { bundle: pack(selection), files, check: watchDataFiles(selection) };
+        needs = more;
+      }
+      current.check();
+      return current.bundle;
+    },
+    minimalBundle: () => pack(selectFiles(options, { ...needs, isMinimal: true })),
+  };
+}
+
+/** True if a worker finds an installed package only through the project: by `#imports`, or in a member of a workspace. */
+function needsManifest({ specifier, importer }: ModuleReference): boolean {
+  const file = isBuiltin(specifier) ? undefined : projectFileOf(importer);
+  if (file === undefined) return false;
+  if (!isMember.has(file)) {
+    const root = rootAround(path.dirname(file));
+    isMember.set(file, root !== undefined && root !== packageFolderOf(path.dirname(file)));
+  }
+  return specifier.startsWith("#") || isMember.get(file) === true;
+}
+
+const isMember = new Map<string, boolean>();
+
+function bundleOf(project: PackedProject | undefined, state: ThreadState): ProjectBundle {
+  const { archive = "", ...about } = project ?? {};
+  const hash = createHash("sha256")
+    .update(JSON.stringify([about, state.setup, Object.entries(state.env)]))
+    .update(archive);
+  return { hash: hash.digest("hex"), project, ...state };
+}

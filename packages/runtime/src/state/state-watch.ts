@@ -1,0 +1,153 @@
+import { randomUUID } from "node:crypto";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { loadedFiles } from "../project/loaded-files.ts";
+import { moduleFileOf } from "../project/module-file-of.ts";
+import { codeOf, isInstalled, mainFile } from "../project/project-paths.ts";
+import { CheckBudget } from "./check-budget.ts";
+import { digestOf, isFormatter } from "./digest.ts";
+import type { ExpectedState, VariableDigests } from "./expected-state.ts";
+import { Reach, type LiveGraph } from "./reach.ts";
+import type { ThreadState } from "./state-options.ts";
+import { variablesNamedIn } from "./variable-uses.ts";
+
+/** The state that some functions use. */
+export interface UsedState {
+  /** undefined: nothing is to be compared. */
+  readonly expected: ExpectedState | undefined;
+  readonly readsEnv: boolean;
+  /** True if the state should be read again, because the driver may have changed it. */
+  readonly isStale: () => boolean;
+}
+
+/** Reads the driver's state for the functions of one executor. */
+export interface StateWatch {
+  read(live: LiveGraph): UsedState;
+}
+
+export interface WatchOptions extends ThreadState {
+  /** False if the threads belong to this process, and so have its variables, arguments, time zone and locale. */
+  readonly isRemote: boolean;
+  readonly driver?: string | undefined;
+}
+
+const shapesMax = 1_000;
+
+/** Variables that describe the machine, and so are meant to differ. */
+const ofMachine = /^(?:HOME|HOSTNAME|PATH|PWD|TE?MP|TMPDIR|USER|TUTTI_\w+)$/;
+
+const usesTimeZone =
+  /\.[gs]et(?:FullYear|Month|Date|Day|Hours|Minutes|TimezoneOffset)\(|\.to(?:Date|Time)String\(|new Date\((?:[^(),]+,|["'`][^"'`]*[T ][\d:.]+["'`]|[^()]*\)\.toString\()/;
+const formatsTime = /\.toLocale(?:Date|Time)String\(|\bDateTimeFormat\(|Date\b.*\.toLocaleString\(/;
+const usesLocale =
+  /(?:\.toLocale\w+|\bIntl\.\w+)\(\s*(?:\)|undefined|void 0|\[\])|\.localeCompare\([^,)]*(?:\)|,\s*(?:undefined|void 0))/;
+const datePackages = /^(?:date-fns|dayjs|luxon|moment)(?:\/|$)/;
+
+export function createStateWatch({ driver = randomUUID(), ...options }: WatchOptions): StateWatch {
+  const shapes = new Map<string, { readonly budget: CheckBudget; readonly state: UsedState }>();
+  return {
+    read(live) {
+      // Functions that a loop creates have equal shapes. Routes begin with the number of a node, so that is part of the shape.
+      const shape = live.graph.nodes
+        .map((node, id) =>
+          node.kind === "function"
+            ? node.source
+            : node.kind === "import"
+              ? JSON.stringify([id, node, live.graph.modules[node.module]])
+              : "",
+        )
+        .join("");
+      const known = shapes.get(shape);
+      if (known?.state.isStale() === false) return known.state;
+      const budget = known?.budget ?? new CheckBudget();
+      const state = budget.spend((): UsedState => {
+        const reach = new Reach(live);
+        const expected = expectedOf(reach, { ...options, driver });
+        const readsEnv = reach.readsAnyVariable || reach.variables.size > 0;
+        const mayChange = expected !== undefined || (readsEnv && options.isRemote);
+        return { expected, readsEnv, isStale: () => mayChange && budget.isDue() };
+      });
+      if (shapes.size >= shapesMax) shapes.clear();
+      shapes.set(shape, { budget, state });
+      return state;
+    },
+  };
+}
+
+function expectedOf(reach: Reach, options: WatchOptions & { readonly driver: string }): ExpectedState | undefined {
+  const { driver, isRemote, env } = options;
+  const texts = isRemote ? [...reach.texts] : [];
+  const words = reach.readsAnyVariable
+    ? [...reach.strings, ...texts.flatMap((text) => text.match(/\w{2,}/g) ?? [])]
+    : [];
+  const names = isRemote
+    ? new Set([...reach.variables, ...words.filter((word) => Object.hasOwn(process.env, word))])
+    : [];
+  const hasZone =
+    texts.some((text) => usesTimeZone.test(text) || (formatsTime.test(text) && !/timeZone\s*[:,}]/.test(text))) ||
+    (isRemote && [...reach.packages].some((name) => datePackages.test(name)));
+  const hasLocale = texts.some((text) =>
+    usesLocale.test(text.replaceAll(/DateTimeFormat\(\)\.resolvedOptions\(\)\.timeZone/g, "")),
+  );
+  const digestsOf = (all: Iterable<string>): VariableDigests =>
+    [...new Set(all)]
+      .filter((name) => !Object.hasOwn(env, name) && !ofMachine.test(name))
+      .map((name) => [name, digestOf(process.env[name], driver)]);
+  const parts = {
+    data: [...Map.groupBy(reach.data(), ({ file }) => file)].flatMap(([file, all]) => {
+      const variables = digestsOf(isRemote ? variablesNamedIn(codeOf(file)) : []);
+      return (isSetExplicitly(file, options) ? [] : all).map(({ name, route, value }) => ({
+        name: `${isFormatter(value) ? "the locale or time zone of " : ""}${name}${file && ` of ${file}`}`,
+        route: route!,
+        digest: digestOf(value, driver),
+        variables,
+      }));
+    }),
+    variables: digestsOf(names),
+    effects: effectsOn(reach),
+    argv: isRemote && reach.readsArgv ? digestOf(process.argv.slice(2), driver) : undefined,
+    timeZone: hasZone ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined,
+    locale: hasLocale ? new Intl.DateTimeFormat().resolvedOptions().locale : undefined,
+  };
+  return Object.values(parts)
+    .flat()
+    .some((part) => part !== undefined)
+    ? { driver, ...parts }
+    : undefined;
+}
+
+/** True if a module is meant to differ: it reads a variable that `env` changes, or a setup module that only threads load imports it. */
+function isSetExplicitly(file: string, { setup, env }: ThreadState): boolean {
+  if (Object.entries(env).some(([name, value]) => value !== process.env[name] && codeOf(file).includes(name)))
+    return true;
+  const { name, dir } = path.parse(file);
+  const stem = name === "index" ? path.basename(dir) : name;
+  return setup
+    .flatMap((one) => moduleFileOf(one) ?? [])
+    .some((one) => codeOf(one).includes(file === "" ? "global" : `/${stem}`) && !loadedFiles().has(one));
+}
+
+/** Returns the modules that are imported without names, and that touch a package, a global or a prototype that the functions use. */
+function effectsOn({ files, packages, texts }: Reach): readonly string[] {
+  const importers = [...new Set([...files, mainFile() ?? ""])].filter((file) => file !== "" && !isInstalled(file));
+  const modules = importers.flatMap((file) =>
+    [...codeOf(file).matchAll(/(?:^|;)[ \t]*(?:import\s*["']([^"']+)|require\(["']([^"']+)["']\)(?![.(]))/gm)].flatMap(
+      ([, imported, required = ""]) =>
+        moduleFileOf({
+          specifier: imported ?? required,
+          importer: pathToFileURL(file).href,
+          load: imported === undefined ? "require" : "import",
+        }) ?? [],
+    ),
+  );
+  const matters = (code: string): boolean =>
+    [...packages].some(
+      (name) => !name.startsWith("@tutti/") && (code.includes(`"${name}"`) || code.includes(`'${name}'`)),
+    ) ||
+    [...code.matchAll(/\b(?:globalThis|global|prototype)\.(\w+)\s*(?:\?\?)?=/g)].some(([, name = ""]) =>
+      [...texts].some((text) => text.includes(name === "toJSON" ? "stringify" : name)),
+    );
+  return [...new Set(modules)]
+    .filter((file) => !files.has(file) && matters(codeOf(file)))
+    .map((file) => pathToFileURL(file).href);
+}

@@ -1,0 +1,126 @@
+import type { AnyNode } from "acorn";
+import { parseFunction } from "../closure/parse-function.ts";
+import { childrenOf } from "../closure/syntax-scope.ts";
+
+/** A use of a variable or of `this`, such as `settings.limits.rows`. */
+export interface Use {
+  readonly root: string;
+  /** The properties up to the first computed one. */
+  readonly path: readonly string[];
+  /** `assign`: the end of the path is replaced. `change`: the value there, or a part of it, is modified. */
+  readonly kind: "read" | "assign" | "change";
+  /** True within a public method of a class, which runs only if something calls it. */
+  readonly isInMethod?: boolean;
+  /** The call that gets the value as an argument. */
+  readonly passedTo?: { readonly callee: Use; readonly index: number } | undefined;
+}
+
+export interface FunctionUses {
+  readonly uses: readonly Use[];
+  /** True for each parameter that the function modifies. */
+  readonly changesParameter: readonly boolean[];
+}
+
+/** Methods of collections that modify them. */
+export const mutators: ReadonlySet<string> = new Set(
+  "set add delete clear push pop shift unshift splice fill sort getOrInsert getOrInsertComputed".split(" "),
+);
+
+const known = new Map<string, FunctionUses>();
+const knownMax = 5_000;
+
+/** Lists the uses in the text of a function. It ignores shadowing, so the result is only good for warnings. */
+export function usesOf(text: string): FunctionUses {
+  const cached = known.get(text);
+  if (cached !== undefined) return cached;
+  const root = parseFunction(text)?.root;
+  const found: Found = { uses: [], aliases: new Map() };
+  if (root !== undefined) collect(root, found);
+  const { uses, aliases } = found;
+  const changed = new Set(uses.filter(isChange).map((use) => use.root));
+  for (const [name, use] of aliases) if (changed.has(name)) uses.push({ ...use, kind: "change" });
+  const fn = root?.type === "Property" || root?.type === "MethodDefinition" ? root.value : root;
+  const parameters = fn !== undefined && "params" in fn ? fn.params : [];
+  const result = {
+    uses,
+    changesParameter: parameters.map((one) => one.type === "Identifier" && changed.has(one.name)),
+  };
+  if (known.size >= knownMax) known.clear();
+  known.set(text, result);
+  return result;
+}
+
+function isChange({ kind, path }: Use): boolean {
+  return kind === "change" || (kind === "assign" && path.length > 0) || mutators.has(path.at(-1) ?? "");
+}
+
+interface Found {
+  readonly uses: Use[];
+  /** Local variables that stand for a value from outside. */
+  readonly aliases: Map<string, Use>;
+}
+
+function keyOf(key: AnyNode, isComputed: boolean): string | undefined {
+  if (key.type === "PrivateIdentifier") return `#${key.name}`;
+  if (key.type === "Literal") return String(key.value);
+  return key.type === "Identifier" && !isComputed ? key.name : undefined;
+}
+
+/** Returns the use that an expression is, and collects the uses within it. `isCut`: a computed property follows the path. */
+function useOf(node: AnyNode, found: Found): (Use & { readonly isCut?: boolean }) | undefined {
+  if (node.type === "Identifier") return { root: node.name, path: [], kind: "read" };
+  if (node.type === "ThisExpression") return { root: "this", path: [], kind: "read" };
+  if (node.type === "ChainExpression") return useOf(node.expression, found);
+  if (node.type !== "MemberExpression") {
+    collectWithin(node, found);
+    return undefined;
+  }
+  const [use, key] = [useOf(node.object, found), keyOf(node.property, node.computed)];
+  if (node.computed) collect(node.property, found);
+  if (use === undefined) return undefined;
+  if (key !== undefined && use.isCut !== true) return { ...use, path: [...use.path, key] };
+  return { ...use, isCut: true, kind: mutators.has(key ?? "") ? "change" : use.kind };
+}
+
+function collect(node: AnyNode, found: Found, more: Partial<Use> = {}): Use | undefined {
+  const use = useOf(node, found);
+  if (use !== undefined)
+    found.uses.push({ ...use, ...more, ...(more.kind === "assign" && use.isCut === true && { kind: "change" }) });
+  return use;
+}
+
+function collectWithin(node: AnyNode, found: Found): void {
+  if (node.type === "AssignmentExpression") {
+    collect(node.left, found, { kind: "assign" });
+    collect(node.right, found);
+  } else if (node.type === "UpdateExpression" || (node.type === "UnaryExpression" && node.operator === "delete")) {
+    collect(node.argument, found, { kind: "assign" });
+  } else if (node.type === "CallExpression") {
+    const callee = collect(node.callee, found);
+    for (const [index, one] of node.arguments.entries()) collect(one, found, { passedTo: callee && { callee, index } });
+  } else if (node.type === "MethodDefinition" && node.kind !== "constructor" && node.key.type === "Identifier") {
+    const start = found.uses.length;
+    collect(node.value, found);
+    found.uses.push(...found.uses.splice(start).map((use) => ({ ...use, isInMethod: true })));
+  } else if (node.type === "Property" && !node.computed) {
+    collect(node.value, found);
+  } else if (node.type === "VariableDeclarator" && node.init != null) {
+    const { id } = node;
+    const use = useOf(node.init, found);
+    if (id.type !== "Identifier") collect(id, found);
+    if (use === undefined) return;
+    if (id.type === "Identifier") found.aliases.set(id.name, use);
+    const parts = id.type === "ObjectPattern" && use.isCut !== true ? id.properties : [id];
+    for (const part of parts) {
+      const key = part.type === "Property" ? keyOf(part.key, part.computed) : undefined;
+      const own = key === undefined ? use : { ...use, path: [...use.path, key] };
+      found.uses.push(own);
+      if (part.type === "Property" && part.value.type === "Identifier") found.aliases.set(part.value.name, own);
+    }
+  } else for (const child of childrenOf(node)) collect(child, found);
+}
+
+/** Returns the environment variables that some code reads by name. */
+export function variablesNamedIn(code: string): readonly string[] {
+  return code.match(/(?<=process\.env(?:\.|\[["']))\w+/g) ?? [];
+}
