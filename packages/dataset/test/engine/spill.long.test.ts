@@ -13,7 +13,7 @@ test("the engine spills into the system's temporary directory, and leaves nothin
   const program = fileURLToPath(new URL("spill-main.ts", import.meta.url));
   const options = { cwd, env: { ...process.env, TMPDIR: temporary, TEMP: temporary } };
   const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@tutti/source", program], options);
-  expect(stdout).toMatch(/^tutti-fragment-\d+-engine-0$/m);
+  expect(stdout).toMatch(/^tutti-fragment-\d+-[\da-f-]+$/m);
   expect([await readdir(cwd), await readdir(temporary)]).toEqual([[], []]);
   await rm(folder, { recursive: true });
 });

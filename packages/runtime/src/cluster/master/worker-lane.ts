@@ -224,18 +224,23 @@ function describe(job: CapturedJob, stageId: number, stageKey: string): StageAnn
   return { kind: "stage", stageKey, name, module, exportName, args, closures, broadcastIds, bundle: bundle?.hash };
 }
 
-/** Fetches results at once. The worker keeps them until the end of the job, because another master may need them. */
+/**
+ * Fetches a result at once: the first slice of the last stage. Its other slices are for later jobs, and stay where they are.
+ * The worker keeps the result until the end of the job, because another master may need it.
+ */
 export async function outputOf(
   worker: WorkerHandle,
   done: TaskDone,
   isResult: boolean,
 ): Promise<AttemptOutput<ClusterBlock>> {
   const { kind: _, id: task, slices: written, rowCount, sliceRows, notes, ...measured } = done;
-  const ranges = written.flat();
-  const outputBytes = ranges.reduce((sum, range) => sum + range.bytes, 0);
+  const bytesOf = (ranges: readonly { bytes: number }[]): number => ranges.reduce((sum, one) => sum + one.bytes, 0);
+  const outputBytes = bytesOf(written.flat());
   const rest = { task, rowCount, sliceRows, notes, measures: { ...measured, outputBytes }, worker: worker.id };
-  if (!isResult) return { ...rest, slices: written.map((own) => own.map((range) => heldBy(worker, range))) };
-  const bytes = new Uint8Array(outputBytes);
+  const held = written.map((own) => own.map((range) => heldBy(worker, range)));
+  const [ranges] = written;
+  if (!isResult || ranges === undefined) return { ...rest, slices: held };
+  const bytes = new Uint8Array(bytesOf(ranges));
   let length = 0;
   const problem = await worker.channel.fetch(ranges, (chunk) => {
     bytes.set(chunk, length);
@@ -243,13 +248,11 @@ export async function outputOf(
   });
   if (problem !== undefined) throw new RuntimeError("worker-lost", `cannot fetch a result: ${problem.message}`);
   let offset = 0;
-  const slices = written.map((own) =>
-    own.map((range): ClusterBlock => {
-      offset += range.bytes;
-      return { kind: "inline", bytes: unpackedBlock(bytes.subarray(offset - range.bytes, offset), range.codec) };
-    }),
-  );
-  return { ...rest, slices };
+  const result = ranges.map((range): ClusterBlock => {
+    offset += range.bytes;
+    return { kind: "inline", bytes: unpackedBlock(bytes.subarray(offset - range.bytes, offset), range.codec) };
+  });
+  return { ...rest, slices: [result, ...held.slice(1)] };
 }
 
 function localBytesOf(inputs: Inputs): ReadonlyMap<string, number> {
