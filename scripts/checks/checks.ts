@@ -49,12 +49,12 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     { name: "long", group: "long", commands: [script("test:long")], tools: ["javac", "mvn", "openssl"] },
     { name: "tarballs", group: "packages", commands: [script("check:packages")] },
     { name: "doctest", group: "packages", commands: [script("doctest")] },
-    { name: "examples", group: "packages", commands: [script("examples")] },
     { name: "start", group: "packages", commands: [script("start")] },
     ...samples,
     ...nightly,
     { name: "longest", group: "extras", commands: [script("test:nightly")] },
     { name: "plants", group: "extras", commands: [script("test:plants")] },
+    { name: "examples", group: "extras", commands: [script("examples")] },
     {
       name: "node22",
       group: "node22",

@@ -43,8 +43,9 @@ function fileOf({ title }: DocumentProgram): string {
 async function checkProgram(program: DocumentProgram, { project, conditions = [], node }: ProgramCheck): Promise<void> {
   const args = [...conditions.map((one) => `--conditions=${one}`), path.join(project.folder, fileOf(program))];
   const cwd = mkdtempSync(path.join(tmpdir(), "tutti-doctest-"));
+  const env = { ...process.env, NODE_COMPILE_CACHE: path.join(project.folder, "node_modules/.cache/compiled") };
   try {
-    const lines = (await runProgram(args, { cwd, node })).split("\n");
+    const lines = (await runProgram(args, { cwd, env, node })).split("\n");
     const wrong = program.expected.flatMap(({ source, printed }, index) =>
       lines[index] === printed ? [] : [`${source.trim()}\n  expected ${printed}\n  got      ${lines[index]}`],
     );
