@@ -28,6 +28,8 @@ export interface BatchStart extends BatchPlace {
 
 /** A batch that runs on a worker. */
 export interface RunningBatch {
+  /** Called as soon as all its calls are canceled. */
+  readonly onCanceled?: () => void;
   /** Rejects with `worker-lost` if another worker may succeed, and with any other error if it would not. */
   readonly end: Promise<BatchEnd>;
   /** Ends the worker, if that is possible. */

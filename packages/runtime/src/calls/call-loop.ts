@@ -197,6 +197,7 @@ export function createCallLoop<Code>(lane: CallLane<Code>, emitter: EventEmitter
 
   const stopIfUnwanted = (batch: RunningBatch): void => {
     if (running.get(batch)?.size !== 0) return;
+    batch.onCanceled?.();
     // A promise that never settles does not keep the program alive for the calls that wait, so the timer does.
     const timer = setTimeout(batch.abandon, stopGraceMs);
     if (isClosed) timer.unref();

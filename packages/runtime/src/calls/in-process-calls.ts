@@ -22,14 +22,22 @@ export function createInProcessCalls(state: InProcessState): CallLane<AnyFunctio
     forget: () => undefined,
     run(batch, { onNote }) {
       const { promise, resolve, reject } = Promise.withResolvers<BatchEnd>();
-      const end = state.run(() => {
-        runBatch(batch, onNote).then(resolve, reject);
+      // Code that runs in this thread cannot be ended from it, but later calls need not wait for it.
+      const abandon = (): void => reject(new RuntimeError("canceled", "the call was canceled"));
+      const wanted = [...batch];
+      const end = state.run(batch, () => {
+        if (wanted.length === 0) abandon();
+        else runBatch(wanted, onNote).then(resolve, reject);
         return promise;
       });
       // The batch may be abandoned while the setup modules load.
       promise.catch(() => undefined);
-      // Code that runs in this thread cannot be ended from it, but later calls need not wait for it.
-      return { end, abandon: () => reject(new RuntimeError("canceled", "the call was canceled")) };
+      const onCanceled = (): void => {
+        // The remaining calls must not start without `env`.
+        wanted.length = 0;
+        state.release(batch);
+      };
+      return { end, abandon, onCanceled };
     },
   };
 }

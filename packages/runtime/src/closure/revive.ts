@@ -32,7 +32,7 @@ export interface Surroundings {
   readonly broadcasts: ReadonlyMap<string, Broadcast<unknown>>;
   /** Local place of the files that the functions come from. */
   readonly relocation?: Relocation | undefined;
-  /** Called for state that differs from the driver's. */
+  /** Called for state that may differ from the driver's. */
   readonly warn?: (warning: DriverWarning) => void;
 }
 
@@ -47,8 +47,7 @@ export async function reviveWith(
   const functions = reader.read() as readonly AnyFunction[];
   if (graph.expected !== undefined && warn !== undefined) {
     const { compareState } = await import("../state/compare-state.ts");
-    for (const text of compareState(graph.expected, { valueAt: (id) => reader.valueAt(id), relocation }))
-      warn({ driver: graph.expected.driver, text });
+    compareState(graph.expected, { valueAt: (id) => reader.valueAt(id), relocation, warn });
   }
   return functions;
 }

@@ -64,7 +64,7 @@ function rowsOf(block: RowBlock): readonly unknown[] {
 function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane<RowBlock> {
   for (const stage of job.stages) checkClosuresWherePossible(stage.closures);
   let isOver = false;
-  const running = new Set<Promise<unknown>>();
+  const running = new Map<TaskAttempt, Promise<unknown>>();
   let turnStartedAtMs = performance.now();
 
   const checkpoint = async (): Promise<void> => {
@@ -105,20 +105,21 @@ function openLane(job: JobGraph, store: BlockStore, state: InProcessState): Lane
     isInMemory: (block) => !isSpilled(block),
     drop: (blocks) => store.drop(blocks.filter(isSpilled)),
     async runAttempt(task, inputs) {
-      const attempt = state.run(() => runTask(task, inputs));
-      running.add(attempt);
+      const attempt = state.run(task, () => runTask(task, inputs));
+      running.set(task, attempt);
       try {
         return await attempt;
       } finally {
-        running.delete(attempt);
+        running.delete(task);
       }
     },
     async close() {
       isOver = true;
       if (running.size === 0) return;
       // A task that waits for ever cannot be stopped from here, so its job stops waiting for it.
-      const stopped = Promise.allSettled(running);
+      const stopped = Promise.allSettled(running.values());
       await Promise.race([stopped, setTimeout(stopGraceMs, undefined, { ref: false })]);
+      for (const task of running.keys()) state.release(task);
     },
   };
 }

@@ -25,6 +25,7 @@ import type {
 } from "./thread-messages.ts";
 import { importModules } from "../closure/import-modules.ts";
 import type { DriverWarning } from "../state/expected-state.ts";
+import { runLazyChecks } from "../state/lazy-checks.ts";
 import { setVariables } from "../state/state-options.ts";
 import { threadValues } from "../state/thread-values.ts";
 
@@ -53,6 +54,7 @@ let setup: Promise<unknown> | undefined;
 const post = (message: FromThread): void => parentPort?.postMessage(message);
 const warn = (warning: DriverWarning): void => post({ kind: "warning", ...warning });
 threadValues.onCreate = () => post({ kind: "created" });
+threadValues.onWarning = (text) => warn({ driver: "", text });
 
 async function loadStage(message: StageMessage): Promise<LoadedStage> {
   const { closures, relocation } = message;
@@ -74,6 +76,7 @@ async function runTasks({ tasks, lastStarted }: Extract<ToThread, { kind: "tasks
     ends.push(end);
     if (end.kind === "failed" || performance.now() > startedAtMs + tasksMsMax) break;
   }
+  runLazyChecks();
   const notes = ends.flatMap((end) => (end.kind === "done" ? end.notes : []));
   parentPort?.postMessage(withBuffers({ kind: "ran", ends }, notes));
 }
@@ -168,6 +171,7 @@ async function runCalls({
   };
   for (const [index, call] of calls.entries()) {
     const answer = await answerCall(call, index, send);
+    runLazyChecks();
     if (resultBytesMax !== undefined)
       resultBytes += estimateBytes(answer.kind === "value" ? answer.value : answer.error, seen);
     const isLast = hasWaited || index === calls.length - 1 || resultBytes > (resultBytesMax ?? Infinity);

@@ -45,7 +45,7 @@ export interface Thread {
   readonly profile: ThreadProfile;
   /** True if it has values of `perThread`. */
   hasValues(): boolean;
-  /** Sends the changes of `process.env`, if the thread follows this process. `isUrgent`: the next function is known to read it. */
+  /** Sends the changes of `process.env`, if the thread follows this process. `isUrgent`: the next function may read it. */
   updateEnv(isUrgent: boolean): void;
   /** Disposes the values of `perThread`, and ends the thread. */
   close(): Promise<void>;

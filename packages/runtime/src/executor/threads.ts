@@ -1,5 +1,5 @@
 import { availableParallelism, tmpdir, totalmem } from "node:os";
-import { assert, checkOptions, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
+import { assert, checkOptions, type OptionNames, showValue } from "@tutti/stdx";
 import type { SentFunction } from "../calls/function-table.ts";
 import { createThreadCalls } from "../calls/thread-calls.ts";
 import { captureWithState } from "../closure/capture.ts";
@@ -16,6 +16,7 @@ import { processMemoryBytes } from "./process-memory.ts";
 import type { ToThread } from "./thread-messages.ts";
 import type { Thread } from "./thread.ts";
 import { poolRules } from "./option-checks.ts";
+import { reportWarning } from "../state/sealed-digest.ts";
 import { stateNames, threadStateOf, type StateOptions } from "../state/state-options.ts";
 import { createStateWatch, type StateWatch } from "../state/state-watch.ts";
 
@@ -116,7 +117,7 @@ export function createCheckedThreadExecutor(
     heapBytesMax,
     profile: state,
     followsProcess: true,
-    onWarning: ({ text }) => warnOnce(text),
+    onWarning: reportWarning,
   });
   let laneCount = 0;
   return createExecutorFrom<StoredBlock, SentFunction>({

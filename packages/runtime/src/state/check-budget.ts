@@ -11,6 +11,11 @@ export class CheckBudget {
     return this.#count < freeCount || performance.now() >= this.#dueAtMs;
   }
 
+  /** Counts a large check as `count` more, so that it is repeated less often. */
+  charge(count: number): void {
+    this.#count += count;
+  }
+
   spend<T>(check: () => T): T {
     const startedAtMs = performance.now();
     const result = check();

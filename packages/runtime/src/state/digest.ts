@@ -1,13 +1,15 @@
 import { createHash } from "node:crypto";
 import { types } from "node:util";
-import type { Step } from "./expected-state.ts";
+import type { DigestRules, Step } from "./expected-state.ts";
 import { threadInspector } from "../closure/inspector-session.ts";
+import { unlessFailing } from "../project/project-paths.ts";
 
 /** A digest covers this many values. Of the rest, only the sizes of their collections count. */
 const valuesMax = 20_000;
+const schemaPartsMax = 500;
 const bytesMax = 65_536;
 
-/** Enough to notice a difference, and too few to identify a secret. */
+/** Enough to notice a difference. */
 const digestBytes = 3;
 
 /** True for arrays, Maps, Sets and objects without a class. Instances may have caches and handles, so only their used fields count. */
@@ -19,13 +21,13 @@ export function isPlain(value: unknown): value is object {
 }
 
 /** Lists a value and the plain data within it, the nearest first. Calls no getters. */
-export function contentsOf(root: unknown): readonly Content[] {
+export function contentsOf(root: unknown, countMax: number = valuesMax): readonly Content[] {
   const contents: Content[] = [{ value: root }];
   const seen = new Set<unknown>();
   for (const holder of contents) {
     if (!isPlain(holder.value) || seen.has(holder.value)) continue;
     seen.add(holder.value);
-    for (const part of partsOf(holder.value)) if (contents.push({ ...part, holder }) >= valuesMax) return contents;
+    for (const part of partsOf(holder.value, holder)) if (contents.push(part) >= countMax) return contents;
   }
   return contents;
 }
@@ -37,24 +39,63 @@ export interface Content {
   readonly holder?: Content;
 }
 
-function* partsOf(holder: object): Generator<Content> {
-  if (types.isMap(holder) || types.isSet(holder)) {
+function* partsOf(whole: object, holder: Content): Generator<Content> {
+  if (types.isMap(whole) || types.isSet(whole)) {
     let entry = 0;
-    for (const [key, value] of holder.entries()) yield { key, value, step: { entry: entry++ } };
+    for (const [key, value] of whole.entries()) yield { key, value, step: { entry: entry++ }, holder };
     return;
   }
-  for (const key of Array.isArray(holder) ? holder.keys() : Object.keys(holder))
-    yield { key, value: Object.getOwnPropertyDescriptor(holder, key)?.value, step: String(key) };
+  for (const key of Array.isArray(whole) ? whole.keys() : Object.keys(whole))
+    yield { key, value: Object.getOwnPropertyDescriptor(whole, key)?.value, step: String(key), holder };
 }
 
-/** Returns a short digest of plain data. `normalize` rewrites strings that may differ. */
-export function digestOf(root: unknown, salt: string, normalize: (text: string) => string = (text) => text): number {
-  const texts = contentsOf(root).map(({ key, value }) => `${describe(key)}=${describe(value)}`);
+interface DigestOptions extends DigestRules {
+  /** Rewrites strings that may differ. */
+  readonly normalize?: (text: string) => string;
+  /** Receives the number of values that the digest covers. */
+  readonly onCount?: (count: number) => void;
+}
+
+/** Returns a short digest of plain data or of a zod schema. */
+export function digestOf(root: unknown, salt: string, options: DigestOptions = {}): number {
+  const { isVolatile = false, volatileKeys = [], isUnordered = false, normalize = String, onCount } = options;
+  const contents = contentsOf(definitionOf(root) === undefined ? root : outlineOf(root, new Set()));
+  onCount?.(contents.length);
+  const varies = ({ key, holder }: Content): boolean => {
+    if (holder === undefined) return isVolatile;
+    return typeof key === "string" ? volatileKeys.includes(key) : Array.isArray(holder.value) && varies(holder);
+  };
+  // The order decides which values a truncated list has.
+  const texts = (isUnordered && contents.length >= valuesMax ? contents.slice(0, 1) : contents).map((one) => {
+    const key = isUnordered && Array.isArray(one.holder?.value) ? "" : describe(one.key);
+    return `${key}=${varies(one) ? typeof one.value : describe(one.value)}`;
+  });
   return createHash("sha256")
     .update(salt)
-    .update(normalize(texts.join("\0")))
+    .update(isUnordered ? texts.map((text) => normalize(text)).sort().join("\0") : normalize(texts.join("\0")))
     .digest()
     .readUIntBE(0, digestBytes);
+}
+
+/** Returns the definition of a schema or a check of zod 3 or 4. undefined: the value is neither. */
+export function definitionOf(value: unknown): object | undefined {
+  const definition = propertyOf(propertyOf(value, "_zod"), "def") ?? propertyOf(value, "_def");
+  return isPlain(definition) ? definition : undefined;
+}
+
+/** Returns the rules of a schema as plain data, without the caches that parsing fills. */
+function outlineOf(value: unknown, seen: Set<unknown>): unknown {
+  const definition = definitionOf(value);
+  const whole = definition ?? value;
+  if (!isPlain(whole)) return whole;
+  if (seen.has(whole) || seen.size >= schemaPartsMax) return undefined;
+  seen.add(whole);
+  const keys = Object.keys(whole).filter((key) => definition === undefined || !key.startsWith("_"));
+  return keys.map((key) => {
+    const part = propertyOf(whole, key);
+    const isLazyShape = definition !== undefined && key === "shape" && typeof part === "function";
+    return [key, outlineOf(isLazyShape ? unlessFailing((): unknown => part.call(whole)) : part, seen)];
+  });
 }
 
 export function isFormatter(value: unknown): value is Intl.NumberFormat {

@@ -4,26 +4,46 @@ export type Step = string | { readonly variable: string } | { readonly entry: nu
 /** The way to a value: a node of the closure graph or the global object, and the steps from there. */
 export type Route = readonly [node: number | "global", ...steps: Step[]];
 
-export type VariableDigests = readonly (readonly [name: string, digest: number])[];
-
-interface ExpectedData {
+/** The digest of a value of the driver, in a form that only the driver can compare. */
+export interface SealedDigest {
   readonly name: string;
-  readonly route: Route;
-  readonly digest: number;
-  /** The variables that its module reads. They may explain a difference. */
-  readonly variables: VariableDigests;
+  readonly seal: number;
 }
 
-/** The state of a driver that functions use. It has digests, never the values of variables. */
+/** A sealed digest with the digest of the thread's own value. */
+export interface Observation extends SealedDigest {
+  readonly digest: number;
+}
+
+/** The parts of a value that its digest covers. */
+export interface DigestRules {
+  /** True if only the type of the value counts, as for a start time. */
+  readonly isVolatile?: boolean;
+  /** Properties of which only the type counts. */
+  readonly volatileKeys?: readonly string[];
+  /** True if the order of elements does not count, because the functions sort them. */
+  readonly isUnordered?: boolean;
+}
+
+export interface ExpectedData extends SealedDigest {
+  readonly route: Route;
+  readonly rules: DigestRules;
+  /** True if the functions fill it at its first use. */
+  readonly isLazy: boolean;
+  /** The variables that its module reads. They may explain a difference. */
+  readonly variables: readonly SealedDigest[];
+}
+
+/** The state of a driver that functions use. It has sealed digests, never the values of variables. */
 export interface ExpectedState {
   /** The random name of the driver. It is also the salt of the digests. */
   readonly driver: string;
   readonly data: readonly ExpectedData[];
-  readonly variables: VariableDigests;
+  readonly variables: readonly SealedDigest[];
   /** URLs of modules that the driver imports only for their effects. */
   readonly effects: readonly string[];
   /** Digest of the command line. Like the next two, it is undefined if the functions do not use it. */
-  readonly argv: number | undefined;
+  readonly argv: SealedDigest | undefined;
   readonly timeZone: string | undefined;
   readonly locale: string | undefined;
 }
@@ -33,4 +53,8 @@ export interface DriverWarning {
   /** Empty: it is for all drivers. */
   readonly driver: string;
   readonly text: string;
+  /** The warning applies only if this value differs from the driver's. undefined: it always applies. */
+  readonly observed?: Observation;
+  /** Environment variables that may explain the difference. */
+  readonly causes?: readonly Observation[];
 }

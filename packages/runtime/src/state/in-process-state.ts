@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { warnOnce } from "@tutti/stdx";
 import { importModules } from "../closure/import-modules.ts";
 import { setVariables, type ThreadState, type Variables } from "./state-options.ts";
@@ -5,7 +6,9 @@ import { threadValues } from "./thread-values.ts";
 
 /** Applies `setup`, `env` and `perThread` for an executor whose thread is that of the driver. */
 export interface InProcessState {
-  run<T>(work: () => Promise<T>): Promise<T>;
+  run<T>(key: object, work: () => Promise<T>): Promise<T>;
+  /** Stops applying `env` for canceled work, which may never end. */
+  release(key: object): void;
   close(): Promise<void>;
 }
 
@@ -14,39 +17,44 @@ const applied = new Set<Variables>();
 const hidden = new Map<string, string | undefined>();
 
 export function createInProcessState({ setup, env }: ThreadState): InProcessState {
-  let runningCount = 0;
+  const user = { id: randomUUID() };
+  const hasEnv = Object.keys(env).length > 0;
+  const running = new Set<object>();
   let ready: Promise<unknown> | undefined;
-  const leave = (): void => {
-    if (threadValues.activeUsers.delete(state)) restore(env);
+  const asOwner = <T>(work: () => T): T => (hasEnv ? threadValues.owners.run(user, work) : work());
+  const release = (key: object): void => {
+    if (!running.delete(key) || running.size > 0) return;
+    threadValues.activeUsers.delete(user);
+    restore(env);
   };
-  const state: InProcessState = {
-    async run(work) {
-      if ((runningCount += 1) === 1) {
-        threadValues.activeUsers.add(state);
-        apply(env);
+  return {
+    release,
+    async run(key, work) {
+      if (running.add(key).size === 1) {
+        if (hasEnv) apply(env);
+        else threadValues.activeUsers.add(user);
       }
       try {
-        if (setup.length > 0) await (ready ??= importModules(setup));
-        return await work();
+        if (setup.length > 0) await (ready ??= asOwner(() => importModules(setup)));
+        return await asOwner(work);
       } finally {
-        if ((runningCount -= 1) === 0) leave();
+        release(key);
       }
     },
     async close() {
-      leave();
+      for (const key of running) release(key);
       apply(env);
-      for (const warning of await threadValues.dispose(state)) warnOnce(warning);
+      for (const warning of await asOwner(() => threadValues.dispose(user))) warnOnce(warning);
       restore(env);
     },
   };
-  return state;
 }
 
 function apply(env: Variables): void {
   for (const [name, value] of Object.entries(env)) {
     if (!hidden.has(name)) hidden.set(name, process.env[name]);
     else if (process.env[name] !== value)
-      warnOnce(`two executors run in this thread at once with different values of env.${name}; give them threads`);
+      warnOnce(`two executors run in this thread at once with different values of env.${name}; set threads to 1 or more`);
   }
   applied.add(env);
   setVariables(env);

@@ -1,3 +1,4 @@
+import { EventEmitter } from "node:events";
 import { isBuiltin } from "node:module";
 import { types } from "node:util";
 import { analyzeFunction } from "../closure/free-variables.ts";
@@ -8,8 +9,9 @@ import { mentionedBy } from "../closure/slots-of.ts";
 import type { AnyFunction } from "../core/job.ts";
 import { moduleFileOf } from "../project/module-file-of.ts";
 import { fileOf, isInstalled, projectFileOf } from "../project/project-paths.ts";
-import { contentsOf, isPlain, propertyOf, type Content } from "./digest.ts";
-import type { Route, Step } from "./expected-state.ts";
+import { contentsOf, definitionOf, isPlain, propertyOf, type Content } from "./digest.ts";
+import type { DigestRules, Route, Step } from "./expected-state.ts";
+import { assignmentsIn } from "./module-assignments.ts";
 import { isPerThread } from "./per-thread.ts";
 import { mutators, usesOf, variablesNamedIn, type Use } from "./variable-uses.ts";
 import { isStandardGlobal } from "../closure/intrinsics.ts";
@@ -34,6 +36,14 @@ export interface Reached {
   readonly holders: readonly (readonly [holder: unknown, key: string])[];
 }
 
+/** Module data that is compared. */
+export interface ReachedData extends Reached {
+  readonly rules: DigestRules;
+  readonly isLazy: boolean;
+}
+
+const changesListeners = /^(?:on|once|off|(?:add|prepend|remove)\w*Listeners?)$/;
+
 /** Reading a function takes about 100 µs. */
 const functionsMax = 500;
 
@@ -57,6 +67,9 @@ export class Reach {
   /** Objects that the functions modify, and the keys that they assign. Such data is a cache or a counter of each thread. */
   readonly #changed = new Set<unknown>();
   readonly #assigned = new Map<unknown, Set<string>>();
+  readonly #sorted = new Set<unknown>();
+  /** The values that the functions replace, which may be lazy configuration. */
+  readonly #replaced = new Map<string, Reached>();
   /** Members of classes and instances that are used as a whole, each with its name and its receiver. */
   readonly #members: (readonly [key: string, member: Reached, receiver: Reached | undefined])[] = [];
   readonly #memberNames = new Set<string>();
@@ -97,15 +110,44 @@ export class Reach {
         this.#members.push([key, stepFrom(at, key, propertyOf(at.value, key)), receiver]);
   }
 
-  /** Returns the module data that the functions read and do not modify. */
-  data(): readonly Reached[] {
-    const isModified = (value: unknown): boolean =>
+  /** Returns the module data that the functions read, and at most sort or fill with a default. */
+  data(): readonly ReachedData[] {
+    const isModified = ({ value }: Content): boolean =>
       Object(value) === value && (this.#changed.has(value) || this.#assigned.has(value));
-    return [...this.#data.values()].filter(
-      ({ value, holders }) =>
-        !holders.some(([holder, key]) => this.#changed.has(holder) || this.#assigned.get(holder)?.has(key) === true) &&
-        !contentsOf(value).some((one) => isModified(one.value)),
-    );
+    const lazy = [...this.#replaced.values()].filter((at) => this.#isLazyConfiguration(at));
+    const modifiesAny = this.#changed.size + this.#assigned.size + this.#sorted.size > 0;
+    return [...this.#data.values(), ...lazy].flatMap((at) => {
+      const isLazy = lazy.includes(at);
+      const isWithinModified = at.holders.some(
+        ([holder, key]) =>
+          this.#changed.has(holder) || this.#sorted.has(holder) || (!isLazy && this.#assigned.get(holder)?.has(key) === true),
+      );
+      if (isWithinModified) return [];
+      const contents = modifiesAny ? contentsOf(at.value) : [];
+      if (contents.some(isModified)) return [];
+      const isUnordered = contents.some(({ value }) => this.#sorted.has(value));
+      const volatileKeys = [...assignmentsIn(at.file).volatile];
+      return { ...at, isLazy, rules: { isVolatile: this.#isVolatile(at), volatileKeys, isUnordered } };
+    });
+  }
+
+  /** Unlike a cache, lazy configuration is assigned only while it is missing, and has a setter that the functions do not call. */
+  #isLazyConfiguration(at: Reached): boolean {
+    if (at.value == null) return false;
+    const { setters, emptied } = assignmentsIn(at.file);
+    const key = lastKeyOf(at);
+    const setter = setters.get(key);
+    if (setter === undefined || emptied.has(key) || !/^#?\w+$/.test(key)) return false;
+    const fills = new RegExp(String.raw`${key}\s*(?:\?\?|\|\||===?\s*(?:undefined|null|void))|![\w.]*${key}\s*\)`);
+    const texts = [...this.texts];
+    return texts.some((text) => fills.test(text)) && !texts.some((text) => text.includes(setter));
+  }
+
+  #isVolatile(at: Reached): boolean {
+    const [holder] = at.holders.at(-1) ?? [];
+    // The class of an instance may be in another module.
+    const files = typeof holder === "object" && !isPlain(holder) ? [at.file, ...this.files] : [at.file];
+    return files.some((file) => assignmentsIn(file).volatile.has(lastKeyOf(at)));
   }
 
   #imported(id: number, value: unknown, name: string): Reached {
@@ -214,12 +256,14 @@ export class Reach {
         at = global;
         continue;
       }
+      if (at.route !== undefined && kind === "read") this.#noteReceiver(at, key);
       const value = propertyOf(at.value, key);
       if (
         typeof value === "function" &&
         (at.route === undefined || this.#live.reader.isBuiltin(value as AnyFunction))
       ) {
-        if (mutators.has(key)) this.#changed.add(at.value);
+        if (key === "sort") this.#sorted.add(at.value);
+        else if (mutators.has(key)) this.#changed.add(at.value);
         break;
       }
       // The function may be a getter, whose result has the property.
@@ -227,9 +271,22 @@ export class Reach {
       [receiver, at] = [at, stepFrom(at, key, value)];
     }
     const [holder, key = ""] = at.holders.at(-1) ?? [];
+    if (kind === "assign" && at.route !== undefined) this.#replaced.set(`${at.file} ${at.name}`, { ...at });
     if (kind === "assign") this.#assigned.set(holder, (this.#assigned.get(holder) ?? new Set<string>()).add(key));
     else if (kind === "change") this.#changed.add(at.value);
     else this.#read(at, receiver);
+  }
+
+  /** Notes the state behind a method of an emitter or a schema, whose code is not visited. */
+  #noteReceiver(at: Reached, method: string): void {
+    if (types.isProxy(at.value)) return;
+    if (at.value instanceof EventEmitter) {
+      const listeners = stepFrom(at, "_events", propertyOf(at.value, "_events"));
+      const name = `the set of listeners on ${at.name}`;
+      if (method === "emit") this.#data.set(`${at.file} ${name}`, { ...listeners, name });
+      else if (changesListeners.test(method)) this.#changed.add(listeners.value);
+    } else if (definitionOf(at.value) !== undefined && assignmentsIn(at.file).reassigned.has(lastKeyOf(at)))
+      this.#data.set(`${at.file} ${at.name}`, at);
   }
 
   #read(at: Reached, receiver?: Reached): void {
@@ -243,10 +300,14 @@ export class Reach {
       if (!isPlain(at.value)) this.#addMembers(at, at);
       const reached = ({ holder, step = "", value }: Content): Reached =>
         holder === undefined ? at : stepFrom(reached(holder), step, value);
-      for (const one of contentsOf(at.value).slice(0, functionsMax))
+      for (const one of contentsOf(at.value, functionsMax))
         if (typeof one.value === "function") this.#visitImported(reached(one), one.holder && reached(one.holder));
     }
   }
+}
+
+function lastKeyOf({ holders }: Reached): string {
+  return holders.at(-1)?.[1] ?? "";
 }
 
 function stepFrom(at: Reached, step: Step, value: unknown): Reached {

@@ -1,13 +1,14 @@
 import { randomUUID } from "node:crypto";
-import path from "node:path";
 import { pathToFileURL } from "node:url";
+import type { GraphNode } from "../closure/graph.ts";
 import { loadedFiles } from "../project/loaded-files.ts";
 import { moduleFileOf } from "../project/module-file-of.ts";
 import { codeOf, isInstalled, mainFile } from "../project/project-paths.ts";
 import { CheckBudget } from "./check-budget.ts";
-import { digestOf, isFormatter } from "./digest.ts";
-import type { ExpectedState, VariableDigests } from "./expected-state.ts";
+import { digestOf } from "./digest.ts";
+import type { ExpectedState, SealedDigest } from "./expected-state.ts";
 import { Reach, type LiveGraph } from "./reach.ts";
+import { sealDigest } from "./sealed-digest.ts";
 import type { ThreadState } from "./state-options.ts";
 import { variablesNamedIn } from "./variable-uses.ts";
 
@@ -15,6 +16,7 @@ import { variablesNamedIn } from "./variable-uses.ts";
 export interface UsedState {
   /** undefined: nothing is to be compared. */
   readonly expected: ExpectedState | undefined;
+  /** True if the functions may read `process.env`. */
   readonly readsEnv: boolean;
   /** True if the state should be read again, because the driver may have changed it. */
   readonly isStale: () => boolean;
@@ -33,6 +35,9 @@ export interface WatchOptions extends ThreadState {
 
 const shapesMax = 1_000;
 
+/** A digest of this many values counts as one more check. */
+const valuesPerCheck = 1_000;
+
 /** Variables that describe the machine, and so are meant to differ. */
 const ofMachine = /^(?:HOME|HOSTNAME|PATH|PWD|TE?MP|TMPDIR|USER|TUTTI_\w+)$/;
 
@@ -45,6 +50,7 @@ const datePackages = /^(?:date-fns|dayjs|luxon|moment)(?:\/|$)/;
 
 export function createStateWatch({ driver = randomUUID(), ...options }: WatchOptions): StateWatch {
   const shapes = new Map<string, { readonly budget: CheckBudget; readonly state: UsedState }>();
+  let preparedFiles: ReadonlySet<string> | undefined;
   return {
     read(live) {
       // Functions that a loop creates have equal shapes. Routes begin with the number of a node, so that is part of the shape.
@@ -59,13 +65,14 @@ export function createStateWatch({ driver = randomUUID(), ...options }: WatchOpt
         .join("");
       const known = shapes.get(shape);
       if (known?.state.isStale() === false) return known.state;
+      const prepared = (preparedFiles ??= filesPreparedBy(options));
       const budget = known?.budget ?? new CheckBudget();
       const state = budget.spend((): UsedState => {
         const reach = new Reach(live);
-        const expected = expectedOf(reach, { ...options, driver });
+        const expected = expectedOf(reach, { ...options, driver, budget, prepared });
         const readsEnv = reach.readsAnyVariable || reach.variables.size > 0;
         const mayChange = expected !== undefined || (readsEnv && options.isRemote);
-        return { expected, readsEnv, isStale: () => mayChange && budget.isDue() };
+        return { expected, readsEnv: readsEnv || live.graph.nodes.some(mayReadEnv), isStale: () => mayChange && budget.isDue() };
       });
       if (shapes.size >= shapesMax) shapes.clear();
       shapes.set(shape, { budget, state });
@@ -74,8 +81,21 @@ export function createStateWatch({ driver = randomUUID(), ...options }: WatchOpt
   };
 }
 
-function expectedOf(reach: Reach, options: WatchOptions & { readonly driver: string }): ExpectedState | undefined {
-  const { driver, isRemote, env } = options;
+/** Any import may lead to code that is not analyzed, such as an installed package. */
+function mayReadEnv(node: GraphNode): boolean {
+  return node.kind === "import" || node.kind === "loader" || (node.kind === "function" && /\b(?:process|global)/.test(node.source));
+}
+
+interface ReadOptions extends WatchOptions {
+  readonly driver: string;
+  readonly budget: CheckBudget;
+  /** See {@link filesPreparedBy}. */
+  readonly prepared: ReadonlySet<string>;
+}
+
+function expectedOf(reach: Reach, options: ReadOptions): ExpectedState | undefined {
+  const { driver, isRemote, env, budget } = options;
+  const onCount = (count: number): void => budget.charge(Math.floor(count / valuesPerCheck));
   const texts = isRemote ? [...reach.texts] : [];
   const words = reach.readsAnyVariable
     ? [...reach.strings, ...texts.flatMap((text) => text.match(/\w{2,}/g) ?? [])]
@@ -89,23 +109,24 @@ function expectedOf(reach: Reach, options: WatchOptions & { readonly driver: str
   const hasLocale = texts.some((text) =>
     usesLocale.test(text.replaceAll(/DateTimeFormat\(\)\.resolvedOptions\(\)\.timeZone/g, "")),
   );
-  const digestsOf = (all: Iterable<string>): VariableDigests =>
+  const digestsOf = (all: Iterable<string>): readonly SealedDigest[] =>
     [...new Set(all)]
       .filter((name) => !Object.hasOwn(env, name) && !ofMachine.test(name))
-      .map((name) => [name, digestOf(process.env[name], driver)]);
+      .map((name) => sealDigest(name, digestOf(process.env[name], driver)));
   const parts = {
     data: [...Map.groupBy(reach.data(), ({ file }) => file)].flatMap(([file, all]) => {
       const variables = digestsOf(isRemote ? variablesNamedIn(codeOf(file)) : []);
-      return (isSetExplicitly(file, options) ? [] : all).map(({ name, route, value }) => ({
-        name: `${isFormatter(value) ? "the locale or time zone of " : ""}${name}${file && ` of ${file}`}`,
+      return (isSetExplicitly(file, options) ? [] : all).map(({ name, route, value, rules, isLazy }) => ({
+        ...sealDigest(`${name}${file && ` of ${file}`}`, digestOf(value, driver, { ...rules, onCount })),
         route: route!,
-        digest: digestOf(value, driver),
+        rules,
+        isLazy,
         variables,
       }));
     }),
     variables: digestsOf(names),
     effects: effectsOn(reach),
-    argv: isRemote && reach.readsArgv ? digestOf(process.argv.slice(2), driver) : undefined,
+    argv: isRemote && reach.readsArgv ? sealDigest("process.argv", digestOf(process.argv.slice(2), driver)) : undefined,
     timeZone: hasZone ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined,
     locale: hasLocale ? new Intl.DateTimeFormat().resolvedOptions().locale : undefined,
   };
@@ -117,14 +138,27 @@ function expectedOf(reach: Reach, options: WatchOptions & { readonly driver: str
 }
 
 /** True if a module is meant to differ: it reads a variable that `env` changes, or a setup module that only threads load imports it. */
-function isSetExplicitly(file: string, { setup, env }: ThreadState): boolean {
-  if (Object.entries(env).some(([name, value]) => value !== process.env[name] && codeOf(file).includes(name)))
-    return true;
-  const { name, dir } = path.parse(file);
-  const stem = name === "index" ? path.basename(dir) : name;
-  return setup
-    .flatMap((one) => moduleFileOf(one) ?? [])
-    .some((one) => codeOf(one).includes(file === "" ? "global" : `/${stem}`) && !loadedFiles().has(one));
+function isSetExplicitly(file: string, { prepared, env }: ReadOptions): boolean {
+  return prepared.has(file) || Object.entries(env).some(([name, value]) => value !== process.env[name] && codeOf(file).includes(name));
+}
+
+/** Returns the files that setup code imports, if only threads run that code. "" stands for the global object. */
+function filesPreparedBy({ setup }: ThreadState): ReadonlySet<string> {
+  if (setup.length === 0) return new Set();
+  const loaded = loadedFiles();
+  const files = new Set(setup.flatMap((one) => moduleFileOf(one) ?? []).filter((file) => !loaded.has(file)));
+  let setsGlobals = false;
+  for (const file of files) {
+    const code = codeOf(file);
+    setsGlobals ||= !loaded.has(file) && code.includes("global");
+    // A module that the driver has run, too, only passes on what it exports.
+    const imports = loaded.has(file) ? /\b(export)\s*[*{][^;"']*\bfrom\s*["']([^"']+)/g : /\b(from|import|require)[\s(]*["']([^"']+)/g;
+    for (const [, keyword, specifier = ""] of code.matchAll(imports)) {
+      const load = keyword === "require" ? "require" : "import";
+      files.add(moduleFileOf({ specifier, importer: pathToFileURL(file).href, load }) ?? file);
+    }
+  }
+  return setsGlobals ? files.add("") : files;
 }
 
 /** Returns the modules that are imported without names, and that touch a package, a global or a prototype that the functions use. */

@@ -1,3 +1,6 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { warnOnce } from "@tutti/stdx";
+
 export interface ValueSource<T> {
   readonly id: string;
   readonly create: () => T | PromiseLike<T>;
@@ -5,6 +8,8 @@ export interface ValueSource<T> {
 }
 
 interface Created {
+  /** The text of `create`. */
+  readonly text: string;
   readonly value: Promise<unknown>;
   readonly dispose: () => Promise<unknown>;
   /** The in-process executors that may have used the value. */
@@ -13,31 +18,57 @@ interface Created {
 
 export const disposeMsMax = 5_000;
 
+/** This many values of one `create` indicate that the program calls `perThread` for each request. */
+const alikeMax = 100;
+
 /** The values of `perThread` in this thread. */
 export class ThreadValues {
   readonly getters: WeakSet<object> = new WeakSet();
   /** The in-process executors that are running functions. */
   readonly activeUsers: Set<object> = new Set();
+  /** The in-process executor that runs the current function, if it has an `env`. Such an executor has values of its own. */
+  readonly owners: AsyncLocalStorage<{ readonly id: string }> = new AsyncLocalStorage();
+  onWarning: (text: string) => void = warnOnce;
   onCreate: (() => void) | undefined;
   readonly #created = new Map<string, Created>();
+  /** Number of values, by the text of `create`. */
+  readonly #counts = new Map<string, number>();
 
   get<T>(source: ValueSource<T>): Promise<T> {
-    const { value, users } = this.#created.get(source.id) ?? this.#create(source);
-    for (const user of this.activeUsers) users.add(user);
+    const owner = this.owners.getStore();
+    const id = owner === undefined ? source.id : `${owner.id} ${source.id}`;
+    const { value, users } = this.#created.get(id) ?? this.#create({ ...source, id });
+    for (const user of owner === undefined ? this.activeUsers : [owner]) users.add(user);
     return value as Promise<T>;
   }
 
   #create<T>({ id, create, dispose }: ValueSource<T>): Created {
     const value = Promise.resolve().then(() => create());
-    const created: Created = { value, users: new Set(), dispose: () => value.then(dispose, () => undefined) };
+    const text = String(create);
+    const created: Created = { text, value, users: new Set(), dispose: () => value.then(dispose, () => undefined) };
     this.#created.set(id, created);
     // Values are ordered by the end of their creation, so that each follows the values that it was made of.
     value.then(
       () => this.#created.delete(id) && this.#created.set(id, created),
-      () => this.#created.delete(id),
+      () => this.#remove(id),
     );
     this.onCreate?.();
+    this.#counts.set(text, (this.#counts.get(text) ?? 0) + 1);
+    if (this.#counts.get(text) === alikeMax) {
+      // A literal may be a secret, so the excerpt ends before the first one.
+      const excerpt = /^[^"'`\d]{0,60}/.exec(text.replaceAll(/\s+/g, " "))?.[0];
+      this.onWarning(
+        `perThread(${excerpt}…) has ${alikeMax} values on one thread, and each stays until the executor closes; ` +
+          "call perThread once, at the top of a module, and reuse its result",
+      );
+    }
     return created;
+  }
+
+  #remove(id: string): void {
+    const text = this.#created.get(id)?.text;
+    if (text !== undefined) this.#counts.set(text, this.#counts.get(text)! - 1);
+    this.#created.delete(id);
   }
 
   /** Disposes all values, or those that only `user` still uses, the newest first. Resolves to warnings. */
@@ -49,7 +80,7 @@ export class ThreadValues {
     const late = Promise.withResolvers<never>();
     const timer = setTimeout(() => late.reject(new Error(`it did not return within ${disposeMsMax} ms`)), disposeMsMax);
     for (const [id, { dispose }] of unused.reverse()) {
-      this.#created.delete(id);
+      this.#remove(id);
       await Promise.race([dispose(), late.promise]).catch((thrown: unknown) =>
         warnings.push(`perThread: dispose failed: ${String(thrown)}`),
       );

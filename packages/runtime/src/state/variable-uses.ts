@@ -60,7 +60,8 @@ interface Found {
   readonly aliases: Map<string, Use>;
 }
 
-function keyOf(key: AnyNode, isComputed: boolean): string | undefined {
+/** Returns the name of a property or a variable. undefined: it is computed. */
+export function keyOf(key: AnyNode, isComputed: boolean): string | undefined {
   if (key.type === "PrivateIdentifier") return `#${key.name}`;
   if (key.type === "Literal") return String(key.value);
   return key.type === "Identifier" && !isComputed ? key.name : undefined;

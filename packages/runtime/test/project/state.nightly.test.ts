@@ -1,57 +1,8 @@
-import { execFile } from "node:child_process";
-import path from "node:path";
-import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { writeFolder } from "./write-folder.ts";
-
-interface Outcome {
-  readonly value: unknown;
-  readonly warnings: readonly string[];
-}
-
-/** Runs a program on plain Node.js, because the test runner loads modules in its own way. The worker has no variables of the driver. */
-async function run(
-  place: string,
-  { head, body, options = "{}", ...files }: Readonly<Record<string, string>>,
-): Promise<Outcome> {
-  const runtime = path.join(import.meta.dirname, "../..");
-  const main = `
-    import { spawn } from "node:child_process";
-    import { createExecutor, perThread } from "@tutti/runtime";
-    ${head}
-    const warnings = [];
-    process.on("warning", ({ name, message }) => name === "TuttiWarning" && warnings.push(message));
-    let worker;
-    const command = [...process.execArgv, "node_modules/@tutti/runtime/src/cluster/cli/main.ts", "worker", "--slots=1", "--master-wait-ms=20000"];
-    const onListening = ({ port }) => (worker = spawn(process.execPath, [...command, "--master=127.0.0.1:" + port], { env: { TZ: "UTC", TMPDIR: process.env.TMPDIR }, stdio: "ignore" }));
-    const executor = ${place === "worker"}
-      ? await (await import("@tutti/runtime/cluster")).startClusterExecutor({ ...${options}, onListening })
-      : createExecutor({ ...${options}, threads: ${Number(place === "thread")} });
-    try {
-      const value = await (async () => { ${body} })();
-      await new Promise(setImmediate);
-      console.log(JSON.stringify({ value, warnings }));
-    } finally {
-      await executor.close();
-      worker?.kill("SIGKILL");
-    }`;
-  const cwd = writeFolder({
-    ...files,
-    "package.json": '{ "type": "module" }',
-    "node_modules/@tutti/runtime": { link: runtime },
-    "main.js": main,
-  });
-  const env = { TMPDIR: writeFolder(), TZ: "Asia/Tokyo", LC_ALL: "de_DE.UTF-8", TOKEN: "hunter2", REGION: "north" };
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    ["--conditions=@tutti/source", "main.js", "--dry-run"],
-    { cwd, env },
-  );
-  return JSON.parse(stdout) as Outcome;
-}
+import { runWithState } from "./run-with-state.ts";
 
 test.for(["process", "thread", "worker"])("setup, env and perThread work alike: %s", async (place) => {
-  const outcome = await run(place, {
+  const outcome = await runWithState(place, {
     "rates.js": "export const rates = new Map();",
     "setup.js": 'import { rates } from "./rates.js"; rates.set("EUR", Number(process.env.RATE));',
     "client.js": `import { appendFileSync } from "node:fs"; import { perThread } from "@tutti/runtime";
@@ -70,7 +21,7 @@ test.for(["process", "thread", "worker"])("setup, env and perThread work alike: 
 });
 
 test("each kind of lost state is reported once, without the values of variables", async () => {
-  const { warnings } = await run("worker", {
+  const { warnings } = await runWithState("worker", {
     "patch.js": "String.prototype.shout = function () { return this + '!'; };",
     "state.js": `export const isDryRun = process.argv.includes("--dry-run");
       export const settings = { limit: 1 };
@@ -109,7 +60,7 @@ test("each kind of lost state is reported once, without the values of variables"
 });
 
 test("caches, counters, unused fields and the module's own folder cause no warning", async () => {
-  const outcome = await run("worker", {
+  const outcome = await runWithState("worker", {
     "banner.js": "process.title = 'shop';",
     "work.js": `const config = { factor: 2, startedAt: Math.random(), folder: import.meta.dirname };
       const [seen, table, other, stats] = [new Map(), {}, new Map(), { calls: 0 }];
@@ -131,7 +82,7 @@ test("caches, counters, unused fields and the module's own folder cause no warni
 
 test("a thread imports each kind of export that cannot be copied, and has the driver's arguments and variables", async () => {
   const format = 'const format = new Intl.NumberFormat("en-US");';
-  const outcome = await run("thread", {
+  const outcome = await runWithState("thread", {
     "factory.js": "export const showWith = (format) => (x) => format.format(x);",
     "show.js": `import { showWith } from "./factory.js"; ${format}
       export const made = showWith(format), api = { show: (x) => format.format(x) }, table = new Map();

@@ -1,12 +1,12 @@
 import type { EventEmitter } from "eventemitter3";
 import type { Link } from "@tutti/link";
-import { warnOnce } from "@tutti/stdx";
 import type { CallLane } from "../../calls/call-lane.ts";
 import type { SentFunction } from "../../calls/function-table.ts";
 import { processClock, type Clock } from "../../clock.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import type { StreamReport } from "../../core/stream-report.ts";
 import { RuntimeError } from "../../runtime-error.ts";
+import { reportWarning } from "../../state/sealed-digest.ts";
 import { createAnnouncer } from "../wire/announcer.ts";
 import { openChannel, type Channel } from "../wire/channel.ts";
 import type { FromDriver, ToDriver } from "../wire/driver-messages.ts";
@@ -95,7 +95,7 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
         jobs.handle(message);
         break;
       case "warning":
-        warnOnce(message.text);
+        reportWarning(message);
         break;
       case "note":
         batches.get(message.id)?.onNote(message.note);

@@ -31,6 +31,7 @@ import { createWorkerPool, disposeValues, type WorkerPool } from "./worker-pool.
 import { createDriverProgram, programNames, type ProgramOptions } from "../wire/driver-program.ts";
 import { WorkerSupervisor } from "../launch/supervise-workers.ts";
 import { encodeTls } from "../wire/shared-tls.ts";
+import { reportWarning } from "../../state/sealed-digest.ts";
 import { disposeMsMax } from "../../state/thread-values.ts";
 
 const optionNames: OptionNames<ClusterExecutorOptions> = {
@@ -117,7 +118,7 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
     workerWaitMs,
     workerGraceMs,
     inheritsFrom: () => false,
-    onWarning: ({ text }) => warnOnce(text),
+    onWarning: reportWarning,
     explain: () => supervisor?.reason(),
   });
   const warnings: string[] = [];

@@ -5,6 +5,7 @@ import type { StreamReport } from "../../core/stream-report.ts";
 import type { AttemptOutput } from "../../executor/lane.ts";
 import { portError } from "../../executor/portable-error.ts";
 import { RuntimeError } from "../../runtime-error.ts";
+import type { DriverWarning } from "../../state/expected-state.ts";
 import type { CapturedJob } from "../wire/captured-job.ts";
 import type { Channel } from "../wire/channel.ts";
 import type { DetachAnswer, DriverEvent, FromDriver, JobEnd, SentJob } from "../wire/driver-messages.ts";
@@ -29,7 +30,7 @@ export interface DriverConnection {
   /** Assembles a job from parts that were sent before. Throws `invalid-argument` if one is missing. */
   assemble(job: SentJob): CapturedJob;
   tell(event: DriverEvent, request?: string): void;
-  warn(text: string): void;
+  warn(warning: DriverWarning): void;
   tellSlots(slotCount: number): void;
   tellDetached(request: string, answer: DetachAnswer): void;
   /** Sends the results of a job, then its end, over the current link. A driver that reconnects asks again. */
@@ -118,7 +119,7 @@ export function createDriverConnection(driver: string, pool: WorkerPool): Driver
       return { graph, code: assembled };
     },
     tell: (event, request) => channel?.send({ kind: "event", request, event }),
-    warn: (text) => channel?.send({ kind: "warning", driver, text }),
+    warn: (warning) => channel?.send({ ...warning, kind: "warning", driver }),
     tellSlots: (slotCount) => channel?.send({ kind: "slots", slotCount }),
     tellDetached: (request, answer) => channel?.send({ kind: "detached", request, ...answer }),
     async deliver(request, end, results) {

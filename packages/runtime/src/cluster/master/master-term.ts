@@ -126,8 +126,9 @@ class Term implements MasterTerm {
       clock,
       // Workers that come by address have no name from the coordination service. Theirs must differ from those, and hold for one term.
       namePrefix: `t${log.state.termCount}w`,
-      onWarning: ({ driver, text }) => {
-        for (const one of this.#drivers.values()) if (driver === "" || driver === one.driver) one.warn(text);
+      onWarning: (warning) => {
+        const { driver } = warning;
+        for (const one of this.#drivers.values()) if (driver === "" || driver === one.driver) one.warn(warning);
       },
       inheritsFrom: isMemberName,
       exclusions: exclusionsIn(log.state, clock),

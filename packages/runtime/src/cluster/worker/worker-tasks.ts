@@ -80,7 +80,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     threadsMax: slotCount,
     profile: plainProfile,
     followsProcess: false,
-    onWarning: ({ driver, text }) => send({ kind: "warning", driver, text }),
+    onWarning: (warning) => send({ ...warning, kind: "warning" }),
     heapBytesMax,
     nativeBytesMax: nativeShareOf(memoryBytesMax, slotCount),
   });

@@ -1,0 +1,79 @@
+import { parse, type AnyNode } from "acorn";
+import { threadInspector } from "../closure/inspector-session.ts";
+import { childrenOf } from "../closure/syntax-scope.ts";
+import { loadedFiles } from "../project/loaded-files.ts";
+import { unlessFailing } from "../project/project-paths.ts";
+import { keyOf, variablesNamedIn } from "./variable-uses.ts";
+
+/** How a module assigns its variables and properties, by name. Scopes are ignored, so the result is only good for warnings. */
+export interface ModuleAssignments {
+  /** Names that only get values from the clock, from chance or from the identity of the process. */
+  readonly volatile: Set<string>;
+  /** Names that are assigned after their declaration. */
+  readonly reassigned: Set<string>;
+  /** Names that are assigned an empty collection, as a cache is. */
+  readonly emptied: Set<string>;
+  /** Text of an assignment that stores a parameter under the name. */
+  readonly setters: Map<string, string>;
+}
+
+const volatileSource =
+  /^(?:(?:Date|performance)\.now|new Date(?:\(\))?|Math\.random|process\.(?:p?pid|hrtime|uptime)|(?:[\w$]+\.)*(?:randomUUID|randomBytes|randomInt|getRandomValues|nanoid|uuidv4|threadId)|(?:os\.)?hostname\(\))$/;
+const emptyCollection = /^(?:\{\s*\}|\[\s*\]|new \w+\s*(?:\(\))?|Object\.create\(null\))$/;
+
+/** Bounded by the modules of the program. */
+const known = new Map<string, ModuleAssignments>();
+
+export function assignmentsIn(file: string): ModuleAssignments {
+  if (!known.has(file)) {
+    const script = loadedFiles().get(file);
+    const source = (script && threadInspector()?.sourceOf(script.scriptId)) ?? "";
+    known.set(file, readAssignments(source, script?.isModule === true ? "module" : "script"));
+  }
+  return known.get(file)!;
+}
+
+function readAssignments(source: string, sourceType: "module" | "script"): ModuleAssignments {
+  const found: ModuleAssignments = { volatile: new Set(), reassigned: new Set(), emptied: new Set(), setters: new Map() };
+  const stable = new Set<string>();
+  const textOf = ({ start, end }: AnyNode): string => source.slice(start, end);
+  const isVolatile = (node: AnyNode): boolean => {
+    if (/Function|Class|Object/.test(node.type)) return false;
+    if (volatileSource.test(textOf(node))) return true;
+    if (node.type === "MemberExpression") return isVolatile(node.object);
+    return node.type === "Identifier" ? found.volatile.has(node.name) : [...childrenOf(node)].some(isVolatile);
+  };
+  const visit = (node: AnyNode, parameters: readonly string[]): void => {
+    const [name, value] = assignmentOf(node);
+    if (name !== undefined) {
+      const text = value == null ? "" : textOf(value);
+      const isGiven = wordsOf(text).some((word) => parameters.includes(word));
+      const isConfigured = isGiven || text.includes("argv") || variablesNamedIn(text).some((one) => one in process.env);
+      if (value == null || isConfigured || !isVolatile(value)) stable.add(name);
+      if (stable.has(name)) found.volatile.delete(name);
+      else found.volatile.add(name);
+      if (node.type === "AssignmentExpression") {
+        found.reassigned.add(name);
+        if (emptyCollection.test(text)) found.emptied.add(name);
+        if (isGiven && node.operator === "=") found.setters.set(name, textOf(node));
+      }
+    }
+    const inner = "params" in node ? [...parameters, ...node.params.map(textOf).flatMap(wordsOf)] : parameters;
+    for (const child of childrenOf(node)) visit(child, inner);
+  };
+  unlessFailing(() => visit(parse(source, { ecmaVersion: "latest", sourceType, allowReturnOutsideFunction: true }), []));
+  return found;
+}
+
+function wordsOf(text: string): readonly string[] {
+  return text.match(/[A-Za-z_$][\w$]*/g) ?? [];
+}
+
+function assignmentOf(node: AnyNode): readonly [name?: string | undefined, value?: AnyNode | null | undefined] {
+  if (node.type === "VariableDeclarator") return [keyOf(node.id, false), node.init];
+  if ((node.type === "Property" || node.type === "PropertyDefinition") && node.value != null)
+    return [keyOf(node.key, node.computed), node.value];
+  if (node.type !== "AssignmentExpression") return [];
+  const { left, right } = node;
+  return [left.type === "MemberExpression" ? keyOf(left.property, left.computed) : keyOf(left, false), right];
+}
