@@ -278,6 +278,34 @@ describe("the launcher for Kubernetes", () => {
     expect(bodies.map((body) => body.match(/TUTTI_TLS|Tokyo|the key/g))).toEqual([["TUTTI_TLS", "Tokyo"], ["the key"]]);
   });
 
+  test.for([
+    [{ args: ["--tls-cert", "c"], env: [{ name: "TZ", value: "UTC" }] }, []],
+    [{ envFrom: [{ secretRef: { name: "own" } }] }, []],
+    [{ envFrom: [{ configMapRef: { name: "own" } }] }, ["the key"]],
+    [{ volumeMounts: [{ name: "zone", mountPath: "/etc/localtime" }] }, ["the key"]],
+    [{ command: ["./start.sh"] }, ["Tokyo"]],
+    [{ command: ["sh", "-c", "exec tutti worker"] }, ["Tokyo", "the key"]],
+  ] as const)("gives the container %j only these settings of the driver: %j", async ([fields, expected]) => {
+    const bodies: string[] = [];
+    const server = await serve((_method, _url, body) => [bodies.push(body) && 200, stored], tls);
+    const spec = { containers: [{ image: "program", ...fields }] };
+    const launch = kubernetesLauncher({ podTemplate: { spec }, server, ca: tls.cert, token: "t" });
+    await launch.start({ ...request, tls: "the key", env: { TZ: "Asia/Tokyo" } });
+    expect(bodies.join().match(/Tokyo|the key/g) ?? []).toEqual(expected);
+  });
+
+  test("replaces a failed Job at the next scale, and deletes both at the close", async () => {
+    const methods: string[] = [];
+    const failed = { ...stored, status: { conditions: [{ type: "Failed", status: "True" }] } };
+    const workers = await (
+      await launcherOn((method) => [200, methods.push(method) === 3 ? failed : stored])
+    ).start(request);
+    await workers.scale(1);
+    await workers.scale(1);
+    await workers.close();
+    expect(methods.join(" ")).toBe("POST POST PATCH POST POST PATCH DELETE DELETE");
+  });
+
   test("explains an init container that cannot start", async () => {
     const initContainerStatuses = [{ state: { waiting: { reason: "ErrImagePull", message: "not found" } } }];
     const pods = [{ metadata: { name: "p" }, status: { initContainerStatuses } }];

@@ -33,7 +33,7 @@ export interface OwnerReference {
   readonly uid: string;
 }
 
-interface JobParts extends LaunchRequest {
+export interface JobParts extends LaunchRequest {
   readonly name: string;
   readonly owner: OwnerReference | undefined;
   readonly masterWaitMs: number;
@@ -93,7 +93,9 @@ export function jobOf({ metadata, spec }: PodTemplate, parts: JobParts): object 
   };
 }
 
-/** True if the template has decided about a variable. `LC_ALL` would override the other variables of the locale. */
-function setsVariable({ env = [] }: PodContainer, variable: string): boolean {
+/** True if the template may set a variable. `LC_ALL` would override the other variables of the locale. */
+function setsVariable({ env = [], envFrom, volumeMounts = [] }: PodContainer, variable: string): boolean {
+  if (Array.isArray(envFrom) && envFrom.length > 0) return true;
+  if (variable === "TZ" && JSON.stringify(volumeMounts).includes('"/etc/localtime"')) return true;
   return env.some((one) => String(Reflect.get(one, "name")).replace(/^(?:LANG|LC_\w+)$/, "LC_ALL") === variable);
 }

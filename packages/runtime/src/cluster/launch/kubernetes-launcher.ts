@@ -3,8 +3,15 @@ import { hostname } from "node:os";
 import { checkOptions, showValue, warnOnce, type OptionNames } from "@tutti/stdx";
 import { RuntimeError } from "../../runtime-error.ts";
 import { openKubernetesApi, type KubernetesAccess, type KubernetesApi } from "./kubernetes-api.ts";
-import { backoffLimitOf, jobOf, type OwnerReference, type PodContainer, type PodTemplate } from "./kubernetes-job.ts";
-import { problemOfJob } from "./kubernetes-problems.ts";
+import {
+  backoffLimitOf,
+  jobOf,
+  type JobParts,
+  type OwnerReference,
+  type PodContainer,
+  type PodTemplate,
+} from "./kubernetes-job.ts";
+import { failureOf, problemOfJob, type Described } from "./kubernetes-problems.ts";
 import type { Launcher } from "./launcher.ts";
 
 /** Options of {@link kubernetesLauncher}. */
@@ -60,36 +67,68 @@ export function kubernetesLauncher(options: KubernetesOptions): Launcher {
   const api = openKubernetesApi(options);
   return {
     async start(request) {
-      const name = `tutti-workers-${randomBytes(4).toString("hex")}`;
-      // Workers with certificates of their own do not get the key of the driver.
-      const tls = /--tls-cert|TUTTI_TLS/.test(JSON.stringify(podTemplate)) ? undefined : request.tls;
-      const manifest = jobOf(podTemplate, { ...request, tls, name, masterWaitMs, owner: await ownerOf(api, options) });
-      const close = async (): Promise<void> => void (await api("DELETE", `jobs/${name}?propagationPolicy=Background`));
-      try {
-        // The Job may exist although the response is lost.
-        const job = (await api<Stored>("POST", "jobs?fieldValidation=Strict", manifest)) as Stored;
-        // The pods wait for the Secret. It comes second, so that the Job can own it.
-        const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid: job.metadata.uid }];
-        await api("POST", "secrets", {
-          metadata: { name, ownerReferences },
-          stringData: { secret: request.secret, tls },
-        });
-      } catch (thrown) {
-        await close().catch(() => undefined);
-        throw thrown;
-      }
+      const tls =
+        request.tls !== undefined && needsDriverTls(podTemplate.spec.containers[0]!) ? request.tls : undefined;
+      const parts = { ...request, tls, masterWaitMs, owner: await ownerOf(api, options) };
+      let name = await createJob(api, podTemplate, parts);
+      // A failed Job stays, so that its logs can be read.
+      const names = [name];
       let countMax = request.count;
       return {
         async scale(parallelism) {
           // Earlier failures still count, so a lower limit could end the Job.
           countMax = Math.max(countMax, parallelism);
-          await api("PATCH", `jobs/${name}`, { spec: { parallelism, backoffLimit: backoffLimitOf(countMax) } });
+          const job = await api<Described>("PATCH", `jobs/${name}`, {
+            spec: { parallelism, backoffLimit: backoffLimitOf(countMax) },
+          });
+          if (parallelism === 0 || job === undefined || failureOf(job) === undefined) return;
+          name = await createJob(api, podTemplate, { ...parts, count: parallelism });
+          names.push(name);
         },
         explain: () => problemOfJob(api, name),
-        close,
+        close: async () => void (await Promise.all(names.map((one) => deleteJob(api, one)))),
       };
     },
   };
+}
+
+/** Creates a Job with its Secret, and returns their name. */
+async function createJob(api: KubernetesApi, podTemplate: PodTemplate, parts: Omit<JobParts, "name">): Promise<string> {
+  const name = `tutti-workers-${randomBytes(4).toString("hex")}`;
+  const manifest = jobOf(podTemplate, { ...parts, name });
+  try {
+    // The Job may exist although the response is lost.
+    const job = (await api<Stored>("POST", "jobs?fieldValidation=Strict", manifest)) as Stored;
+    // The pods wait for the Secret. It comes second, so that the Job can own it.
+    const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid: job.metadata.uid }];
+    await api("POST", "secrets", {
+      metadata: { name, ownerReferences },
+      stringData: { secret: parts.secret, tls: parts.tls },
+    });
+    return name;
+  } catch (thrown) {
+    await deleteJob(api, name).catch(() => undefined);
+    throw thrown;
+  }
+}
+
+async function deleteJob(api: KubernetesApi, name: string): Promise<void> {
+  await api("DELETE", `jobs/${name}?propagationPolicy=Background`);
+}
+
+/** True if the container shows that its worker has no certificates of its own. Warns if it does not show either. */
+function needsDriverTls(worker: PodContainer): boolean {
+  if (/--tls-cert|TUTTI_TLS/.test(JSON.stringify(worker))) return false;
+  const { command, args = [], envFrom = [] } = worker;
+  const runsTutti = command === undefined || /\btutti(?:\.[jt]s)? worker\b/.test([...command, ...args].join(" "));
+  if (runsTutti && !JSON.stringify(envFrom).includes('"secretRef"')) return true;
+  const [source, remedy] = runsTutti
+    ? ["envFrom", "use env with secretKeyRef instead"]
+    : ["command", 'run "tutti worker" in it'];
+  warnOnce(
+    `kubernetesLauncher: workers do not get the driver's TLS key, because podTemplate's ${source} may give them their own; if it does not, ${remedy}`,
+  );
+  return false;
 }
 
 /** Checks the fields that the launcher extends. The API server checks all others. */

@@ -12,7 +12,7 @@ interface ContainerState {
   readonly terminated?: { readonly exitCode: number; readonly reason?: string; readonly message?: string };
 }
 
-interface Described {
+export interface Described {
   readonly metadata: { readonly name: string };
   readonly status?: {
     readonly conditions?: readonly Condition[];
@@ -27,13 +27,18 @@ export async function problemOfJob(api: KubernetesApi, name: string): Promise<La
   if (job === undefined) return { reason: `the Job ${name} was deleted`, isFinal: true };
   const pods = (await api<{ items: Described[] }>("GET", `pods?labelSelector=job-name%3D${name}`))?.items ?? [];
   const ofPod = pods.flatMap((pod) => problemOfPod(pod) ?? []).at(-1);
-  const failed = job.status?.conditions?.find(({ type, status }) => type.startsWith("Fail") && status === "True");
+  const failed = failureOf(job);
   if (failed !== undefined) return { reason: ofPod ?? `the Job ${name} failed: ${failed.message}`, isFinal: true };
   if (ofPod !== undefined) return { reason: ofPod, isFinal: false };
   // A policy or a quota that rejects a pod shows only in the events.
   const selector = encodeURIComponent(`involvedObject.name=${name},reason=FailedCreate`);
   const event = (await api<{ items: { message: string }[] }>("GET", `events?fieldSelector=${selector}`))?.items.at(-1);
   return event && { reason: event.message, isFinal: event.message.includes("violates PodSecurity") };
+}
+
+/** Returns the condition with which a Job has failed. undefined: it can still start pods. */
+export function failureOf(job: Described): Condition | undefined {
+  return job.status?.conditions?.find(({ type, status }) => type.startsWith("Fail") && status === "True");
 }
 
 function problemOfPod({ metadata, status }: Described): string | undefined {
