@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { ClosureGraph, GraphNode, ModuleReference, Slot } from "./graph.ts";
-import { fileOf } from "../project/project-paths.ts";
+import { fileOf, realPathOf } from "../project/project-paths.ts";
 import { readPathsOf } from "./read-paths.ts";
 
 /** Maps a folder of the sender to a folder on this machine. Both are URLs with a slash at the end. */
@@ -17,7 +17,12 @@ export function relocateUrl(url: string, { from, to, lacksImporters = false }: R
   if (!url.startsWith(from)) return url;
   const moved = to + url.slice(from.length);
   if (lacksImporters) return moved;
-  return !url.includes("/node_modules/") && (isHere(moved) || !isHere(url)) ? moved : url;
+  if (url.includes("/node_modules/")) return url;
+  const file = fileURLToPath(moved);
+  const real = realPathOf(file);
+  if (real === undefined) return isHere(url) ? url : moved;
+  // A package that is used in place is a link, and its modules resolve their imports from their real path.
+  return real === file || /[?#]|\/$/.test(moved) ? moved : pathToFileURL(real).href;
 }
 
 export function relocateModule(module: ModuleReference, relocation: Relocation): ModuleReference {

@@ -1,3 +1,4 @@
+import { noNeeds } from "./import-graph.ts";
 import { checkProject, type CheckedProject, type ProjectOptions } from "./project-options.ts";
 import { isWithin, mainFile, pathBelow, projectFileOf } from "./project-paths.ts";
 import { selectFiles, type Selection } from "./select-files.ts";
@@ -16,7 +17,8 @@ export interface ProjectListing {
 }
 
 /**
- * Lists what an executor with this option `project` would send. Call it in the program, because imported modules are always sent.
+ * Lists what an executor with this option `project` may send. Call it in the program, because the list has all modules that the program
+ * imports. An executor sends a secret or ignored one only if a function needs it.
  * Throws `cannot-travel` if imported and included files exceed 32 MiB.
  *
  * ```ts
@@ -39,5 +41,5 @@ export function listProject(options: ProjectOptions = {}): ProjectListing {
 export function selectForProgram(options: CheckedProject): Selection {
   const main = projectFileOf(mainFile() ?? "");
   const isPart = main !== undefined && (options.root === undefined || isWithin(options.root, main));
-  return selectFiles(options, { imported: isPart ? [main] : [], importers: [] });
+  return selectFiles(options, { ...noNeeds, byPath: isPart ? [main] : [] });
 }

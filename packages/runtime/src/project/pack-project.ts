@@ -5,11 +5,12 @@ import { showValue } from "@tutti/stdx";
 import { create, type WriteEntry } from "tar";
 import { RuntimeError } from "../runtime-error.ts";
 import { entriesOf, fileEntry, linkEntry, readContent } from "./archive-entries.ts";
+import { noNeeds } from "./import-graph.ts";
 import { selectForProgram } from "./list-project.ts";
 import { neededPackages, type PackageLayout } from "./needed-packages.ts";
 import { checkProject, type ProjectOptions } from "./project-options.ts";
 import { isInstalled, isOwnFile, isWithin, pathBelow, realPathOf } from "./project-paths.ts";
-import type { Selection } from "./select-files.ts";
+import { selectFiles, type Selection } from "./select-files.ts";
 import { holdsKey, walkProject } from "./walk-project.ts";
 
 const runtime = "node_modules/@tutti/runtime";
@@ -27,7 +28,15 @@ const runtime = "node_modules/@tutti/runtime";
 export async function packProject(file: string, options: ProjectOptions = {}): Promise<void> {
   if (typeof file !== "string")
     throw new RuntimeError("invalid-argument", `packProject: file must be a path, got ${showValue(file)}`);
-  const selection = selectForProgram(checkProject("packProject", options));
+  await packSelection(file, selectForProgram(checkProject("packProject", options)));
+}
+
+/** Like {@link packProject}, without the secret and ignored modules of the main module, because workers do not run it. */
+export async function packForWorkers(file: string, options: ProjectOptions = {}): Promise<void> {
+  await packSelection(file, selectFiles(checkProject("packProject", options), noNeeds));
+}
+
+async function packSelection(file: string, selection: Selection): Promise<void> {
   const layout = neededPackages(selection);
   if (!layout.links.has(runtime) && ![...layout.places.values()].includes(runtime))
     throw new RuntimeError("invalid-argument", `packProject: @tutti/runtime must be installed in ${selection.base}`);

@@ -8,11 +8,11 @@ export interface ProjectOptions {
   /** The folder that is sent. It must not be the home directory or above. Default: the workspace, or else the nearest `package.json`. */
   readonly root?: string | URL | undefined;
   /**
-   * Files to send although they are ignored by Git, large or secret, as patterns of `.gitignore` from the root. A pattern for a folder
-   * does not cover the secrets in it.
+   * Files to send although they are ignored by Git, large or secret, as patterns of `.gitignore` from the root. A secret needs its
+   * full name: a folder or a wildcard does not cover it.
    */
   readonly include?: readonly string[] | undefined;
-  /** Files to leave out without a warning, as such patterns. Imported modules are always sent. */
+  /** Files that are never sent, as such patterns. A function that imports one fails with `cannot-travel`. */
   readonly exclude?: readonly string[] | undefined;
 }
 

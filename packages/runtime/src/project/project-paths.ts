@@ -63,7 +63,9 @@ export function isWithin(folder: string, file: string): boolean {
 
 /** Returns a relative path with slashes, as in archives and ignore files. */
 export function pathBelow(folder: string, file: string): string {
-  return path.relative(folder, file).replaceAll(path.sep, "/");
+  // `path.relative` is slow, and packing calls this several times for each file.
+  const below = file.startsWith(folder + path.sep) ? file.slice(folder.length + 1) : path.relative(folder, file);
+  return below.replaceAll(path.sep, "/");
 }
 
 export function isHomeOrAbove(folder: string): boolean {

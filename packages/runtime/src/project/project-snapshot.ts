@@ -11,12 +11,13 @@ import { RuntimeError } from "../runtime-error.ts";
 import { hasState, type ThreadState } from "../state/state-options.ts";
 import { entriesOf, readContent, type FileContent } from "./archive-entries.ts";
 import type { PackedProject, ProjectBundle } from "./bundle.ts";
+import { createImportGraph, isPath, noNeeds, type Needs } from "./import-graph.ts";
 import { sentFileOf } from "./module-file-of.ts";
 import { ownModuleFlags } from "./module-flags.ts";
 import type { CheckedProject } from "./project-options.ts";
-import { foldersUpFrom, packageFolderOf, pathBelow, projectFileOf, rootAround } from "./project-paths.ts";
+import { foldersUpFrom, isWithin, packageFolderOf, pathBelow, projectFileOf, rootAround } from "./project-paths.ts";
 import { warnOfEdits, warnOfOmissions, watchDataFiles } from "./project-warnings.ts";
-import { selectFiles, type Needs, type Selection } from "./select-files.ts";
+import { selectFiles, type Selection } from "./select-files.ts";
 
 /** Compressing more would block the driver for so long that its links could fail. */
 const compressedBytesMax = 8 * 1024 * 1024;
@@ -41,9 +42,11 @@ export function createProjectSnapshot(options: CheckedProject, state: ThreadStat
   const withoutFiles = hasState(state) ? bundleOf(undefined, state) : undefined;
   /** A later archive has the same versions of these files, so that no job runs two. */
   const contents = new Map<string, FileContent>();
-  let needs: Needs = { imported: [], importers: [] };
+  let needs: Needs = noNeeds;
+  /** The needs that the current archive is known to meet. */
+  const met = new Set<string>();
   let current:
-    | { readonly bundle: ProjectBundle; readonly files: ReadonlySet<string>; readonly check: () => void }
+    | { readonly bundle: ProjectBundle; readonly selection: Selection; readonly check: () => void }
     | undefined;
 
   const read = (file: string): FileContent => {
@@ -78,6 +81,16 @@ export function createProjectSnapshot(options: CheckedProject, state: ThreadStat
         .filter((one) => one !== base && existsSync(path.join(one, "node_modules")))
         .map((one) => pathBelow(base, one))
         .sort(),
+      namedPackages: [...selection.namedPackages]
+        .filter((one) => folders.has(one))
+        .sort()
+        .map((one) => ({
+          folder: pathBelow(base, one),
+          modules: [...modules]
+            .filter((file) => isWithin(one, file))
+            .map((file) => pathBelow(one, file))
+            .sort(),
+        })),
       flags,
       tsconfig: tsconfig && pathBelow(base, tsconfig),
     };
@@ -86,27 +99,48 @@ export function createProjectSnapshot(options: CheckedProject, state: ThreadStat
 
   return {
     bundleFor({ modules, loaderUrls }) {
-      const own = [...modules, ...state.setup].filter(
-        (one) => sentFileOf(one, options.root) !== undefined || needsManifest(one),
-      );
-      const imported = [
-        ...own.flatMap((one) => sentFileOf(one, options.root) ?? []),
-        ...loaderUrls.flatMap((url) => projectFileOf(url) ?? []),
-      ];
-      const importers = own.flatMap(({ importer }) => projectFileOf(importer) ?? []);
-      if (imported.length + importers.length === 0) return withoutFiles;
-      if (current === undefined || [...imported, ...importers].some((file) => current?.files.has(file) !== true)) {
-        const more = { imported: [...needs.imported, ...imported], importers: [...needs.importers, ...importers] };
-        const selection = selectFiles(options, more);
-        const files = new Set([...selection.files.keys(), ...more.imported, ...more.importers]);
-        current = { bundle: pack(selection), files, check: watchDataFiles(selection) };
-        needs = more;
+      const added = needsOf([...modules, ...state.setup], loaderUrls, options.root);
+      if (Object.values(added).flat().length === 0) return withoutFiles;
+      const key = JSON.stringify(added);
+      if (current === undefined || !met.has(key)) {
+        const all = joinNeeds(needs, added);
+        if (current === undefined || !meets(current.selection, added)) {
+          const selection = selectFiles(options, all);
+          current = { bundle: pack(selection), selection, check: watchDataFiles(selection) };
+        }
+        needs = all;
+        met.add(key);
       }
       current.check();
       return current.bundle;
     },
-    minimalBundle: () => pack(selectFiles(options, { ...needs, isMinimal: true })),
+    minimalBundle: () => pack(selectFiles(options, needs, { isMinimal: true })),
   };
+}
+
+function needsOf(modules: readonly ModuleReference[], loaderUrls: readonly string[], root: string | undefined): Needs {
+  const own = modules.filter((one) => sentFileOf(one, root) !== undefined || needsManifest(one));
+  return {
+    byPath: own.filter((one) => isPath(one.specifier)).flatMap((one) => sentFileOf(one, root) ?? []),
+    byName: own.filter((one) => !isPath(one.specifier)).flatMap((one) => sentFileOf(one, root) ?? []),
+    loaders: loaderUrls.flatMap((url) => projectFileOf(url) ?? []),
+    importers: own.flatMap(({ importer }) => projectFileOf(importer) ?? []),
+  };
+}
+
+function joinNeeds(left: Needs, right: Needs): Needs {
+  const join = (kind: keyof Needs): readonly string[] => [...new Set([...left[kind], ...right[kind]])];
+  return { byPath: join("byPath"), byName: join("byName"), loaders: join("loaders"), importers: join("importers") };
+}
+
+/** True if further functions can use the archive of a selection. */
+function meets({ root, files, namedPackages }: Selection, needs: Needs): boolean {
+  const graph = createImportGraph(root);
+  const reached = graph.reach(needs);
+  return (
+    [...reached, ...needs.importers].every((file) => files.has(file)) &&
+    [...graph.namedPackages(needs, reached)].every((folder) => namedPackages.has(folder))
+  );
 }
 
 /** True if a worker finds an installed package only through the project: by `#imports`, or in a member of a workspace. */

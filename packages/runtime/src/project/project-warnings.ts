@@ -20,6 +20,10 @@ function namesIn(modules: readonly string[]): ReadonlySet<string> {
 /** Warns about omitted files that a module may read: those beside or below it, and those that it names. */
 export function warnOfOmissions(selection: Selection): void {
   const { base, root, omitted } = selection;
+  for (const file of selection.excludedImports)
+    warnOnce(
+      `workers cannot load ${file}, which a sent module imports; if functions need it, remove it from project.exclude`,
+    );
   if (omitted.size === 0) return;
   const modules = selection.libraries;
   const names = namesIn(modules);
@@ -49,7 +53,8 @@ export function warnOfOmissions(selection: Selection): void {
     root === undefined
       ? "give the project a folder with a package.json"
       : `name them in project.include, up to ${projectBytesMax / 2 ** 20} MiB in all, or else in project.exclude`;
-  warnOnce(`workers do not get these files of ${base}: ${list}${more}; if functions read them, ${remedy}`);
+  const condition = selection.namedPackages.size === 0 ? "" : " on workers that lack their package";
+  warnOnce(`workers do not get these files of ${base}: ${list}${more}; if functions read them${condition}, ${remedy}`);
 }
 
 /** Warns about modules that were edited after the driver had loaded them. Loaders change texts, so only plain JavaScript is compared. */
@@ -76,12 +81,13 @@ export function watchDataFiles(selection: Selection): () => void {
     file,
     atMs: modifiedAtMs(file),
   }));
+  const exception = selection.namedPackages.size === 0 ? "" : ", unless they use its package in place";
   const budget = new CheckBudget();
   return () => {
     if (!budget.isDue()) return;
     for (const { file } of budget.spend(() => watched.filter((one) => modifiedAtMs(one.file) !== one.atMs)))
       warnOnce(
-        `${file} has changed, but workers keep the version that this executor sent; pass changing data as an argument or a broadcast`,
+        `${file} has changed, but workers keep the version that this executor sent${exception}; pass changing data as an argument or a broadcast`,
       );
   };
 }

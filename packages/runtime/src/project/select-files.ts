@@ -1,9 +1,8 @@
-import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
+import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
-import { pathToFileURL } from "node:url";
+import { gzipSync } from "node:zlib";
 import { RuntimeError } from "../runtime-error.ts";
-import { loadedFiles } from "./loaded-files.ts";
-import { sentFileOf } from "./module-file-of.ts";
+import { createImportGraph, isCode, noNeeds, packageAround, type ImportGraph, type Needs } from "./import-graph.ts";
 import type { CheckedProject } from "./project-options.ts";
 import {
   codeOf,
@@ -16,7 +15,7 @@ import {
   rootAround,
   unlessFailing,
 } from "./project-paths.ts";
-import { holdsKey, walkProject, type OmissionReason, type ProjectTree } from "./walk-project.ts";
+import { exclusionOf, holdsKey, walkProject, type OmissionReason, type ProjectTree } from "./walk-project.ts";
 
 /** An archive travels in one message, and is packed while the driver waits. */
 export const projectBytesMax: number = 32 * 1024 * 1024;
@@ -39,65 +38,92 @@ export interface Selection {
   readonly modules: ReadonlySet<string>;
   /** The JavaScript and TypeScript among them that may run on workers. That is rarely true of the main module. */
   readonly libraries: readonly string[];
+  /** The folders of the packages that a worker uses in place if it has them. */
+  readonly namedPackages: ReadonlySet<string>;
+  /** Modules that `exclude` names, although sent code imports them. */
+  readonly excludedImports: ReadonlySet<string>;
   readonly folders: ReadonlySet<string>;
   /** The target of each link. */
   readonly links: ReadonlyMap<string, string>;
   readonly omitted: ReadonlyMap<string, OmissionReason>;
 }
 
-export interface Needs {
-  /** The modules that functions import. */
-  readonly imported: readonly string[];
-  /** The files of those functions. */
-  readonly importers: readonly string[];
-  /** True if only modules and the files of `include` are wanted. */
-  readonly isMinimal?: boolean;
-}
-
-/** Decides which files are sent. Throws `cannot-travel` if those that cannot be left out exceed the limit. */
-export function selectFiles(options: CheckedProject, { imported, importers, isMinimal = false }: Needs): Selection {
-  const [first = projectFileOf(mainFile() ?? "") ?? path.resolve("[program]")] = [...importers, ...imported];
+/**
+ * Decides which files are sent. Throws `cannot-travel` if those that cannot be left out are excluded or exceed the limit.
+ * `isMinimal`: only modules and the files of `include` are wanted.
+ */
+export function selectFiles(
+  options: CheckedProject,
+  needs: Needs,
+  { isMinimal = false }: { readonly isMinimal?: boolean } = {},
+): Selection {
+  const { importers, byPath, byName, loaders } = needs;
+  const direct = [...importers, ...byPath, ...byName, ...loaders];
+  const [first = projectFileOf(mainFile() ?? "") ?? path.resolve("[program]")] = direct;
   const root = options.root ?? rootAround(path.dirname(first));
   const isInRoot = (file: string): boolean => root !== undefined && isWithin(root, file);
-  const loaded = new Set([...loadedFiles().keys()].filter((file) => projectFileOf(file) !== undefined));
-  const reached = [...withImports(imported, { loaded, root })].filter((file) => sizeOf(file) !== undefined);
-  const modules = new Set([
-    ...reached,
-    ...[...importers, ...[...loaded].filter(isInRoot)].filter((file) => sizeOf(file) !== undefined),
-  ]);
-  const manifests = [...modules]
-    .flatMap((file) => packageFolderOf(path.dirname(file)) ?? [])
-    .map((folder) => path.join(folder, "package.json"));
+  const isExcluded = exclusionOf(root ?? path.dirname(first), options);
+  const graph = createImportGraph(root);
+  const reached = readable(graph.reach(needs, ({ file }) => !isExcluded(file)));
+  const needed = new Set([...reached, ...readable(importers)]);
+  const excluded = [...direct, ...manifestsOf(needed)].find(isExcluded);
+  if (excluded !== undefined)
+    throw new RuntimeError(
+      "cannot-travel",
+      `project.exclude must not match ${excluded}, because the code that is sent needs it; change the pattern, or pass the file's data as an argument`,
+    );
+  const others = readable(graph.loaded).filter((file) => isInRoot(file) && !needed.has(file));
+  const outermost = [...needed, ...manifestsOf([...needed, ...others])];
   const base =
-    foldersUpFrom(root ?? path.dirname(first)).find((folder) =>
-      [...modules, ...manifests].every((file) => isWithin(folder, file)),
-    ) ?? path.sep;
+    foldersUpFrom(root ?? path.dirname(first)).find((folder) => outermost.every((file) => isWithin(folder, file))) ??
+    path.sep;
   const foldersOf = (all: Iterable<string>): readonly string[] =>
-    [...all].flatMap((file) => foldersUpFrom(path.dirname(file))).filter((one) => isWithin(base, one));
-  const tree: ProjectTree =
-    root === undefined ? treeBeside(modules) : walkProject(root, options, new Set(foldersOf(modules)));
+    parentsOf(all)
+      .flatMap(foldersUpFrom)
+      .filter((one) => isWithin(base, one));
+  const tree =
+    root === undefined ? treeBeside(needed) : walkProject(root, options, new Set(foldersOf([...needed, ...others])));
+  const modules = new Set([...needed, ...sendable(others, { tree, graph, reached })]);
+  const manifests = manifestsOf(modules).filter((file) => !isExcluded(file));
   const named = [...tree.files].flatMap(([file, isIncluded]) =>
     isIncluded || /^tsconfig.*\.json$/.test(path.basename(file)) ? file : [],
   );
-  // A large module that only the driver uses must not fail the job.
-  const moduleBytes = [...modules].reduce((sum, file) => sum + (sizeOf(file) ?? 0), 0);
-  const required = moduleBytes > (isMinimal ? minimalBytesMax : projectBytesMax / 2) ? reached : modules;
+  // A large module must not fail the job if only the driver uses it, or if workers may have its package.
+  const required =
+    bytesOf(modules) <= (isMinimal ? minimalBytesMax : projectBytesMax / 2)
+      ? modules
+      : (isMinimal ? fitsMinimal(reached) : bytesOf(new Set([...reached, ...manifests, ...named])) <= projectBytesMax)
+        ? reached
+        : readable(graph.reach({ ...noNeeds, byPath }, ({ file, isByPath }) => isByPath && !isExcluded(file)));
   for (const file of modules) tree.files.set(file, false);
   const files = withinLimits([...required, ...manifests, ...named], tree, isMinimal ? 0 : projectBytesMax);
   const folders = new Set([base, ...foldersOf(files.keys()), ...(isMinimal ? [] : tree.folders)]);
+  const packageLinks = [...folders].flatMap(packagesIn).filter((one) => isInRoot(realPathOf(one) ?? ""));
   const links = new Map<string, string>();
-  for (const link of [
-    ...tree.links,
-    ...[...folders].flatMap(packagesIn).filter((one) => isInRoot(realPathOf(one) ?? "")),
-  ]) {
+  for (const link of [...tree.links, ...packageLinks]) {
     const target = realPathOf(link) ?? "";
     if (files.has(target) || folders.has(target)) links.set(link, target);
   }
   for (const link of tree.links) if (!links.has(link)) tree.omitted.set(link, "link");
   for (const sent of [...files.keys(), ...folders])
     if (tree.omitted.get(sent) !== "unreadable") tree.omitted.delete(sent);
-  const libraries = [...modules].filter((file) => isCode(file) && (file !== mainFile() || imported.includes(file)));
-  return { root, base, files, modules, libraries, folders, links, omitted: tree.omitted };
+  const libraries = [...modules].filter((file) => isCode(file) && (file !== mainFile() || reached.includes(file)));
+  // Released programs rely on a function's own `require` loading in place, unless it also imports by path.
+  const ofLoaders = byPath.length === 0 ? loaders.flatMap((file) => packageAround(file) ?? []) : [];
+  const namedPackages = new Set([...graph.namedPackages(needs, modules), ...ofLoaders]);
+  const excludedImports = new Set([...graph.reach(needs)].filter(isExcluded));
+  return {
+    root,
+    base,
+    files,
+    modules,
+    libraries,
+    namedPackages,
+    excludedImports,
+    folders,
+    links,
+    omitted: tree.omitted,
+  };
 }
 
 /** Returns the paths of the packages that are installed or linked in a folder. */
@@ -110,29 +136,56 @@ export function packagesIn(folder: string): readonly string[] {
   return existsSync(installed) ? list(installed) : [];
 }
 
-/** Adds the modules that the driver's own list lacks: those outside the root, and those that only threads load. */
-function withImports(
-  first: readonly string[],
-  { loaded, root }: { readonly loaded: ReadonlySet<string>; readonly root: string | undefined },
-): ReadonlySet<string> {
-  const found = new Set(first);
-  for (const file of found) {
-    if (!isCode(file)) continue;
-    for (const [, word, specifier = ""] of codeOf(file).matchAll(
-      /\b(from|import|require)\s*\(?\s*["']([^"'\n]+)["']/g,
-    )) {
-      const load = word === "require" ? word : "import";
-      const next = sentFileOf({ specifier, importer: pathToFileURL(file).href, load }, root);
-      if (next !== undefined && (isCode(next) || loaded.has(next) || word === "from")) found.add(next);
-    }
-  }
-  return found;
+/** Returns those of the driver's other modules that are sent. An ignored one must be an addon, or a likely target of a computed import. */
+function sendable(
+  others: readonly string[],
+  {
+    tree,
+    graph,
+    reached,
+  }: { readonly tree: ProjectTree; readonly graph: ImportGraph; readonly reached: readonly string[] },
+): readonly string[] {
+  const computesImports = reached.some(
+    (file) => isCode(file) && /\b(?:import|require)\((?!\s*["'][^"']*["']\s*[,)])/.test(codeOf(file)),
+  );
+  const ofMain = graph.reach({ ...noNeeds, byPath: readable([projectFileOf(mainFile() ?? "") ?? ""]) });
+  const targets = computesImports ? others.filter((file) => isCode(file) && !ofMain.has(file)) : [];
+  const computed = graph.reach({ ...noNeeds, byPath: targets });
+  return others.filter((file) => {
+    const reason = tree.omitted.get(file);
+    if (reason === "secret" || reason === "excluded" || holdsKey(file)) return false;
+    return reason !== "ignored" || file.endsWith(".node") || computed.has(file);
+  });
+}
+
+function parentsOf(files: Iterable<string>): readonly string[] {
+  return [...new Set([...files].map((file) => path.dirname(file)))];
+}
+
+function manifestsOf(modules: Iterable<string>): readonly string[] {
+  return parentsOf(modules)
+    .flatMap((folder) => packageFolderOf(folder) ?? [])
+    .map((folder) => path.join(folder, "package.json"));
+}
+
+function readable(files: Iterable<string>): readonly string[] {
+  return [...files].filter((file) => sizeOf(file) !== undefined);
+}
+
+function bytesOf(files: Iterable<string>): number {
+  return [...files].reduce((sum, file) => sum + (sizeOf(file) ?? 0), 0);
+}
+
+function fitsMinimal(files: readonly string[]): boolean {
+  return (
+    bytesOf(files) <= fileBytesMax &&
+    gzipSync(Buffer.concat(files.map((file) => readFileSync(file)))).length <= minimalBytesMax
+  );
 }
 
 /** Without a root, everything beside the modules is left out. */
 function treeBeside(modules: ReadonlySet<string>): ProjectTree {
-  const folders = [...new Set([...modules].map((file) => path.dirname(file)))];
-  const others = folders.flatMap((folder) =>
+  const others = parentsOf(modules).flatMap((folder) =>
     (unlessFailing(() => readdirSync(folder)) ?? [])
       .filter((name) => name !== "node_modules")
       .map((name) => path.join(folder, name)),
@@ -176,8 +229,4 @@ function sizeOf(file: string): number | undefined {
     const stats = statSync(file);
     return stats.isFile() ? stats.size : undefined;
   });
-}
-
-function isCode(file: string): boolean {
-  return /\.[cm]?[jt]sx?$/.test(file);
 }

@@ -8,6 +8,7 @@ import { relocateModule, type Relocation } from "../closure/relocation.ts";
 import { plainProfile, type ThreadProfile } from "../executor/thread-profile.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import type { Bundle, LegacyBundle, PackedProject } from "./bundle.ts";
+import { linkLocalPackages } from "./link-local-packages.ts";
 import { flagsIn, joinFlag } from "./module-flags.ts";
 import { foldersUpFrom, isWithin, realPathOf, unlessFailing } from "./project-paths.ts";
 import { packagesIn } from "./select-files.ts";
@@ -17,6 +18,8 @@ export interface UnpackedBundle {
   readonly profile: ThreadProfile;
   /** Loaders of the driver that this machine lacks. */
   readonly missingLoaders: readonly string[];
+  /** Files that differ from the sent ones, in the packages that are used in place. */
+  readonly differingFiles?: readonly string[];
 }
 
 /** Writes the files of a bundle into a new folder, even if this machine has the same files, because those may change. */
@@ -35,12 +38,14 @@ export async function unpackBundle(bundle: Bundle, folder: string): Promise<Unpa
     maxDecompressionRatio: Infinity,
   });
   for (const member of project.packageFolders) linkPackages(top, member, homes);
+  const differingFiles = linkLocalPackages(project, top, homes);
   const relocation = { from: project.base, to: `${pathToFileURL(top).href}/` };
-  const { loading, missingLoaders } = loadingOf(project, top);
+  const { loading, missingLoaders } = loadingOf(project, realpathSync(top));
   return {
     relocation,
     profile: { setup: setup.map((one) => relocateModule(one, relocation)), env, loading },
     missingLoaders,
+    differingFiles,
   };
 }
 
@@ -104,7 +109,7 @@ function loadingOf(
     return found === undefined ? [] : `${flag}=${found}`;
   });
   const wanted = [...loaders, ...flags.others];
-  const config = tsconfig === undefined || loaders.length === 0 ? undefined : path.join(top, tsconfig);
+  const config = tsconfig === undefined || loaders.length === 0 ? undefined : realPathOf(path.join(top, tsconfig));
   const loading = {
     // Flags of a thread replace those of its process.
     flags: wanted.length === 0 ? [] : [...new Set([...flagsIn(process.execArgv).map(joinFlag), ...wanted])],

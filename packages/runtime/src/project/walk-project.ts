@@ -1,11 +1,13 @@
 import { existsSync, readdirSync, readFileSync, statSync, type Dirent } from "node:fs";
 import path from "node:path";
+import { warnOnce } from "@tutti/stdx";
 import ignore, { type Ignore } from "ignore";
 import type { CheckedProject } from "./project-options.ts";
 import {
   foldersUpFrom,
   isHomeOrAbove,
   isOwnFile,
+  isWithin,
   manifestIn,
   pathBelow,
   textOf,
@@ -44,6 +46,14 @@ type Rules = readonly (readonly [folder: string, patterns: Ignore])[];
 const matcherOf = (patterns: string | readonly string[]): Ignore =>
   ignore({ ignorecase: false, allowRelativePaths: true }).add(patterns);
 
+const hasWildcard = (pattern: string): boolean => /(?<!\\)[*?[]/.test(path.posix.basename(pattern));
+
+/** Returns a test for the files that `exclude` names. */
+export function exclusionOf(root: string, { exclude }: CheckedProject): (file: string) => boolean {
+  const excluded = matcherOf(exclude);
+  return (file) => excluded.ignores(isWithin(root, file) ? pathBelow(root, file) : path.basename(file));
+}
+
 /** Reads the tree below a root, and follows no link. It enters `moduleFolders` even if they are left out, to report their files. */
 export function walkProject(
   root: string,
@@ -52,10 +62,14 @@ export function walkProject(
 ): ProjectTree {
   const tree: ProjectTree = { files: new Map(), folders: [], links: [], omitted: new Map() };
   const [included, excluded] = [matcherOf(include), matcherOf(exclude)];
+  for (const one of include)
+    if (hasWildcard(one) && !one.startsWith("!") && secrets.ignores(path.posix.basename(one)))
+      warnOnce(`project.include: the wildcard in ${one} does not match secrets; name each file`);
   const namesSecret = (name: string): boolean =>
     include.some(
       (one) =>
-        !/(?:^|\/)\**$/.test(one) &&
+        !one.endsWith("/") &&
+        !hasWildcard(one) &&
         matcherOf(one).ignores(name) &&
         matcherOf(path.posix.basename(one)).ignores(path.posix.basename(name)),
     );
@@ -67,10 +81,11 @@ export function walkProject(
       ? "secret"
       : undefined;
   };
-  const open = [{ folder: root, above: rulesAbove(root), isIgnored: false }];
+  const outer = rulesAbove(root);
+  const open = [{ folder: root, above: outer, isIgnored: ignores(outer, root, "/") }];
   let entryCount = 0;
   for (const { folder, above, ...parent } of open) {
-    const rules = [...above, ...rulesIn(folder)];
+    const rules = rulesWithin(folder, above);
     const entries = unlessFailing(() => readdirSync(folder, { withFileTypes: true }));
     if (entries === undefined) tree.omitted.set(folder, "unreadable");
     for (const entry of entries ?? []) {
@@ -80,7 +95,7 @@ export function walkProject(
       const name = pathBelow(root, file) + slash;
       const isIgnored = parent.isIgnored || ignores(rules, file, slash);
       const isBeyond = !isIgnored && (entryCount += 1) > entriesMax && !included.ignores(name);
-      const reason = isBeyond ? "too-large" : reasonFor(entry, name, isIgnored);
+      const reason = reasonFor(entry, name, isIgnored) ?? (isBeyond ? "too-large" : undefined);
       if (
         entry.isDirectory() &&
         (reason === undefined || moduleFolders.has(file) || (reason !== "excluded" && mayMatchBelow(include, name)))
@@ -123,6 +138,21 @@ function mayMatchBelow(patterns: readonly string[], folder: string): boolean {
   });
 }
 
+/** A matcher ignores everything below a folder that it ignores. So it gets an exception if a nested file includes the folder again. */
+function rulesWithin(folder: string, above: Rules): Rules {
+  const inherited = above.map(([owner, patterns]): Rules[number] => {
+    const name = `${pathBelow(owner, folder)}/`;
+    if (owner === folder || !patterns.ignores(name) || ignores(above, folder, "/")) return [owner, patterns];
+    return [
+      owner,
+      matcherOf([])
+        .add(patterns)
+        .add(`!/${name.replaceAll(/[^/]+/g, "*")}`),
+    ];
+  });
+  return [...inherited, ...rulesIn(folder)];
+}
+
 function rulesIn(folder: string): Rules {
   const text = [".git/info/exclude", ".gitignore"].map((name) => textOf(path.join(folder, name))).join("\n");
   return text.trim() === "" ? [] : [[folder, matcherOf(text)]];
@@ -136,16 +166,16 @@ function rulesAbove(root: string): Rules {
   const { HOME: home = root, XDG_CONFIG_HOME: settings = path.join(home, ".config") } = process.env;
   const named = /^\s*excludesfile\s*=\s*"?([^"\r\n]+)/im.exec(textOf(path.join(home, ".gitconfig")))?.[1];
   const global = textOf(named?.replace(/^~/, home) ?? path.join(settings, "git/ignore"));
-  return [
-    [folders[top] ?? root, matcherOf(global)],
-    ...folders
-      .slice(1, top + 1)
-      .reverse()
-      .flatMap(rulesIn),
-  ];
+  const outermost: Rules = [[folders[top] ?? root, matcherOf(global)]];
+  // Git does not read the rules within an ignored folder.
+  return folders
+    .slice(1, top + 1)
+    .reduceRight((above, folder) => (ignores(above, folder, "/") ? above : rulesWithin(folder, above)), outermost);
 }
 
 function ignores(rules: Rules, file: string, slash: string): boolean {
-  const verdicts = rules.map(([folder, patterns]) => patterns.test(pathBelow(folder, file) + slash));
+  const verdicts = rules
+    .filter(([folder]) => folder !== file)
+    .map(([folder, patterns]) => patterns.test(pathBelow(folder, file) + slash));
   return verdicts.findLast(({ ignored, unignored }) => ignored || unignored)?.ignored === true;
 }

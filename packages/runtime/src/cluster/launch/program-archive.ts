@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { packProject } from "../../project/pack-project.ts";
+import { packForWorkers } from "../../project/pack-project.ts";
 import type { ProjectOptions } from "../../project/project-options.ts";
 
 /** The archive from which workers start. It is packed once, so that replacements have the same packages. */
@@ -19,7 +19,7 @@ export function openProgramArchive(given: string | undefined, project: ProjectOp
       if (packed !== undefined) return packed;
       folder ??= mkdtempSync(path.join(tmpdir(), "tutti-program-"));
       const file = path.join(folder, "program.tar.gz");
-      await packProject(file, project);
+      await packForWorkers(file, project);
       return (packed = file);
     },
     close() {

@@ -61,6 +61,12 @@ export function createWorkerCode({ directory, allowClosures, send, isInUse }: Wo
     unlessFailing(() => rmSync(folderOf(hash), { recursive: true, force: true }));
   };
 
+  const removeUnwanted = (): void => {
+    for (const hash of unwanted)
+      if (!unpacking.has(hash) && ![...announcements].some(([key, { bundle }]) => bundle === hash && isInUse(key)))
+        remove(hash);
+  };
+
   const unpack = async (bundle: Bundle): Promise<void> => {
     const { hash } = bundle;
     if (bundles.get(hash) instanceof RuntimeError) remove(hash);
@@ -70,12 +76,7 @@ export function createWorkerCode({ directory, allowClosures, send, isInUse }: Wo
     try {
       const unpacked = await unpackBundle(bundle, folderOf(hash));
       bundles.set(hash, unpacked);
-      for (const loader of unpacked.missingLoaders)
-        send({
-          kind: "warning",
-          driver: "",
-          text: `a driver runs with ${loader}, which the worker at ${hostname()} lacks; install it in ${process.cwd()}`,
-        });
+      for (const text of warningsOf(unpacked)) send({ kind: "warning", driver: "", text });
     } catch (cause) {
       bundles.set(hash, RuntimeError.from(cause, "spill-failed"));
     }
@@ -89,7 +90,10 @@ export function createWorkerCode({ directory, allowClosures, send, isInUse }: Wo
         if (!unpacking.has(hash))
           unpacking.set(
             hash,
-            unpack(message.bundle).finally(() => unpacking.delete(hash)),
+            unpack(message.bundle).finally(() => {
+              unpacking.delete(hash);
+              removeUnwanted();
+            }),
           );
       } else if (message.kind === "broadcast")
         broadcasts.set(message.shipment.id, holdBroadcast(sharedShipment(message.shipment)));
@@ -123,9 +127,9 @@ export function createWorkerCode({ directory, allowClosures, send, isInUse }: Wo
       }));
     },
     forget(keys) {
-      for (const key of keys) if (!announcements.delete(key) && bundles.has(key)) unwanted.add(key);
-      for (const hash of unwanted)
-        if (![...announcements].some(([key, { bundle }]) => bundle === hash && isInUse(key))) remove(hash);
+      for (const key of keys)
+        if (!announcements.delete(key) && (bundles.has(key) || unpacking.has(key))) unwanted.add(key);
+      removeUnwanted();
     },
     names: () => [...announcements.keys(), ...broadcasts.keys(), ...bundles.keys()].filter((one) => !unwanted.has(one)),
     async close() {
@@ -133,6 +137,14 @@ export function createWorkerCode({ directory, allowClosures, send, isInUse }: Wo
       for (const hash of bundles.keys()) remove(hash);
     },
   };
+}
+
+function* warningsOf({ missingLoaders, differingFiles = [] }: UnpackedBundle): Generator<string> {
+  const worker = `the worker at ${hostname()}`;
+  for (const loader of missingLoaders)
+    yield `a driver runs with ${loader}, which ${worker} lacks; install it in ${process.cwd()}`;
+  if (differingFiles.length > 0)
+    yield `${worker} uses its own copy of a package, in which files such as ${differingFiles[0]} are missing or differ from the driver's; update or remove that copy`;
 }
 
 /**
