@@ -36,14 +36,19 @@ export function workerOptionsOf({ env, loading }: ThreadProfile): WorkerOptions 
  */
 export function followEnv(fixed: Variables, send: (changes: Variables) => void): (isUrgent: boolean) => void {
   const budget = new CheckBudget();
-  let last: Variables = { ...process.env };
+  let last = readEnv();
   return (isUrgent) => {
     if (!isUrgent && !budget.isDue()) return;
-    const current = budget.spend(() => ({ ...process.env }));
-    const names = Object.keys({ ...last, ...current }).filter(
-      (name) => last[name] !== current[name] && !Object.hasOwn(fixed, name),
+    const current = budget.spend(readEnv);
+    const names = [...last.keys(), ...current.keys()].filter(
+      (name) => last.get(name) !== current.get(name) && !Object.hasOwn(fixed, name),
     );
     last = current;
-    if (names.length > 0) send(Object.fromEntries(names.map((name) => [name, current[name]])));
+    if (names.length > 0) send(Object.fromEntries(names.map((name) => [name, current.get(name)])));
   };
+}
+
+/** Takes half the time of a spread, which also asks whether each variable is enumerable. */
+function readEnv(): ReadonlyMap<string, string | undefined> {
+  return new Map(Object.getOwnPropertyNames(process.env).map((name) => [name, process.env[name]]));
 }

@@ -41,20 +41,32 @@ export function compareState(expected: ExpectedState, graph: RevivedGraph): void
   for (const url of canInspect ? expected.effects : []) {
     if (!isNew(`${driver} ${url}`) || loadedFiles().has(fileURLToPath(relocation ? relocateUrl(url, relocation) : url)))
       continue;
-    warn(`the driver imports ${fileURLToPath(url)} for its effects, but threads do not load it; add it to the executor's option setup`);
+    warn(
+      `the driver imports ${fileURLToPath(url)} for its effects, but threads do not load it; add it to the executor's option setup`,
+    );
   }
   for (const variable of expected.variables) {
     const { name } = variable;
-    report(observeVariable(variable, driver), `the environment variable ${name} differs between a worker and the driver; give the executor the option env: { ${name}: process.env.${name} }`);
+    report(
+      observeVariable(variable, driver),
+      `the environment variable ${name} differs between a worker and the driver; give the executor the option env: { ${name}: process.env.${name} }`,
+    );
   }
   if (argv !== undefined)
-    report({ ...argv, digest: digestOf(process.argv.slice(2), driver) }, "a function reads process.argv, which is not sent to workers; pass the value as an argument");
+    report(
+      { ...argv, digest: digestOf(process.argv.slice(2), driver) },
+      "a function reads process.argv, which is not sent to workers; pass the value as an argument",
+    );
   if (timeZone === undefined && locale === undefined) return;
   const own = new Intl.DateTimeFormat().resolvedOptions();
   if (timeZone !== undefined && timeZone !== own.timeZone)
-    warn(`a function uses the time zone, which is ${own.timeZone} on a worker and ${timeZone} in the driver; start both with the same TZ`);
+    warn(
+      `a function uses the time zone, which is ${own.timeZone} on a worker and ${timeZone} in the driver; start both with the same TZ`,
+    );
   if (locale !== undefined && locale !== own.locale)
-    warn(`a function uses the locale, which is ${own.locale} on a worker and ${locale} in the driver; start both with the same LC_ALL`);
+    warn(
+      `a function uses the locale, which is ${own.locale} on a worker and ${locale} in the driver; start both with the same LC_ALL`,
+    );
 }
 
 function observeVariable(variable: SealedDigest, driver: string): Observation {
@@ -72,7 +84,12 @@ function reportData(data: ExpectedData, driver: string, { valueAt, relocation, w
     ? `${name} formats differently on a thread than in the driver; create it with an explicit locale and time zone`
     : `${name} differs between a thread and the driver, because each thread imports its modules again; ` +
       "pass the value as an argument, or set it in a module that the executor's option setup names";
-  warn({ driver, text, observed: { name, seal, digest }, causes: variables.map((one) => observeVariable(one, driver)) });
+  warn({
+    driver,
+    text,
+    observed: { name, seal, digest },
+    causes: variables.map((one) => observeVariable(one, driver)),
+  });
   return true;
 }
 

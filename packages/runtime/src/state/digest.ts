@@ -72,7 +72,14 @@ export function digestOf(root: unknown, salt: string, options: DigestOptions = {
   });
   return createHash("sha256")
     .update(salt)
-    .update(isUnordered ? texts.map((text) => normalize(text)).sort().join("\0") : normalize(texts.join("\0")))
+    .update(
+      isUnordered
+        ? texts
+            .map((text) => normalize(text))
+            .sort()
+            .join("\0")
+        : normalize(texts.join("\0")),
+    )
     .digest()
     .readUIntBE(0, digestBytes);
 }

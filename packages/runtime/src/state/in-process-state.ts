@@ -54,7 +54,9 @@ function apply(env: Variables): void {
   for (const [name, value] of Object.entries(env)) {
     if (!hidden.has(name)) hidden.set(name, process.env[name]);
     else if (process.env[name] !== value)
-      warnOnce(`two executors run in this thread at once with different values of env.${name}; set threads to 1 or more`);
+      warnOnce(
+        `two executors run in this thread at once with different values of env.${name}; set threads to 1 or more`,
+      );
   }
   applied.add(env);
   setVariables(env);

@@ -7,7 +7,7 @@ import { keyOf, variablesNamedIn } from "./variable-uses.ts";
 
 /** How a module assigns its variables and properties, by name. Scopes are ignored, so the result is only good for warnings. */
 export interface ModuleAssignments {
-  /** Names that only get values from the clock, from chance or from the identity of the process. */
+  /** Names that only get values from the clock, from chance or from the identity of the process. Fields are also listed as `.name`. */
   readonly volatile: Set<string>;
   /** Names that are assigned after their declaration. */
   readonly reassigned: Set<string>;
@@ -34,7 +34,12 @@ export function assignmentsIn(file: string): ModuleAssignments {
 }
 
 function readAssignments(source: string, sourceType: "module" | "script"): ModuleAssignments {
-  const found: ModuleAssignments = { volatile: new Set(), reassigned: new Set(), emptied: new Set(), setters: new Map() };
+  const found: ModuleAssignments = {
+    volatile: new Set(),
+    reassigned: new Set(),
+    emptied: new Set(),
+    setters: new Map(),
+  };
   const stable = new Set<string>();
   const textOf = ({ start, end }: AnyNode): string => source.slice(start, end);
   const isVolatile = (node: AnyNode): boolean => {
@@ -43,15 +48,21 @@ function readAssignments(source: string, sourceType: "module" | "script"): Modul
     if (node.type === "MemberExpression") return isVolatile(node.object);
     return node.type === "Identifier" ? found.volatile.has(node.name) : [...childrenOf(node)].some(isVolatile);
   };
+  const note = (name: string, varies: boolean): void => {
+    if (!varies) stable.add(name);
+    if (stable.has(name)) found.volatile.delete(name);
+    else found.volatile.add(name);
+  };
   const visit = (node: AnyNode, parameters: readonly string[]): void => {
     const [name, value] = assignmentOf(node);
     if (name !== undefined) {
       const text = value == null ? "" : textOf(value);
       const isGiven = wordsOf(text).some((word) => parameters.includes(word));
       const isConfigured = isGiven || text.includes("argv") || variablesNamedIn(text).some((one) => one in process.env);
-      if (value == null || isConfigured || !isVolatile(value)) stable.add(name);
-      if (stable.has(name)) found.volatile.delete(name);
-      else found.volatile.add(name);
+      // A template has all its parts, while another expression may use the clock only as a default.
+      const varies = value != null && (!isConfigured || value.type === "TemplateLiteral") && isVolatile(value);
+      note(name, varies);
+      if (node.type === "PropertyDefinition" || node.type === "AssignmentExpression") note(`.${name}`, varies);
       if (node.type === "AssignmentExpression") {
         found.reassigned.add(name);
         if (emptyCollection.test(text)) found.emptied.add(name);
@@ -61,7 +72,9 @@ function readAssignments(source: string, sourceType: "module" | "script"): Modul
     const inner = "params" in node ? [...parameters, ...node.params.map(textOf).flatMap(wordsOf)] : parameters;
     for (const child of childrenOf(node)) visit(child, inner);
   };
-  unlessFailing(() => visit(parse(source, { ecmaVersion: "latest", sourceType, allowReturnOutsideFunction: true }), []));
+  unlessFailing(() =>
+    visit(parse(source, { ecmaVersion: "latest", sourceType, allowReturnOutsideFunction: true }), []),
+  );
   return found;
 }
 

@@ -8,7 +8,7 @@ import { variableIn } from "../closure/inspector-session.ts";
 import { mentionedBy } from "../closure/slots-of.ts";
 import type { AnyFunction } from "../core/job.ts";
 import { moduleFileOf } from "../project/module-file-of.ts";
-import { fileOf, isInstalled, projectFileOf } from "../project/project-paths.ts";
+import { fileOf, isInstalled, mainFile, projectFileOf } from "../project/project-paths.ts";
 import { contentsOf, definitionOf, isPlain, propertyOf, type Content } from "./digest.ts";
 import type { DigestRules, Route, Step } from "./expected-state.ts";
 import { assignmentsIn } from "./module-assignments.ts";
@@ -120,13 +120,15 @@ export class Reach {
       const isLazy = lazy.includes(at);
       const isWithinModified = at.holders.some(
         ([holder, key]) =>
-          this.#changed.has(holder) || this.#sorted.has(holder) || (!isLazy && this.#assigned.get(holder)?.has(key) === true),
+          this.#changed.has(holder) ||
+          this.#sorted.has(holder) ||
+          (!isLazy && this.#assigned.get(holder)?.has(key) === true),
       );
       if (isWithinModified) return [];
       const contents = modifiesAny ? contentsOf(at.value) : [];
       if (contents.some(isModified)) return [];
       const isUnordered = contents.some(({ value }) => this.#sorted.has(value));
-      const volatileKeys = [...assignmentsIn(at.file).volatile];
+      const volatileKeys = [...assignmentsIn(at.file).volatile].filter((key) => !isSetByMain(key));
       return { ...at, isLazy, rules: { isVolatile: this.#isVolatile(at), volatileKeys, isUnordered } };
     });
   }
@@ -145,9 +147,12 @@ export class Reach {
 
   #isVolatile(at: Reached): boolean {
     const [holder] = at.holders.at(-1) ?? [];
+    const key = lastKeyOf(at);
+    if (typeof holder !== "object") return assignmentsIn(at.file).volatile.has(key);
     // The class of an instance may be in another module.
-    const files = typeof holder === "object" && !isPlain(holder) ? [at.file, ...this.files] : [at.file];
-    return files.some((file) => assignmentsIn(file).volatile.has(lastKeyOf(at)));
+    const isField =
+      !isPlain(holder) && [at.file, ...this.files].some((file) => assignmentsIn(file).volatile.has(`.${key}`));
+    return (isField || assignmentsIn(at.file).volatile.has(key)) && !isSetByMain(key);
   }
 
   #imported(id: number, value: unknown, name: string): Reached {
@@ -304,6 +309,10 @@ export class Reach {
         if (typeof one.value === "function") this.#visitImported(reached(one), one.holder && reached(one.holder));
     }
   }
+}
+
+function isSetByMain(key: string): boolean {
+  return assignmentsIn(mainFile() ?? "").reassigned.has(key);
 }
 
 function lastKeyOf({ holders }: Reached): string {

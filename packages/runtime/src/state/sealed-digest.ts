@@ -13,7 +13,9 @@ export function sealDigest(name: string, digest: number): SealedDigest {
 export function reportWarning({ text, observed, causes = [] }: DriverWarning): void {
   if (observed !== undefined && !differs(observed)) return;
   const names = causes.filter(differs).map(({ name }) => name);
-  warnOnce(names.length === 0 ? text : `${text}. If it depends on ${names.join(" or ")}, pass that variable in the option env`);
+  warnOnce(
+    names.length === 0 ? text : `${text}. If it depends on ${names.join(" or ")}, pass that variable in the option env`,
+  );
 }
 
 function differs({ name, seal, digest }: Observation): boolean {

@@ -72,7 +72,11 @@ export function createStateWatch({ driver = randomUUID(), ...options }: WatchOpt
         const expected = expectedOf(reach, { ...options, driver, budget, prepared });
         const readsEnv = reach.readsAnyVariable || reach.variables.size > 0;
         const mayChange = expected !== undefined || (readsEnv && options.isRemote);
-        return { expected, readsEnv: readsEnv || live.graph.nodes.some(mayReadEnv), isStale: () => mayChange && budget.isDue() };
+        return {
+          expected,
+          readsEnv: readsEnv || live.graph.nodes.some(mayReadEnv),
+          isStale: () => mayChange && budget.isDue(),
+        };
       });
       if (shapes.size >= shapesMax) shapes.clear();
       shapes.set(shape, { budget, state });
@@ -83,7 +87,11 @@ export function createStateWatch({ driver = randomUUID(), ...options }: WatchOpt
 
 /** Any import may lead to code that is not analyzed, such as an installed package. */
 function mayReadEnv(node: GraphNode): boolean {
-  return node.kind === "import" || node.kind === "loader" || (node.kind === "function" && /\b(?:process|global)/.test(node.source));
+  return (
+    node.kind === "import" ||
+    node.kind === "loader" ||
+    (node.kind === "function" && /\b(?:process|global)/.test(node.source))
+  );
 }
 
 interface ReadOptions extends WatchOptions {
@@ -139,7 +147,10 @@ function expectedOf(reach: Reach, options: ReadOptions): ExpectedState | undefin
 
 /** True if a module is meant to differ: it reads a variable that `env` changes, or a setup module that only threads load imports it. */
 function isSetExplicitly(file: string, { prepared, env }: ReadOptions): boolean {
-  return prepared.has(file) || Object.entries(env).some(([name, value]) => value !== process.env[name] && codeOf(file).includes(name));
+  return (
+    prepared.has(file) ||
+    Object.entries(env).some(([name, value]) => value !== process.env[name] && codeOf(file).includes(name))
+  );
 }
 
 /** Returns the files that setup code imports, if only threads run that code. "" stands for the global object. */
@@ -152,7 +163,9 @@ function filesPreparedBy({ setup }: ThreadState): ReadonlySet<string> {
     const code = codeOf(file);
     setsGlobals ||= !loaded.has(file) && code.includes("global");
     // A module that the driver has run, too, only passes on what it exports.
-    const imports = loaded.has(file) ? /\b(export)\s*[*{][^;"']*\bfrom\s*["']([^"']+)/g : /\b(from|import|require)[\s(]*["']([^"']+)/g;
+    const imports = loaded.has(file)
+      ? /\b(export)\s*[*{][^;"']*\bfrom\s*["']([^"']+)/g
+      : /\b(from|import|require)[\s(]*["']([^"']+)/g;
     for (const [, keyword, specifier = ""] of code.matchAll(imports)) {
       const load = keyword === "require" ? "require" : "import";
       files.add(moduleFileOf({ specifier, importer: pathToFileURL(file).href, load }) ?? file);

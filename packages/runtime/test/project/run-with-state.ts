@@ -48,4 +48,3 @@ export async function runWithState(
   );
   return JSON.parse(stdout) as Outcome;
 }
-

@@ -23,9 +23,10 @@ test("a logger, a setup module with an alias, and data that is only sorted or fi
     "log.js": `import { randomUUID } from "node:crypto";
       const started = Date.now(), id = randomUUID().slice(0, 8), prefix = "[" + id + "]";
       const fields = { pid: process.pid, at: new Date(), time: process.hrtime() }, tiers = [3, 1, 2];
+      const timer = new (class { a = Date.now(); })(), tagged = ((name) => { const tag = \`\${name} \${randomUUID()}\`; return () => tag; })("x");
       let settings, cache;
       export const init = (given) => { settings = given; }, setCache = (given) => { cache = given; };
-      export const log = (x) => [started, prefix, { ...fields }, tiers.sort(), (settings ??= { a: 1 }), (cache ??= new Map()).set(x, x)];`,
+      export const log = (x) => [started, prefix, timer.a, tagged(), { ...fields }, tiers.sort(), (settings ??= { a: 1 }), (cache ??= new Map()).set(x, x)];`,
     options: '{ setup: "./app/setup.js" }',
     head: 'import { config } from "./app/config.js"; import { log } from "./log.js";',
     body: "log(1); return await executor.submit(() => log(2) && config.rate);",
@@ -35,17 +36,19 @@ test("a logger, a setup module with an alias, and data that is only sorted or fi
 
 test("lazy configuration, sorted data, listeners, a replaced schema and a start time that was set are reported", async () => {
   const { warnings } = await runWithState("thread", {
-    "node_modules/schema/index.js": "exports.Schema = class { constructor(max) { this._zod = { def: { max } }; } parse() {} };",
+    "node_modules/schema/index.js":
+      "exports.Schema = class { constructor(max) { this._zod = { def: { max } }; } parse() {} };",
     "state.js": `import { EventEmitter } from "node:events"; import { Schema } from "schema";
       const bus = new EventEmitter(), tiers = [1], fields = { at: Date.now(), level: 1 };
       let settings, schema = new Schema(9), cutoff = Date.now();
       export function init(given) { settings = given; schema = new Schema(1); cutoff = 0; tiers.push(5); fields.level = 2; bus.on("x", () => {}); }
-      export const work = () => [(settings ??= { rate: 1 }).rate, tiers.sort(), bus.emit("x"), schema.parse(), cutoff, fields];`,
-    head: 'import { init, work } from "./state.js";',
-    body: "init({ rate: 2 }); await executor.submit(() => work());",
+      export const report = { asOf: new Date() };
+      export const work = () => [report.asOf, (settings ??= { rate: 1 }).rate, tiers.sort(), bus.emit("x"), schema.parse(), cutoff, fields];`,
+    head: 'import { init, report, work } from "./state.js";',
+    body: "init({ rate: 2 }); report.asOf = new Date(0); await executor.submit(() => work());",
   });
   const names = warnings.map((text) => /(\w+) of \S+state\.js/.exec(text)?.[1] ?? text);
-  expect(names.sort()).toEqual(["bus", "cutoff", "fields", "schema", "settings", "tiers"]);
+  expect(names.sort()).toEqual(["asOf", "bus", "cutoff", "fields", "schema", "settings", "tiers"]);
 });
 
 test("in process, env has values of its own and ends with a timeout, and a perThread for each request is reported", async () => {
