@@ -21,6 +21,8 @@ const changedLines = new Map([
   ['the text "31/04/2024" is no date', 'cannot parse "31/04/2024" as date'],
   // A rounding error of kurtosis.
   ["-1.4999999999999787", "-1.5"],
+  // 806f5c3e itself prints 37 %, unlike its expected.txt.
+  ["  23   43 %   36 %", "  23   43 %   37 %"],
 ]);
 
 const { values } = parseArgs({ options: { only: { type: "string" } } });
@@ -39,6 +41,6 @@ for (const release of chooseNames(releases, values.only)) {
     })),
   }));
   await checkPrograms(programs, { project, tally });
-  await runExamples(exampleFolders(tree.folder), { tally });
+  await runExamples(exampleFolders(tree.folder), { tally, changedLines });
 }
 process.exitCode = tally.finish();

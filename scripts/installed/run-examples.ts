@@ -13,10 +13,18 @@ export function exampleFolders(tree: string): readonly string[] {
     .map((file) => path.join(tree, file, ".."));
 }
 
-/** Runs copies of examples on the installed tarballs, and compares their output. `writes` stores it as the expected output. */
+interface ExampleOptions {
+  readonly tally: Tally;
+  /** True to store the output as the expected output. */
+  readonly writes?: boolean;
+  /** Replacements for lines of the expected output. */
+  readonly changedLines?: ReadonlyMap<string, string>;
+}
+
+/** Runs copies of examples on the installed tarballs, and compares their output. */
 export async function runExamples(
   folders: readonly string[],
-  { tally, writes = false }: { readonly tally: Tally; readonly writes?: boolean },
+  { tally, writes = false, changedLines }: ExampleOptions,
 ): Promise<void> {
   const project = createProject(packagesFor(folders));
   for (const folder of folders) {
@@ -29,7 +37,8 @@ export async function runExamples(
     await tally.check(`examples/${name}`, async () => {
       const output = await runProgram(["src/main.ts"], { cwd });
       if (writes) writeFileSync(path.join(folder, "expected.txt"), output);
-      assert.equal(output, readFileSync(path.join(folder, "expected.txt"), "utf8"));
+      const expected = readFileSync(path.join(folder, "expected.txt"), "utf8").split("\n");
+      assert.equal(output, expected.map((line) => changedLines?.get(line) ?? line).join("\n"));
     });
     console.log(`${name}: ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
   }
