@@ -31,7 +31,7 @@ const rows = Array.from({ length: 400 }, (_, id) => ({
   span: interval({ months: -id, days: 3, seconds: -0.000001 }),
   nested: [{ span: interval({ hours: 1000 * id }) }],
 }));
-/** Of four partitions, only the second becomes too large for the heap. */
+/** Only the second of four partitions becomes too large for the heap. */
 const inflate = (row: (typeof rows)[number]) =>
   row.id >= 100 && row.id < 200 ? { ...row, text: row.text.repeat(200_000) } : row;
 const withoutText = rows.map((row) => Object.fromEntries(Object.entries(row).filter(([name]) => name !== "text")));

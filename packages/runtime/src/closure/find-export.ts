@@ -20,7 +20,10 @@ export function findExport(values: readonly unknown[], reader: FunctionReader): 
   const functions = values.filter((value): value is AnyFunction => typeof value === "function");
   const near = functions.flatMap((fn) => {
     const origin = reader.originOf(fn);
-    return origin === undefined ? [] : [...importsAround(origin), ...exportsAround(fn, origin)];
+    const file = origin && fileOf(origin.script.url);
+    // Tutti's internal chunks have other names in each release, so a stored job must not import them.
+    if (origin === undefined || (file !== undefined && isOwnFile(file))) return [];
+    return [...importsAround(origin), ...exportsAround(fn, origin)];
   });
   for (const value of values) {
     const imported = findAmong(near, value);
@@ -57,7 +60,7 @@ function importsAround({ script, scopes }: FunctionOrigin): readonly Export[] {
 
 function exportsAround(fn: AnyFunction, { script, scopes }: FunctionOrigin): readonly Export[] {
   const file = fileOf(script.url);
-  if (file === undefined || isOwnFile(file)) return [];
+  if (file === undefined) return [];
   const top = scopes.filter(({ description }) => description === "Module");
   const [module, text] = [referenceTo(file, "import"), Function.prototype.toString.call(fn)];
   return [...script.exports].map(([local, name]) => [local === text ? fn : variableIn(top, local), { module, name }]);
