@@ -58,7 +58,7 @@ test("in process, env has values of its own and ends with a timeout, and a perTh
     body: `const other = createExecutor({ threads: 0, env: { REGION: "west" } });
       const seen = [await executor.submit(region), await other.submit(region), await region()];
       await other.submit(async () => { for (let index = 0; index < 100; index++) await perThread(() => new Map())(); });
-      await executor.map([1], () => new Promise((resolve) => setTimeout(resolve, 100)), { timeoutMs: 20 }).catch(() => {});
+      await executor.map([1], () => new Promise(() => {}), { timeoutMs: 20 }).catch(() => {});
       return [...seen, process.env.REGION];`,
   });
   expect(outcome).toEqual({
