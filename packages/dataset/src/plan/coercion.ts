@@ -1,181 +1,194 @@
+import { DatasetError } from "../base/dataset-error.ts";
 import {
-  boundedDecimal,
+  arrayOf,
   decimalOfIntegral,
+  decimalPrecisionMax,
   doubleType,
+  fieldsOf,
+  intervalUnits,
+  isExact,
   isIntegral,
+  isMoment,
+  isNested,
   isNumeric,
   isSameType,
+  longType,
+  mapOf,
   nullType,
-  timestampNtzType,
-  timestampType,
+  partTypesOf,
+  typeText,
+  unitsOf,
+  wholeDoubleType,
   type DataType,
   type DecimalType,
+  type IntervalUnits,
   type TypeKind,
 } from "./data-type.ts";
+import type { CallSite } from "./functions/function-entry.ts";
+import { cast, constant, integerOf, literalValue, type Term } from "./functions/term.ts";
+import { isOfMonths, microsPerDay } from "./parse/parse-interval.ts";
 import type { Resolved } from "./resolved-plan.ts";
-import { microsPerDay } from "./parse/parse-interval.ts";
 
-const integralWidth: readonly TypeKind[] = ["byte", "short", "int", "long"];
+const integralBits: Readonly<Partial<Record<TypeKind, number>>> = { byte: 8, short: 16, int: 32, long: 64 };
 
-/**
- * The type that values of both have room in, or undefined where there is none. Spark 4 ANSI: integers widen, integers
- * and decimals meet in a decimal, floats win.
- */
-export function commonType(a: DataType, b: DataType): DataType | undefined {
+/** Returns the type that Spark's ANSI mode gives to values of both types. undefined: there is none. */
+export function widerType(a: DataType, b: DataType): DataType | undefined {
+  if (a === b || b.kind === "null") return a;
   if (a.kind === "null") return b;
-  if (b.kind === "null") return a;
-  if (isSameType(a, b)) return "asNumber" in b ? b : withNullsOf(a, b);
-  if (isNumeric(a) && isNumeric(b)) return commonNumeric(a, b);
-  const kinds = [a.kind, b.kind];
-  if (kinds.includes("date") && kinds.includes("timestamp")) return timestampType;
-  if (kinds.includes("date") && kinds.includes("timestampNtz")) return timestampNtzType;
-  if (kinds.includes("timestamp") && kinds.includes("timestampNtz")) return timestampType;
+  if ((a.kind === "string") !== (b.kind === "string")) return besideString(a.kind === "string" ? b : a);
+  if (isNumeric(a) && isNumeric(b)) return widerNumber(a, b);
+  if (a.kind !== b.kind) {
+    if (!isMoment(a) || !isMoment(b)) return undefined;
+    return a.kind === "timestamp" || b.kind === "date" ? a : b;
+  }
+  if (a.kind === "interval") {
+    const units = widerUnits(unitsOf(a), unitsOf(b));
+    return { kind: "interval", ...(units && { units }) };
+  }
   if (a.kind === "array" && b.kind === "array") {
-    const element = commonType(a.element, b.element);
-    return element && { kind: "array", element, containsNull: a.containsNull || b.containsNull };
+    const element = widerType(a.element, b.element);
+    return element && arrayOf(element, a.containsNull || b.containsNull);
   }
   if (a.kind === "map" && b.kind === "map") {
-    const key = commonType(a.key, b.key);
-    const value = commonType(a.value, b.value);
-    return key && value && { kind: "map", key, value, valueContainsNull: a.valueContainsNull || b.valueContainsNull };
-  }
-  return a.kind === "struct" && b.kind === "struct" ? commonStruct(a.fields, b.fields) : undefined;
-}
-
-/** Allows NULL in each part of a result's type in which one of the values that have this type allows it. */
-export function withNullsOfValues(type: DataType, values: readonly { readonly type: DataType }[]): DataType {
-  if (type.kind !== "array" && type.kind !== "map" && type.kind !== "struct") return type;
-  return values.reduce<DataType>((all, one) => (isSameType(all, one.type) ? withNullsOf(all, one.type) : all), type);
-}
-
-/** Allows NULL in the parts of a type in which an equal type allows it. */
-function withNullsOf(a: DataType, b: DataType): DataType {
-  if (a === b) return a;
-  if (a.kind === "array" && b.kind === "array")
-    return { ...a, element: withNullsOf(a.element, b.element), containsNull: a.containsNull || b.containsNull };
-  if (a.kind === "map" && b.kind === "map") {
-    const [key, value] = [withNullsOf(a.key, b.key), withNullsOf(a.value, b.value)];
-    return { ...a, key, value, valueContainsNull: a.valueContainsNull || b.valueContainsNull };
+    const [key, value] = [widerType(a.key, b.key), widerType(a.value, b.value)];
+    return key && value && mapOf(key, value, a.valueContainsNull || b.valueContainsNull);
   }
   if (a.kind !== "struct" || b.kind !== "struct") return a;
-  const fields = a.fields.map((field, index) => {
-    const other = b.fields[index] ?? field;
-    return { ...field, type: withNullsOf(field.type, other.type), nullable: field.nullable || other.nullable };
+  const fields = a.fields.flatMap((field, index) => {
+    const other = b.fields[index];
+    const type = other && widerType(field.type, other.type);
+    return type === undefined ? [] : [{ ...field, type, nullable: field.nullable || other?.nullable === true }];
   });
-  return { ...a, fields };
+  return fields.length === Math.max(a.fields.length, b.fields.length) ? { kind: "struct", fields } : undefined;
 }
 
-function commonStruct(
-  a: Extract<DataType, { kind: "struct" }>["fields"],
-  b: Extract<DataType, { kind: "struct" }>["fields"],
-): DataType | undefined {
-  if (a.length !== b.length) return undefined;
-  const fields = a.map((field, index) => {
-    const other = b[index];
-    const type = other?.name === field.name ? commonType(field.type, other.type) : undefined;
-    return type && { name: field.name, type, nullable: field.nullable || other?.nullable === true };
-  });
-  const known = fields.filter((field) => field !== undefined);
-  return known.length === fields.length ? { kind: "struct", fields: known } : undefined;
+function besideString(other: DataType): DataType | undefined {
+  if (isNumeric(other)) return other.kind === "long" ? other : isIntegral(other) ? longType : doubleType;
+  return isNested(other) || other.kind === "interval" ? undefined : other;
 }
 
-function commonNumeric(a: DataType, b: DataType): DataType {
-  if (isIntegral(a) && isIntegral(b)) {
-    if (a.kind === b.kind) return "asNumber" in a ? a : b;
-    return integralWidth.indexOf(a.kind) >= integralWidth.indexOf(b.kind) ? a : b;
-  }
-  const decimals = [a, b].filter((type): type is DecimalType => type.kind === "decimal");
-  if (decimals.length === 0) return a.kind === "float" && b.kind === "float" ? a : doubleType;
-  if ([a, b].some(({ kind }) => kind === "float" || kind === "double")) return doubleType;
-  return widerDecimal(asDecimal(a), asDecimal(b));
+function widerNumber(a: DataType, b: DataType): DataType {
+  if (isSameType(a, b)) return "asNumber" in b || a === wholeDoubleType ? b : a;
+  if (isIntegral(a) && isIntegral(b)) return (integralBits[a.kind] ?? 0) > (integralBits[b.kind] ?? 0) ? a : b;
+  if ([a, b].every((one) => one === wholeDoubleType || isIntegral(one))) return wholeDoubleType;
+  if (!isExact(a) || !isExact(b)) return doubleType;
+  // Beyond 38 digits, Spark keeps the integral digits and drops those of the fraction.
+  const [left, right] = [asDecimal(a), asDecimal(b)];
+  const integral = Math.max(left.precision - left.scale, right.precision - right.scale);
+  const scale = Math.min(Math.max(left.scale, right.scale), decimalPrecisionMax - integral);
+  return { kind: "decimal", precision: integral + scale, scale };
+}
+
+/** Returns the units that cover both. undefined: one counts months and the other time, or one has no units. */
+export function widerUnits(a: IntervalUnits | undefined, b: IntervalUnits | undefined): IntervalUnits | undefined {
+  if (a === undefined || b === undefined || isOfMonths(a[0]) !== isOfMonths(b[0])) return undefined;
+  const used = intervalUnits.filter((unit) => a.includes(unit) || b.includes(unit));
+  return [used[0] ?? a[0], used.at(-1) ?? a[1]];
 }
 
 export function asDecimal(type: DataType): DecimalType {
   return type.kind === "decimal" ? type : decimalOfIntegral(type);
 }
 
-function widerDecimal(a: DecimalType, b: DecimalType): DecimalType {
-  const scale = Math.max(a.scale, b.scale);
-  return boundedDecimal(Math.max(a.precision - a.scale, b.precision - b.scale) + scale, scale);
+/** Returns the wider type of several values. Throws `type-mismatch` if there is none. */
+export function widerTypeOf(what: string, values: readonly { readonly type: DataType }[]): DataType {
+  return values.reduce<DataType>((common, { type }) => {
+    const wider = widerType(common, type);
+    if (wider === undefined) throw incompatible(what, [common, type]);
+    return wider;
+  }, nullType);
 }
 
-/** Returns the common type of several types. undefined: there is none. */
-export function commonTypeOf(types: readonly DataType[]): DataType | undefined {
-  let common: DataType | undefined = nullType;
-  for (const type of types) {
-    if (common === undefined) return undefined;
-    common = commonType(common, type);
+function incompatible(what: string, types: readonly DataType[]): DatasetError {
+  const texts = [...new Set(types.map(typeText))].join(" and ");
+  return new DatasetError("type-mismatch", `${what} have incompatible types: ${texts}; cast one of them`);
+}
+
+/** True if a cast keeps the kind of a value: numbers stay numbers and keep their fraction, and fields keep their names. */
+export function isRelated(from: DataType, to: DataType): boolean {
+  if (from === to || from.kind === "null" || (isMoment(from) && isMoment(to))) return true;
+  if (isNumeric(from) && isNumeric(to)) return isIntegral(to) ? isIntegral(from) : isExact(from) || !isExact(to);
+  const [parts, others] = [partTypesOf(from), partTypesOf(to)];
+  if (from.kind !== to.kind || parts.length !== others.length) return false;
+  const hasSameNames = fieldsOf(from).every(({ name }, index) => name === fieldsOf(to)[index]?.name);
+  return hasSameNames && parts.every((part, index) => isRelated(part, others[index] ?? part));
+}
+
+/** Returns the wider type if both types are related to it. The methods of frames convert no more than that. */
+export function commonType(a: DataType, b: DataType): DataType | undefined {
+  const wider = widerType(a, b);
+  return wider && isRelated(a, wider) && isRelated(b, wider) ? wider : undefined;
+}
+
+/** True if column functions allow an implicit cast of Spark. Others must be written, because they are more likely mistakes. */
+export function isPlausibleCast({ kind, type: from }: Resolved, to: DataType): boolean {
+  if (isRelated(from, to)) return true;
+  return kind === "literal" && (from.kind === "string" || (isNumeric(from) && to.kind === "string"));
+}
+
+/** Allows NULL in each part of a result's type in which one of the values that have this type allows it. */
+export function withNullsOfValues(type: DataType, values: readonly { readonly type: DataType }[]): DataType {
+  if (!isNested(type)) return type;
+  return values.reduce((all, one) => (isSameType(all, one.type) ? (widerType(all, one.type) ?? all) : all), type);
+}
+
+/** Values that must have one type, and that type. */
+export interface Meeting {
+  readonly values: readonly Resolved[];
+  readonly type: DataType;
+}
+
+/** Finds the type of values that must have one. In column functions, literals first adapt to the other values. */
+export function meet(given: readonly Resolved[], { name, origin }: CallSite): Meeting {
+  const what = `the arguments of ${name}`;
+  const values = origin === "column" ? adaptLiterals(given) : given;
+  const type = widerTypeOf(what, values);
+  if (origin !== "column") return { values, type };
+  const startsWithString = values[0]?.type.kind === "string" && values.every(({ kind }) => kind === "literal");
+  if (
+    values.every((one) => isPlausibleCast(one, type)) &&
+    !(startsWithString && isNumeric(type) && Number.isNaN(Number(literalValue(values[0]))))
+  )
+    return { values, type };
+  throw incompatible(
+    what,
+    given.map((one) => one.type),
+  );
+}
+
+/** Casts values to the type in which they {@link meet}. */
+export function widen(given: readonly Resolved[], site: CallSite): readonly Term[] {
+  const { values, type } = meet(given, site);
+  return values.map((value) => cast(value, type));
+}
+
+/** Gives literals the type of the other values, where that loses nothing. Among literals alone, the first one decides. */
+export function adaptLiterals(values: readonly Resolved[]): readonly Resolved[] {
+  const others = values.filter((one) => one.kind !== "literal" || one.value === null || one.type.kind === "date");
+  const type = others.reduce((all, one) => widerType(all, one.type) ?? all, nullType);
+  return values.map((value) => adaptLiteral(value, type.kind === "null" ? (values[0]?.type ?? type) : type));
+}
+
+/** Gives a literal another type, or for decimals the digits that it needs. Returns its argument if that would change the value. */
+export function adaptLiteral(literal: Resolved, type: DataType): Resolved {
+  const value = literalValue(literal);
+  if (typeof value === "object" && value?.tag === "timestamp" && type.kind === "date") {
+    // JavaScript has a date as an instant at midnight in UTC.
+    const micros = BigInt(value.micros);
+    return micros % microsPerDay === 0n
+      ? constant({ tag: "date", days: Number(micros / microsPerDay) }, type)
+      : literal;
   }
-  return common;
-}
-
-/** Adds a cast if the type differs. */
-export function castTo(input: Resolved, type: DataType): Resolved {
-  if (isSameType(input.type, type)) return input;
-  if (input.kind === "literal" && input.value === null) return { ...input, type };
-  return { kind: "cast", input, isTry: false, type, nullable: input.nullable };
-}
-
-/**
- * The value as another type, where Spark converts without being asked and nothing is lost: wider numbers, dates as
- * timestamps, and text where it is a literal. undefined where the caller must say `cast`.
- */
-export function implicitCast(input: Resolved, type: DataType): Resolved | undefined {
-  if (isSameType(input.type, type)) return input;
-  if (input.type.kind === "null") return castTo(input, type);
-  if (input.kind === "literal") {
-    const adapted = adaptLiteral(input, type);
-    if (adapted !== undefined) return adapted;
+  if (value === undefined || !isExact(type) || isSameType(literal.type, type)) return literal;
+  const [text, fraction] =
+    /^-?\d{1,38}(\.\d+)?$/.exec(typeof value === "string" ? value : `${integerOf(literal)}`) ?? [];
+  if (text === undefined) return literal;
+  if (type.kind === "decimal") {
+    const exact = constant({ tag: "decimal", text });
+    return asDecimal(exact.type).precision <= decimalPrecisionMax ? exact : literal;
   }
-  if (isNumeric(input.type) && (type.kind === "double" || type.kind === "float")) return castTo(input, type);
-  const common = commonType(input.type, type);
-  return common !== undefined && isSameType(common, type) ? castTo(input, type) : undefined;
-}
-
-const ranges: Readonly<Partial<Record<TypeKind, number>>> = { byte: 2 ** 7, short: 2 ** 15, int: 2 ** 31 };
-
-/** Gives a literal the type of its neighbour. undefined: the literal would lose its value. */
-export function adaptLiteral(literal: Resolved, type: DataType): Resolved | undefined {
-  if (literal.kind !== "literal") return undefined;
-  const { value } = literal;
-  if (typeof value === "number" && Number.isInteger(value)) {
-    const limit = ranges[type.kind];
-    if (type.kind === "long" || (limit !== undefined && value >= -limit && value < limit)) return { ...literal, type };
-    if (type.kind === "decimal") {
-      const digits = Math.max(1, String(Math.abs(value)).length);
-      return { ...literal, type: { kind: "decimal", precision: digits, scale: 0 } };
-    }
-  }
-  if (typeof value === "number" && type.kind === "double") return { ...literal, type };
-  const isText = typeof value === "string";
-  const takesText: readonly TypeKind[] = [
-    "date",
-    "timestamp",
-    "timestampNtz",
-    "boolean",
-    "decimal",
-    "double",
-    "long",
-    "int",
-  ];
-  if (isText && takesText.includes(type.kind)) return castTo(literal, type);
-  if (typeof value === "object" && value?.tag === "timestamp" && type.kind === "date") return dateOf(literal, type);
-  if (typeof value !== "object" || value?.tag !== "bigint" || !isWide(type)) return undefined;
-  const precision = value.text.replace("-", "").length;
-  const isTooLong = type.kind === "decimal" && precision > type.precision - type.scale;
-  return castTo(literal, isTooLong ? { kind: "decimal", precision, scale: 0 } : type);
-}
-
-/** True for types that can hold a 64-bit integer, if only approximately. */
-function isWide({ kind }: DataType): boolean {
-  return kind === "long" || kind === "decimal" || kind === "double";
-}
-
-/** Converts an instant at midnight in UTC to a date. undefined: it is another time of day. */
-function dateOf(literal: Resolved, type: DataType): Resolved | undefined {
-  if (literal.kind !== "literal" || typeof literal.value !== "object" || literal.value?.tag !== "timestamp")
-    return undefined;
-  const micros = BigInt(literal.value.micros);
-  if (micros % microsPerDay !== 0n) return undefined;
-  return { ...literal, type, value: { tag: "date", days: Number(micros / microsPerDay) } };
+  // A bigint stays 64 bits wide, because rows would otherwise have a number.
+  if (fraction !== undefined || typeof value === "object") return literal;
+  if (BigInt.asIntN(integralBits[type.kind] ?? 0, BigInt(text)) !== BigInt(text)) return literal;
+  return constant(Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text), type);
 }

@@ -75,6 +75,9 @@ export const timestampType: DataType = simple("timestamp");
 export const timestampNtzType: DataType = simple("timestampNtz");
 export const intervalType: DataType = simple("interval");
 
+/** The type of inferred doubles that are all integers. Only its identity tells it apart, so that schemas show a plain double. */
+export const wholeDoubleType: DataType = simple("double");
+
 export const decimalPrecisionMax = 38;
 
 /** Returns a decimal type of at most 38 digits. Too many digits are cut after the point, down to 6 of them. */
@@ -115,6 +118,35 @@ export function isIntegral({ kind }: DataType): boolean {
 
 export function isNumeric(type: DataType): boolean {
   return isIntegral(type) || type.kind === "decimal" || type.kind === "float" || type.kind === "double";
+}
+
+/** True for integers and decimals. */
+export function isExact(type: DataType): boolean {
+  return isIntegral(type) || type.kind === "decimal";
+}
+
+/** True for dates and timestamps. */
+export function isMoment({ kind }: DataType): boolean {
+  return kind === "date" || kind === "timestamp" || kind === "timestampNtz";
+}
+
+export function isNested({ kind }: DataType): boolean {
+  return kind === "array" || kind === "map" || kind === "struct";
+}
+
+export function fieldsOf(type: DataType): Schema {
+  return type.kind === "struct" ? type.fields : [];
+}
+
+/** Returns the type of the elements, those of the keys and the values, or those of the fields. */
+export function partTypesOf(type: DataType): readonly DataType[] {
+  if (type.kind === "array") return [type.element];
+  return type.kind === "map" ? [type.key, type.value] : fieldsOf(type).map((field) => field.type);
+}
+
+/** True if the type or any part of it fulfils a condition. */
+export function someType(type: DataType, test: (one: DataType) => boolean): boolean {
+  return test(type) || partTypesOf(type).some((part) => someType(part, test));
 }
 
 /** Returns the smallest decimal type that holds all values of an integral type. */

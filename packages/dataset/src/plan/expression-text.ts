@@ -42,7 +42,7 @@ function sortKeyText(key: SortKeyExpression): string {
   return `${expressionText(key.input)} ${key.direction} nulls ${key.nulls}`;
 }
 
-const symbols: Readonly<Record<string, string>> = {
+export const operatorSymbols: Readonly<Record<string, string>> = {
   add: "+",
   subtract: "-",
   multiply: "*",
@@ -60,7 +60,7 @@ const symbols: Readonly<Record<string, string>> = {
 };
 
 export function callText(name: string, args: readonly string[], isDistinct: boolean = false): string {
-  const symbol = symbols[name];
+  const symbol = operatorSymbols[name];
   if (symbol !== undefined && args.length === 2) return `(${args[0]} ${symbol} ${args[1]})`;
   if (name === "not") return `(not ${args[0]})`;
   if (name === "isnull") return `(${args[0]} is null)`;

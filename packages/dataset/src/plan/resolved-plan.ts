@@ -30,6 +30,8 @@ export type ResolvedShape =
   | { readonly kind: "lambda"; readonly parameters: readonly string[]; readonly body: Resolved }
   | { readonly kind: "lambdaVariable"; readonly name: string };
 
+export type ResolvedCall = Extract<Resolved, { kind: "call" }>;
+
 export interface ResolvedBranch {
   readonly when: Resolved;
   readonly value: Resolved;

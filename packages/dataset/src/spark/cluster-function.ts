@@ -1,7 +1,8 @@
-import { createColumn, isColumn, literalOf, toExpression } from "../frame/columns/column-handle.ts";
+import { createColumn } from "../frame/columns/column-handle.ts";
 import type { Column } from "../frame/columns/column.ts";
-import type { AnyType, Args } from "../frame/functions/udf.ts";
 import { dataTypeOf, type Type } from "../frame/columns/schema.ts";
+import { userArguments } from "../frame/functions/string-arguments.ts";
+import type { AnyType, Args } from "../frame/functions/udf.ts";
 
 /** Functions of the cluster. */
 export interface ClusterFunctions {
@@ -20,13 +21,5 @@ export const clusterFunction: ClusterFunctions["function"] = (name, params, resu
   const types = params.map((type) => dataTypeOf(type, "spark.function"));
   const signature = { id: name, name, params: types, result: dataTypeOf(result, "spark.function") };
   const named = { kind: "literal", value: JSON.stringify(signature) } as const;
-  return (...args) => {
-    const values = (args as readonly unknown[]).map((arg, index) => {
-      const type = types[index];
-      return isColumn(arg) || type === undefined
-        ? toExpression(arg)
-        : ({ kind: "literal", value: literalOf(arg), type } as const);
-    });
-    return createColumn({ kind: "call", name: "engine_call", args: [named, ...values] });
-  };
+  return (...args) => createColumn({ kind: "call", name: "engine_call", args: [named, ...userArguments(types, args)] });
 };

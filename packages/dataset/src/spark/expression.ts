@@ -1,13 +1,11 @@
-import { DatasetError } from "../base/dataset-error.ts";
-import type { WindowBound } from "../plan/expression.ts";
-import { doubleType, intervalType, intType, timestampNtzType, type DataType } from "../plan/data-type.ts";
-import { spanOf } from "../plan/parse/interval-literal.ts";
-import { functionOf } from "../plan/functions/catalogue.ts";
-import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../plan/resolved-plan.ts";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { attribute, call, cast, integer, literal, nullOf, type ExpressionInit } from "./expression-message.ts";
-import { aggregateCall, sparkCall, when, type SparkCall } from "./function-calls.ts";
-import { schemaJson } from "./spark-type.ts";
+import { DatasetError } from "../base/dataset-error.ts";
+import { doubleType, intervalType, intType, timestampNtzType, type DataType } from "../plan/data-type.ts";
+import type { WindowBound } from "../plan/expression.ts";
+import { spanOf } from "../plan/parse/interval-literal.ts";
+import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../plan/resolved-plan.ts";
+import { attribute, call, cast, literal, nullOf, type ExpressionInit } from "./expression-message.ts";
+import { sparkCall, when } from "./function-calls.ts";
 import {
   Expression_SortOrder_NullOrdering as NullOrdering,
   Expression_SortOrder_SortDirection as SortDirection,
@@ -41,7 +39,7 @@ export function compileExpression(expression: Resolved, scope: NameScope): Expre
     case "cast":
       return cast(compile(expression.input), expression.type, expression.isTry);
     case "call":
-      return compileCall(expression, scope);
+      return sparkCall(expression, compile);
     case "case": {
       const branches = expression.branches.flatMap((branch) => [compile(branch.when), compile(branch.value)]);
       return when(...branches, ...(expression.otherwise === undefined ? [] : [compile(expression.otherwise)]));
@@ -69,27 +67,6 @@ function nameOf(column: Extract<Resolved, { kind: "column" }>, scope: NameScope)
   const name = at?.columns[column.index];
   if (name !== undefined) return name;
   throw new DatasetError("invalid-plan", `column ${column.name} not found in this query or an enclosing query`);
-}
-
-function compileCall(expression: Extract<Resolved, { kind: "call" }>, scope: NameScope): ExpressionInit {
-  const { name, args, type, isDistinct } = expression;
-  if (name === "from_json") return fromJson(expression, scope);
-  const parts: SparkCall = { args: args.map((arg) => compileExpression(arg, scope)), given: args, type };
-  if (functionOf(name)?.kind !== "aggregate") return sparkCall(name, parts);
-  const filter = expression.filter === undefined ? undefined : compileExpression(expression.filter, scope);
-  const made = aggregateCall(name, parts, { filter, isDistinct });
-  // A cell of a pivot without rows is NULL, even for aggregates that never are.
-  const isPivotCell = filter !== undefined && expression.nullable && functionOf(name)?.nullable(args) === false;
-  return isPivotCell ? when(call(">", call("count", when(filter, integer(1))), integer(0)), made) : made;
-}
-
-function fromJson({ args, type }: Extract<Resolved, { kind: "call" }>, scope: NameScope): ExpressionInit {
-  const [value] = args;
-  if (value === undefined) return nullOf(type);
-  const schema = schemaJson([{ name: "value", type, nullable: true }]);
-  const wanted = (JSON.parse(schema) as { readonly fields: readonly [{ readonly type: unknown }] }).fields[0].type;
-  const text = literal(typeof wanted === "string" ? wanted : JSON.stringify(wanted), { kind: "string" });
-  return call("from_json", compileExpression(value, scope), text);
 }
 
 /**

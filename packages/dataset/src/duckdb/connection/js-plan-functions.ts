@@ -1,6 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { jsFunctionOf, type JsFunction } from "../../frame/session/js-functions.ts";
-import { signatureOf } from "../../plan/functions/js-call.ts";
+import { signatureOf } from "../../plan/functions/user-functions.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { childrenOf } from "../../plan/walk-expression.ts";
 import { expressionsOf, walkPlan } from "../../plan/walk-plan.ts";

@@ -3,7 +3,7 @@ import { runNativeSync } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
 import type { RowsInMemory } from "../../frame/session/frame-engine.ts";
 import type { JsFunction } from "../../frame/session/js-functions.ts";
-import type { JsSignature } from "../../plan/functions/js-call.ts";
+import type { JsSignature } from "../../plan/functions/user-functions.ts";
 import { builtInsOf, createBuiltIn } from "../functions/built-in-functions.ts";
 import { scalarFunction } from "../functions/js-scalar.ts";
 import { createLocalRowsFunction } from "../values/local-rows.ts";

@@ -4,7 +4,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { JsFunction } from "../../frame/session/js-functions.ts";
 import { fitsType } from "../../frame/rows/rows-in-memory.ts";
 import { typeText } from "../../plan/data-type.ts";
-import type { JsSignature } from "../../plan/functions/js-call.ts";
+import type { JsSignature } from "../../plan/functions/user-functions.ts";
 import { shorten } from "../../base/shorten.ts";
 import { writerOf } from "../values/local-rows.ts";
 import { toEngineType } from "../values/to-engine-type.ts";

@@ -1,8 +1,11 @@
+import { joinConditions } from "../../plan/analyze/resolve-call.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
-import { isNumbered } from "../../plan/physical/other-rows.ts";
+import { functionOf } from "../../plan/functions/registry.ts";
+import { isNondeterministic, isNumbered } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { joinConditions } from "../../plan/sql/expressions/build.ts";
-import { conjunctsOf, mapExpression, someExpression } from "../../plan/walk-expression.ts";
+import { isPlain } from "../../plan/rules/merge-projects.ts";
+import { holdsAggregate } from "../../plan/sql/resolved-expressions.ts";
+import { conjunctsOf, mapChildren, mapExpression, someExpression } from "../../plan/walk-expression.ts";
 
 interface ColumnsBelow {
   /** Adds a column to the input, and returns a reference to it. */
@@ -41,4 +44,28 @@ export function withNumbersBelow(plan: Filter): Pick<Filter, "input" | "predicat
     isNumbered(one) ? below.add(one) : one,
   );
   return { input: below.input(), predicate };
+}
+
+/**
+ * Moves the parts of aggregates and windows that the engine cannot compute in place into a projection below: nondeterministic
+ * arguments, which their SQL may repeat, and computed keys, which it rejects if they can raise an error.
+ */
+export function withOperandsBelow<P extends Extract<ResolvedPlan, { kind: "project" | "aggregate" }>>(plan: P): P {
+  const below = columnsBelow(plan.input);
+  const moved = new Map<Resolved, Resolved>();
+  const move = (part: Resolved): Resolved => {
+    if (holdsAggregate(part)) return part;
+    if (!moved.has(part)) moved.set(part, below.add(part));
+    return moved.get(part) ?? part;
+  };
+  const change = (one: Resolved): Resolved => {
+    const kind = one.kind === "call" ? functionOf(one.name)?.kind : undefined;
+    if (kind === "aggregate" || kind === "window")
+      return mapChildren(one, (arg) => (someExpression(arg, isNondeterministic) ? move(arg) : change(arg)));
+    if (one.kind !== "window" || plan.kind === "aggregate") return mapChildren(one, change);
+    return mapChildren(one, (part) => (part === one.input ? change(part) : isPlain(part) ? part : move(part)));
+  };
+  const changed =
+    plan.kind === "project" ? { columns: plan.columns.map(change) } : { aggregates: plan.aggregates.map(change) };
+  return moved.size === 0 ? plan : { ...plan, ...changed, input: below.input() };
 }

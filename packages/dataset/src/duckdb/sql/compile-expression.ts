@@ -1,16 +1,16 @@
-import { isEscaping } from "../../plan/physical/correlation.ts";
-import type { LiteralValue, WindowBound } from "../../plan/expression.ts";
-import { spanOf } from "../../plan/parse/interval-literal.ts";
-import { longArithmetic } from "../../plan/functions/decimal-sql.ts";
-import { functionOf } from "../../plan/functions/catalogue.ts";
-import type { SqlArgument } from "../../plan/functions/function-row.ts";
-import { orderKey } from "../../plan/functions/nested-order.ts";
-import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 import { asDecimal } from "../../plan/coercion.ts";
 import { decimalPrecisionMax, type DataType } from "../../plan/data-type.ts";
-import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../../plan/resolved-plan.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
+import type { LiteralValue, WindowBound } from "../../plan/expression.ts";
 import { compileCast } from "../../plan/functions/compile-cast.ts";
+import { longArithmetic } from "../../plan/functions/decimal-sql.ts";
+import { fill, type SqlArgument } from "../../plan/functions/function-entry.ts";
+import { orderKey } from "../../plan/functions/nested-order.ts";
+import { functionOf } from "../../plan/functions/registry.ts";
+import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
+import { spanOf } from "../../plan/parse/interval-literal.ts";
+import { isEscaping } from "../../plan/physical/correlation.ts";
+import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../../plan/resolved-plan.ts";
 import { drawsAgain, needsVariable, variableAt, withVariables } from "./evaluate-once.ts";
 
 /** The SQL names that an expression can use: columns of the input, and of the queries around it. */
@@ -124,11 +124,11 @@ function compileCastable(value: Resolved, scope: ExpressionScope): string {
 }
 
 function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: ExpressionScope, over: string): string {
-  const row = functionOf(call.name);
+  const entry = functionOf(call.name);
   const values = new Map<number, string>();
   const sqlOf = (arg: Resolved, index: number): string => {
     const sql = neverCasting.has(call.name) ? compileExpression(arg, scope) : compileCastable(arg, scope);
-    if (row?.kind !== "scalar" || !needsVariable(arg, call)) return sql;
+    if (entry?.kind !== "scalar" || !needsVariable(arg, call)) return sql;
     values.set(index, sql);
     return variableAt(index);
   };
@@ -139,15 +139,17 @@ function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: Expressio
     ...(arg.kind === "literal" ? { literal: arg.value } : {}),
     ...(arg.kind === "lambda" ? { body: bodyOf(arg, scope), variable: variableIn(scope) } : {}),
   }));
-  if (row === undefined)
+  if (entry?.sql === undefined)
     throw new DatasetError("unknown-function", `the embedded engine does not support the function ${call.name}`);
   const long = scope.isWide ? longDecimals(call, args) : undefined;
   if (long !== undefined) return withVariables(values, long);
   const filter = call.filter === undefined ? "" : ` FILTER (WHERE ${compileExpression(call.filter, scope)})`;
-  const sql = row.sql(scope.isWide ? widen(call, args) : args, call.type, `${filter}${over}`);
+  if (entry.window !== undefined && over !== "" && filter === "" && !call.isDistinct)
+    return fill(entry.window, args, over);
+  const sql = entry.sql(scope.isWide ? widen(call, args) : args, call.type, `${filter}${over}`);
   // A pivot cell without rows is NULL: see onlyWhere.
   const isPivotCell =
-    call.filter !== undefined && call.nullable && row.kind === "aggregate" && !row.nullable(call.args);
+    call.filter !== undefined && call.nullable && entry.kind === "aggregate" && !entry.nullable(call.args);
   return isPivotCell ? `CASE WHEN count(*)${filter} > 0 THEN ${sql} END` : withVariables(values, sql);
 }
 

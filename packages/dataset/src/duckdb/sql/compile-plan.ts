@@ -1,9 +1,9 @@
-import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { sqlName, sqlType } from "../../plan/functions/sql-type.ts";
 import { isNumbered } from "../../plan/physical/other-rows.ts";
+import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { conjunctsOf, someExpression } from "../../plan/walk-expression.ts";
 import { isUnionAll, type SetOperation } from "../../plan/walk-plan.ts";
-import { columnsBelow, withNumbersBelow } from "./columns-below.ts";
+import { columnsBelow, withNumbersBelow, withOperandsBelow } from "./columns-below.ts";
 import {
   asPredicate,
   compileExpression,
@@ -13,7 +13,6 @@ import {
 } from "./compile-expression.ts";
 import { drawsAgain } from "./evaluate-once.ts";
 import { repeatedPlans } from "./repeated-plans.ts";
-import { withPlainWindowKeys } from "./window-keys.ts";
 
 /** Compiles the leaves of a plan. The compiler itself knows neither files nor rows in memory. */
 export interface LeafCompiler {
@@ -105,11 +104,11 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
       case "sql":
         return named(typedSql(plan, sqlText(plan, outer)), plan.schema.length);
       case "project":
-        return project(withPlainWindowKeys(plan), outer);
+        return project(withOperandsBelow(plan), outer);
       case "filter":
         return filter(plan, outer);
       case "aggregate":
-        return aggregate(plan, outer);
+        return aggregate(withOperandsBelow(plan), outer);
       case "sort": {
         const input = base(plan.input, outer);
         const scope = scopeOf(input, outer);

@@ -1,6 +1,6 @@
 /** The SQL of a function may repeat an argument or put it into a lambda. A random value would be drawn again, and a subquery rejected. */
-import type { DataType } from "../../plan/data-type.ts";
-import { isNumbered, isRandomCall } from "../../plan/physical/other-rows.ts";
+import { isNested } from "../../plan/data-type.ts";
+import { volatilityOf } from "../../plan/functions/registry.ts";
 import type { Resolved } from "../../plan/resolved-plan.ts";
 import { holdsSubquery } from "../../plan/rules/merge-projects.ts";
 import { childrenOf } from "../../plan/walk-expression.ts";
@@ -18,8 +18,7 @@ const drawing = new WeakMap<Resolved, boolean>();
 export function drawsAgain(expression: Resolved): boolean {
   if (expression.kind === "column" || expression.kind === "literal") return false;
   const draws =
-    drawing.get(expression) ??
-    ((isRandomCall(expression) && !isNumbered(expression)) || childrenOf(expression).some(drawsAgain));
+    drawing.get(expression) ?? (volatilityOf(expression) === "random" || childrenOf(expression).some(drawsAgain));
   drawing.set(expression, draws);
   return draws;
 }
@@ -30,10 +29,6 @@ export function needsVariable(arg: Resolved, { name, args, type }: Extract<Resol
   const hasParts = isNested(type) || args.some((one) => isNested(one.type));
   if (operators.has(name) && !hasParts && type.kind !== "decimal") return false;
   return drawsAgain(arg) || ((hasParts || args.some(drawsAgain)) && holdsSubquery(arg));
-}
-
-function isNested({ kind }: DataType): boolean {
-  return kind === "array" || kind === "map" || kind === "struct";
 }
 
 /** Returns the SQL that stands for a value in the body of `withVariables`. */

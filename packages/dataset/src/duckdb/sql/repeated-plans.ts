@@ -2,7 +2,7 @@ import { commonType } from "../../plan/coercion.ts";
 import { isIntegral, isSameType, type DataType } from "../../plan/data-type.ts";
 import type { LiteralValue } from "../../plan/expression.ts";
 import { isEscaping } from "../../plan/physical/correlation.ts";
-import { isNondeterministic, isRandomCall } from "../../plan/physical/other-rows.ts";
+import { isNondeterministic } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { rowsMaxOf } from "../../plan/row-bound.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
@@ -105,7 +105,6 @@ function numberPlans(partsFirst: readonly ResolvedPlan[]): ReadonlyMap<ResolvedP
 
 /** The engine's SQL and JavaScript functions may be random. */
 function mayVary(plan: ResolvedPlan): boolean {
-  const varies = (one: Resolved): boolean =>
-    isNondeterministic(one) || isRandomCall(one) || (one.kind === "call" && one.name === "js_call");
+  const varies = (one: Resolved): boolean => isNondeterministic(one) || (one.kind === "call" && one.name === "js_call");
   return plan.kind === "sql" || expressionsOf(plan).some((expression) => someExpression(expression, varies));
 }

@@ -1,8 +1,10 @@
-import { operators } from "../../plan/functions/operators.ts";
+import { arithmeticFunctions } from "../../plan/functions/arithmetic.ts";
+import { predicates } from "../../plan/functions/predicates.ts";
+import { timeArithmetic } from "../../plan/functions/time-arithmetic.ts";
+import type { Branch } from "../../plan/physical/physical-plan.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { someExpression } from "../../plan/walk-expression.ts";
 import { parquetOf, writePieces, type Piece } from "./parquet-pieces.ts";
-import type { Branch } from "../../plan/physical/physical-plan.ts";
 
 /**
  * A slice as the query that computes it. Its reader scans the source again and keeps its own rows, because moving a row to another
@@ -59,7 +61,9 @@ function isCheap(plan: ResolvedPlan): boolean {
   return plan.kind === "project" && !plan.columns.some((one) => someExpression(one, isCostly)) && isCheap(plan.input);
 }
 
-const cheapCalls: ReadonlySet<string> = new Set(operators.map(({ name }) => name));
+const cheapCalls: ReadonlySet<string> = new Set(
+  [...arithmeticFunctions, ...predicates, ...timeArithmetic].flatMap(({ name }) => name.split(" ")),
+);
 
 function isCostly(one: Resolved): boolean {
   switch (one.kind) {

@@ -5,7 +5,7 @@ import type { SentCode } from "../tables/store-code.ts";
 import type { StoredLeaf } from "../stored/stored-rows-sql.ts";
 import type { TaskOptions } from "./engine-options.ts";
 import type { RemotePart } from "./remote-part.ts";
-import type { JsSignature } from "../../plan/functions/js-call.ts";
+import type { JsSignature } from "../../plan/functions/user-functions.ts";
 
 /** The program of the tasks of one stage: plain data from the driver. Its texts are SQL. */
 export interface FragmentProgram extends TaskOptions {

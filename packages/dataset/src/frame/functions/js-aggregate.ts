@@ -1,11 +1,13 @@
-import type { Column } from "../columns/column.ts";
+import { checkFunction } from "../../base/check-argument.ts";
+import { nullType } from "../../plan/data-type.ts";
+import { createColumn } from "../columns/column-handle.ts";
 import type { Plain, Valued } from "../columns/column-types.ts";
+import type { Column } from "../columns/column.ts";
 import { t, type Type } from "../columns/schema.ts";
 import { inline } from "./collection-functions.ts";
 import { call } from "./core-functions.ts";
-import { createColumn, toExpression } from "../columns/column-handle.ts";
-import { udf, type Args, type AnyType, type Values } from "./udf.ts";
-import { checkFunction } from "../../base/check-argument.ts";
+import { userArguments } from "./string-arguments.ts";
+import { udf, type AnyType, type Args, type Values } from "./udf.ts";
 
 /** Functions that combine the rows of a group into one value. */
 export interface JsAggregator<P extends readonly AnyType[], A, R> {
@@ -55,14 +57,10 @@ export function udaf<const P extends readonly AnyType[], A, R>(
     return finish(sum);
   });
   return (...args) => {
-    const parts = args.flatMap((arg: unknown, index) => [
+    const types = params.map(({ dataType }) => dataType);
+    const parts = userArguments(types, args).flatMap((input, index) => [
       names[index],
-      createColumn({
-        kind: "cast",
-        input: toExpression(arg),
-        type: params[index]?.dataType ?? { kind: "null" },
-        isTry: false,
-      }),
+      createColumn({ kind: "cast", input, type: types[index] ?? nullType, isTry: false }),
     ]);
     const rows = call("collect_list", call("named_struct", ...(parts as never[])));
     return over(rows as never);

@@ -1,33 +1,35 @@
+import type { DataType } from "../../plan/data-type.ts";
 import type { Expression, StringRole } from "../../plan/expression.ts";
-import { functionOf } from "../../plan/functions/catalogue.ts";
-import { parameterAt } from "../../plan/functions/function-row.ts";
+import { parameterAt, type FunctionEntry } from "../../plan/functions/function-entry.ts";
+import { functionOf } from "../../plan/functions/registry.ts";
+import { userParameters } from "../../plan/functions/user-functions.ts";
 import { createColumn, isColumn, toExpression } from "../columns/column-handle.ts";
 import type { Column } from "../columns/column.ts";
 
-/** Functions that take values of any type, and whose first arguments are columns: how many. */
-const leadingColumns: Readonly<Record<string, number>> = {
-  array_repeat: 1,
-  greatest: 1,
-  least: 1,
-  nullif: 1,
-  reverse: 1,
-  sequence: 2,
-};
-
 /** Calls a function as `call` does, but a string names a column wherever it is no documented value. */
 export function callWithNames<V>(name: string, ...args: readonly unknown[]): Column<V> {
+  return createColumn({ kind: "call", name, args: argumentsOf(functionOf(name) ?? { name, params: [] }, args) });
+}
+
+/** Converts the arguments of a user's function, whose strings follow the same rules. */
+export function userArguments(types: readonly DataType[], args: readonly unknown[]): Expression[] {
+  return argumentsOf({ name: "udf", params: userParameters(types) }, args);
+}
+
+type Signature = Pick<FunctionEntry, "name" | "params" | "columnCount">;
+
+function argumentsOf(signature: Signature, args: readonly unknown[]): Expression[] {
   const hasColumn = args.some(isColumn);
-  const roles = args.map((arg, index) => (typeof arg === "string" ? roleOf(name, args, index) : undefined));
+  const roles = args.map((arg, index) => (typeof arg === "string" ? roleOf(signature, args, index) : undefined));
   const isConstant = !hasColumn && roles.every((role) => role === undefined || role === "value");
   const hasLit = args.some((arg) => isColumn(arg) && toExpression(arg).kind === "literal");
-  const expressions = args.map((arg, index): Expression => {
+  return args.map((arg, index): Expression => {
     const role = roles[index];
     // A constant after a column is usual. It is more likely a name in front, among constants alone, or if others are marked by lit.
     const mayBeName = isConstant || hasLit || index === 0;
     if (role === undefined || (role === "value" && !mayBeName)) return toExpression(arg);
     return stringWithRole(arg as string, role);
   });
-  return createColumn({ kind: "call", name, args: expressions });
 }
 
 /** Converts an argument that is a column or its name. */
@@ -46,9 +48,10 @@ function stringWithRole(string: string, role: StringRole): Expression {
     : { kind: "column", path: [string], role };
 }
 
-function roleOf(name: string, args: readonly unknown[], index: number): StringRole {
-  if (index < (leadingColumns[name] ?? 0)) return "nameOrWarning";
+function roleOf({ name, params, columnCount = 0 }: Signature, args: readonly unknown[], index: number): StringRole {
+  if (index < columnCount) return "nameOrWarning";
   if (name === "greatest" || name === "least") return typeof args[0] === "string" ? "nameOrWarning" : "valueIfString";
-  const accepts = parameterAt(functionOf(name)?.params ?? [], index)?.accepts ?? ["any"];
-  return accepts.some((one) => ["string", "text", "any", "same"].includes(one)) ? "value" : "name";
+  const accepts = parameterAt(params, index)?.accepts ?? ["any"];
+  if (accepts[0] === "int" || accepts[0] === "numeric") return "name";
+  return accepts.some((one) => ["string", "any", "same"].includes(one)) ? "value" : "name";
 }

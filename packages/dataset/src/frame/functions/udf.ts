@@ -1,16 +1,17 @@
 import { randomUUID } from "node:crypto";
 import { checkFunction } from "../../base/check-argument.ts";
-import type { ColumnBatch } from "../../plan/column-batch.ts";
-import type { JsSignature } from "../../plan/functions/js-call.ts";
-import type { Expression } from "../../plan/expression.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import { createColumn, isColumn, literalOf, toExpression } from "../columns/column-handle.ts";
-import type { Column } from "../columns/column.ts";
+import type { ColumnBatch } from "../../plan/column-batch.ts";
+import type { Expression } from "../../plan/expression.ts";
+import type { JsSignature } from "../../plan/functions/user-functions.ts";
+import { createColumn } from "../columns/column-handle.ts";
 import type { Plain, Valued } from "../columns/column-types.ts";
-import { registerJsFunction, type JsFunction } from "../session/js-functions.ts";
+import type { Column } from "../columns/column.ts";
 import type { Type } from "../columns/schema.ts";
+import { registerJsFunction, type JsFunction } from "../session/js-functions.ts";
 import type { Like } from "./signature.ts";
+import { userArguments } from "./string-arguments.ts";
 
 export type AnyType = Type<unknown>;
 export type Values<P extends readonly AnyType[]> = {
@@ -70,15 +71,8 @@ function callerOf<R>(
   registerJsFunction(made);
   const named: Expression = Object.freeze({ kind: "literal", value: JSON.stringify(signature) });
   held.set(named, made);
-  return (...args) => {
-    const values = args.map((arg: unknown, index) => {
-      const type = signature.params[index];
-      return isColumn(arg) || type === undefined
-        ? toExpression(arg)
-        : ({ kind: "literal", value: literalOf(arg), type } as const);
-    });
-    return createColumn<R | null>({ kind: "call", name: "js_call", args: [named, ...values] });
-  };
+  return (...args) =>
+    createColumn<R | null>({ kind: "call", name: "js_call", args: [named, ...userArguments(signature.params, args)] });
 }
 
 /** The literal in the plan keeps the function alive. */

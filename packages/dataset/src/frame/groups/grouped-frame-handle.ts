@@ -1,7 +1,7 @@
 import { warnOfSurplusArguments } from "../../base/surplus-arguments.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Expression, LiteralValue } from "../../plan/expression.ts";
-import { functionOf } from "../../plan/functions/catalogue.ts";
+import { functionOf } from "../../plan/functions/registry.ts";
 import type { AggregateNode, PlanNode, PlanShape } from "../../plan/plan-node.ts";
 import { shorten } from "../../base/shorten.ts";
 import { literalOf } from "../columns/column-handle.ts";

@@ -1,17 +1,19 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { isAfterMonthEnd } from "../../base/month-end.ts";
+import { shorten } from "../../base/shorten.ts";
 import { commonType } from "../../plan/coercion.ts";
 import {
   arrayOf,
+  doubleType,
   mapOf,
   nullType,
   stringType,
   typeText,
+  wholeDoubleType,
   type DataType,
   type Field,
   type Schema,
 } from "../../plan/data-type.ts";
-import { isAfterMonthEnd } from "../../base/month-end.ts";
-import { shorten } from "../../base/shorten.ts";
 import type { RowsInMemory } from "../session/frame-engine.ts";
 import { isDecimal, isInterval, isTimestamp } from "./values.ts";
 
@@ -90,7 +92,7 @@ function typeOfValue(value: unknown, name: string): DataType {
     case "string":
       return { kind: typeof value === "string" ? "string" : "boolean" };
     case "number":
-      return { kind: "double" };
+      return Number.isInteger(value) ? wholeDoubleType : doubleType;
     case "bigint":
       return { kind: "long" };
     case "undefined":

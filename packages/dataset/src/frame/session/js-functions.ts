@@ -1,4 +1,4 @@
-import type { JsSignature } from "../../plan/functions/js-call.ts";
+import type { JsSignature } from "../../plan/functions/user-functions.ts";
 
 export interface JsFunction {
   readonly signature: JsSignature;

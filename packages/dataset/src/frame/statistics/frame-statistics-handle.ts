@@ -39,7 +39,7 @@ export function createFrameStatistics(frame: unknown): unknown {
     (await measured.agg(() => ({ value: column })).first(options))?.["value"] ?? null;
   return {
     corr: (a: string, b: string, options?: QueryOptions) =>
-      one(call("corr", asDouble(a), asDouble(b)), checkQueryOptions("corr", options)),
+      one(call("corr_or_nan", asDouble(a), asDouble(b)), checkQueryOptions("corr", options)),
     cov: (a: string, b: string, options?: QueryOptions) =>
       one(call("covar_samp", asDouble(a), asDouble(b)), checkQueryOptions("cov", options)),
     async approxQuantile(name: string, shares: readonly number[], options?: QueryOptions): Promise<number[]> {

@@ -1,20 +1,21 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { adaptLiteral } from "../coercion.ts";
+import { checkDistinct, nameOf } from "../column-names.ts";
+import { isNumeric, type Field, type Schema } from "../data-type.ts";
+import { literalText } from "../expression-text.ts";
+import type { LiteralValue } from "../expression.ts";
+import { functionOf } from "../functions/registry.ts";
+import { constant } from "../functions/term.ts";
+import type { AggregateNode } from "../plan-node.ts";
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { childrenOf, mapChildren, someExpression } from "../walk-expression.ts";
 import { originOf, shortestNames, type Selection } from "./aliases.ts";
 import { analyzeExpression } from "./analyze-expression.ts";
 import { analyzeGenerator, singleColumnOf } from "./analyze-generator.ts";
 import type { PlanAnalysis } from "./analyze-plan.ts";
-import { checkDistinct, nameOf } from "../column-names.ts";
-import { implicitCast } from "../coercion.ts";
-import { booleanType, type Field, type Schema } from "../data-type.ts";
-import { literalText } from "../expression-text.ts";
-import type { LiteralValue } from "../expression.ts";
-import { functionOf } from "../functions/catalogue.ts";
-import { sessionOfRow } from "../functions/date-functions.ts";
-import type { AggregateNode } from "../plan-node.ts";
-import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { callWith } from "./resolve-call.ts";
+import { callWith, castTo } from "./resolve-call.ts";
+import { mapAggregates } from "./resolve-window.ts";
 import { columnAt } from "./scope.ts";
-import { mapExpression, someExpression } from "../walk-expression.ts";
 
 export function analyzeAggregate(plan: AggregateNode, analysis: PlanAnalysis): ResolvedPlan {
   const rows = analysis.analyze(plan.input);
@@ -34,7 +35,7 @@ export function analyzeAggregate(plan: AggregateNode, analysis: PlanAnalysis): R
   if (session !== -1) checkSession(plan, keys);
   if (plan.pivot === undefined) {
     const names = [...keyNames, ...aggregateNames];
-    const ofRows = keys.map((key) => (isSession(key) ? { ...key, name: sessionOfRow.name } : key));
+    const ofRows = keys.map((key) => (isSession(key) ? { ...key, name: "session_of_row" } : key));
     const grouped = aggregateOf(input, { keys: ofRows, aggregates, names, groupingSets: plan.groupingSets });
     const schema = grouped.schema.map((field, index) => {
       const origin = keys[index] && originOf(input.schema, keys[index], field.name);
@@ -48,7 +49,7 @@ export function analyzeAggregate(plan: AggregateNode, analysis: PlanAnalysis): R
     .map((value) => asValueOf(by, value))
     .flatMap((value) =>
       aggregates.map((one, index): readonly [Resolved, string] => [
-        onlyWhere(one, isValue(by, value)),
+        onlyWhere(one, isValue(by, value), hasPlainCells(aggregates)),
         pivotName(value, aggregates.length === 1 ? undefined : aggregateNames[index]),
       ]),
     );
@@ -91,38 +92,26 @@ function asValueOf({ type }: Resolved, value: LiteralValue): LiteralValue {
 }
 
 function isValue(by: Resolved, value: LiteralValue): Resolved {
-  const literal: Resolved = { kind: "literal", value, type: { kind: "null" }, nullable: value === null };
-  const typed: Resolved =
-    value === null ? { ...literal, type: by.type } : { ...literal, type: naturalTypeOf(value, by) };
-  const cast = implicitCast(typed, by.type) ?? typed;
-  return { kind: "call", name: "equal_null", args: [by, cast], isDistinct: false, type: booleanType, nullable: false };
+  return callWith("equal_null", [by, castTo(adaptLiteral(constant(value), by.type), by.type)]);
 }
 
-function naturalTypeOf(value: LiteralValue, by: Resolved): Resolved["type"] {
-  if (typeof value === "string") return { kind: "string" };
-  if (typeof value === "boolean") return booleanType;
-  if (typeof value === "object" && value !== null && value.tag === "date") return { kind: "date" };
-  return by.type;
+/** Spark has two plans for a pivot, and chooses by the types of the aggregates. */
+export function hasPlainCells(aggregates: readonly Resolved[]): boolean {
+  return aggregates.every(({ type }) => isNumeric(type) || type.kind === "boolean");
 }
 
-/** Restricts aggregates to the rows of one pivot value. */
-function onlyWhere(aggregate: Resolved, condition: Resolved): Resolved {
-  return mapExpression(aggregate, (one) => {
-    if (one.kind !== "call" || functionOf(one.name)?.kind !== "aggregate") return one;
-    const filter: Resolved =
-      one.filter === undefined
-        ? condition
-        : {
-            kind: "call",
-            name: "and",
-            args: [condition, one.filter],
-            isDistinct: false,
-            type: booleanType,
-            nullable: true,
-          };
-    // A pivot cell without rows is NULL, even for aggregates such as count.
-    return { ...one, filter, nullable: true };
-  });
+/**
+ * Restricts aggregates to the rows of one pivot value. `isPlain`: a cell without rows is NULL, even for aggregates such as `count`.
+ * Otherwise it is the aggregate of no rows, and `first` and `last` skip NULL.
+ */
+export function onlyWhere(aggregate: Resolved, condition: Resolved, isPlain: boolean): Resolved {
+  const restricted = mapAggregates(aggregate, (one) => ({
+    ...one,
+    name: !isPlain && (one.name === "first" || one.name === "last") ? `${one.name}_ignore_nulls` : one.name,
+    filter: one.filter === undefined ? condition : callWith("and", [condition, one.filter]),
+    nullable: isPlain || one.nullable,
+  }));
+  return restricted ?? aggregate;
 }
 
 interface AggregateParts {
@@ -190,32 +179,12 @@ function checkFlat(aggregate: Extract<Resolved, { kind: "call" }>): void {
 function checkGrouped(expression: Resolved, keys: readonly Resolved[]): void {
   const text = JSON.stringify(expression);
   if (keys.some((key) => JSON.stringify(key) === text)) return;
-  switch (expression.kind) {
-    case "column":
-      if (expression.level > 0) return;
-      throw new DatasetError(
-        "invalid-plan",
-        `column ${JSON.stringify(expression.name)} must appear in groupBy or be used in an aggregate function such as first()`,
-      );
-    case "call":
-      if (functionOf(expression.name)?.kind === "aggregate") {
-        checkFlat(expression);
-        return;
-      }
-      for (const arg of expression.args) checkGrouped(arg, keys);
-      return;
-    case "cast":
-      checkGrouped(expression.input, keys);
-      return;
-    case "case":
-      for (const { when, value } of expression.branches) {
-        checkGrouped(when, keys);
-        checkGrouped(value, keys);
-      }
-      if (expression.otherwise !== undefined) checkGrouped(expression.otherwise, keys);
-      return;
-    default:
+  if (expression.kind === "column" && expression.level === 0) {
+    const what = `column ${JSON.stringify(expression.name)} must appear in groupBy`;
+    throw new DatasetError("invalid-plan", `${what} or be used in an aggregate function such as first()`);
   }
+  if (expression.kind === "call" && readsSeveralRows(expression)) checkFlat(expression);
+  else if (expression.kind !== "window") for (const child of childrenOf(expression)) checkGrouped(child, keys);
 }
 
 /** Adds computed keys to the input as columns, so that each key is a column. */
@@ -246,22 +215,8 @@ function overComputedKeys(
 function mapOutside(expression: Resolved, change: (one: Resolved) => Resolved): Resolved {
   const changed = change(expression);
   if (changed !== expression) return changed;
-  const map = (one: Resolved): Resolved => mapOutside(one, change);
-  switch (expression.kind) {
-    case "call": {
-      const isGrouping = expression.name.startsWith("grouping");
-      const isAggregate = functionOf(expression.name)?.kind === "aggregate";
-      return isAggregate && !isGrouping ? expression : { ...expression, args: expression.args.map(map) };
-    }
-    case "cast":
-      return { ...expression, input: map(expression.input) };
-    case "case":
-      return {
-        ...expression,
-        branches: expression.branches.map(({ when, value }) => ({ when: map(when), value: map(value) })),
-        ...(expression.otherwise === undefined ? {} : { otherwise: map(expression.otherwise) }),
-      };
-    default:
-      return expression;
-  }
+  const isGrouping = expression.kind === "call" && expression.name.startsWith("grouping");
+  return readsSeveralRows(expression) && !isGrouping
+    ? expression
+    : mapChildren(expression, (one) => mapOutside(one, change));
 }

@@ -1,259 +1,226 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { implicitCast, commonTypeOf } from "../coercion.ts";
-import { booleanType, intType, longType, nullType, typeText, type DataType } from "../data-type.ts";
-import type { Expression, LiteralValue, SortKeyExpression, WindowSpec } from "../expression.ts";
+import { engineCast } from "../cast-rules.ts";
+import { isIntegral, isNested, wholeDoubleType } from "../data-type.ts";
+import type { Expression, SortKeyExpression } from "../expression.ts";
+import type { Origin } from "../functions/function-entry.ts";
+import { entryNamed } from "../functions/registry.ts";
+import { call, constant, integerOf, mapElements, type LambdaTerm, type Term } from "../functions/term.ts";
+import { userFunction } from "../functions/user-functions.ts";
+import { withPosition } from "../parse/sql-error.ts";
+import type { Call, Star } from "../parse/syntax-tree.ts";
+import { isRandom } from "../physical/other-rows.ts";
+import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../resolved-plan.ts";
+import { childrenOf } from "../walk-expression.ts";
 import { qualifiedNameIn } from "./aliases.ts";
 import { nameOrValue, withComparedStrings } from "./name-or-value.ts";
-import { resolveCall } from "./resolve-call.ts";
-import type { PlanNode } from "../plan-node.ts";
-import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../resolved-plan.ts";
-import { resolveColumn, type Scope } from "./scope.ts";
-import { checkCast } from "../cast-rules.ts";
-import { functionOf } from "../functions/catalogue.ts";
-import { analyzeSqlExpression, type StatementContext } from "../sql/expressions/analyze-sql-expression.ts";
+import { asCondition, callWith, castTo, resolveCall, resolveCase } from "./resolve-call.ts";
+import { exists, isIn, scalar } from "./resolve-subquery.ts";
+import { mapAggregates, resolveWindow } from "./resolve-window.ts";
+import { columnAt, resolveColumn, type Scope } from "./scope.ts";
 
-/** Analyses the plan of a subquery. Its expressions can name columns of `outer`. */
-export type AnalyzeSubquery = (plan: PlanNode, outer: Scope) => ResolvedPlan;
+export interface NamedValue {
+  readonly name: string;
+  readonly value: Resolved;
+}
 
+/** Supplies the names and subqueries of an expression: those of a frame, or of a query in Spark SQL. */
 export interface ExpressionContext {
   readonly scope: Scope;
-  readonly analyzeSubquery: AnalyzeSubquery;
+  readonly subquery: (subquery: Subquery) => ResolvedPlan;
   /** undefined: the expression is not in a statement of Spark SQL. */
   readonly statement?: StatementContext;
+  /** The variables of the enclosing lambdas, innermost first. */
+  readonly variables?: readonly Resolved[];
+  /** True inside the arguments of an aggregate function. */
+  readonly isInAggregate?: boolean;
 }
 
-/** Resolves the names, types and nullability of an expression. Drops aliases: see `nameOf`. */
+export type Subquery = Extract<Expression, { kind: "subquery" | "inSubquery" | "sqlSubquery" }>;
+
+export interface StatementContext {
+  readonly sql: string;
+  readonly column: (path: readonly string[], isInAggregate: boolean) => Resolved;
+  readonly star: (star: Star) => readonly NamedValue[];
+}
+
+/** The parser repeats operands, such as the left side of `BETWEEN`. Each is analyzed once in a context. */
+const known = new WeakMap<Expression, { readonly context: ExpressionContext; readonly resolved: Resolved }>();
+
+/** Resolves the names, types and nullability of a column, of `expr()`, or of an expression in a statement. Drops aliases: see `nameOf`. */
 export function analyzeExpression(expression: Expression, context: ExpressionContext): Resolved {
-  if (expression.written === undefined) return analyzeTyped(expression, context);
-  const qualified = context.statement === undefined ? qualifiedNameIn(expression, context.scope.columns) : undefined;
-  if (qualified !== undefined) return resolveColumn(context.scope, qualified, undefined);
-  return analyzeSqlExpression(expression, context, { analyze: analyzeExpression, analyzeTyped, windowOver });
+  if (expression.written === undefined) return analyzeNode(expression, context);
+  const { statement } = context;
+  const found = known.get(expression);
+  if (found?.context === context) return found.resolved;
+  try {
+    const resolved = analyzeNode(expression, context);
+    if (statement !== undefined && sizeOf(resolved) > sizeMax) {
+      const what = `an expression must expand to at most ${sizeMax} nodes; compute its parts in a subquery`;
+      throw new DatasetError("invalid-plan", what);
+    }
+    known.set(expression, { context, resolved });
+    return resolved;
+  } catch (thrown) {
+    throw statement === undefined ? thrown : withPosition(thrown, { sql: statement.sql, at: expression.written.at });
+  }
 }
 
-function analyzeTyped(expression: Expression, context: ExpressionContext): Resolved {
+const sizeMax = 1_000_000;
+const sizes = new WeakMap<Resolved, number>();
+
+/** Counts the nodes of an expression. A shared operand counts each time that it is used. */
+function sizeOf(expression: Resolved): number {
+  const size = sizes.get(expression) ?? childrenOf(expression).reduce((sum, child) => sum + sizeOf(child), 1);
+  sizes.set(expression, size);
+  return size;
+}
+
+function originOf({ written }: Expression, { statement }: ExpressionContext): Origin {
+  return written === undefined ? "column" : statement === undefined ? "expr" : "statement";
+}
+
+function analyzeNode(expression: Expression, context: ExpressionContext): Resolved {
   const analyze = (one: Expression): Resolved => analyzeExpression(one, context);
+  const { scope, statement } = context;
+  const origin = originOf(expression, context);
   switch (expression.kind) {
     case "column":
-      if (expression.role !== undefined) return nameOrValue(context.scope, expression.path.join("."), expression.role);
-      return resolveColumn(context.scope, expression.path.join("."), expression.side);
+      if (statement !== undefined) return statement.column(expression.path, context.isInAggregate === true);
+      if (expression.role !== undefined) return nameOrValue(scope, expression.path.join("."), expression.role);
+      return resolveColumn(scope, expression.path.join("."), expression.side);
     case "literal":
-      if (expression.role !== undefined) return nameOrValue(context.scope, expression.value as string, expression.role);
-      return literal(expression.value, expression.type);
+      if (expression.role !== undefined) return nameOrValue(scope, expression.value as string, expression.role);
+      return constant(expression.value, expression.type);
     case "alias":
       return analyze(expression.input);
-    case "cast": {
-      const input = analyze(expression.input);
-      checkCast(input.type, expression.type);
-      const nullable = input.nullable || expression.isTry;
-      return { kind: "cast", input, isTry: expression.isTry, type: expression.type, nullable };
+    case "cast":
+      return explicitCast(analyze(expression.input), expression, origin);
+    case "call": {
+      const qualified = origin === "expr" ? qualifiedNameIn(expression, scope.columns) : undefined;
+      if (qualified !== undefined) return resolveColumn(scope, qualified, undefined);
+      return randomBetween(expression, analyze) ?? analyzeCall(expression, context, false);
     }
-    case "call":
-      return analyzeCall(expression, context);
-    case "case":
-      return analyzeCase(expression, analyze);
-    case "window":
-      return windowOver(analyze(expression.input), expression.spec, context);
-    case "subquery":
-      return analyzeSubquery(expression, context);
+    case "case": {
+      const parts = expression.branches.flatMap(({ when, value }) => [when, value]);
+      return resolveCase(parts.concat(expression.otherwise ?? []).map(analyze), origin);
+    }
+    case "window": {
+      const { input, spec } = expression;
+      const made = input.kind === "call" ? analyzeCall(input, context, true) : undefined;
+      const orderBy = spec.orderBy.map((key) => analyzeSortKey(key, context));
+      return resolveWindow(made, { ...spec, partitionBy: spec.partitionBy.map(analyze), orderBy }, origin);
+    }
     case "inSubquery":
-      return analyzeIn(expression, context);
+      return isIn([analyze(expression.input)], context.subquery(expression), origin);
+    case "subquery":
+    case "sqlSubquery": {
+      const plan = context.subquery(expression);
+      if (expression.mode === "in") return isIn(expression.values.map(analyze), plan, origin);
+      return expression.mode === "exists" ? exists(plan) : scalar(plan);
+    }
     case "lambdaVariable": {
-      const known = context.scope.lambdas?.get(expression.name);
-      if (known === undefined) throw new DatasetError("invalid-plan", "a lambda variable is used outside its lambda");
-      return { kind: "lambdaVariable", name: expression.name, ...known };
+      const variable = context.variables?.find((one) => "name" in one && one.name === expression.name);
+      if (variable !== undefined) return variable;
+      throw new DatasetError("invalid-plan", "a lambda variable is used outside its lambda");
     }
     case "lambda":
-      throw new DatasetError(
-        "invalid-plan",
-        "a lambda is only allowed as an argument of a higher-order function such as transform",
-      );
-    case "sqlSubquery":
-      throw new DatasetError("invalid-plan", "a subquery in Spark SQL must be in a statement");
+      throw new DatasetError("invalid-plan", "a lambda is only allowed as an argument of a function such as transform");
     case "star":
       throw new DatasetError("invalid-plan", "* is only allowed in select and count");
   }
 }
 
-function analyzeCall(call: Extract<Expression, { kind: "call" }>, context: ExpressionContext): Resolved {
-  const scoped = (variables: readonly (readonly [string, DataType, boolean])[]): ExpressionContext => ({
-    ...context,
-    scope: {
-      ...context.scope,
-      lambdas: new Map([
-        ...(context.scope.lambdas ?? []),
-        ...variables.map(([name, type, nullable]) => [name, { type, nullable }] as const),
-      ]),
-    },
-  });
-  const analyze = (one: Expression): Resolved => analyzeExpression(one, context);
-  const resolved = resolveCall(call.name, withComparedStrings(call.args, analyze), {
-    analyze,
-    analyzeBody: (body, variables) => analyzeExpression(body, scoped(variables)),
-  });
-  if (call.aggregate === undefined || resolved.kind !== "call") return resolved;
-  const { isDistinct = false, filter } = call.aggregate;
-  return { ...resolved, isDistinct, ...(filter === undefined ? {} : { filter: analyzePredicate(filter, context) }) };
-}
-
-/** Analyses a condition. Refuses types other than boolean. */
-export function analyzePredicate(expression: Expression, context: ExpressionContext): Resolved {
-  const predicate = analyzeExpression(expression, context);
-  if (predicate.type.kind === "boolean") return predicate;
-  if (predicate.type.kind === "null") return { ...predicate, type: booleanType };
-  throw new DatasetError("type-mismatch", `a condition must be boolean, got ${typeText(predicate.type)}`);
-}
-
-function analyzeCase(
-  { branches, otherwise }: Extract<Expression, { kind: "case" }>,
-  analyze: (one: Expression) => Resolved,
+function explicitCast(
+  input: Resolved,
+  { type, isTry }: Extract<Expression, { kind: "cast" }>,
+  origin: Origin,
 ): Resolved {
-  const analyzed = branches.map(({ when, value }) => ({ when: analyze(when), value: analyze(value) }));
-  const wrong = analyzed.find(({ when }) => when.type.kind !== "boolean" && when.type.kind !== "null");
-  if (wrong !== undefined) {
-    throw new DatasetError(
-      "type-mismatch",
-      `the condition of when() must be boolean, got ${typeText(wrong.when.type)}`,
-    );
-  }
-  const last = otherwise === undefined ? undefined : analyze(otherwise);
-  const values = [...analyzed.map(({ value }) => value), ...(last === undefined ? [] : [last])];
-  const type = meet("the branches of when()", values);
-  const cast = (value: Resolved): Resolved => implicitCast(value, type) ?? value;
-  return {
-    kind: "case",
-    branches: analyzed.map(({ when, value }) => ({ when, value: cast(value) })),
-    ...(last === undefined ? {} : { otherwise: cast(last) }),
-    type,
-    nullable: last === undefined || values.some((value) => value.nullable),
-  };
+  // A cast number is no literal, whose digits would count beside a decimal.
+  const isNumber = integerOf(input) !== undefined && isIntegral(type);
+  if (isNumber || (origin === "column" && isNested(type))) return engineCast(input, type, isTry);
+  const made = castTo(input, type, isTry);
+  // The type also chooses the form of the values in rows, such as numbers for longs.
+  const changesForm = made === input && (origin !== "statement" || input.type === wholeDoubleType);
+  return changesForm && !isNested(type) ? engineCast(input, type, isTry) : made;
 }
 
-/** Returns the common type of values, to which literals adapt. Throws `type-mismatch` if there is none. */
-function meet(what: string, values: readonly Resolved[]): DataType {
-  const columns = values.filter((value) => value.kind !== "literal");
-  const ofColumns = commonTypeOf(columns.map((value) => value.type));
-  if (ofColumns !== undefined && ofColumns.kind !== "null") {
-    const isFitting = values.every((value) => implicitCast(value, ofColumns) !== undefined);
-    const exact = values.every((value) => value.kind !== "literal" || ofColumns.kind !== "decimal");
-    if (isFitting && exact) return ofColumns;
-  }
-  const type = commonTypeOf(values.map((value) => value.type));
-  if (type !== undefined) return type;
-  const types = values.map((value) => typeText(value.type)).join(", ");
-  throw new DatasetError("type-mismatch", `${what} have incompatible types: ${types}; cast one of them`);
+/** Resolves `BETWEEN` so that a random operand is drawn once for both bounds. undefined: another expression. */
+function randomBetween(
+  { name, args: [low, high], written }: Call,
+  analyze: (one: Expression) => Resolved,
+): Resolved | undefined {
+  if (written === undefined || name !== "and" || low?.kind !== "call" || high?.kind !== "call") return undefined;
+  if (low.name !== "ge" || low.args[0] !== high.args[0]) return undefined;
+  const [value, least, most] = [...low.args, ...high.args.slice(1)].map(analyze) as [Resolved, Resolved, Resolved];
+  if (!isRandom(value)) return undefined;
+  const test = (one: Resolved): Term => call("and", call("ge", one, least), call("le", one, most));
+  return callWith("get_item", [mapElements(call("array", value), "between", test), 0]);
 }
 
-function windowOver(call: Resolved, spec: WindowSpec, context: ExpressionContext): Resolved {
+function analyzeCall(given: Call, outer: ExpressionContext, isWindowed: boolean): Resolved {
+  const { isDistinct = false, filter, orderBy, ignoresNulls = false } = given.aggregate ?? {};
+  const origin = originOf(given, outer);
+  const named = entryNamed(given.name, origin);
+  const entry = named.visibility === "signed" ? userFunction(given) : named;
+  const isInAggregate = !isWindowed && (entry.kind === "aggregate" || outer.isInAggregate === true);
+  const context = isInAggregate === (outer.isInAggregate ?? false) ? outer : { ...outer, isInAggregate };
   const analyze = (one: Expression): Resolved => analyzeExpression(one, context);
-  const kind = call.kind === "call" ? functionOf(call.name)?.kind : undefined;
-  if (kind !== "aggregate" && kind !== "window") {
-    throw new DatasetError(
-      "invalid-plan",
-      "over() must be called on an aggregate or a window function such as rowNumber",
-    );
+  const args: { readonly name?: string | undefined; readonly value: Resolved | LambdaTerm }[] = [];
+  for (const arg of withComparedStrings(given.args.slice(entry === named ? 0 : 1), analyze)) {
+    if (arg.kind === "lambda") args.push({ value: lambdaOf(arg, context) });
+    else if (arg.kind !== "star") args.push({ name: fieldNameOf(arg), value: analyzeExpression(arg, context) });
+    else if (origin !== "column") args.push(...starColumns(arg, context));
   }
-  if (kind === "window" && spec.orderBy.length === 0) {
-    const name = call.kind === "call" ? call.name : "";
-    throw new DatasetError("invalid-plan", `${name} requires an ordered window; add orderBy to the window`);
-  }
-  checkRange(spec, context);
-  return {
-    kind: "window",
-    input: call,
-    partitionBy: spec.partitionBy.map(analyze),
-    orderBy: spec.orderBy.map((key) => analyzeSortKey(key, context)),
-    ...(spec.bounds === undefined ? {} : { bounds: spec.bounds }),
-    type: call.type,
-    nullable: call.nullable,
-  };
+  const clause = orderBy !== undefined ? "WITHIN GROUP" : ignoresNulls ? "IGNORE NULLS" : undefined;
+  if (clause !== undefined && entry.clause !== clause)
+    throw new DatasetError("invalid-argument", `${entry.name} does not support ${clause}`);
+  const keys = orderBy?.map((key) => analyzeSortKey(key, context));
+  const site = { name: entry.name, origin, names: args.map(({ name }) => name), keys, ignoresNulls, isWindowed };
+  const made = resolveCall(
+    entry,
+    args.map(({ value }) => value),
+    site,
+  );
+  if (!isDistinct && filter === undefined) return made;
+  const parts = { isDistinct, ...(filter && { filter: analyzePredicate(filter, context) }) };
+  const restricted = mapAggregates(made, (one) => ({ ...one, ...parts }));
+  if (restricted !== undefined) return restricted;
+  throw new DatasetError(
+    "invalid-argument",
+    `DISTINCT and FILTER are for aggregate functions, and ${entry.name} is none`,
+  );
 }
 
-/** A range counts from the one sort key: in intervals from dates and timestamps, in numbers from numbers. */
-function checkRange({ bounds, orderBy }: WindowSpec, context: ExpressionContext): void {
-  if (bounds?.unit !== "range") return;
-  const offsets = [bounds.start, bounds.end].filter(
-    (one) => typeof one !== "number" || (Number.isFinite(one) && one !== 0),
-  );
-  const [key, ...others] = orderBy;
-  if (offsets.length === 0) return;
-  if (key === undefined || others.length > 0)
-    throw new DatasetError("invalid-plan", "rangeBetween with an offset requires a window with exactly one sort key");
-  const { type } = analyzeExpression(key.input, context);
-  const isMoment = type.kind === "date" || type.kind === "timestamp" || type.kind === "timestampNtz";
-  if (offsets.every((one) => (typeof one === "object") === isMoment)) return;
-  const wanted = isMoment ? "intervals, such as interval({ days: 7 })" : "numbers";
-  throw new DatasetError("type-mismatch", `the bounds of rangeBetween over ${typeText(type)} must be ${wanted}`);
+function lambdaOf(
+  { parameters, body }: Extract<Expression, { kind: "lambda" }>,
+  context: ExpressionContext,
+): LambdaTerm {
+  const outer = context.variables ?? [];
+  return { parameters, bodyOf: (...own) => analyzeExpression(body, { ...context, variables: [...own, ...outer] }) };
+}
+
+function starColumns(star: Star, { statement, scope }: ExpressionContext): readonly NamedValue[] {
+  if (statement !== undefined) return statement.star(star);
+  if ((star.path?.length ?? 0) > 0 || star.except !== undefined)
+    throw new DatasetError("invalid-argument", "expr() supports only a plain *; use sparkSql for name.* and EXCEPT");
+  return scope.columns.map(({ name }, index) => ({ name, value: columnAt(scope.columns, index) }));
+}
+
+/** Returns the name that `struct` gives to an argument. undefined: it is named by its position. */
+export function fieldNameOf(expression: Expression): string | undefined {
+  if (expression.kind === "alias") return expression.name;
+  if (expression.kind === "column") return expression.path.at(-1);
+  const field = expression.kind === "call" && expression.name === "get_field" ? expression.args[1] : undefined;
+  return field?.kind === "literal" && typeof field.value === "string" ? field.value : undefined;
+}
+
+/** Analyzes a condition. Rejects types other than boolean. */
+export function analyzePredicate(expression: Expression, context: ExpressionContext): Resolved {
+  return asCondition(analyzeExpression(expression, context));
 }
 
 export function analyzeSortKey(key: SortKeyExpression, context: ExpressionContext): ResolvedSortKey {
   const input = analyzeExpression(key.input, context);
   if (input.type.kind === "map") throw new DatasetError("type-mismatch", "cannot sort by a column of type map");
   return { input, direction: key.direction, nulls: key.nulls };
-}
-
-function analyzeSubquery(
-  { mode, plan }: Extract<Expression, { kind: "subquery" }>,
-  { scope, analyzeSubquery: analyze }: ExpressionContext,
-): Resolved {
-  const resolved = analyze(plan, scope);
-  if (mode === "exists") return { kind: "subquery", mode, plan: resolved, type: booleanType, nullable: false };
-  const [field, ...more] = resolved.schema;
-  if (field === undefined || more.length > 0) {
-    throw new DatasetError(
-      "invalid-plan",
-      `a scalar subquery must return exactly one column, got ${resolved.schema.length}`,
-    );
-  }
-  return { kind: "subquery", mode, plan: resolved, type: field.type, nullable: true };
-}
-
-function analyzeIn({ input, plan }: Extract<Expression, { kind: "inSubquery" }>, context: ExpressionContext): Resolved {
-  const value = analyzeExpression(input, context);
-  const resolved = context.analyzeSubquery(plan, context.scope);
-  const [field, ...more] = resolved.schema;
-  if (field === undefined || more.length > 0) {
-    throw new DatasetError(
-      "invalid-plan",
-      `the subquery of isIn must return exactly one column, got ${resolved.schema.length}`,
-    );
-  }
-  const cast = implicitCast(value, field.type);
-  if (cast === undefined) {
-    throw new DatasetError(
-      "type-mismatch",
-      `isIn cannot compare ${typeText(value.type)} with a subquery of type ${typeText(field.type)}`,
-    );
-  }
-  return {
-    kind: "inSubquery",
-    input: cast,
-    plan: resolved,
-    type: booleanType,
-    nullable: value.nullable || field.nullable,
-  };
-}
-
-function literal(value: LiteralValue, type: DataType | undefined): Resolved {
-  return { kind: "literal", value, type: type ?? naturalType(value), nullable: value === null };
-}
-
-function naturalType(value: LiteralValue): DataType {
-  if (value === null) return nullType;
-  if (typeof value === "boolean") return booleanType;
-  if (typeof value === "string") return { kind: "string" };
-  if (typeof value === "number") {
-    if (!Number.isInteger(value) || Object.is(value, -0)) return { kind: "double" };
-    return Math.abs(value) < 2 ** 31 ? intType : { kind: "double" };
-  }
-  switch (value.tag) {
-    case "bigint":
-      return longType;
-    case "decimal": {
-      const [integral = "", fraction = ""] = value.text.replace("-", "").split(".");
-      const digits = integral.replace(/^0+/, "").length + fraction.length;
-      return { kind: "decimal", precision: Math.max(digits, fraction.length, 1), scale: fraction.length };
-    }
-    default:
-      return { kind: value.tag };
-  }
 }

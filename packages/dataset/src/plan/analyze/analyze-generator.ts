@@ -1,7 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { intType, type Schema } from "../data-type.ts";
 import type { Expression } from "../expression.ts";
-import { functionOf } from "../functions/catalogue.ts";
+import { generatedFields } from "../functions/generators.ts";
+import { functionOf } from "../functions/registry.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { analyzeExpression } from "./analyze-expression.ts";
 import type { PlanAnalysis } from "./analyze-plan.ts";
@@ -42,7 +42,7 @@ export function analyzeGenerator(
   const made = generatedFields(generator, { isOuter, withPosition });
   const schema = [...input.schema, ...made];
   const plan: ResolvedPlan = { kind: "generate", input, generator, isOuter, withPosition, schema };
-  if (call.name.startsWith("inline") || rowFunctions.has(call.name))
+  if (analyzed.kind === "call" && analyzed.name.startsWith("inline"))
     return { expression, plan, columns: fieldsOf(columnAt(schema, input.schema.length)) };
   const columns = made.map(({ name }, index) => {
     const isAliased = index === made.length - 1 && expression.kind === "alias";
@@ -61,38 +61,13 @@ export function singleColumnOf({ columns }: Generated, method: string): readonly
   );
 }
 
-/** Functions of Spark SQL that are rewritten to `inline`. */
-const rowFunctions: ReadonlySet<string> = new Set(["stack", "json_tuple"]);
-
 function generatorOf(expression: Expression): Extract<Expression, { kind: "call" }> | undefined {
   if (expression.kind === "alias") return generatorOf(expression.input);
   if (expression.kind !== "call") return undefined;
-  return functionOf(expression.name)?.kind === "generator" || rowFunctions.has(expression.name)
-    ? expression
-    : undefined;
+  return functionOf(expression.name)?.kind === "generator" ? expression : undefined;
 }
 
 function fieldsOf(struct: Resolved): (readonly [Resolved, string])[] {
   if (struct.type.kind !== "struct") throw new DatasetError("type-mismatch", "inline requires an array of structs");
   return struct.type.fields.map(({ name }) => [fieldOf(struct, name), name]);
-}
-
-/** Returns the columns that a generator adds for an array or a map. */
-export function generatedFields(
-  collection: Resolved,
-  { isOuter, withPosition }: { readonly isOuter: boolean; readonly withPosition: boolean },
-): Schema {
-  const { type } = collection;
-  const position: Schema = withPosition ? [{ name: "pos", type: intType, nullable: isOuter }] : [];
-  if (type.kind === "array") {
-    return [...position, { name: "col", type: type.element, nullable: isOuter || type.containsNull }];
-  }
-  if (type.kind === "map") {
-    return [
-      ...position,
-      { name: "key", type: type.key, nullable: isOuter },
-      { name: "value", type: type.value, nullable: isOuter || type.valueContainsNull },
-    ];
-  }
-  throw new DatasetError("type-mismatch", "explode requires an array or a map");
 }

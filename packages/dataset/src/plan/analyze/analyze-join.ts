@@ -106,7 +106,7 @@ function joinByNames(sides: Sides, { names, suffixes, keepsSideKeys }: NamedJoin
   const rightKeys = names.map((name) => indexOfName(right.schema, name, "columns of the right side"));
   const both = [...left.schema, ...right.schema];
   const equal = leftKeys.map((leftKey, index) =>
-    callWith("eq", [columnAt(both, leftKey), columnAt(both, left.schema.length + (rightKeys[index] ?? 0))]),
+    callWith("eq", [columnAt(both, leftKey), columnAt(both, left.schema.length + (rightKeys[index] ?? 0))], "column"),
   );
   const condition = equal.reduce((a, b) => callWith("and", [a, b]));
   const schema = outputOf(sides);

@@ -1,25 +1,31 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { longType, typeText, type Schema } from "../data-type.ts";
+import type { LiteralValue } from "../expression.ts";
+import { functionOf } from "../functions/registry.ts";
+import { hasPosition } from "../parse/sql-error.ts";
+import { isNumbered } from "../physical/other-rows.ts";
+import type { AggregateNode, PlanNode, ScanNode } from "../plan-node.ts";
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { bindStatement } from "../sql/bind-query.ts";
+import { someExpression } from "../walk-expression.ts";
 import { selectedByText, withAlias, withOrigins } from "./aliases.ts";
 import { analyzeAggregate } from "./analyze-aggregate.ts";
-import { analyzeExpression, analyzePredicate, analyzeSortKey, type ExpressionContext } from "./analyze-expression.ts";
+import {
+  analyzeExpression,
+  analyzePredicate,
+  analyzeSortKey,
+  type ExpressionContext,
+  type Subquery,
+} from "./analyze-expression.ts";
 import { analyzeJoin } from "./analyze-join.ts";
 import { analyzeProject } from "./analyze-project.ts";
 import { analyzeSetOperation } from "./analyze-set-operation.ts";
 import { conform } from "./conform.ts";
-import { lowerGaps } from "./lower-gaps.ts";
 import { lowerDescribe } from "./lower-describe.ts";
-import { longType, typeText, type Schema } from "../data-type.ts";
-import type { LiteralValue } from "../expression.ts";
-import type { AggregateNode, PlanNode, ScanNode } from "../plan-node.ts";
-import { functionOf } from "../functions/catalogue.ts";
-import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { isNumbered } from "../physical/other-rows.ts";
-import { someExpression } from "../walk-expression.ts";
+import { lowerGaps } from "./lower-gaps.ts";
+import { lowerUnpivot } from "./lower-unpivot.ts";
 import { indexOfName, type Scope } from "./scope.ts";
 import { withSideKeys } from "./side-keys.ts";
-import { lowerUnpivot } from "./lower-unpivot.ts";
-import { hasPosition } from "../parse/sql-error.ts";
-import { bindStatement } from "../sql/queries/bind-query.ts";
 
 /** Facts that the analyzer needs in addition to the plan. */
 export interface AnalyzerEnvironment {
@@ -107,10 +113,14 @@ function analysisOf(environment: AnalyzerEnvironment, outer: Scope | undefined):
       if (values === undefined) throw new SchemaUnknown();
       return values;
     },
-    contextOf: (columns, leftCount) => ({
-      scope: { columns, outer, ...(leftCount === undefined ? {} : { leftCount }) },
-      analyzeSubquery: (one, scope) => analyzePlan(one, environment, scope),
-    }),
+    contextOf: (columns, leftCount) => {
+      const scope = { columns, outer, ...(leftCount === undefined ? {} : { leftCount }) };
+      const subquery = (one: Subquery): ResolvedPlan => {
+        if (one.kind !== "sqlSubquery") return analyzePlan(one.plan, environment, scope);
+        throw new DatasetError("invalid-plan", "a subquery in Spark SQL must be in a statement");
+      };
+      return { scope, subquery };
+    },
   };
 }
 

@@ -1,15 +1,15 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { PlanAnalysis } from "./analyze-plan.ts";
+import { checkDistinct, nameOf } from "../column-names.ts";
+import type { Field, Schema } from "../data-type.ts";
+import type { Expression } from "../expression.ts";
+import type { NamedExpression, PlanNode } from "../plan-node.ts";
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { holdsAggregate } from "../sql/resolved-expressions.ts";
 import { originOf, shortestNames, type Selection } from "./aliases.ts";
 import { aggregateOf } from "./analyze-aggregate.ts";
 import { analyzeExpression } from "./analyze-expression.ts";
 import { analyzeGenerator, singleColumnOf } from "./analyze-generator.ts";
-import type { Field, Schema } from "../data-type.ts";
-import type { Expression } from "../expression.ts";
-import { functionOf } from "../functions/catalogue.ts";
-import type { NamedExpression, PlanNode } from "../plan-node.ts";
-import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { checkDistinct, nameOf } from "../column-names.ts";
+import type { PlanAnalysis } from "./analyze-plan.ts";
 import { columnAt, findColumn, indexOfName } from "./scope.ts";
 
 type ProjectNode = Extract<PlanNode, { kind: "project" | "withColumns" | "rename" | "renameAll" | "drop" }>;
@@ -156,27 +156,4 @@ function keepColumns(input: ResolvedPlan, columns: readonly Resolved[]): Resolve
     columns,
     columns.map((column) => (column.kind === "column" ? (input.schema[column.index]?.name ?? "") : "")),
   );
-}
-
-/** True if the expression computes an aggregate outside of a window. */
-function holdsAggregate(expression: Resolved): boolean {
-  switch (expression.kind) {
-    case "call":
-      return functionOf(expression.name)?.kind === "aggregate" || expression.args.some(holdsAggregate);
-    case "cast":
-      return holdsAggregate(expression.input);
-    case "case": {
-      const parts = expression.branches.flatMap(({ when, value }) => [when, value]);
-      return [...parts, ...(expression.otherwise === undefined ? [] : [expression.otherwise])].some(holdsAggregate);
-    }
-    case "inSubquery":
-      return holdsAggregate(expression.input);
-    case "window": {
-      const { input, partitionBy, orderBy } = expression;
-      const args = input.kind === "call" ? input.args : [];
-      return [...args, ...partitionBy, ...orderBy.map((key) => key.input)].some(holdsAggregate);
-    }
-    default:
-      return false;
-  }
 }

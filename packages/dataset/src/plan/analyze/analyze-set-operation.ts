@@ -1,11 +1,12 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { PlanAnalysis } from "./analyze-plan.ts";
-import { projection } from "./analyze-project.ts";
-import { castTo, commonType } from "../coercion.ts";
+import { commonType } from "../coercion.ts";
 import { isSameType, typeText, type Field, type Schema } from "../data-type.ts";
 import { suggest } from "../nearest-names.ts";
 import type { PlanNode } from "../plan-node.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import type { PlanAnalysis } from "./analyze-plan.ts";
+import { projection } from "./analyze-project.ts";
+import { castTo } from "./resolve-call.ts";
 import { columnAt } from "./scope.ts";
 
 type SetNode = Extract<PlanNode, { kind: "setOperation" }>;

@@ -1,9 +1,8 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { projection } from "./analyze-project.ts";
-import { checkCast } from "../cast-rules.ts";
-import { castTo } from "../coercion.ts";
-import type { Field, Schema } from "../data-type.ts";
+import { checkCast, engineCast } from "../cast-rules.ts";
+import { isSameType, type Field, type Schema } from "../data-type.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { projection } from "./analyze-project.ts";
 import { columnAt, indexOfName } from "./scope.ts";
 
 /**
@@ -28,7 +27,7 @@ function conformColumn(column: Resolved, { name, type, nullable }: Field): Resol
     const why = thrown instanceof DatasetError ? thrown.plainMessage : "";
     throw new DatasetError("schema-mismatch", `column ${JSON.stringify(name)}: ${why}`, { cause: thrown });
   }
-  const cast = castTo(column, type);
+  const cast = isSameType(column.type, type) ? column : engineCast(column, type);
   const typed: Resolved = { ...cast, type };
   if (nullable || !column.nullable) return typed;
   const message: Resolved = { kind: "literal", value: name, type: { kind: "string" }, nullable: false };

@@ -1,10 +1,11 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { aggregateOf } from "./analyze-aggregate.ts";
 import { isNumeric, stringType, type Field } from "../data-type.ts";
-import { rowsOfStructs, textLiteral } from "./lower-unpivot.ts";
+import { constant } from "../functions/term.ts";
 import type { PlanNode } from "../plan-node.ts";
-import { callWith } from "./resolve-call.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { aggregateOf } from "./analyze-aggregate.ts";
+import { rowsOfStructs } from "./lower-unpivot.ts";
+import { callWith } from "./resolve-call.ts";
 import { columnAt, indexOfName } from "./scope.ts";
 
 type DescribeNode = Extract<PlanNode, { kind: "describe" }>;
@@ -25,7 +26,7 @@ export function lowerDescribe(plan: DescribeNode, input: ResolvedPlan): Resolved
     ...indexes.map((index): Field => ({ name: input.schema[index]?.name ?? "", type: stringType, nullable: true })),
   ];
   const rows = plan.statistics.map((statistic, row) => [
-    textLiteral(statistic),
+    constant(statistic),
     ...columns.map((_, index) => asText(columnAt(totals.schema, row * columns.length + index))),
   ]);
   return rowsOfStructs(totals, { rows, fields, beside: [] });

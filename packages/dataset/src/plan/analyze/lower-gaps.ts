@@ -1,13 +1,13 @@
 import { showValue } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { projection } from "./analyze-project.ts";
-import { implicitCast } from "../coercion.ts";
-import { booleanType, intType, isNumeric, nullType, type DataType } from "../data-type.ts";
-
+import { adaptLiteral } from "../coercion.ts";
+import { intType, isNumeric, nullType, type DataType } from "../data-type.ts";
 import type { LiteralValue } from "../expression.ts";
+import { constant } from "../functions/term.ts";
 import type { GapNode } from "../plan-node.ts";
-import { callWith } from "./resolve-call.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { projection } from "./analyze-project.ts";
+import { callWith, castTo } from "./resolve-call.ts";
 import { columnAt, indexOfName } from "./scope.ts";
 
 export function lowerGaps(plan: GapNode, input: ResolvedPlan): ResolvedPlan {
@@ -53,22 +53,9 @@ function fits(type: DataType, value: LiteralValue): boolean {
   return isNumeric(type);
 }
 
+/** Spark casts a fill value to the column's type. */
 function literalOf(value: LiteralValue, type: DataType): Resolved {
-  const natural: DataType =
-    value === null
-      ? nullType
-      : typeof value === "string"
-        ? { kind: "string" }
-        : typeof value === "boolean"
-          ? booleanType
-          : typeof value === "number" && Number.isInteger(value)
-            ? intType
-            : typeof value === "object" && value.tag === "bigint"
-              ? { kind: "long" }
-              : { kind: "double" };
-  const literal: Resolved = { kind: "literal", value, type: natural, nullable: value === null };
-  // Spark casts the fill value to the column's type.
-  return implicitCast(literal, type) ?? { kind: "cast", input: literal, isTry: false, type, nullable: value === null };
+  return castTo(adaptLiteral(constant(value), type), type);
 }
 
 function filled(column: Resolved, value: LiteralValue): Resolved {

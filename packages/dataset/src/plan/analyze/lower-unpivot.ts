@@ -1,9 +1,11 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { projection } from "./analyze-project.ts";
-import { castTo, commonTypeOf } from "../coercion.ts";
-import { arrayOf, stringType, typeText, type DataType, type Schema } from "../data-type.ts";
+import { commonType } from "../coercion.ts";
+import { arrayOf, nullType, stringType, typeText, type DataType, type Schema } from "../data-type.ts";
+import { constant } from "../functions/term.ts";
 import type { UnpivotNode } from "../plan-node.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { projection } from "./analyze-project.ts";
+import { castTo } from "./resolve-call.ts";
 import { columnAt, fieldOf, indexOfName } from "./scope.ts";
 
 /** Turns columns into rows of the column's name and value. The id columns are repeated. */
@@ -11,7 +13,7 @@ export function lowerUnpivot(plan: UnpivotNode, input: ResolvedPlan): ResolvedPl
   const ids = plan.ids.map((name) => columnAt(input.schema, indexOfName(input.schema, name)));
   const values = plan.values.map((name) => columnAt(input.schema, indexOfName(input.schema, name)));
   if (values.length === 0) throw new DatasetError("invalid-argument", "unpivot requires at least one value column");
-  const type = commonTypeOf(values.map((value) => value.type));
+  const type = values.reduce<DataType | undefined>((all, one) => all && commonType(all, one.type), nullType);
   if (type === undefined) {
     const types = values.map((value) => typeText(value.type)).join(", ");
     throw new DatasetError(
@@ -21,7 +23,7 @@ export function lowerUnpivot(plan: UnpivotNode, input: ResolvedPlan): ResolvedPl
   }
   const nullable = values.some((value) => value.nullable);
   const rows = values.map((value, index): readonly Resolved[] => [
-    textLiteral(plan.values[index] ?? ""),
+    constant(plan.values[index] ?? ""),
     castTo(value, type),
   ]);
   const fields: Schema = [
@@ -29,10 +31,6 @@ export function lowerUnpivot(plan: UnpivotNode, input: ResolvedPlan): ResolvedPl
     { name: plan.valueName, type, nullable },
   ];
   return rowsOfStructs(input, { rows, fields, beside: ids });
-}
-
-export function textLiteral(value: string): Resolved {
-  return { kind: "literal", value, type: stringType, nullable: false };
 }
 
 interface StructRows {
@@ -47,7 +45,7 @@ interface StructRows {
 export function rowsOfStructs(input: ResolvedPlan, { rows, fields, beside }: StructRows): ResolvedPlan {
   const struct: DataType = { kind: "struct", fields };
   const structs = rows.map((values): Resolved => {
-    const args = values.flatMap((value, index) => [textLiteral(fields[index]?.name ?? ""), value]);
+    const args = values.flatMap((value, index) => [constant(fields[index]?.name ?? ""), value]);
     return { kind: "call", name: "named_struct", args, isDistinct: false, type: struct, nullable: false };
   });
   const type = arrayOf(struct, false);

@@ -1,231 +1,147 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { adaptLiteral, castTo, commonType, implicitCast, withNullsOfValues } from "../coercion.ts";
-import { isIntegral, isNumeric, typeText, unitsOf, type DataType } from "../data-type.ts";
-import type { Expression } from "../expression.ts";
-import { functionNames, functionOf } from "../functions/catalogue.ts";
-import { parameterAt, type Accepts, type FunctionRow, type Parameter } from "../functions/function-row.ts";
-import { resolveLambdas, lambdaFunctions, type AnalyzeBody } from "../functions/lambdas.ts";
-import { foldInterval, intervalOf } from "../parse/interval-literal.ts";
-import { microsPerDay } from "../parse/parse-interval.ts";
-import { suggest } from "../nearest-names.ts";
+import { lowerCast } from "../cast-rules.ts";
+import { adaptLiteral, meet, withNullsOfValues } from "../coercion.ts";
+import { booleanType, isIntegral, isNumeric, isSameType, typeText, type DataType } from "../data-type.ts";
+import {
+  parameterAt,
+  type Arguments,
+  type CallSite,
+  type FunctionEntry,
+  type Origin,
+  type Parameter,
+} from "../functions/function-entry.ts";
+import { entryNamed, functionOf } from "../functions/registry.ts";
+import {
+  constant,
+  integerOf,
+  joinTerms,
+  literalValue,
+  type LambdaTerm,
+  type OpenTerm,
+  type Term,
+} from "../functions/term.ts";
 import type { Resolved } from "../resolved-plan.ts";
-import { changeFields } from "./change-fields.ts";
-import { fieldOf } from "./scope.ts";
+import { childrenOf } from "../walk-expression.ts";
+import { coerceArguments } from "./coerce-arguments.ts";
 
-export interface CallAnalysis {
-  readonly analyze: (expression: Expression) => Resolved;
-  readonly analyzeBody: AnalyzeBody;
+/** Resolves a call that the planner makes. */
+export function callWith(name: string, args: readonly (Term | LambdaTerm)[], origin: Origin = "planner"): Resolved {
+  return resolveCall(entryNamed(name, origin), args, { name, origin });
 }
 
-/** Resolves a call: finds the function, casts its arguments, and determines the type of its result. */
-export function resolveCall(name: string, expressions: readonly Expression[], analysis: CallAnalysis): Resolved {
-  if (lambdaFunctions.has(name)) return resolveLambdas(name, expressions, analysis);
-  const args = expressions.filter(({ kind }) => kind !== "star").map(analysis.analyze);
-  return changeFields(name, args) ?? callWith(name, args);
+/** Adds a cast if the type differs. */
+export function castTo(input: Resolved, type: DataType, isTry: boolean = false): Resolved {
+  if (input.kind === "lambda") return { ...input, body: castTo(input.body, type), type };
+  return resolveTerm(lowerCast(input, type, isTry));
 }
 
-/** Like {@link resolveCall}, with analysed arguments. */
-export function callWith(name: string, given: readonly Resolved[]): Resolved {
-  if (name === "get_field") return getField(given);
-  const dates = dateArithmetic(name, given);
-  const folded = dates ?? foldInterval(name, given);
-  if (folded !== undefined) return folded;
-  const row = functionOf(name);
-  if (row === undefined) {
-    throw new DatasetError(
-      "unknown-function",
-      `unknown function ${JSON.stringify(name)}; ${suggest(name, functionNames)}`,
-    );
-  }
-  const args = meetArguments(row, name.endsWith("divide") ? withOwnDigits(given) : given);
-  const type = withNullsOfValues(row.result(args), args);
-  return { kind: "call", name, args, isDistinct: false, type, nullable: row.nullable(args) };
+export function joinConditions(name: "and" | "or", conditions: readonly Resolved[]): Resolved {
+  return resolveTerm(joinTerms(name, conditions));
 }
 
-/** Beside a decimal, a 64-bit literal counts with the digits that it has, because they set the scale of a quotient. */
-function withOwnDigits(args: readonly Resolved[]): readonly Resolved[] {
-  if (!args.some(({ type }) => type.kind === "decimal")) return args;
-  return args.map((arg) => {
-    if (arg.kind !== "literal" || typeof arg.value !== "object" || arg.value?.tag !== "bigint") return arg;
-    return castTo(arg, { kind: "decimal", precision: arg.value.text.replace("-", "").length, scale: 0 });
-  });
+/** A rewrite can use a term several times. */
+const resolvedTerms = new WeakMap<OpenTerm, Resolved>();
+
+export function resolveTerm(term: Term): Resolved {
+  if (typeof term !== "object") return constant(term);
+  if (!("term" in term)) return term;
+  if (term.term === "cast") return castTo(resolveTerm(term.input), term.type, term.isTry);
+  if (term.term === "retyped") return { ...resolveTerm(term.input), type: term.type };
+  const resolved =
+    resolvedTerms.get(term) ??
+    (term.term === "call" ? callWith(term.name, term.args) : resolveCase(term.args.map(resolveTerm), "planner"));
+  resolvedTerms.set(term, resolved);
+  return resolved;
 }
 
-function getField([holder, field]: readonly Resolved[]): Resolved {
-  if (holder === undefined || field?.kind !== "literal" || typeof field.value !== "string") {
-    throw new DatasetError("invalid-plan", "the name of a struct field must be a string literal");
-  }
-  return fieldOf(holder, field.value);
-}
-
-/** Resolves sums and differences of dates, timestamps and intervals. undefined: the arguments are numbers. */
-function dateArithmetic(name: string, [a, b]: readonly Resolved[]): Resolved | undefined {
-  if (name !== "add" && name !== "subtract") return undefined;
-  if (a === undefined || b === undefined) return undefined;
-  if (a.type.kind === "date" && isIntegral(b.type)) return callWith(name === "add" ? "date_add" : "date_sub", [a, b]);
-  if (name === "subtract" && isMoment(a.type) && isMoment(b.type)) {
-    // A JavaScript Date at midnight is a day if it stands beside one.
-    const other = a.type.kind === "date" ? (adaptLiteral(b, a.type) ?? b) : b;
-    return callWith("subtract_moments", [a, other]);
-  }
-  if (b.type.kind !== "interval") return undefined;
-  const amount = name === "add" ? b : callWith("negative", [b]);
-  const start = a.type.kind === "date" && hasTimeOfDay(b) ? castTo(a, { kind: "timestamp" }) : a;
-  return callWith(a.type.kind === "interval" ? "interval_add" : "add_interval", [start, amount]);
-}
-
-/** True if an interval is known to have hours, minutes or seconds. Its sum with a date is a timestamp, as in Spark. */
-function hasTimeOfDay(interval: Resolved): boolean {
-  const units = unitsOf(interval.type);
-  if (units !== undefined) return ["hour", "minute", "second"].includes(units[1]);
-  const value = interval.kind === "literal" ? intervalOf(interval.value) : undefined;
-  return value !== undefined && BigInt(value.micros) % microsPerDay !== 0n;
-}
-
-function isMoment({ kind }: DataType): boolean {
-  return kind === "date" || kind === "timestamp" || kind === "timestampNtz";
-}
-
-function meetArguments(row: FunctionRow, given: readonly Resolved[]): readonly Resolved[] {
-  const parameters = given.map((_, index) => parameterAt(row.params, index));
-  const needed = row.params.filter(({ count }) => count === "one").length;
-  if (given.length < needed || parameters.includes(undefined)) {
-    throw new DatasetError(
-      "invalid-argument",
-      `wrong number of arguments for ${row.name}: expected ${countText(row.params)}, got ${given.length}`,
-    );
-  }
-  const same = commonOfSame(row, given, parameters);
-  return given.map((arg, index) => {
-    const parameter = parameters[index];
-    return parameter === undefined ? arg : accept(row, { arg, parameter, same, position: index + 1 });
-  });
-}
-
-function countText(params: readonly Parameter[]): string {
-  const needed = params.filter(({ count }) => count === "one").length;
-  if (params.at(-1)?.count === "rest") return `at least ${needed}`;
-  return needed === params.length ? String(needed) : `${needed} to ${params.length}`;
-}
-
-/** Returns the common type of the arguments that must have one. Columns decide, literals adapt. */
-function commonOfSame(
-  row: FunctionRow,
-  given: readonly Resolved[],
-  parameters: readonly (Parameter | undefined)[],
-): DataType | undefined {
-  const alike = given.filter((_, index) =>
-    parameters[index]?.accepts.some((one) => one === "same" || one === "sameNumeric"),
-  );
-  if (alike.length === 0) return undefined;
-  let common: DataType = { kind: "null" };
-  const isNumber = row.params.some(({ accepts }) => accepts.includes("sameNumeric"));
-  for (const given of [...alike.filter(isFirm), ...alike.filter((one) => !isFirm(one))]) {
-    const arg = isNumber ? asNumber(given, alike) : given;
-    const next = meetTwo(common, arg);
-    if (next === undefined) {
-      throw new DatasetError(
-        "type-mismatch",
-        `the arguments of ${row.name} have incompatible types: ${typeText(common)} and ${typeText(arg.type)}; cast one of them`,
-      );
+/** Resolves every call: folds the constants that the function needs, casts the arguments, and rewrites or types the result. */
+export function resolveCall(entry: FunctionEntry, terms: readonly (Term | LambdaTerm)[], site: CallSite): Resolved {
+  const { name, params } = entry;
+  const required = params.filter(({ count }) => count === "one").length;
+  checkArity(name, terms, [required, params.at(-1)?.count === "rest" ? Infinity : params.length]);
+  const given: Resolved[] = [];
+  for (const term of terms) {
+    const { accepts, isConstant } = parameterAt(params, given.length) as Parameter;
+    const isLambda = typeof term === "object" && "bodyOf" in term;
+    if (isLambda !== accepts.includes("lambda")) {
+      const what = `argument ${given.length + 1} of ${name} must ${isLambda ? "not " : ""}be a lambda function`;
+      throw new DatasetError(isLambda ? "invalid-plan" : "invalid-argument", what);
     }
-    common = next;
+    const arg = isLambda
+      ? resolveLambda(entry, term, coerceArguments(params, given, site).map(resolveTerm))
+      : resolveTerm(term);
+    given.push(isConstant === true ? foldConstant(arg) : arg);
   }
-  return common;
+  const args = coerceArguments(
+    params,
+    entry.coerce?.(given as readonly Resolved[] as Arguments, site)?.map(resolveTerm) ?? given,
+    site,
+  )
+    .map(resolveTerm)
+    .map((arg, index) => (parameterAt(params, index)?.isConstant === true ? foldConstant(arg) : arg));
+  const rewritten = entry.rewrite?.(args as readonly Resolved[] as Arguments, site);
+  if (rewritten !== undefined) return resolveTerm(rewritten);
+  const type = withNullsOfValues(entry.result(args), args);
+  return { kind: "call", name, args, isDistinct: false, type, nullable: entry.nullable(args) };
 }
 
-/** A literal text beside a number counts as a number, as in Spark: beside an integer as a long, else as a double. */
-function asNumber(arg: Resolved, alike: readonly Resolved[]): Resolved {
-  if (arg.kind !== "literal" || typeof arg.value !== "string") return arg;
-  if (!alike.some(({ type }) => isNumeric(type))) return arg;
-  const others = alike.filter(({ type }) => type.kind !== "string");
-  return castTo(arg, { kind: others.every(({ type }) => isIntegral(type)) ? "long" : "double" });
+/** Throws `invalid-argument` unless a function has from `least` to `most` arguments. */
+export function checkArity(
+  name: string,
+  { length }: readonly unknown[],
+  [least, most]: readonly [number, number],
+): void {
+  if (length >= least && length <= most) return;
+  const count = least === most ? least : most === Infinity ? `at least ${least}` : `${least} to ${most}`;
+  throw new DatasetError("invalid-argument", `wrong number of arguments for ${name}: expected ${count}, got ${length}`);
 }
 
-/** True for everything but literals, which adapt to other arguments. */
-function isFirm(arg: Resolved): boolean {
-  return arg.kind !== "literal";
+/** As in JavaScript, a lambda may omit its last parameters. */
+function resolveLambda(entry: FunctionEntry, lambda: LambdaTerm, before: readonly Resolved[]): Resolved {
+  const variables = (entry.variables?.(before, lambda.parameters.length) ?? []).map(({ type, nullable }, index) => {
+    return { kind: "lambdaVariable", name: lambda.parameters[index] ?? `unused${index}`, type, nullable } as const;
+  });
+  checkArity(`the lambda function of ${entry.name}`, lambda.parameters, [1, variables.length]);
+  const body = resolveTerm(lambda.bodyOf(...variables));
+  return {
+    kind: "lambda",
+    parameters: variables.map(({ name }) => name),
+    body,
+    type: body.type,
+    nullable: body.nullable,
+  };
 }
 
-function meetTwo(common: DataType, arg: Resolved): DataType | undefined {
-  if (common.kind === "null") return arg.type;
-  if (arg.kind === "literal" && arg.type.kind !== common.kind) {
-    const adapted = adaptLiteral(arg, common);
-    if (adapted !== undefined) return commonType(common, adapted.type);
-  }
-  return commonType(common, arg.type);
+/** Replaces an expression of strings and integers by its value, if its functions have a `fold`. Others stay as they are. */
+export function foldConstant(expression: Resolved): Resolved {
+  const { type } = expression;
+  if ((expression.kind !== "call" && expression.kind !== "cast") || (type.kind !== "string" && !isIntegral(type)))
+    return expression;
+  const args = childrenOf(expression).map(foldConstant);
+  const values = args.map((arg) => (isIntegral(arg.type) ? integerOf(arg) : literalValue(arg)));
+  if (!values.every((one) => typeof one === "string" || typeof one === "bigint")) return expression;
+  const value = expression.kind === "cast" ? values[0] : functionOf(expression.name)?.fold?.(...(values as never[]));
+  // The engine reports a value that does not fit its type.
+  const folded = value === undefined ? expression : adaptLiteral(constant(String(value)), type);
+  return isSameType(folded.type, type) ? folded : expression;
 }
 
-interface Acceptance {
-  readonly arg: Resolved;
-  readonly parameter: Parameter;
-  readonly same: DataType | undefined;
-  readonly position: number;
+/** Resolves `CASE`. `parts` are conditions and their values in turn, and optionally the value of all other rows. */
+export function resolveCase(parts: readonly Resolved[], origin: Origin): Resolved {
+  const given = parts.filter((_, index) => index % 2 === 1 || index === parts.length - 1);
+  // Beside a decimal, an integer literal has Spark's ten digits here.
+  const hasDecimal = given.some(({ type }) => type.kind === "decimal") && given.every(({ type }) => isNumeric(type));
+  const site: CallSite = { name: origin === "column" ? "when()" : "CASE", origin: hasDecimal ? "planner" : origin };
+  const { values, type } = meet(given, site);
+  const results = values.map((value) => castTo(value, type));
+  const otherwise = parts.length % 2 === 1 ? results.pop() : undefined;
+  const branches = results.map((value, index) => ({ when: asCondition(parts[2 * index] as Resolved), value }));
+  const nullable = otherwise === undefined || values.some((value) => value.nullable);
+  return { kind: "case", branches, ...(otherwise && { otherwise }), type, nullable };
 }
 
-function accept(row: FunctionRow, { arg, parameter, same, position }: Acceptance): Resolved {
-  // An alternative of the same type comes before those that convert.
-  if ((parameter.accepts as readonly string[]).includes(arg.type.kind)) return arg;
-  for (const accepts of parameter.accepts) {
-    const taken = take(accepts, arg, same);
-    if (taken !== undefined) return taken;
-  }
-  // A literal number adapts to a text. A column must be cast, because that is more likely a mistake.
-  if (arg.kind === "literal" && isNumeric(arg.type) && parameter.accepts.includes("string"))
-    return castTo(arg, { kind: "string" });
-  throw new DatasetError(
-    "type-mismatch",
-    `argument ${position} of ${row.name} must be ${parameter.accepts.join(" or ")}, got ${typeText(arg.type)}`,
-  );
-}
-
-function take(accepts: Accepts, arg: Resolved, same: DataType | undefined): Resolved | undefined {
-  const { type } = arg;
-  const isNull = type.kind === "null";
-  switch (accepts) {
-    case "any":
-    case "lambda":
-      return arg;
-    case "same":
-      return same === undefined ? arg : toSame(arg, same);
-    case "sameNumeric":
-      return same === undefined || !(isNumeric(same) || same.kind === "null") ? undefined : toSameNumeric(arg, same);
-    case "numeric":
-      return isNumeric(type) ? arg : isNull ? castTo(arg, { kind: "double" }) : undefined;
-    case "integral":
-      return isIntegral(type) ? arg : isNull ? castTo(arg, { kind: "int" }) : undefined;
-    case "text":
-      return type.kind === "string" || type.kind === "binary"
-        ? arg
-        : isNull
-          ? castTo(arg, { kind: "string" })
-          : undefined;
-    case "moment":
-      return type.kind === "date" || type.kind === "timestamp" || type.kind === "timestampNtz"
-        ? arg
-        : implicitCast(arg, { kind: "timestamp" });
-    case "date":
-      return isMoment(type) ? castTo(arg, { kind: "date" }) : implicitCast(arg, { kind: "date" });
-    case "printed":
-      return isNumeric(type) || type.kind === "boolean" || isMoment(type) ? castTo(arg, { kind: "string" }) : undefined;
-    case "array":
-    case "map":
-    case "struct":
-    case "decimal":
-      return type.kind === accepts ? arg : undefined;
-    default:
-      return implicitCast(arg, { kind: accepts });
-  }
-}
-
-function toSame(arg: Resolved, same: DataType): Resolved | undefined {
-  const adapted = arg.kind === "literal" ? adaptLiteral(arg, same) : undefined;
-  return castTo(adapted ?? arg, same);
-}
-
-/** Decimals keep their own precision, from which the type of the result is computed. */
-function toSameNumeric(given: Resolved, same: DataType): Resolved {
-  const arg = given.type.kind === "string" ? castTo(given, same) : given;
-  if (same.kind !== "decimal") return toSame(arg, same) ?? arg;
-  return (arg.kind === "literal" ? adaptLiteral(arg, same) : undefined) ?? arg;
+/** Returns a value as a condition. Throws `type-mismatch` unless it is boolean or NULL. */
+export function asCondition(value: Resolved): Resolved {
+  if (value.type.kind === "boolean" || value.type.kind === "null") return castTo(value, booleanType);
+  throw new DatasetError("type-mismatch", `a condition must be boolean, got ${typeText(value.type)}`);
 }

@@ -1,8 +1,8 @@
-import type { DataType, Field, Schema } from "../data-type.ts";
-import { qualifiedName } from "./aliases.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { Field, Schema } from "../data-type.ts";
 import { suggest } from "../nearest-names.ts";
 import type { Resolved } from "../resolved-plan.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
+import { qualifiedName } from "./aliases.ts";
 
 /** Columns that an expression can name: those of its own query, and those of the queries around it. */
 export interface Scope {
@@ -10,7 +10,6 @@ export interface Scope {
   /** Number of columns of the left side of a join. undefined: not a join. */
   readonly leftCount?: number;
   readonly outer?: Scope | undefined;
-  readonly lambdas?: ReadonlyMap<string, { readonly type: DataType; readonly nullable: boolean }>;
 }
 
 /** A plan names a column of an outer query, but has none yet. It may become a subquery. Never leaves the package. */

@@ -14,15 +14,23 @@ import type { Resolved } from "../resolved-plan.ts";
 import { averageOfDecimals, tryLongArithmetic } from "./decimal-sql.ts";
 import {
   defineFunction,
+  defineRewrite,
   fill,
+  rejectBytes,
   splitDistinct,
-  type FunctionRow,
-  type RowOptions,
+  type EntryOptions,
+  type FunctionEntry,
+  type FunctionSql,
+  type Rewrite,
   type SqlArgument,
-} from "./function-row.ts";
+} from "./function-entry.ts";
+import { allUnits, amountOf, intervalOfAmount, unitsOfArgument } from "./intervals.ts";
 import { hasInnerNulls, orderKey } from "./nested-order.ts";
-import { sqlType } from "./sql-type.ts";
+import { orderedList, orderedPercentile } from "./ordered-aggregates.ts";
+import { sqlError, sqlType } from "./sql-type.ts";
+import { call, cast } from "./term.ts";
 import { isLongDecimal, trySumDecimals } from "./try-decimals.ts";
+import { ignoresNulls } from "./window-functions.ts";
 
 /** A decimal with more digits, at most 38. It keeps its scale, unlike the result of an operator: Spark's `DecimalType.bounded`. */
 function longerDecimal({ precision, scale }: DecimalType, digits: number, scaleDigits: number): DecimalType {
@@ -60,11 +68,11 @@ function average([arg]: readonly SqlArgument[], type: DataType, over: string): s
 const aggregate = (
   name: string,
   definition: Parameters<typeof defineFunction>[1],
-  nulls: RowOptions["nulls"] = "always",
-): FunctionRow => defineFunction(name, definition, { kind: "aggregate", nulls });
+  options?: EntryOptions,
+): FunctionEntry => defineFunction(name, definition, { kind: "aggregate", nulls: "always", ...options });
 
-const cast =
-  (template: string): FunctionRow["sql"] =>
+const typed =
+  (template: string): FunctionSql =>
   (args, type, over) =>
     `${fill(template, args, over)}::${sqlType(type)}`;
 
@@ -72,18 +80,20 @@ const cast =
  * The engine runs `mode` as a grouping, and picks any of equally frequent values. With a volatile filter the groups are in a hash table,
  * which mostly keeps their order, so that ties in small inputs usually give the first value, as in DuckDB 1.5.
  */
-const firstMode: FunctionRow["sql"] = ([value], _, over) => {
-  const filter = " FILTER (WHERE ";
-  const rest = over.startsWith(filter) ? ` AND ${over.slice(filter.length)}` : `)${over}`;
-  return `mode(${value?.sql})${filter}random() < 1${rest}`;
-};
+const firstMode: FunctionSql = ([value], _, over) => `mode(${value?.sql})${onlyIf("random() < 1", over)}`;
 
-const sampleNames = ["var_samp", "stddev_samp"] as const;
+const lastPresent: FunctionSql = ([value], _, over) =>
+  `last(${value?.sql})${onlyIf(`${splitDistinct(value?.sql ?? "").value} IS NOT NULL`, over)}`;
+
+/** Adds a condition to the filter of an aggregate. */
+function onlyIf(condition: string, over: string): string {
+  const filter = " FILTER (WHERE ";
+  return `${filter}${condition}${over.startsWith(filter) ? ` AND ${over.slice(filter.length)}` : `)${over}`}`;
+}
 
 const momentNames = ["var_pop", "stddev_pop", "kurtosis"] as const;
 
 const pairNames = [
-  "corr",
   "covar_pop",
   "covar_samp",
   "regr_avgx",
@@ -96,87 +106,141 @@ const pairNames = [
   "regr_syy",
 ] as const;
 
-export const aggregates: readonly FunctionRow[] = [
-  aggregate("count", ["any*", longType, (args, _, over) => countOf(args, over)], "never"),
-  aggregate("count_distinct", ["any any*", longType, (args, _, over) => countDistinctOf(args, over)], "never"),
-  aggregate("sum", ["numeric", sumType, cast("sum($1)$over")]),
-  aggregate("try_sum", [
-    "numeric",
-    sumType,
-    ([arg], type, over) =>
-      arg !== undefined && isLongDecimal(arg.type)
-        ? trySumDecimals(arg, over)
-        : `try_cast(sum(${arg?.sql})${over} AS ${sqlType(type)})`,
-  ]),
-  aggregate("avg", ["numeric", averageType, average]),
+const tryAverage: FunctionSql = ([arg], type, over) =>
+  tryLongArithmetic("divide", [trySumDecimals(arg as SqlArgument, over), `count(${arg?.sql})${over}`], asDecimal(type));
+
+/** Aggregates intervals by their months or microseconds. */
+const ofIntervals: Rewrite = ([value, ...others], site) => {
+  const [{ name }, units] = [site, unitsOfArgument(value, site)];
+  if (units === undefined) return undefined;
+  const amount = amountOf(value, units);
+  if (name.endsWith("sum")) return intervalOfAmount(call(name, amount), units);
+  if (name !== "avg") return intervalOfAmount(call(name, amount, ...others), allUnits(units));
+  const exact = cast(amount, { kind: "decimal", precision: 19, scale: 0 });
+  return intervalOfAmount(call("round", call(name, exact)), allUnits(units));
+};
+
+const picking = (name: "first" | "last"): EntryOptions => ({
+  clause: "IGNORE NULLS",
+  window: `${name}_value($1)$over`,
+  rewrite: ([value, flag], site) => {
+    if (ignoresNulls(flag, site)) return call(`${name}_ignore_nulls`, value);
+    const own = site.name === "any_value" ? site.name : name;
+    return flag === undefined && own === site.name ? undefined : call(own, value);
+  },
+});
+
+const skipping = (name: "first" | "last"): EntryOptions => ({
+  window: `${name}_value($1 IGNORE NULLS)$over`,
+  spark: ([value]) => call(name, value, true),
+});
+
+export const aggregates: readonly FunctionEntry[] = [
+  aggregate("count", ["any*", longType, (args, _, over) => countOf(args, over)], {
+    nulls: "never",
+    spark: (args) => call("count", ...(args.length === 0 ? [1] : args)),
+  }),
+  aggregate("count_distinct", ["any any*", longType, (args, _, over) => countDistinctOf(args, over)], {
+    nulls: "never",
+  }),
+  aggregate("sum", ["numeric|interval", sumType, typed("sum($1)$over")], { rewrite: ofIntervals }),
+  aggregate(
+    "try_sum",
+    [
+      "numeric|interval",
+      sumType,
+      ([arg], type, over) =>
+        arg !== undefined && isLongDecimal(arg.type)
+          ? trySumDecimals(arg, over)
+          : `try_cast(sum(${arg?.sql})${over} AS ${sqlType(type)})`,
+    ],
+    { rewrite: ofIntervals },
+  ),
+  aggregate("avg", ["numeric|interval", averageType, average], {
+    aliases: ["mean"],
+    coerce: ([value]) => (value.type.kind === "timestamp" ? [cast(value, doubleType)] : undefined),
+    rewrite: ofIntervals,
+  }),
+  // Only the averages of long decimals can overflow. For `expr()`, checkpoints have the state of this form for all decimals.
+  aggregate("try_avg", ["numeric|interval", averageType, tryAverage], {
+    rewrite: ([value], { origin }) =>
+      isLongDecimal(value.type) || (origin === "expr" && value.type.kind === "decimal")
+        ? undefined
+        : call("avg", value),
+  }),
   aggregate("min", ["any", "first", extreme("min")]),
   aggregate("max", ["any", "first", extreme("max")]),
   aggregate("min_by", ["any any", "first", extreme("min")]),
   aggregate("max_by", ["any any", "first", extreme("max")]),
-  aggregate("first", ["any", "first", "first($1)$over"]),
-  aggregate("last", ["any", "first", "last($1)$over"]),
-  aggregate("any_value", ["any", "first", "first($1)$over"]),
-  aggregate("count_if", ["boolean", longType, cast("coalesce(count_if($1)$over, 0)")], "never"),
-  aggregate("bool_and", ["boolean", booleanType, "bool_and($1)$over"]),
-  aggregate("bool_or", ["boolean", booleanType, "bool_or($1)$over"]),
-  aggregate("every", ["boolean", booleanType, "bool_and($1)$over"]),
-  aggregate("some", ["boolean", booleanType, "bool_or($1)$over"]),
+  aggregate("first first_value any_value", ["any boolean?", "first", "first($1)$over"], picking("first")),
+  aggregate("last last_value", ["any boolean?", "first", "last($1)$over"], picking("last")),
+  aggregate("count_if", ["boolean", longType, typed("coalesce(count_if($1)$over, 0)")], { nulls: "never" }),
+  aggregate("bool_and every", ["boolean", booleanType, "bool_and($1)$over"]),
+  aggregate("some bool_or", ["boolean", booleanType, "bool_or($1)$over"], { aliases: ["any"] }),
   aggregate("skewness", ["double", doubleType, skewness]),
-  aggregate("first_ignore_nulls", ["any", "first", "any_value($1)$over"]),
-  aggregate("last_ignore_nulls", ["any", "first", "list_filter(list($1)$over, lambda e: e IS NOT NULL)[-1]"]),
+  aggregate("first_ignore_nulls", ["any", "first", "any_value($1)$over"], skipping("first")),
+  aggregate("last_ignore_nulls", ["any", "first", lastPresent], skipping("last")),
   aggregate("bit_and", ["integral", "first", "bit_and($1)$over"]),
   aggregate("bit_or", ["integral", "first", "bit_or($1)$over"]),
   aggregate("bit_xor", ["integral", "first", "bit_xor($1)$over"]),
   aggregate("product", ["numeric", doubleType, "product($1)$over"]),
   aggregate("mode", ["any", "first", firstMode]),
-  aggregate("approx_count_distinct", ["any", longType, cast("approx_count_distinct($1)$over")], "never"),
-  aggregate("percentile", [
-    "numeric double|array",
-    (args) => perShare(args, doubleType),
-    "quantile_cont($1::DOUBLE, $2)$over",
-  ]),
-  // Exact, so that Spark's accuracy, the third argument, has no effect.
-  aggregate("percentile_approx", [
-    "numeric double|array any?",
-    (args) => perShare(args, args[0]?.type ?? doubleType),
-    cast("quantile_disc($1, $2)$over"),
-  ]),
+  aggregate("approx_count_distinct", ["any double?", longType, typed("approx_count_distinct($1)$over")], {
+    nulls: "never",
+    coerce: ([value]) => [value],
+  }),
   aggregate(
-    "collect_list",
-    ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collect("list($1)$over")],
-    "never",
+    "percentile",
+    ["numeric|interval double|array", (args) => perShare(args, doubleType), "quantile_cont($1::DOUBLE, $2)$over"],
+    { rewrite: ofIntervals },
   ),
-  aggregate("collect_set", ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collectSet], "never"),
-  aggregate("listagg", [
-    "string string?",
-    stringType,
-    ([arg, separator], _, over) => `string_agg(${arg?.sql}, coalesce(${separator?.sql ?? "''"}, ''))${over}`,
-  ]),
-  aggregate("regr_count", ["numeric numeric", longType, cast("regr_count($1, $2)$over")], "never"),
-  aggregate("grouping", ["any", { kind: "byte" }, cast("grouping($1)$over")], "never"),
+  defineRewrite("percentile_cont percentile_disc", ["double", orderedPercentile], {
+    kind: "aggregate",
+    clause: "WITHIN GROUP",
+  }),
+  // Exact, so that Spark's accuracy, the third argument, has no effect.
+  aggregate(
+    "percentile_approx",
+    [
+      "numeric double|array any?",
+      (args) => perShare(args, args[0]?.type ?? doubleType),
+      typed("quantile_disc($1, $2)$over"),
+    ],
+    { aliases: ["approx_percentile"] },
+  ),
+  aggregate("collect_list", ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collect("list($1)$over")], {
+    nulls: "never",
+    aliases: ["array_agg"],
+  }),
+  aggregate("collect_set", ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collectSet], { nulls: "never" }),
+  aggregate(
+    "listagg",
+    [
+      "string string?",
+      stringType,
+      ([arg, separator], _, over) => `string_agg(${arg?.sql}, coalesce(${separator?.sql ?? "''"}, ''))${over}`,
+    ],
+    { aliases: ["string_agg"], clause: "WITHIN GROUP", coerce: rejectBytes, rewrite: orderedList },
+  ),
+  aggregate("regr_count", ["numeric numeric", longType, typed("regr_count($1, $2)$over")], { nulls: "never" }),
+  aggregate("grouping", ["any", { kind: "byte" }, typed("grouping($1)$over")], { nulls: "never" }),
   aggregate(
     "grouping_id",
-    ["any*", longType, (args) => `grouping(${args.map((arg) => arg.sql).join(", ")})::BIGINT`],
-    "never",
+    ["any*", longType, (args) => (args.length === 0 ? "0::BIGINT" : fill("grouping($*)::BIGINT", args))],
+    { nulls: "never" },
   ),
-  aggregate("median", ["double", doubleType, "median($1)$over"]),
-  ...sampleNames.map((name) => aggregate(name, ["double", doubleType, `${name}($1)$over`])),
+  aggregate("median", ["double|interval", doubleType, "median($1)$over"], { rewrite: ofIntervals }),
+  aggregate("var_samp", ["double", doubleType, "var_samp($1)$over"], { aliases: ["variance"] }),
+  aggregate("stddev_samp", ["double", doubleType, "stddev_samp($1)$over"], { aliases: ["std", "stddev"] }),
   ...momentNames.map((name) => aggregate(name, ["double", doubleType, finite(engineName(name))])),
+  aggregate("corr", ["double double", doubleType, correlation]),
+  // `stat.corr` returns NaN for a constant column, as in Spark.
+  aggregate("corr_or_nan", ["double double", doubleType, finite("corr")], { visibility: "internal", spark: "corr" }),
   ...pairNames.map((name) => aggregate(name, ["double double", doubleType, finite(name)])),
 ];
 
-/** Only the lowering of Spark SQL calls it, for long decimals. Other averages do not overflow. */
-export const tryAverage: FunctionRow = aggregate("try_avg", [
-  "decimal",
-  averageType,
-  ([arg], type, over) =>
-    arg === undefined
-      ? "NULL"
-      : tryLongArithmetic("divide", [trySumDecimals(arg, over), `count(${arg.sql})${over}`], asDecimal(type)),
-]);
-
 /** Returns the least or greatest value, or the value in the row where a second argument is. */
-function extreme(which: "min" | "max"): FunctionRow["sql"] {
+function extreme(which: "min" | "max"): FunctionSql {
   return ([value, by], _, over) => {
     if (value === undefined || (by === undefined && !hasInnerNulls(value.type)))
       return `${which}(${value?.sql})${over}`;
@@ -190,7 +254,7 @@ function engineName(name: string): string {
 }
 
 /** Makes the result NaN if a value is NaN or infinite. The engine does that itself only for the variance of a sample. */
-function finite(name: string): FunctionRow["sql"] {
+function finite(name: string): FunctionSql {
   return (args, _, over) => {
     const { distinct } = splitDistinct(args[0]?.sql ?? "");
     const values = args.map(({ sql }) => splitDistinct(sql).value);
@@ -215,8 +279,19 @@ function finite(name: string): FunctionRow["sql"] {
   };
 }
 
+/** Fails if one side is constant, as Spark's ANSI mode does. */
+function correlation(args: readonly SqlArgument[], type: DataType, over: string): string {
+  const [a, b] = args.map(({ sql }) => splitDistinct(sql).value);
+  const pairs = onlyIf(`${a} + ${b} IS NOT NULL`, over);
+  const isConstant = [a, b].map((sql) => `min(${sql})${pairs} = max(${sql})${pairs}`).join(" OR ");
+  const isFinite = `bool_and(isfinite(${a}) AND isfinite(${b}))${pairs}`;
+  const remedy = "for NULL instead, divide covar_pop by both stddev_pop with try_divide";
+  const failure = sqlError("division-by-zero", `corr is undefined if one of its arguments is constant; ${remedy}`);
+  return `CASE WHEN count(*)${pairs} > 1 AND ${isFinite} AND (${isConstant}) THEN ${failure} ELSE ${finite("corr")(args, type, over)} END`;
+}
+
 /** Collects values without NULL. An empty group gives an empty array. */
-function collect(template: string): FunctionRow["sql"] {
+function collect(template: string): FunctionSql {
   return (args, type, over) =>
     `coalesce(list_filter(${fill(template, args, over)}, lambda e: e IS NOT NULL), []::${sqlType(type)})`;
 }

@@ -1,21 +1,38 @@
-import { withNullsOfValues, commonType } from "../coercion.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { meet, widen, withNullsOfValues } from "../coercion.ts";
+import { numberedNames } from "../column-names.ts";
 import {
   arrayOf,
   booleanType,
   intType,
+  isIntegral,
+  isMoment,
+  isNested,
   isSameType,
   longType,
   mapOf,
   nullType,
   stringType,
+  typeText,
   type DataType,
 } from "../data-type.ts";
-import type { Resolved } from "../resolved-plan.ts";
-import { defineFunction, fill, unlessNull, type FunctionRow, type SqlArgument } from "./function-row.ts";
-import { extremeOfList, sortedList } from "./nested-order.ts";
-import { joinedList } from "./string-functions.ts";
 import { sparkTypeText } from "../parse/parse-type.ts";
+import type { Resolved } from "../resolved-plan.ts";
+import {
+  defineFunction,
+  fill,
+  unlessNull,
+  type Arguments,
+  type CallSite,
+  type Coerce,
+  type FunctionEntry,
+  type FunctionSql,
+  type SqlArgument,
+} from "./function-entry.ts";
+import { extremeOfList, sortedList } from "./nested-order.ts";
 import { sqlError, sqlText, sqlType } from "./sql-type.ts";
+import { joinedList } from "./string-functions.ts";
+import { call, cast, retyped, type Term } from "./term.ts";
 
 const elementType = ([arg]: readonly Resolved[]): DataType =>
   arg?.type.kind === "array" ? arg.type.element : nullType;
@@ -38,7 +55,7 @@ const outside = sqlError("invalid-value", "array index out of bounds; use tryEle
 
 /** Returns the element of an array, counted from 1 or backwards from -1, or the value of a key of a map. */
 const elementAt =
-  (isTry: boolean): FunctionRow["sql"] =>
+  (isTry: boolean): FunctionSql =>
   ([holder, key]) => {
     if (holder?.type.kind === "map") return `map_extract_value(${holder.sql}, ${key?.sql})`;
     const zero = sqlError(
@@ -46,43 +63,60 @@ const elementAt =
       "elementAt: the index must not be 0; the first element is 1, and the last is -1",
     );
     const beyond = isTry ? "NULL" : `WHEN abs(${key?.sql}) > len(${holder?.sql}) THEN ${outside}`;
-    return `CASE WHEN ${key?.sql} = 0 THEN ${zero} ${isTry ? "" : beyond} ELSE list_extract(${holder?.sql}, ${key?.sql}) END`;
+    return `CASE WHEN ${key?.sql} = 0 AND ${holder?.sql} IS NOT NULL THEN ${zero} ${isTry ? "" : beyond} ELSE list_extract(${holder?.sql}, ${key?.sql}) END`;
   };
 
 /** Returns the element of an array, counted from 0, or the value of a key. An index outside of the array is an error. */
-const getItem: FunctionRow["sql"] = ([holder, key]) => {
+const getItem: FunctionSql = ([holder, key]) => {
   if (holder?.type.kind === "map") return `map_extract_value(${holder.sql}, ${key?.sql})`;
-  return `CASE WHEN ${key?.sql} < 0 OR ${key?.sql} >= len(${holder?.sql}) THEN ${outside} ELSE list_extract(${holder?.sql}, ${key?.sql} + 1) END`;
+  return `CASE WHEN CASE WHEN ${key?.sql} < 0 THEN 2147483647 ELSE ${key?.sql} END >= len(${holder?.sql}) THEN ${outside} ELSE list_extract(${holder?.sql}, ${key?.sql} + 1) END`;
 };
 
 const held = ([holder]: readonly Resolved[]): DataType =>
   holder?.type.kind === "map" ? holder.type.value : elementType(holder === undefined ? [] : [holder]);
 
-const sameArrays = (args: readonly Resolved[]): DataType =>
-  args.reduce<DataType>((type, arg) => commonType(type, arg.type) ?? type, nullType);
-
 /** Returns the type of an array to which the last argument is added. As in Spark, it allows NULL. */
 const withLastArgument = (args: readonly Resolved[]): DataType =>
   arrayOf(withNullsOfValues(elementType(args), args.slice(-1)), true);
 
-const whole = (name: string, sql: string | FunctionRow["sql"]): FunctionRow =>
-  defineFunction(name, ["array", "first", sql]);
+/** Finds the type of a value and the elements or keys of a collection. A collection of strings stays one. */
+function meetPart(part: DataType, value: Resolved, site: CallSite): readonly [DataType, Term] {
+  if (part.kind === "string" && !isNested(value.type) && site.origin !== "column") return [part, cast(value, part)];
+  const { values, type } = meet([{ kind: "lambdaVariable", name: "part", type: part, nullable: true }, value], site);
+  return [type, cast(values[1] ?? value, type)];
+}
 
-export const collectionFunctions: readonly FunctionRow[] = [
-  defineFunction("size", [
-    "array|map",
-    intType,
-    ([arg]) => (arg?.type.kind === "map" ? `cardinality(${arg.sql})::INTEGER` : `len(${arg?.sql})::INTEGER`),
-  ]),
-  defineFunction("cardinality", [
+/** Gives the elements of an array and the last argument one type. */
+const withElement: Coerce = ([array, ...others], site) => {
+  if (array.type.kind !== "array") return undefined;
+  const [element, value] = meetPart(array.type.element, others.at(-1) as Resolved, site);
+  return [cast(array, { ...array.type, element }), ...others.slice(0, -1), value];
+};
+
+const withKey: Coerce = ([holder, given], site) => {
+  if (holder.type.kind === "array") return [holder, isIntegral(given.type) ? given : cast(given, intType)];
+  if (holder.type.kind !== "map") return undefined;
+  const [key, value] = meetPart(holder.type.key, given, site);
+  return [cast(holder, { ...holder.type, key }), value];
+};
+
+const whole = (name: string, sql: string | FunctionSql): FunctionEntry => defineFunction(name, ["array", "first", sql]);
+
+export const collectionFunctions: readonly FunctionEntry[] = [
+  defineFunction("size cardinality", [
     "array|map",
     intType,
     ([arg]) => (arg?.type.kind === "map" ? `cardinality(${arg.sql})::INTEGER` : `len(${arg?.sql})::INTEGER`),
   ]),
   defineFunction("array_size", ["array", intType, "len($1)::INTEGER"]),
-  defineFunction("get_item", ["array|map any", held, getItem], { nulls: "always" }),
-  defineFunction("element_at", ["array|map any", held, elementAt(false)], { nulls: "always" }),
-  defineFunction("try_element_at", ["array|map any", held, elementAt(true)], { nulls: "always" }),
+  defineFunction("get_item", ["array|map|struct any", held, getItem], {
+    nulls: "always",
+    coerce: withKey,
+    rewrite: ([holder, key]) => (holder.type.kind === "struct" ? call("get_field", holder, key) : undefined),
+    spark: "[]",
+  }),
+  defineFunction("element_at", ["array|map any", held, elementAt(false)], { nulls: "always", coerce: withKey }),
+  defineFunction("try_element_at", ["array|map any", held, elementAt(true)], { nulls: "always", coerce: withKey }),
   defineFunction("get", ["array int", elementType, "CASE WHEN $2 >= 0 THEN list_extract($1, $2::BIGINT + 1) END"], {
     nulls: "always",
   }),
@@ -93,7 +127,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
       booleanType,
       "CASE WHEN $1 IS NULL OR $2 IS NULL THEN NULL WHEN list_contains($1, $2) THEN true WHEN len(list_filter($1, lambda e: e IS NULL)) > 0 THEN NULL ELSE false END",
     ],
-    { nulls: "always" },
+    { nulls: "always", coerce: withElement },
   ),
   defineFunction(
     "array_position",
@@ -102,20 +136,22 @@ export const collectionFunctions: readonly FunctionRow[] = [
       longType,
       "(coalesce(list_position($1, $2), 0)::BIGINT + CASE WHEN $1 IS NULL OR $2 IS NULL THEN NULL ELSE 0 END)",
     ],
-    { nulls: "any" },
+    { nulls: "any", coerce: withElement },
   ),
   defineFunction("array_distinct", ["array", "first", asSets("tutti_distinct($1)")]),
-  defineFunction("array_union", ["array array", sameArrays, unlessNull(asSets("tutti_distinct(list_concat($1, $2))"))]),
-  defineFunction("array_intersect", [
-    "array array",
-    "first",
-    unlessNull(asSets("list_filter(tutti_distinct($1), lambda e: tutti_holds($2, e))")),
-  ]),
-  defineFunction("array_except", [
-    "array array",
-    "first",
-    unlessNull(asSets("list_filter(tutti_distinct($1), lambda e: NOT tutti_holds($2, e))")),
-  ]),
+  defineFunction("array_union", ["array array", "first", unlessNull(asSets("tutti_distinct(list_concat($1, $2))"))], {
+    coerce: widen,
+  }),
+  defineFunction(
+    "array_intersect",
+    ["array array", "first", unlessNull(asSets("list_filter(tutti_distinct($1), lambda e: tutti_holds($2, e))"))],
+    { coerce: widen },
+  ),
+  defineFunction(
+    "array_except",
+    ["array array", "first", unlessNull(asSets("list_filter(tutti_distinct($1), lambda e: NOT tutti_holds($2, e))"))],
+    { coerce: widen },
+  ),
   defineFunction("array_join", [
     "array string string?",
     stringType,
@@ -132,11 +168,11 @@ export const collectionFunctions: readonly FunctionRow[] = [
   defineFunction("array_min", ["array", elementType, ([list], type) => extremeOfList("min", `${list?.sql}`, type)], {
     nulls: "always",
   }),
-  defineFunction("array_remove", [
-    "array any",
-    "first",
-    "CASE WHEN $2 IS NULL THEN NULL ELSE list_filter($1, lambda e: e IS DISTINCT FROM $2) END",
-  ]),
+  defineFunction(
+    "array_remove",
+    ["array any", "first", "CASE WHEN $2 IS NULL THEN NULL ELSE list_filter($1, lambda e: e IS DISTINCT FROM $2) END"],
+    { coerce: withElement },
+  ),
   defineFunction(
     "array_append",
     [
@@ -145,7 +181,7 @@ export const collectionFunctions: readonly FunctionRow[] = [
       ([list, value], type) =>
         `(list_append(${list?.sql}, ${value?.sql})::${sqlType(type)} || CASE WHEN ${list?.sql} IS NULL THEN NULL ELSE [] END)`,
     ],
-    { nulls: (args) => args[0]?.nullable === true },
+    { nulls: (args) => args[0]?.nullable === true, coerce: withElement },
   ),
   defineFunction(
     "array_prepend",
@@ -155,11 +191,16 @@ export const collectionFunctions: readonly FunctionRow[] = [
       ([list, value], type) =>
         `(list_prepend(${value?.sql}, ${list?.sql})::${sqlType(type)} || CASE WHEN ${list?.sql} IS NULL THEN NULL ELSE [] END)`,
     ],
-    { nulls: (args) => args[0]?.nullable === true },
+    { nulls: (args) => args[0]?.nullable === true, coerce: withElement },
   ),
-  defineFunction("array_insert", ["array int any", withLastArgument, "tutti_array_insert($1, $2, $3)"], {
-    nulls: "always",
-  }),
+  defineFunction(
+    "array_insert",
+    ["array int any", withLastArgument, "CASE WHEN $1 IS NOT NULL THEN tutti_array_insert($1, $2, $3) END"],
+    {
+      nulls: "always",
+      coerce: withElement,
+    },
+  ),
   whole("array_compact", "list_filter($1, lambda e: e IS NOT NULL)"),
   defineFunction(
     "array_repeat",
@@ -168,20 +209,24 @@ export const collectionFunctions: readonly FunctionRow[] = [
       ([arg]) => arrayOf(arg?.type ?? nullType, arg?.nullable === true),
       unlessNull("list_transform(range(greatest(0, $2)), lambda i: $1)", 1),
     ],
-    { nulls: (args) => args[1]?.nullable === true },
+    { nulls: (args) => args[1]?.nullable === true, columnCount: 1 },
   ),
-  defineFunction("arrays_overlap", ["array array", booleanType, overlap], { nulls: "always" }),
+  defineFunction("arrays_overlap", ["array array", booleanType, overlap], { nulls: "always", coerce: widen }),
   defineFunction(
     "flatten",
     ["array", elementType, "CASE WHEN len(list_filter($1, lambda e: e IS NULL)) > 0 THEN NULL ELSE flatten($1) END"],
     { nulls: "always" },
   ),
-  defineFunction("reverse", [
-    "array|string",
-    "first",
-    ([arg]) => (arg?.type.kind === "array" ? `list_reverse(${arg.sql})` : reversed(`${arg?.sql}`)),
-  ]),
-  defineFunction("slice", ["array int int", "first", "tutti_slice($1, $2, $3)"]),
+  defineFunction(
+    "reverse",
+    [
+      "array|string",
+      "first",
+      ([arg]) => (arg?.type.kind === "array" ? `list_reverse(${arg.sql})` : reversed(`${arg?.sql}`)),
+    ],
+    { columnCount: 1 },
+  ),
+  defineFunction("slice", ["array int int", "first", unlessNull("tutti_slice($1, $2, $3)")]),
   defineFunction("sort_array", [
     "array boolean?",
     "first",
@@ -192,25 +237,37 @@ export const collectionFunctions: readonly FunctionRow[] = [
     },
   ]),
   whole("array_sort", ([list]) => sorted(list, "'ASC', 'NULLS LAST'")),
-  whole("shuffle", "list_select($1, list_grade_up(list_transform($1, lambda e: random())))"),
-  defineFunction("sequence", [
-    "same same any?",
-    ([arg]) => arrayOf(arg?.type ?? longType, false),
-    unlessNull(sequence, 2),
-  ]),
-  defineFunction("arrays_zip", ["array array*", zipType, unlessNull(zip)]),
+  defineFunction(
+    "shuffle",
+    ["array", "first", "list_select($1, list_grade_up(list_transform($1, lambda e: random())))"],
+    { volatility: "random" },
+  ),
+  defineFunction("sequence", ["same same any?", sequenceType, unlessNull(sequence)], {
+    columnCount: 2,
+    coerce: (args, site) =>
+      args.some(({ type }) => isMoment(type) || type.kind === "interval") ? undefined : widen(args, site),
+  }),
+  defineFunction("arrays_zip", ["array array*", zipType, unlessNull(zip)], {
+    rewrite: (args, { name, names }) => names && retyped(call(name, ...args), zipType(args, names)),
+    // Spark names the fields by the columns, whose names are the compiler's.
+    spark: (args, type) => cast(call("arrays_zip", ...args), type),
+  }),
   defineFunction("map_keys", ["map", ([arg]) => arrayOf(keyType(arg), false), "map_keys($1)"]),
   defineFunction("map_values", ["map", ([arg]) => arrayOf(valueType(arg), true), "map_values($1)"]),
   defineFunction("map_entries", ["map", entries, "map_entries($1)"]),
-  defineFunction("map_contains_key", ["map any", booleanType, "map_contains($1, $2)"]),
-  defineFunction("map_concat", ["map map*", "first", unlessNull(concatMaps)]),
+  defineFunction("map_contains_key", ["map any", booleanType, "map_contains($1, $2)"], { coerce: withKey }),
+  defineFunction("map_concat", ["map map*", "first", unlessNull(concatMaps)], { coerce: widen }),
   defineFunction("map_from_arrays", [
     "array array",
     ([keys, values]) =>
       mapOf(elementType(keys === undefined ? [] : [keys]), elementType(values === undefined ? [] : [values])),
     "map($1, $2)",
   ]),
-  defineFunction("map_from_entries", ["array", mapFromEntries, "map_from_entries($1)"]),
+  defineFunction(
+    "map_from_entries",
+    ["array", mapFromEntries, "CASE WHEN list_count($1) = len($1) THEN map_from_entries($1) END"],
+    { nulls: ([list]) => list?.type.kind !== "array" || list.nullable || list.type.containsNull },
+  ),
   defineFunction("str_to_map", [
     "string string? string?",
     mapOf(stringType, stringType),
@@ -233,7 +290,7 @@ function concatMaps(maps: readonly SqlArgument[], type: DataType): string {
 }
 
 /** Spark's set functions tell -0.0 from 0.0, which are equal elsewhere. So lists with a zero are compared as strings. */
-function asSets(template: string): FunctionRow["sql"] {
+function asSets(template: string): FunctionSql {
   return (lists) => {
     const plain = fill(template, lists);
     if (!lists.every(({ type }) => type.kind === "array" && type.element.kind === "double")) return plain;
@@ -258,31 +315,44 @@ function mapFromEntries([arg]: readonly Resolved[]): DataType {
   return mapOf(key?.type ?? nullType, value?.type ?? nullType);
 }
 
+function sequenceType(args: readonly Resolved[]): DataType {
+  const [{ type }, , step] = args as Arguments;
+  const hasInterval = step === undefined || ["interval", "null", "string"].includes(step.type.kind);
+  if (isMoment(type) ? hasInterval : isIntegral(type) || type.kind === "null") return arrayOf(type, false);
+  const got = args.map((arg) => typeText(arg.type)).join(", ");
+  throw new DatasetError(
+    "type-mismatch",
+    `sequence requires integers, or dates or timestamps with an interval, got ${got}`,
+  );
+}
+
 function sequence([start, end, step]: readonly SqlArgument[], type: DataType): string {
   const [from, to] = [start?.sql, end?.sql];
-  const isMoment = ["date", "timestamp", "timestampNtz"].includes(start?.type.kind ?? "");
+  const isOfTime = start !== undefined && isMoment(start.type);
   const by =
     step?.sql ??
-    (isMoment
+    (isOfTime
       ? `CASE WHEN ${from} <= ${to} THEN to_days(1) ELSE to_days(-1) END`
       : `CASE WHEN ${from} <= ${to} THEN 1 ELSE -1 END`);
-  // The engine gives nothing for a step of 0.
-  if (step !== undefined && !isMoment) {
-    const refuse = sqlError("invalid-value", "sequence: step must not be 0, and its sign must lead from start to stop");
+  // The engine gives nothing for a wrong step.
+  const refuse = sqlError("invalid-value", "sequence: step must not be 0, and its sign must lead from start to stop");
+  if (step !== undefined && !isOfTime)
     return `CASE WHEN ${from} = ${to} THEN [${from}]::${sqlType(type)} WHEN ${by} = 0 OR (${by} > 0) <> (${from} < ${to}) THEN ${refuse} ELSE generate_series(${from}, ${to}, ${by})::${sqlType(type)} END`;
-  }
   if (step === undefined) return `generate_series(${from}, ${to}, ${by})::${sqlType(type)}`;
   // The engine adds the step to the last element, so that the 31st would stay the 29th after February.
   const series = "generate_series(tutti_q.a, tutti_q.b, tutti_q.s)";
   const all = `list_transform(range(len(${series}) + 1), lambda tutti_i: tutti_q.a + tutti_q.s * tutti_i)`;
   const inside = `list_filter(${all}, lambda tutti_m: tutti_m BETWEEN least(tutti_q.a, tutti_q.b) AND greatest(tutti_q.a, tutti_q.b))`;
-  const hasMonths = `(year(tutti_q.s) <> 0 OR month(tutti_q.s) <> 0) AND len(${series}) > 0`;
+  const hasMonths = `(year(tutti_q.s) <> 0 OR month(tutti_q.s) <> 0)`;
   const parts = `[struct_pack(a := ${from}, b := ${to}, s := ${by})]`;
-  return `list_transform(${parts}, lambda tutti_q: CASE WHEN ${hasMonths} THEN ${inside} ELSE ${series} END)[1]::${sqlType(type)}`;
+  return `list_transform(${parts}, lambda tutti_q: CASE WHEN tutti_q.a = tutti_q.b THEN [tutti_q.a] WHEN len(${series}) = 0 THEN ${refuse} WHEN ${hasMonths} THEN ${inside} ELSE ${series} END)[1]::${sqlType(type)}`;
 }
 
-function zipType(args: readonly Resolved[]): DataType {
-  const fields = args.map((arg, index) => ({ name: String(index), type: elementType([arg]), nullable: true }));
+/** A field has the name of its column, or else its position. */
+function zipType(args: readonly Resolved[], names: CallSite["names"] = []): DataType {
+  const given = args.map((_, index) => names[index] ?? String(index));
+  const unique = numberedNames(given, { ignoresCase: true });
+  const fields = args.map((arg, index) => ({ name: unique[index] ?? "", type: elementType([arg]), nullable: true }));
   return arrayOf({ kind: "struct", fields }, false);
 }
 

@@ -22,6 +22,9 @@ export function compileCast(
       ? `${cast}(trunc(${sql}) AS ${target})`
       : plain;
   }
+  // A double beyond the range of a float becomes infinite.
+  if (to.kind === "float" && from.kind === "double")
+    return `coalesce(TRY_CAST(${sql} AS FLOAT), (${sql} * 'inf'::DOUBLE)::FLOAT)`;
   if (to.kind === "boolean" && isNumeric(from)) return `(${sql} <> 0)`;
   if (to.kind === "timestamp" && isNumeric(from)) return fromSeconds(sql, isTry);
   if (to.kind === "timestamp" && (from.kind === "date" || from.kind === "timestampNtz"))
@@ -128,11 +131,14 @@ function momentOf(text: string, to: DataType, isTry: boolean): string {
   const hyphens = "strlen(m['clock']) - strlen(replace(m['clock'], '-', ''))";
   const whole = `CASE WHEN ${hyphens} < 2 THEN m['clock'] || left('-01-01', 6 - 3 * (${hyphens})) WHEN regexp_matches(m['clock'], '[ T][0-9]+$') THEN m['clock'] || ':00' ELSE m['clock'] END`;
   const clock = `${isTry ? "TRY_CAST" : "CAST"}(${whole} AS TIMESTAMP)`;
+  // The pattern takes any word for a zone, also "PM".
+  const isZone = "CASE WHEN tutti_offset(m['zone']) IS NULL THEN tutti_js_is_zone(m['zone']) ELSE true END";
   const instant = `tutti_instant(${clock}, m['zone'])`;
+  const otherwise = isTry ? "NULL" : sqlErrorAbout("invalid-cast", "a timestamp has an unknown time zone", "m['zone']");
   const moment =
     to.kind === "timestampNtz"
-      ? clock
-      : `CASE WHEN m['zone'] = '' THEN tutti_here(${clock}) ELSE ${isTry ? `CASE WHEN tutti_offset(m['zone']) IS NOT NULL OR tutti_js_is_zone(m['zone']) THEN ${instant} END` : instant} END`;
+      ? `CASE WHEN CASE WHEN m['zone'] = '' THEN true ELSE ${isZone} END THEN ${clock} ELSE ${otherwise} END`
+      : `CASE WHEN m['zone'] = '' THEN tutti_here(${clock}) ELSE ${isTry ? `CASE WHEN ${isZone} THEN ${instant} END` : instant} END`;
   return `list_extract(list_transform([${parts}], lambda m: ${moment}), 1)`;
 }
 

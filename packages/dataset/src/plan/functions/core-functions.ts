@@ -1,16 +1,38 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { arrayOf, mapOf, nullType, stringType, type DataType, type Field } from "../data-type.ts";
-import { commonTypeOf } from "../coercion.ts";
+import { widen, widerTypeOf } from "../coercion.ts";
+import {
+  arrayOf,
+  booleanType,
+  isNumeric,
+  isSameType,
+  mapOf,
+  nullType,
+  stringType,
+  type DataType,
+} from "../data-type.ts";
+import { castNames, parseType } from "../parse/parse-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
-import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
-import { sqlError, sqlName, sqlType } from "./sql-type.ts";
+import { compileCast } from "./compile-cast.ts";
+import {
+  defineFunction,
+  defineRewrite,
+  fill,
+  unzip,
+  type Arguments,
+  type CallSite,
+  type FunctionEntry,
+  type SqlArgument,
+} from "./function-entry.ts";
+import { sqlError, sqlType } from "./sql-type.ts";
+import { call, cast, constant, literalValue, when, type Term } from "./term.ts";
 
-const firstType = (args: readonly Resolved[]): DataType =>
-  args.find(({ type }) => type.kind !== "null")?.type ?? nullType;
-
-export const basicFunctions: readonly FunctionRow[] = [
-  defineFunction("coalesce", ["same same*", firstType, "coalesce($*)"], { nulls: "all" }),
-  defineFunction("nullif", ["same same", "first", "nullif($1, $2)"], { nulls: "always" }),
+export const basicFunctions: readonly FunctionEntry[] = [
+  defineFunction("coalesce", ["same same*", "first", "coalesce($*)"], { aliases: ["nvl", "ifnull"], nulls: "all" }),
+  defineFunction("nullif", ["any any", "first", nullIf], {
+    nulls: "always",
+    columnCount: 1,
+    coerce: (args, site) => widen(args, site).with(0, args[0]),
+  }),
   defineFunction(
     "nvl2",
     ["any same same", (args) => args[1]?.type ?? nullType, "CASE WHEN $1 IS NOT NULL THEN $2 ELSE $3 END"],
@@ -19,13 +41,18 @@ export const basicFunctions: readonly FunctionRow[] = [
     },
   ),
   defineFunction("nanvl", ["double double", "first", "CASE WHEN isnan($1) THEN $2 ELSE $1 END"]),
-  defineFunction("nullifzero", ["numeric", "first", "nullif($1, 0)"], { nulls: "always" }),
-  defineFunction("zeroifnull", ["numeric", "first", (args, type) => `coalesce(${args[0]?.sql}, 0::${sqlType(type)})`], {
-    nulls: "never",
-  }),
+  defineRewrite("nullifzero", ["numeric|string|null", ([value]) => call("nullif", value, 0)]),
+  defineRewrite("zeroifnull", ["numeric|string|null", ([value]) => call("coalesce", value, 0)]),
   defineFunction("isnan", ["double|float", { kind: "boolean" }, "coalesce(isnan($1), false)"], { nulls: "never" }),
-  defineFunction("nan_to_null", ["double|float", "first", "nullif($1, 'NaN'::DOUBLE)"], { nulls: "always" }),
-  defineFunction("assert_not_null", ["any string", "first", assertNotNull], { nulls: "never" }),
+  defineFunction("nan_to_null", ["double|float", "first", "nullif($1, 'NaN'::DOUBLE)"], {
+    nulls: "always",
+    spark: ([value]) => when(call("not", call("isnan", value)), value),
+  }),
+  defineFunction("assert_not_null", ["any string", "first", assertNotNull], {
+    nulls: "never",
+    spark: ([value, name]) =>
+      call("coalesce", value, call("raise_error", `tutti:schema-mismatch:${nullMessage(literalValue(name))}`)),
+  }),
   defineFunction(
     "raise_error",
     ["string", nullType, ([message]) => `error('tutti:invalid-value:' || coalesce(${message?.sql}, 'null'))`],
@@ -48,76 +75,61 @@ export const basicFunctions: readonly FunctionRow[] = [
     ],
     { nulls: "never" },
   ),
-  defineFunction("named_struct", ["any*", structType, structOf], { nulls: "never" }),
-  defineFunction("get_field", [
-    "struct string",
-    nullType,
-    ([struct, name]) => `(${struct?.sql}).${sqlName(String(name?.literal))}`,
-  ]),
-  defineFunction(
-    "array",
-    [
-      "same*",
-      (args) =>
-        arrayOf(
-          commonTypeOf(args.map(({ type }) => type)) ?? nullType,
-          args.some((arg) => arg.nullable),
-        ),
-      "[$*]",
-    ],
-    { nulls: "never" },
-  ),
-  defineFunction("create_map", ["any*", mapType, createMap], { nulls: "never" }),
-  ...["explode", "explode_outer", "posexplode", "posexplode_outer", "inline", "inline_outer"].map((name) =>
-    defineFunction(name, ["array|map", "first", () => rejectNested(name)], { kind: "generator" }),
-  ),
+  defineFunction("array", ["same*", arrayType, "[$*]"], { nulls: "never" }),
+  defineFunction("create_map", ["any*", mapType, createMap], {
+    aliases: ["map"],
+    nulls: "never",
+    coerce: widenEntries,
+    spark: "map",
+  }),
+  defineRewrite("assert_true", ["any string?", assertTrue]),
+  defineRewrite(castNames.join(" "), ["any", ([value], { name }) => cast(value, parseType(name) ?? stringType)]),
 ];
 
 function assertNotNull([value, name]: readonly SqlArgument[], type: DataType): string {
-  const text = `column ${JSON.stringify(name?.literal)} is not nullable, but contains NULL`;
-  return `CASE WHEN ${value?.sql} IS NULL THEN ${sqlError("schema-mismatch", text)}::${sqlType(type)} ELSE ${value?.sql} END`;
+  return `CASE WHEN ${value?.sql} IS NULL THEN ${sqlError("schema-mismatch", nullMessage(name?.literal))}::${sqlType(type)} ELSE ${value?.sql} END`;
 }
 
-/** Returns the type of a struct from alternating names and values. */
-function structType(args: readonly Resolved[]): DataType {
-  const fields: Field[] = [];
-  for (let index = 0; index + 1 < args.length; index += 2) {
-    const name = args[index];
-    const value = args[index + 1];
-    if (name?.kind !== "literal" || typeof name.value !== "string" || value === undefined) continue;
-    fields.push({ name: name.value, type: value.type, nullable: value.nullable });
-  }
-  return { kind: "struct", fields };
+/** Returns the message for NULL in a column that is declared without it. */
+export function nullMessage(column: unknown): string {
+  return `column ${JSON.stringify(column)} is not nullable, but contains NULL`;
 }
 
-function structOf(args: readonly SqlArgument[]): string {
-  const fields: string[] = [];
-  for (let index = 0; index + 1 < args.length; index += 2) {
-    fields.push(`${sqlName(String(args[index]?.literal))} := ${args[index + 1]?.sql}`);
-  }
-  return `struct_pack(${fields.join(", ")})`;
+function assertTrue([condition, message]: Arguments): Term {
+  const failure = call("raise_error", message ?? "the condition of assert_true is not true");
+  return when(cast(condition, booleanType), constant(null), failure);
+}
+
+/** Compares in the wider type, which the second argument has, and returns the first argument in its own type. */
+function nullIf(args: readonly SqlArgument[]): string {
+  const [a, b] = args as readonly [SqlArgument, SqlArgument];
+  if (isSameType(a.type, b.type)) return `nullif(${a.sql}, ${b.sql})`;
+  return `CASE WHEN ${compileCast(a.sql, { from: a.type, to: b.type, isTry: false })} = ${b.sql} THEN NULL ELSE ${a.sql} END`;
+}
+
+function arrayType(args: readonly Resolved[]): DataType {
+  return arrayOf(
+    widerTypeOf("the elements", args),
+    args.some((arg) => arg.nullable),
+  );
+}
+
+function widenEntries(args: Arguments, site: CallSite): readonly Term[] {
+  if (args.length % 2 === 1) throw new DatasetError("invalid-argument", "map must have an even number of arguments");
+  // The types of a map do not depend on which of its parts are literals.
+  const [keys = [], values = []] = unzip(args).map((part) =>
+    widen(part, part.every(({ type }) => isNumeric(type)) ? { ...site, origin: "planner" } : site),
+  );
+  return keys.flatMap((key, index) => [key, values[index] ?? key]);
 }
 
 function mapType(args: readonly Resolved[]): DataType {
-  const keys = args.filter((_, index) => index % 2 === 0);
-  const values = args.filter((_, index) => index % 2 === 1);
-  return mapOf(
-    commonTypeOf(keys.map(({ type }) => type)) ?? stringType,
-    commonTypeOf(values.map(({ type }) => type)) ?? stringType,
-    values.some(({ nullable }) => nullable),
-  );
+  const [keys, values] = unzip(args);
+  const hasNull = values.some(({ nullable }) => nullable);
+  return mapOf(widerTypeOf("the keys", keys), widerTypeOf("the values", values), hasNull);
 }
 
 function createMap(args: readonly SqlArgument[], type: DataType): string {
-  const keys = args.filter((_, index) => index % 2 === 0).map(({ sql }) => sql);
-  const values = args.filter((_, index) => index % 2 === 1).map(({ sql }) => sql);
-  return `map([${keys.join(", ")}], [${values.join(", ")}])::${sqlType(type)}`;
-}
-
-/** The analyzer replaces each generator that is in a valid place, so any other one is nested. */
-function rejectNested(generator: string): never {
-  throw new DatasetError(
-    "invalid-plan",
-    `${generator} must be a whole column of select, withColumn or groupBy; to use its result in an expression, add it with withColumn first`,
-  );
+  const [keys, values] = unzip(args);
+  return `map([${fill("$*", keys)}], [${fill("$*", values)}])::${sqlType(type)}`;
 }

@@ -2,23 +2,37 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import {
   dateType,
   doubleType,
-  intervalType,
   intType,
+  isNumeric,
   longType,
   stringType,
   timestampNtzType,
   timestampType,
   type DataType,
 } from "../data-type.ts";
-import { defineFunction, fill, type FunctionRow, type SqlArgument } from "./function-row.ts";
 import { compileCast } from "./compile-cast.ts";
 import { formatDate } from "./format-date.ts";
+import {
+  defineFunction,
+  defineRewrite,
+  fill,
+  unlessNull,
+  type Arguments,
+  type Coerce,
+  type FunctionEntry,
+  type FunctionSql,
+  type Rewrite,
+  type SqlArgument,
+} from "./function-entry.ts";
+import { intervalField } from "./intervals.ts";
 import { parseDate } from "./parse-date.ts";
 import { sqlError, sqlErrorAbout } from "./sql-type.ts";
+import { call, cast, constant, constantText, literalValue, when, type Term } from "./term.ts";
 
-const part = (name: string, sql: string): FunctionRow => defineFunction(name, ["moment", intType, `(${sql})::INTEGER`]);
+const part = (name: string, sql: string, params: string = "moment"): FunctionEntry =>
+  defineFunction(name, [params, intType, `(${sql})::INTEGER`]);
 
-const day = (name: string, params: string, sql: FunctionRow["sql"] | string): FunctionRow =>
+const day = (name: string, params: string, sql: FunctionSql | string): FunctionEntry =>
   defineFunction(name, [params, dateType, sql]);
 
 /** Returns the pattern of a literal. The engine's own patterns differ, so that a column cannot be one. */
@@ -48,7 +62,7 @@ const momentTypes: Readonly<Record<EngineMoment, DataType>> = {
 
 /** Returns a moment as another type. A text is read by a pattern, or as a cast reads it; NULL: it cannot be read. */
 const parsed =
-  (type: EngineMoment): FunctionRow["sql"] =>
+  (type: EngineMoment): FunctionSql =>
   ([value, format]) => {
     if (value === undefined) return "NULL";
     if (value.type.kind === "string" && format !== undefined) return parseDate(value.sql, patternOf(format), type);
@@ -57,7 +71,7 @@ const parsed =
 
 /** Like {@link parsed}, but a text that cannot be read is an error. */
 const strict =
-  (type: EngineMoment): FunctionRow["sql"] =>
+  (type: EngineMoment): FunctionSql =>
   (args, of, over) => {
     const [value, format] = args;
     if (value === undefined) return "NULL";
@@ -72,37 +86,55 @@ const strict =
   };
 
 /** Truncates towards zero, unlike `unix_seconds`. */
-const seconds: FunctionRow["sql"] = (args, type, over) =>
-  `(epoch_us(${strict("TIMESTAMPTZ")(args, type, over)}) // 1000000)`;
+const seconds: FunctionSql = (args, type, over) => `(epoch_us(${strict("TIMESTAMPTZ")(args, type, over)}) // 1000000)`;
 
-/** The engine takes hour 24 for the next day. */
-const clockOfParts = `CASE WHEN $4 > 23 THEN ${sqlError("invalid-value", "the hour must be from 0 to 23")} ELSE make_timestamp($1::BIGINT, $2::BIGINT, $3::BIGINT, $4::BIGINT, $5::BIGINT, $6::DOUBLE) END`;
+const clockParams = "integral integral integral integral integral numeric";
 
-export const dateFunctions: readonly FunctionRow[] = [
-  day("current_date", "", "(now()::TIMESTAMP)::DATE"),
-  defineFunction("current_timestamp", ["", timestampType, "now()"]),
-  defineFunction("now", ["", timestampType, "now()"]),
-  defineFunction("localtimestamp", ["", timestampNtzType, "now()::TIMESTAMP"]),
+/** The engine would carry the hour 24 and 60.5 seconds over. */
+const clockOfParts = `CASE WHEN $4 > 23 OR $6 > 60 THEN ${sqlError("invalid-value", "the hour must be from 0 to 23, and the seconds from 0 to 60")} ELSE make_timestamp($1::BIGINT, $2::BIGINT, $3::BIGINT, $4::BIGINT, $5::BIGINT, $6::DOUBLE) END`;
+
+/** `make_timestamp` with a time zone: the instant at which its clocks show the time. */
+const inZone: Rewrite = (args) => {
+  const clock = call("make_timestamp_ntz", ...args.slice(0, 6));
+  const micros = call("interval_micros", call("subtract_moments", clock, cast("1970-01-01", timestampNtzType)));
+  return args[6] && call("to_utc_timestamp", call("timestamp_micros", micros), args[6]);
+};
+
+/** Without a pattern, a number counts seconds. */
+const fromSeconds: Coerce = ([value, format], { name }) =>
+  format === undefined && isNumeric(value.type) ? [cast(value, timestampType, name.startsWith("try"))] : undefined;
+
+const ofInterval: Rewrite = ([field, source]) => {
+  if (literalValue(field) === null) return constant(null, doubleType);
+  return source.type.kind === "interval" ? intervalField(constantText("the field", field), source) : undefined;
+};
+
+const sessionOfRow = `CASE WHEN $1 IS NOT NULL THEN struct_pack("start" := $1, "end" := make_timestamptz(epoch_us($1) + $2)) END`;
+
+export const dateFunctions: readonly FunctionEntry[] = [
+  defineFunction("current_date", ["", dateType, "(now()::TIMESTAMP)::DATE"], {
+    aliases: ["curdate"],
+    volatility: "clock",
+  }),
+  defineFunction("current_timestamp now", ["", timestampType, "now()"], { volatility: "clock" }),
+  defineFunction("localtimestamp", ["", timestampNtzType, "now()::TIMESTAMP"], { volatility: "clock" }),
   defineFunction("current_timezone", ["", stringType, "current_setting('TimeZone')"]),
   part("year", "year($1)"),
   part("quarter", "quarter($1)"),
   part("month", "month($1)"),
-  part("day", "day($1)"),
-  part("dayofmonth", "day($1)"),
+  part("day dayofmonth", "day($1)"),
   part("dayofweek", "dayofweek($1) + 1"),
   part("weekday", "isodow($1) - 1"),
   part("dayofyear", "dayofyear($1)"),
   part("weekofyear", "week($1)"),
-  part("hour", "hour($1)"),
-  part("minute", "minute($1)"),
-  part("second", "second($1)"),
+  part("hour", "hour($1)", "timestamp|moment"),
+  part("minute", "minute($1)", "timestamp|moment"),
+  part("second", "second($1)", "timestamp|moment"),
   defineFunction("dayname", ["moment", stringType, "left(dayname($1), 3)"]),
   defineFunction("monthname", ["moment", stringType, "left(monthname($1), 3)"]),
-  day("date_add", "date integral", "($1 + $2::INTEGER)::DATE"),
-  day("dateadd", "date integral", "($1 + $2::INTEGER)::DATE"),
-  day("date_sub", "date integral", "($1 - $2::INTEGER)::DATE"),
-  defineFunction("datediff", ["date date", intType, "($1 - $2)::INTEGER"]),
-  defineFunction("date_diff", ["date date", intType, "($1 - $2)::INTEGER"]),
+  day("date_add dateadd", "date int|integral", "($1 + $2::INTEGER)::DATE"),
+  day("date_sub", "date int|integral", "($1 - $2::INTEGER)::DATE"),
+  defineFunction("datediff date_diff", ["date date", intType, "($1 - $2)::INTEGER"]),
   day("add_months", "date integral", "($1 + to_months($2::INTEGER))::DATE"),
   defineFunction("months_between", [
     "timestamp timestamp boolean?",
@@ -137,21 +169,27 @@ export const dateFunctions: readonly FunctionRow[] = [
     { nulls: "always" },
   ),
   defineFunction("date_format", [
-    "moment string",
+    "timestamp|moment string!",
     stringType,
     ([value, format]) => (value === undefined ? "NULL" : formatDate(value, patternOf(format))),
   ]),
-  defineFunction("to_date", ["string|date|timestamp string?", dateType, strict("DATE")]),
-  defineFunction("try_to_date", ["string|date|timestamp string?", dateType, parsed("DATE")], { nulls: "always" }),
-  defineFunction("to_timestamp", ["string|date|timestamp string?", timestampType, strict("TIMESTAMPTZ")]),
-  defineFunction("try_to_timestamp", ["string|date|timestamp string?", timestampType, parsed("TIMESTAMPTZ")], {
-    nulls: "always",
+  defineFunction("to_date", ["string|date|timestamp string!?", dateType, strict("DATE")]),
+  defineFunction("try_to_date", ["string|date|timestamp string!?", dateType, parsed("DATE")], { nulls: "always" }),
+  defineFunction("to_timestamp", ["string|date|timestamp string!?", timestampType, strict("TIMESTAMPTZ")], {
+    coerce: fromSeconds,
   }),
-  defineFunction("to_timestamp_ntz", ["string|date|timestamp string?", timestampNtzType, strict("TIMESTAMP")]),
-  defineFunction("unix_timestamp", ["string|date|timestamp string?", longType, seconds]),
-  defineFunction("to_unix_timestamp", ["string|date|timestamp string?", longType, seconds]),
+  defineRewrite("to_timestamp_ltz", ["any string?", (args) => call("to_timestamp", ...args)]),
+  defineFunction("try_to_timestamp", ["string|date|timestamp string!?", timestampType, parsed("TIMESTAMPTZ")], {
+    nulls: "always",
+    coerce: fromSeconds,
+  }),
+  defineFunction("to_timestamp_ntz", ["string|date|timestamp string!?", timestampNtzType, strict("TIMESTAMP")]),
+  defineFunction("unix_timestamp", ["string|date|timestamp? string!?", longType, seconds], {
+    coerce: (args) => (args.length === 0 ? [call("current_timestamp")] : undefined),
+  }),
+  defineFunction("to_unix_timestamp", ["string|date|timestamp string!?", longType, seconds]),
   defineFunction("from_unixtime", [
-    "long string?",
+    "long string!?",
     stringType,
     ([value, format]) =>
       formatDate({ sql: `make_timestamptz(${value?.sql} * 1000000)`, type: timestampType }, patternOf(format)),
@@ -172,17 +210,13 @@ export const dateFunctions: readonly FunctionRow[] = [
   defineFunction("timestamp_millis", ["integral", timestampType, "make_timestamptz($1::BIGINT * 1000)"]),
   defineFunction("timestamp_micros", ["integral", timestampType, "make_timestamptz($1::BIGINT)"]),
   day("make_date", "integral integral integral", "make_date($1::BIGINT, $2::BIGINT, $3::BIGINT)"),
-  defineFunction("make_timestamp", [
-    "integral integral integral integral integral numeric",
-    timestampType,
-    `tutti_here(${clockOfParts})`,
-  ]),
-  defineFunction("make_timestamp_ntz", [
-    "integral integral integral integral integral numeric",
-    timestampNtzType,
-    clockOfParts,
-  ]),
-  defineFunction("make_interval", ["int? int? int? int? int? int? numeric?", intervalType, makeInterval]),
+  defineFunction(
+    "make_timestamp",
+    [`${clockParams} string?`, timestampType, unlessNull(`tutti_here(${clockOfParts})`)],
+    { rewrite: inZone },
+  ),
+  defineRewrite("make_timestamp_ltz", [`${clockParams} string?`, (args) => call("make_timestamp", ...args)]),
+  defineFunction("make_timestamp_ntz", [clockParams, timestampNtzType, unlessNull(clockOfParts)]),
   defineFunction("to_utc_timestamp", [
     "timestamp string",
     timestampType,
@@ -193,10 +227,14 @@ export const dateFunctions: readonly FunctionRow[] = [
     timestampType,
     "make_timestamptz(epoch_us(tutti_clock($1, $2)))",
   ]),
-  defineFunction("date_part", ["string moment", ([field]) => partOf(field).type, datePart]),
-  defineFunction("datepart", ["string moment", ([field]) => partOf(field).type, datePart]),
+  defineFunction(
+    "date_part datepart",
+    ["string! timestamp|moment|interval", ([field]) => partOf(field).type, datePart],
+    { rewrite: ofInterval },
+  ),
+  defineRewrite("extract", ["string any", (args) => call("date_part", ...args)]),
   // The time, and the width and the offset of the windows in microseconds.
-  defineFunction("time_window", ["timestamp long long", windowType, timeWindow]),
+  defineFunction("time_window", ["timestamp long long", windowType, timeWindow], { spark: timeWindowOnSpark }),
   // The time, and the gap that ends a session in microseconds.
   defineFunction("session_window", [
     "timestamp long",
@@ -205,14 +243,12 @@ export const dateFunctions: readonly FunctionRow[] = [
       throw new DatasetError("invalid-plan", "sessionWindow is only allowed as a key of groupBy");
     },
   ]),
+  // The window that a single row adds to its session.
+  defineFunction("session_of_row", ["timestamp long", windowType, sessionOfRow], {
+    visibility: "internal",
+    spark: ([time, gap]) => windowOnSpark(time, call("unix_micros", time), gap),
+  }),
 ];
-
-/** The window that a single row adds to its session. Only the analyzer calls it. */
-export const sessionOfRow: FunctionRow = defineFunction("session_of_row", [
-  "timestamp long",
-  windowType,
-  `CASE WHEN $1 IS NOT NULL THEN struct_pack("start" := $1, "end" := make_timestamptz(epoch_us($1) + $2)) END`,
-]);
 
 interface DatePart {
   readonly sql: string;
@@ -266,10 +302,13 @@ function timeWindow([time, width, offset]: readonly SqlArgument[]): string {
   return `CASE WHEN ${time?.sql} IS NOT NULL THEN struct_pack("start" := make_timestamptz(${start}), "end" := make_timestamptz(${start} + ${width?.sql})) END`;
 }
 
-function makeInterval(args: readonly SqlArgument[]): string {
-  const [years, months, weeks, days, hours, minutes, seconds] = Array.from(
-    { length: 7 },
-    (_, index) => args[index]?.sql ?? "0",
-  );
-  return `(to_months((${years} * 12 + ${months})::INTEGER) + to_days((${weeks} * 7 + ${days})::INTEGER) + to_microseconds(((${hours}::BIGINT * 3600 + ${minutes}::BIGINT * 60) * 1000000 + (${seconds} * 1000000)::BIGINT)))`;
+/** Spark allows its own `window` in few places only. */
+function timeWindowOnSpark([time, width, offset]: Arguments): Term {
+  const micros = call("unix_micros", time);
+  return windowOnSpark(time, call("-", micros, call("pmod", call("-", micros, offset), width)), width);
+}
+
+function windowOnSpark(time: Term, startMicros: Term, width: Term): Term {
+  const [start, end] = [call("timestamp_micros", startMicros), call("timestamp_micros", call("+", startMicros, width))];
+  return when(call("isnotnull", time), call("named_struct", "start", start, "end", end));
 }

@@ -1,6 +1,6 @@
 import { asDecimal } from "../coercion.ts";
 import { decimalPrecisionMax, longType, type DecimalType } from "../data-type.ts";
-import type { SqlArgument } from "./function-row.ts";
+import type { SqlArgument } from "./function-entry.ts";
 import { sqlType } from "./sql-type.ts";
 
 type Operand = Pick<SqlArgument, "sql" | "type">;

@@ -1,7 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { isIntegral, stringType, typeText } from "../data-type.ts";
 import { compileCast } from "./compile-cast.ts";
-import type { SqlArgument } from "./function-row.ts";
+import type { SqlArgument } from "./function-entry.ts";
 import { roundNumber } from "./round-sql.ts";
 import { sqlText } from "./sql-type.ts";
 

@@ -1,15 +1,55 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { arrayOf, intType, nullType, stringType, type DataType } from "../data-type.ts";
-import { parseType } from "../parse/parse-type.ts";
+import { warnOfWholeDoubles } from "../cast-rules.ts";
+import { arrayOf, intType, isNested, someType, stringType, type DataType } from "../data-type.ts";
+import { parseType, sparkTypeText } from "../parse/parse-type.ts";
+import type { Resolved } from "../resolved-plan.ts";
 import { compileCast } from "./compile-cast.ts";
 import { formatDate } from "./format-date.ts";
-import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import {
+  defineFunction,
+  defineRewrite,
+  type Arguments,
+  type FunctionEntry,
+  type FunctionSql,
+  type SqlArgument,
+} from "./function-entry.ts";
 import { withQuotedDecimals } from "./json-decimals.ts";
 import { jsonAtPath, validJson } from "./json-path.ts";
 import { withoutRepeatedKeys } from "./repeated-json-keys.ts";
+import { schemaOfJson } from "./schema-of-json.ts";
 import { sqlName, sqlText } from "./sql-type.ts";
+import { call, constant, constantText, literalValue } from "./term.ts";
 
-export const jsonFunctions: readonly FunctionRow[] = [
+const memberType: DataType = {
+  kind: "struct",
+  fields: [
+    { name: "key", type: stringType, nullable: false },
+    { name: "value", type: stringType, nullable: true },
+  ],
+};
+
+const members = ifJson(
+  "OBJECT",
+  (json) =>
+    `list_zip(json_keys(${json})::VARCHAR[], json_extract_string(${json}, '$.*')::VARCHAR[])::STRUCT("key" VARCHAR, "value" VARCHAR)[]`,
+);
+
+/** Warns of types that Spark has in another form in JSON. */
+function checkType(type: DataType): DataType {
+  if (someType(type, (one) => one.kind === "interval" || (one.kind === "map" && isNested(one.key))))
+    warnOnce(`the JSON of ${sparkTypeText(type)} differs from Spark's; cast intervals and nested keys to strings`);
+  return type;
+}
+
+function writtenType(args: readonly Resolved[]): DataType {
+  const [value] = args as Arguments;
+  warnOfWholeDoubles(value);
+  checkType(value.type);
+  return stringType;
+}
+
+export const jsonFunctions: readonly FunctionEntry[] = [
   defineFunction("get_json_object", ["string string", stringType, jsonAtPath], { nulls: "always" }),
   defineFunction(
     "json_array_length",
@@ -23,40 +63,26 @@ export const jsonFunctions: readonly FunctionRow[] = [
   ),
   defineFunction("to_json", [
     "struct|map|array",
-    stringType,
+    writtenType,
     ([value]) => (value === undefined ? "NULL" : jsonOf(value.sql, value.type, 0)),
   ]),
-  defineFunction(
-    "from_json",
-    ["string string", ([, type]) => (type?.kind === "literal" ? typeOf(type.value) : nullType), fromJson],
-    { nulls: "always" },
-  ),
+  defineFunction("from_json", ["string string!", ([, type]) => checkType(typeOf(literalValue(type))), fromJson], {
+    nulls: "always",
+    spark: ([json], type) => call("from_json", json, call("schema", constant(null, type))),
+  }),
+  defineRewrite("schema_of_json", [
+    "string!",
+    ([json]) => schemaOfJson(constantText("the argument of schema_of_json", json)),
+  ]),
+  // The keys and values of an object, including repeated keys, which a map cannot hold.
+  defineFunction("json_members", ["string", arrayOf(memberType, false), members], {
+    nulls: "always",
+    visibility: "internal",
+    spark: ([json]) => call("map_entries", call("from_json", json, "map<string,string>")),
+  }),
 ];
 
-const memberType: DataType = {
-  kind: "struct",
-  fields: [
-    { name: "key", type: stringType, nullable: false },
-    { name: "value", type: stringType, nullable: true },
-  ],
-};
-
-/** The keys and values of an object, including repeated keys, which a map cannot hold. Only the lowering of `json_tuple` calls it. */
-export const jsonMembers: FunctionRow = defineFunction(
-  "json_members",
-  [
-    "string",
-    arrayOf(memberType, false),
-    ifJson(
-      "OBJECT",
-      (json) =>
-        `list_zip(json_keys(${json})::VARCHAR[], json_extract_string(${json}, '$.*')::VARCHAR[])::STRUCT("key" VARCHAR, "value" VARCHAR)[]`,
-    ),
-  ],
-  { nulls: "always" },
-);
-
-function ifJson(kind: "ARRAY" | "OBJECT", read: (json: string) => string): FunctionRow["sql"] {
+function ifJson(kind: "ARRAY" | "OBJECT", read: (json: string) => string): FunctionSql {
   return ([text]) => {
     const json = validJson(`${text?.sql}`);
     return `CASE WHEN json_type(${json}) = '${kind}' THEN ${read(json)} END`;

@@ -1,4 +1,4 @@
-import type { SqlArgument } from "./function-row.ts";
+import type { SqlArgument } from "./function-entry.ts";
 import { sqlText } from "./sql-type.ts";
 
 /** Steps of Spark's JSONPath: `.name`, `['name']`, `[0]`, `[*]`, `.*`. */

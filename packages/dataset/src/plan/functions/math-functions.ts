@@ -15,15 +15,24 @@ import {
 import type { Resolved } from "../resolved-plan.ts";
 import { compileCast } from "./compile-cast.ts";
 import { rescaled, unscaled } from "./decimal-sql.ts";
-import { defineFunction, unlessNull, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import {
+  defineFunction,
+  unlessNull,
+  type FunctionEntry,
+  type FunctionSql,
+  type Rewrite,
+  type SqlArgument,
+} from "./function-entry.ts";
+import { amountOf, intervalOfAmount, unitsOfArgument } from "./intervals.ts";
 import { extremeOfList, hasInnerNulls } from "./nested-order.ts";
 import { roundNumber } from "./round-sql.ts";
 import { sqlError, sqlType } from "./sql-type.ts";
+import { call } from "./term.ts";
 
 /** Functions of one double that Spark and the engine compute in the same way, by the same name. */
 const plain = ["asinh", "atan", "cosh", "degrees", "radians", "sinh", "tanh"];
 
-const double = (name: string, sql: string): FunctionRow => defineFunction(name, ["double", doubleType, sql]);
+const double = (name: string, sql: string): FunctionEntry => defineFunction(name, ["double", doubleType, sql]);
 
 /** Type of a rounded decimal. Unlike the types of arithmetic, it keeps its scale if it would have more than 38 digits. */
 function roundedDecimal(precision: number, scale: number): DecimalType {
@@ -55,11 +64,11 @@ const roundType = ([arg, digits]: readonly Resolved[]): DataType => {
   const wanted = typeof given === "number" ? given : 0;
   if (wanted >= scale) return roundedDecimal(precision + 1, scale);
   const integral = precision - scale + 1;
-  return roundedDecimal(Math.max(integral + Math.max(wanted, 0), 1), Math.max(wanted, 0));
+  return roundedDecimal(Math.max(integral, 1 - wanted) + Math.max(wanted, 0), Math.max(wanted, 0));
 };
 
 const round =
-  (ties: "up" | "even"): FunctionRow["sql"] =>
+  (ties: "up" | "even"): FunctionSql =>
   ([value, digits], type) => {
     if (value === undefined) return "NULL";
     const rounded = `(${roundNumber(value, digits?.sql ?? "0", ties)})::${sqlType(type)}`;
@@ -69,10 +78,6 @@ const round =
       ? `CASE WHEN ${value.sql} IS NOT NULL THEN ${rounded} END`
       : rounded;
   };
-
-function widest(args: readonly Resolved[]): DataType {
-  return args[0]?.type ?? doubleType;
-}
 
 /** Spark's decimals for integers, floats and doubles. */
 function decimalToCut(type: DataType): DecimalType {
@@ -105,7 +110,7 @@ interface CutParts {
 
 /** Rounds to a whole number. Doubles beyond 64 bits are cut to them, and NaN is 0, as in Java. */
 const toWhole =
-  (name: "ceil" | "floor"): FunctionRow["sql"] =>
+  (name: "ceil" | "floor"): FunctionSql =>
   ([value, digits], type) => {
     if (value !== undefined && digits !== undefined) return cutDigits(name, { value, digits, type });
     if (value !== undefined && isIntegral(value.type)) return `(${value.sql})::BIGINT`;
@@ -114,9 +119,16 @@ const toWhole =
     return `CASE WHEN isnan(${value.sql}) THEN 0 WHEN ${whole} >= 9223372036854775807 THEN 9223372036854775807 WHEN ${whole} <= -9223372036854775808 THEN CAST('-9223372036854775808' AS BIGINT) ELSE CAST(${whole} AS BIGINT) END`;
   };
 
+const ofInterval: Rewrite = ([value], site) => {
+  const units = unitsOfArgument(value, site);
+  if (units === undefined) return undefined;
+  const made = call(site.name, amountOf(value, units));
+  return site.name === "abs" ? intervalOfAmount(made, units) : made;
+};
+
 /** `system.main.` reaches the engine's own function where a macro for SQL text has the same name. */
-export const mathFunctions: readonly FunctionRow[] = [
-  defineFunction("abs", ["numeric", "first", "abs($1)"]),
+export const mathFunctions: readonly FunctionEntry[] = [
+  defineFunction("abs", ["numeric|interval", "first", "abs($1)"], { rewrite: ofInterval }),
   double("acos", "CASE WHEN abs($1) > 1 THEN 'NaN'::DOUBLE ELSE system.main.acos($1) END"),
   double("asin", "CASE WHEN abs($1) > 1 THEN 'NaN'::DOUBLE ELSE system.main.asin($1) END"),
   double("acosh", "CASE WHEN $1 < 1 THEN 'NaN'::DOUBLE ELSE acosh($1) END"),
@@ -169,19 +181,20 @@ export const mathFunctions: readonly FunctionRow[] = [
     ],
     { nulls: "always" },
   ),
-  defineFunction("pow", ["double double", doubleType, power]),
-  defineFunction("power", ["double double", doubleType, power]),
+  defineFunction("pow power", ["double double", doubleType, power]),
   // The sum turns -0.0 into 0.0.
   defineFunction("atan2", ["double double", doubleType, "atan2($1 + 0.0::DOUBLE, $2 + 0.0::DOUBLE)"]),
   defineFunction("hypot", ["double double", doubleType, "tutti_hypot($1, $2)"]),
   double("rint", "system.main.round_even($1, 0)"),
-  defineFunction("round", ["numeric int?", roundType, round("up")]),
-  defineFunction("bround", ["numeric int?", roundType, round("even")]),
-  defineFunction("ceil", ["numeric int?", wholeType, toWhole("ceil")]),
-  defineFunction("ceiling", ["numeric int?", wholeType, toWhole("ceil")]),
-  defineFunction("floor", ["numeric int?", wholeType, toWhole("floor")]),
-  double("signum", "CASE WHEN isnan($1) OR $1 = 0 THEN $1 ELSE sign($1)::DOUBLE END"),
-  double("sign", "CASE WHEN isnan($1) OR $1 = 0 THEN $1 ELSE sign($1)::DOUBLE END"),
+  defineFunction("round", ["numeric int!?", roundType, round("up")]),
+  defineFunction("bround", ["numeric int!?", roundType, round("even")]),
+  defineFunction("ceil ceiling", ["numeric int!?", wholeType, toWhole("ceil")]),
+  defineFunction("floor", ["numeric int!?", wholeType, toWhole("floor")]),
+  defineFunction(
+    "signum sign",
+    ["double|interval", doubleType, "CASE WHEN isnan($1) OR $1 = 0 THEN $1 ELSE sign($1)::DOUBLE END"],
+    { rewrite: ofInterval },
+  ),
   defineFunction("pi", ["", doubleType, "pi()"]),
   defineFunction("e", ["", doubleType, "exp(1)"]),
   defineFunction("factorial", ["int", longType, "CASE WHEN $1 BETWEEN 0 AND 20 THEN factorial($1)::BIGINT END"], {
@@ -203,8 +216,8 @@ export const mathFunctions: readonly FunctionRow[] = [
     { nulls: "always" },
   ),
   defineFunction("conv", ["string int int", stringType, "tutti_js_conv($1, $2, $3)"], { nulls: "always" }),
-  defineFunction("greatest", ["same same same*", widest, extreme("max")], { nulls: "all" }),
-  defineFunction("least", ["same same same*", widest, extreme("min")], { nulls: "all" }),
+  defineFunction("greatest", ["same same same*", "first", extreme("max")], { nulls: "all", columnCount: 1 }),
+  defineFunction("least", ["same same same*", "first", extreme("min")], { nulls: "all", columnCount: 1 }),
   defineFunction("shiftleft", ["int|long int", "first", ([a, b], type) => shift("left", { a, b, type })]),
   defineFunction("shiftright", ["int|long int", "first", ([a, b], type) => shift("right", { a, b, type })]),
   defineFunction("shiftrightunsigned", ["int|long int", "first", ([a, b], type) => shift("unsigned", { a, b, type })]),
@@ -213,7 +226,7 @@ export const mathFunctions: readonly FunctionRow[] = [
     intType,
     ([a]) => `bit_count(${a?.type.kind === "boolean" ? `${a.sql}::INTEGER` : `${a?.sql}::BIGINT`})::INTEGER`,
   ]),
-  defineFunction("getbit", ["integral int", { kind: "byte" }, getBit]),
+  defineFunction("getbit", ["integral int", { kind: "byte" }, getBit], { aliases: ["bit_get"] }),
   defineFunction("width_bucket", ["double double double long", longType, unlessNull(widthBucket)], { nulls: "always" }),
   defineFunction(
     "rand",
@@ -225,17 +238,19 @@ export const mathFunctions: readonly FunctionRow[] = [
           ? "random()"
           : `((hash(row_number() OVER (), ${seed.sql}) >> 11)::DOUBLE / 9007199254740992.0)`,
     ],
-    { nulls: "never" },
+    { nulls: "never", aliases: ["random"], volatility: (args) => (args.length === 0 ? "random" : "seeded") },
   ),
   defineFunction(
     "randn",
     ["", doubleType, "(system.main.sqrt(-2 * system.main.ln(1 - random())) * system.main.cos(2 * pi() * random()))"],
     {
       nulls: "never",
+      volatility: "random",
     },
   ),
   defineFunction("monotonically_increasing_id", ["", longType, "(row_number() OVER () - 1)::BIGINT"], {
     nulls: "never",
+    volatility: "numbered",
   }),
 ];
 
@@ -246,7 +261,7 @@ function power([base, exponent]: readonly SqlArgument[]): string {
   return `CASE WHEN NOT isfinite(${exponent?.sql}) AND abs(${base?.sql}) = 1 THEN 'NaN'::DOUBLE ELSE ${plainPower} END`;
 }
 
-function extreme(which: "min" | "max"): FunctionRow["sql"] {
+function extreme(which: "min" | "max"): FunctionSql {
   return (args, type) => {
     const all = args.map(({ sql }) => sql).join(", ");
     return hasInnerNulls(type)

@@ -103,7 +103,12 @@ export function parseDate(value: string, java: string, type: "DATE" | "TIMESTAMP
     );
   const names = roles.map((role) => `'${role}'`).join(", ");
   const fields = `regexp_extract(${value}, ${sqlText(`(?i)^${pattern.join("")}$`)}, [${names}])`;
-  const clock = clockOf(new Set(roles));
+  const read = clockOf(new Set(roles));
+  // A weekday must be that of the date. Without a whole date it says nothing.
+  const isChecked = roles.includes("weekday") && roles.some((role) => role === "year" || role === "shortYear");
+  const clock = isChecked
+    ? `(CASE WHEN starts_with(lower(dayname(${read})), lower(p['weekday'])) THEN ${read} END)`
+    : read;
   const moment = momentOf(clock, roles.includes("zone"), type);
   // A text that does not match has empty groups only, and the first group of a match is never empty.
   const isMatch = roles.map((role) => `p['${role}'] <> ''`).join(" OR ");

@@ -1,12 +1,13 @@
 import { asDecimal } from "../coercion.ts";
 import type { DataType } from "../data-type.ts";
 import { averageOfDecimals } from "./decimal-sql.ts";
-import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { defineFunction, type FunctionEntry, type SqlArgument } from "./function-entry.ts";
 
 /** Averages partial sums and counts. Only the planner calls it, and sets its type. */
-export const averageOfParts: FunctionRow = defineFunction("average_of_parts", ["any long", "first", averageSql], {
+export const averageOfParts: FunctionEntry = defineFunction("average_of_parts", ["any long", "first", averageSql], {
   kind: "aggregate",
   nulls: "always",
+  visibility: "internal",
 });
 
 function averageSql([sum, count]: readonly SqlArgument[], type: DataType, over: string): string {

@@ -1,9 +1,16 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { arrayOf, booleanType, intType, stringType } from "../data-type.ts";
-import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { arrayOf, booleanType, intType, stringType, type DataType } from "../data-type.ts";
+import {
+  defineFunction,
+  type FunctionEntry,
+  type FunctionSql,
+  type Rewrite,
+  type SqlArgument,
+} from "./function-entry.ts";
 import { javaRegex, type JavaRegex } from "./java/java-regex.ts";
 import { parseReplacement } from "./java/java-replacement.ts";
 import { sqlError, sqlText } from "./sql-type.ts";
+import { constant, literalValue } from "./term.ts";
 
 interface RegexCall {
   readonly args: readonly SqlArgument[];
@@ -40,7 +47,7 @@ function literalRegex(arg: SqlArgument | undefined): JavaRegex | undefined {
   return typeof arg?.literal === "string" ? javaRegex(arg.literal) : undefined;
 }
 
-const matches: FunctionRow["sql"] = (args) =>
+const matches: FunctionSql = (args) =>
   regex({ args, js: "tutti_js_matches", engine: (pattern) => `regexp_matches(${args[0]?.sql}, ${pattern})` });
 
 /** Adds the default group, and refuses one that the pattern does not have. */
@@ -95,7 +102,7 @@ function replaceFrom([value, pattern, by, start]: readonly SqlArgument[]): strin
   if (start === undefined) return replace([value, pattern, by]);
   const rest = replace([{ ...value, sql: `substr(${value.sql}, ${start.sql})` }, pattern, by]);
   const before = sqlError("invalid-value", "regexpReplace: the position must be at least 1");
-  return `CASE WHEN ${start.sql} < 1 THEN ${before} ELSE left(${value.sql}, ${start.sql} - 1) || ${rest} END`;
+  return `CASE WHEN ${start.sql} < 1 AND ${value.sql} || ${pattern.sql} || ${by.sql} IS NOT NULL THEN ${before} ELSE left(${value.sql}, ${start.sql} - 1) || ${rest} END`;
 }
 
 function replace(args: readonly SqlArgument[]): string {
@@ -147,12 +154,20 @@ function position(value: SqlArgument | undefined, pattern: SqlArgument | undefin
   });
 }
 
+/** Beside a literal NULL, an invalid pattern or group is no error. */
+const besideNull =
+  (type: DataType): Rewrite =>
+  (args) =>
+    args.some((arg) => literalValue(arg) === null) ? constant(null, type) : undefined;
+
 const texts = arrayOf(stringType, false);
 
-export const regexFunctions: readonly FunctionRow[] = [
-  ...["rlike", "regexp_like", "regexp"].map((name) => defineFunction(name, ["string string", booleanType, matches])),
-  defineFunction("regexp_extract", ["string string int?", stringType, extract]),
-  defineFunction("regexp_extract_all", ["string string int?", texts, (args) => extractAll(args, true)]),
+export const regexFunctions: readonly FunctionEntry[] = [
+  defineFunction("rlike regexp_like regexp", ["string string", booleanType, matches]),
+  defineFunction("regexp_extract", ["string string int?", stringType, extract], { rewrite: besideNull(stringType) }),
+  defineFunction("regexp_extract_all", ["string string int?", texts, (args) => extractAll(args, true)], {
+    rewrite: besideNull(texts),
+  }),
   defineFunction("regexp_count", ["string string", intType, (args) => `len(${extractAll(args, false)})::INTEGER`]),
   defineFunction(
     "regexp_substr",
@@ -162,6 +177,8 @@ export const regexFunctions: readonly FunctionRow[] = [
     },
   ),
   defineFunction("regexp_instr", ["string string any?", intType, ([value, pattern]) => position(value, pattern)]),
-  defineFunction("regexp_replace", ["string string string int?", stringType, replaceFrom]),
-  defineFunction("split", ["string string int?", texts, split]),
+  defineFunction("regexp_replace", ["string string string int?", stringType, replaceFrom], {
+    rewrite: besideNull(stringType),
+  }),
+  defineFunction("split", ["string string int?", texts, split], { rewrite: besideNull(texts) }),
 ];

@@ -1,4 +1,4 @@
-import type { SqlArgument } from "./function-row.ts";
+import type { SqlArgument } from "./function-entry.ts";
 
 /** With so many digits, all values below 1e-6 are rounded to 0. */
 const shortDigitsMax = 5;

@@ -1,5 +1,5 @@
 import { arrayOf, binaryType, doubleType, longType, type DataType } from "../data-type.ts";
-import { defineFunction, type FunctionRow, type SqlArgument } from "./function-row.ts";
+import { defineFunction, type FunctionEntry, type SqlArgument } from "./function-entry.ts";
 
 const momentsType: DataType = {
   kind: "struct",
@@ -9,11 +9,11 @@ const momentsType: DataType = {
 /** Number of hashes from which distinct values are estimated. The standard error is 1 / sqrt(1024), about 3 %. */
 const hashCount = 1024;
 
-const aggregate = (name: string, definition: Parameters<typeof defineFunction>[1]): FunctionRow =>
-  defineFunction(name, definition, { kind: "aggregate", nulls: "always" });
+const aggregate = (name: string, definition: Parameters<typeof defineFunction>[1]): FunctionEntry =>
+  defineFunction(name, definition, { kind: "aggregate", nulls: "always", visibility: "internal" });
 
-const scalar = (name: string, definition: Parameters<typeof defineFunction>[1]): FunctionRow =>
-  defineFunction(name, definition, { nulls: "always" });
+const scalar = (name: string, definition: Parameters<typeof defineFunction>[1]): FunctionEntry =>
+  defineFunction(name, definition, { nulls: "always", visibility: "internal" });
 
 const present = (list: string): string => `list_filter(${list}, lambda e: e IS NOT NULL)`;
 
@@ -26,7 +26,7 @@ const mergedMoments =
  * Bounded states of aggregates on streams. For each, one function makes a state of rows, one merges states, and one reads the result.
  * Only the planner calls them. Checkpoints contain the states, so their formats must stay.
  */
-export const streamStates: readonly FunctionRow[] = [
+export const streamStates: readonly FunctionEntry[] = [
   aggregate("moments_of", [
     "double",
     momentsType,
@@ -51,6 +51,7 @@ export const streamStates: readonly FunctionRow[] = [
   defineFunction("smallest_hashes", ["any", arrayOf(longType, false), smallestHashes], {
     kind: "aggregate",
     nulls: "never",
+    visibility: "internal",
   }),
   aggregate("merged_hashes", [
     "array",

@@ -1,18 +1,38 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { binaryType, booleanType, doubleType, intType, longType, stringType, type DataType } from "../data-type.ts";
-import type { Resolved } from "../resolved-plan.ts";
-import { defineFunction, unlessNull, type FunctionRow, type SqlArgument } from "./function-row.ts";
-import { formatNumber, formatString } from "./format-text.ts";
+import { widen } from "../coercion.ts";
+import {
+  binaryType,
+  booleanType,
+  doubleType,
+  intType,
+  isNested,
+  longType,
+  stringType,
+  type DataType,
+} from "../data-type.ts";
+import { formatString } from "./format-text.ts";
+import {
+  defineFunction,
+  defineRewrite,
+  rejectBytes,
+  unlessNull,
+  type Coerce,
+  type EntryOptions,
+  type FunctionEntry,
+  type FunctionSql,
+  type Rewrite,
+  type SqlArgument,
+  type SqlRule,
+} from "./function-entry.ts";
 import { sqlError, sqlErrorAbout } from "./sql-type.ts";
+import { call, cast, constantText, when, type Term } from "./term.ts";
 
-const text = (name: string, params: string, sql: Parameters<typeof defineFunction>[1][2]): FunctionRow =>
-  defineFunction(name, [params, stringType, sql]);
+const returning =
+  (type: DataType) =>
+  (name: string, params: string, sql: SqlRule, options?: EntryOptions): FunctionEntry =>
+    defineFunction(name, [params, type, sql], options);
 
-const number = (name: string, params: string, sql: Parameters<typeof defineFunction>[1][2]): FunctionRow =>
-  defineFunction(name, [params, intType, sql]);
-
-const test = (name: string, params: string, sql: Parameters<typeof defineFunction>[1][2]): FunctionRow =>
-  defineFunction(name, [params, booleanType, sql]);
+const [text, number, test] = [returning(stringType), returning(intType), returning(booleanType)];
 
 /**
  * Returns characters from a position that counts from 1, or from the end if negative. 0 is 1. A start before the text
@@ -35,7 +55,7 @@ function isCount(arg: SqlArgument | undefined, least: number): boolean {
 
 /** Pads a text to a length, or cuts it. An empty padding only cuts. */
 const pad =
-  (name: "lpad" | "rpad"): FunctionRow["sql"] =>
+  (name: "lpad" | "rpad"): FunctionSql =>
   ([value, length, filler]) => {
     const fill = filler?.sql ?? "' '";
     return `CASE WHEN ${length?.sql} <= 0 THEN '' WHEN ${fill} = '' THEN left(${value?.sql}, ${length?.sql}) ELSE ${name}(${value?.sql}, ${length?.sql}, ${fill}) END`;
@@ -43,7 +63,7 @@ const pad =
 
 /** A backslash escapes a wildcard. */
 const like =
-  (operator: string): FunctionRow["sql"] =>
+  (operator: string): FunctionSql =>
   ([value, pattern]) => {
     if (typeof pattern?.literal === "string" && !/^(?:[^\\]|\\[%_\\])*$/.test(pattern.literal)) {
       const what = `invalid escape in the LIKE pattern ${JSON.stringify(pattern.literal)}; a backslash must be followed by %, _ or another backslash`;
@@ -55,7 +75,7 @@ const like =
   };
 
 const trimmed =
-  (name: "trim" | "ltrim" | "rtrim"): FunctionRow["sql"] =>
+  (name: "trim" | "ltrim" | "rtrim"): FunctionSql =>
   ([value, characters]) =>
     characters === undefined ? `${name}(${value?.sql}, ' ')` : `${name}(${value?.sql}, ${characters.sql})`;
 
@@ -64,7 +84,7 @@ const trimmed =
  * the upper case of ß is SS, and the lower case of Σ depends on its place in a word.
  */
 const withLetters =
-  (name: "upper" | "lower", letters: string): FunctionRow["sql"] =>
+  (name: "upper" | "lower", letters: string): FunctionSql =>
   ([value]) =>
     `CASE WHEN strlen(${value?.sql}) = length(${value?.sql}) OR NOT regexp_matches(${value?.sql}, '[${letters}]') THEN ${name}(${value?.sql}) ELSE tutti_js_${name}(${value?.sql}) END`;
 
@@ -107,34 +127,80 @@ function sha2([value, bits]: readonly SqlArgument[]): string {
   return `CASE WHEN ${bits?.sql} IN (0, 256) THEN sha256(${value?.sql}) WHEN ${bits?.sql} IN (224, 384, 512) THEN tutti_js_sha(${bytesOf(value)}, ${bits?.sql}) END`;
 }
 
-const sameText = ([arg]: readonly Resolved[]): DataType => arg?.type ?? stringType;
+/** Rewrites a pattern with another escape character to one with backslashes. */
+const withBackslashes: Rewrite = ([value, pattern, escape], { name }) => {
+  if (escape === undefined) return undefined;
+  const mark = constantText("the escape of LIKE", escape);
+  if (Array.from(mark).length !== 1)
+    throw new DatasetError("invalid-argument", "the escape of LIKE must be one character");
+  let [text, isEscaped] = ["", false];
+  for (const character of constantText("the pattern of LIKE with ESCAPE", pattern)) {
+    if (isEscaped && !["%", "_", mark].includes(character)) break;
+    if (!isEscaped && character === mark) isEscaped = true;
+    else {
+      text += character === "\\" || (isEscaped && "%_".includes(character)) ? `\\${character}` : character;
+      isEscaped = false;
+    }
+  }
+  if (isEscaped)
+    throw new DatasetError("invalid-argument", `in a pattern of LIKE, ${mark} must be followed by %, _ or ${mark}`);
+  return call(name, value, text);
+};
 
-export const stringFunctions: readonly FunctionRow[] = [
-  text("upper", "string", upper),
-  text("ucase", "string", upper),
-  text("lower", "string", lower),
-  text("lcase", "string", lower),
+/** Derives a version 4 UUID from `rand`, so that the planner and streams treat it as they treat other random values. */
+function uuid(): Term {
+  const random = call("concat_ws", " ", ...Array.from({ length: 3 }, () => call("rand")));
+  return call(
+    "regexp_replace",
+    call("md5", random),
+    "^([0-9a-f]{8})([0-9a-f]{4})[0-9a-f]([0-9a-f]{3})[0-9a-f]([0-9a-f]{3})",
+    "$1-$2-4$3-a$4-",
+  );
+}
+
+const concatenated: Coerce = (args, site) => {
+  if (args.length === 0) return [""];
+  if (args.some(({ type }) => type.kind === "array")) return widen(args, site);
+  if (args.every(({ type }) => type.kind === "binary")) return undefined;
+  return args.map((arg) => (isNested(arg.type) && site.origin === "column" ? arg : cast(arg, stringType)));
+};
+
+/** `decode(x, search, result, …, default)`. With two arguments it decodes bytes. */
+const decodeCases: Rewrite = ([subject, ...rest]) => {
+  const isSearch = (index: number): boolean => index % 2 === 0 && index < rest.length - 1;
+  if (rest.length > 1)
+    return when(...rest.map((one, index) => (isSearch(index) ? call("equal_null", subject, one) : one)));
+  if (subject.type.kind === "binary" && rest[0].type.kind === "string") return undefined;
+  return call("decode", cast(subject, binaryType), cast(rest[0], stringType));
+};
+
+export const stringFunctions: readonly FunctionEntry[] = [
+  text("upper", "string", upper, { aliases: ["ucase"], fold: (value: string) => value.toUpperCase() }),
+  text("lower", "string", lower, { aliases: ["lcase"], fold: (value: string) => value.toLowerCase() }),
   text(
     "initcap",
     "string",
     `CASE WHEN ${isAscii("$1")} THEN array_to_string(list_transform(string_split(lower($1), ' '), lambda w: upper(left(w, 1)) || substr(w, 2)), ' ') ELSE tutti_js_initcap($1) END`,
   ),
-  text("trim", "string string?", trimmed("trim")),
+  ...(["trim", "ltrim", "rtrim"] as const).map((name) =>
+    text(name, "string string?", trimmed(name), {
+      // SQL has the characters first. Column functions have them last, as in PySpark.
+      coerce: (args, { origin }) => (origin === "expr" || origin === "statement" ? args.toReversed() : undefined),
+      spark: (args) => call(name, ...args.toReversed()),
+    }),
+  ),
   text("btrim", "string string?", trimmed("trim")),
-  text("ltrim", "string string?", trimmed("ltrim")),
-  text("rtrim", "string string?", trimmed("rtrim")),
   text("concat_ws", "string string|array|printed*", joinTexts),
-  defineFunction("concat", [
-    "string|binary|array|printed string|binary|array|printed*",
-    sameText,
-    (args) => `(${args.map((arg) => arg.sql).join(" || ")})`,
-  ]),
-  text("substring", "string int int?", unlessNull(substring, 1)),
-  text("substr", "string int int?", unlessNull(substring, 1)),
-  text("left", "string int", unlessNull("left($1, greatest(0, $2))", 1)),
+  defineFunction(
+    "concat",
+    ["string|binary|array|printed*", "first", (args) => `(${args.map((arg) => arg.sql).join(" || ")})`],
+    { coerce: concatenated, fold: (...parts: string[]) => parts.join("") },
+  ),
+  text("substring substr", "string int int?", unlessNull(substring, 1), { coerce: rejectBytes }),
+  text("left", "string int", unlessNull("left($1, greatest(0, $2))", 1), { coerce: rejectBytes }),
   text("right", "string int", unlessNull("right($1, greatest(0, $2))", 1)),
-  text("lpad", "string int string?", unlessNull(pad("lpad"))),
-  text("rpad", "string int string?", unlessNull(pad("rpad"))),
+  text("lpad", "string int string?", unlessNull(pad("lpad")), { coerce: rejectBytes }),
+  text("rpad", "string int string?", unlessNull(pad("rpad")), { coerce: rejectBytes }),
   text("repeat", "string int", unlessNull("repeat($1, greatest(0, $2))", 1)),
   text(
     "replace",
@@ -148,18 +214,18 @@ export const stringFunctions: readonly FunctionRow[] = [
     "string string int int?",
     ([value, by, start, length]) =>
       `(substr(${value?.sql}, 1, ${start?.sql} - 1) || ${by?.sql} || substr(${value?.sql}, ${start?.sql} + ${length === undefined ? `length(${by?.sql})` : `CASE WHEN ${length.sql} < 0 THEN length(${by?.sql}) ELSE ${length.sql} END`}))`,
+    { coerce: rejectBytes },
   ),
   text("substring_index", "string string int", unlessNull("tutti_substring_index($1, $2, $3)")),
   text(
     "split_part",
     "string string int",
     ([value, by, part]) =>
-      `CASE WHEN ${part?.sql} = 0 THEN ${sqlError("invalid-value", "splitPart: the index must not be 0; the first part is 1, and the last is -1")} WHEN ${by?.sql} = '' THEN CASE WHEN abs(${part?.sql}) = 1 THEN ${value?.sql} ELSE '' END ELSE split_part(${value?.sql}, ${by?.sql}, ${part?.sql}) END`,
+      `CASE WHEN ${part?.sql} = 0 AND ${value?.sql} || ${by?.sql} IS NOT NULL THEN ${sqlError("invalid-value", "splitPart: the index must not be 0; the first part is 1, and the last is -1")} WHEN ${by?.sql} = '' THEN CASE WHEN abs(${part?.sql}) = 1 THEN ${value?.sql} ELSE '' END ELSE split_part(${value?.sql}, ${by?.sql}, ${part?.sql}) END`,
   ),
   text("soundex", "string", "tutti_soundex($1)"),
   text("md5", "string|binary", "md5($1)"),
-  text("sha1", "string|binary", "sha1($1)"),
-  text("sha", "string|binary", "sha1($1)"),
+  text("sha1 sha", "string|binary", "sha1($1)"),
   defineFunction("sha2", ["string|binary int", stringType, sha2], { nulls: "always" }),
   defineFunction("crc32", ["string|binary", longType, ([value]) => `tutti_js_crc(${bytesOf(value)})`]),
   text(
@@ -173,7 +239,7 @@ export const stringFunctions: readonly FunctionRow[] = [
   defineFunction("unbase64", [
     "string",
     binaryType,
-    "list_extract(list_transform([regexp_replace($1, '[^A-Za-z0-9+/]', '', 'g')], lambda v: from_base64(rpad(v, ((length(v) + 3) // 4 * 4)::INTEGER, '='))), 1)",
+    `list_transform([rtrim(regexp_replace($1, '[^A-Za-z0-9+/=]', '', 'g'), '=')], lambda v: CASE WHEN contains(v, '=') THEN ${sqlErrorAbout("invalid-value", "base64 must have its padding at the end", "v")} ELSE from_base64(rpad(v, ((length(v) + 3) // 4 * 4)::INTEGER, '=')) END)[1]`,
   ]),
   defineFunction("encode", [
     "string string",
@@ -182,14 +248,12 @@ export const stringFunctions: readonly FunctionRow[] = [
   ]),
   text(
     "decode",
-    "binary string",
+    "operand any any*",
     "CASE WHEN lower($2) IN ('utf-8', 'utf8') THEN decode($1) ELSE tutti_js_decode($1, $2) END",
+    { rewrite: decodeCases },
   ),
-  text("chr", "long", "CASE WHEN $1 < 0 THEN '' ELSE chr(($1 % 256)::INTEGER) END"),
-  text("char", "long", "CASE WHEN $1 < 0 THEN '' ELSE chr(($1 % 256)::INTEGER) END"),
-  defineFunction("format_number", ["numeric int", stringType, formatNumber], { nulls: "always" }),
-  text("format_string", "string any*", formatString),
-  text("printf", "string any*", formatString),
+  text("chr char", "long", "CASE WHEN $1 < 0 THEN '' ELSE chr(($1 % 256)::INTEGER) END"),
+  text("format_string printf", "string any*", formatString),
   text("space", "int", unlessNull("repeat(' ', greatest(0, $1))")),
   text("mask", "string string? string? string? string?", mask),
   text("url_encode", "string", "replace(replace(replace(url_encode($1), '%20', '+'), '%2A', '*'), '~', '%7E')"),
@@ -203,22 +267,15 @@ export const stringFunctions: readonly FunctionRow[] = [
     "int string string*",
     ([index, ...values]) =>
       `CASE WHEN ${index?.sql} < 1 OR ${index?.sql} > ${values.length} THEN ${sqlError("invalid-value", `elt: the index must be from 1 to ${values.length}`)} ELSE list_extract([${values.map((value) => value.sql).join(", ")}], ${index?.sql}) END`,
+    { coerce: rejectBytes },
   ),
   text("quote", "string", String.raw`('''' || replace($1, '''', '\''') || '''')`),
+  defineRewrite("uuid", ["", uuid], { volatility: "random" }),
   number(
-    "length",
+    "length character_length char_length",
     "string|binary",
     ([value]) => `${value?.type.kind === "binary" ? "octet_length" : "length"}(${value?.sql})::INTEGER`,
-  ),
-  number(
-    "character_length",
-    "string|binary",
-    ([value]) => `${value?.type.kind === "binary" ? "octet_length" : "length"}(${value?.sql})::INTEGER`,
-  ),
-  number(
-    "char_length",
-    "string|binary",
-    ([value]) => `${value?.type.kind === "binary" ? "octet_length" : "length"}(${value?.sql})::INTEGER`,
+    { aliases: ["len"] },
   ),
   number(
     "octet_length",
@@ -232,8 +289,7 @@ export const stringFunctions: readonly FunctionRow[] = [
   ),
   number("ascii", "string", "CASE WHEN $1 = '' THEN 0 ELSE unicode($1)::INTEGER END"),
   number("instr", "string string", "instr($1, $2)::INTEGER"),
-  number("locate", "string string int?", locate),
-  number("position", "string string int?", locate),
+  number("locate position", "string string int?", locate),
   number(
     "levenshtein",
     "string string",
@@ -247,17 +303,11 @@ export const stringFunctions: readonly FunctionRow[] = [
     ),
   ),
   defineFunction("jaro_winkler_similarity", ["string string", doubleType, "jaro_winkler_similarity($1, $2)"]),
-  defineFunction("hash", ["any any*", intType, "((hash($*) % 4294967296)::BIGINT - 2147483648)::INTEGER"], {
-    nulls: "never",
-  }),
-  defineFunction("xxhash64", ["any any*", longType, "(hash($*)::HUGEINT - 9223372036854775808::HUGEINT)::BIGINT"], {
-    nulls: "never",
-  }),
-  test("like", "string string", like("LIKE")),
-  test("ilike", "string string", like("ILIKE")),
-  test("contains", "string string", "contains($1, $2)"),
-  test("startswith", "string string", "starts_with($1, $2)"),
-  test("endswith", "string string", "ends_with($1, $2)"),
+  test("like", "string string string!?", like("LIKE"), { rewrite: withBackslashes }),
+  test("ilike", "string string string!?", like("ILIKE"), { rewrite: withBackslashes }),
+  test("contains", "string string", "contains($1, $2)", { coerce: rejectBytes }),
+  test("startswith", "string string", "starts_with($1, $2)", { coerce: rejectBytes }),
+  test("endswith", "string string", "ends_with($1, $2)", { coerce: rejectBytes }),
 ];
 
 /** Returns the position of a part from 1, or 0 if there is none. An empty part is at 1, and a start of NULL finds nothing. */

@@ -12,7 +12,7 @@ import {
   tryLongArithmetic,
   unscaled,
 } from "./decimal-sql.ts";
-import { splitDistinct, type SqlArgument } from "./function-row.ts";
+import { splitDistinct, type SqlArgument } from "./function-entry.ts";
 import { sqlType } from "./sql-type.ts";
 
 type Operands = readonly [SqlArgument, SqlArgument];
@@ -42,7 +42,7 @@ export function tryDivideDecimals([a, b]: Operands, type: DecimalType): string {
 }
 
 /** True for decimals whose sum can exceed the engine's 128 bits, where it fails. */
-export function isLongDecimal(type: DataType): type is DecimalType {
+export function isLongDecimal(type: DataType): boolean {
   return type.kind === "decimal" && type.precision > decimalPrecisionMax - 10;
 }
 

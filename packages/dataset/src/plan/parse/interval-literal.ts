@@ -1,5 +1,7 @@
-import type { LiteralValue } from "../expression.ts";
 import { intervalType } from "../data-type.ts";
+import type { LiteralValue } from "../expression.ts";
+import type { CallSite } from "../functions/function-entry.ts";
+import { constant } from "../functions/term.ts";
 import type { Resolved } from "../resolved-plan.ts";
 
 export type IntervalLiteral = Extract<LiteralValue, { readonly tag: "interval" }>;
@@ -15,11 +17,12 @@ export function intervalOf(value: unknown): IntervalLiteral | undefined {
  * Computes functions of literal intervals here. To the engine a constant of one month equals one of 30 days, so that it would
  * compute `day + month` once for both.
  */
-export function foldInterval(name: string, args: readonly Resolved[]): Resolved | undefined {
+export function foldInterval(args: readonly Resolved[], { name }: CallSite): Resolved | undefined {
   const values = args.map((arg) => (arg.kind === "literal" ? arg.value : undefined));
   if (values.length === 0 || values.includes(undefined)) return undefined;
   const [a, b] = values.map(intervalOf);
-  if (name === "negative" && a !== undefined) return literal(-a.months, -a.days, -BigInt(a.micros));
+  if (name === "negative" && a !== undefined)
+    return { ...literal(-a.months, -a.days, -BigInt(a.micros)), type: args[0]?.type ?? intervalType };
   if (name === "interval_add" && a !== undefined && b !== undefined)
     return literal(a.months + b.months, a.days + b.days, BigInt(a.micros) + BigInt(b.micros));
   if (name !== "make_interval" || !values.every((value) => typeof value === "number")) return undefined;
@@ -29,8 +32,7 @@ export function foldInterval(name: string, args: readonly Resolved[]): Resolved 
 }
 
 function literal(months: number, days: number, micros: bigint): Resolved {
-  const value: IntervalLiteral = { tag: "interval", months, days, micros: String(micros) };
-  return { kind: "literal", value, type: intervalType, nullable: false };
+  return constant({ tag: "interval", months, days, micros: String(micros) });
 }
 
 /** Returns the length of an interval in microseconds, with months of 30 days. Only its sign and order have a meaning. */

@@ -1,20 +1,11 @@
 import type { AggregateParts, Expression, Label } from "../expression.ts";
+import { functionOf } from "../functions/registry.ts";
 import { callLabel } from "./call-label.ts";
 import { parseDataType } from "./parse-literal.ts";
 import { sparkTypeText } from "./parse-type.ts";
 import { parseSortKey, parseWindow } from "./parse-window.ts";
 import { label, labelOfList, literal, type Parser } from "./parser.ts";
 import type { Star } from "./syntax-tree.ts";
-
-/** Functions that the plan knows by other names. */
-const otherNames: ReadonlyMap<string, string> = new Map(
-  Object.entries({
-    ...{ mean: "avg", std: "stddev_samp", stddev: "stddev_samp", variance: "var_samp" },
-    ...{ approx_percentile: "percentile_approx", nvl: "coalesce", ifnull: "coalesce", array_agg: "collect_list" },
-    ...{ string_agg: "listagg", any: "some", len: "length", map: "create_map", reduce: "aggregate" },
-    ...{ ucase: "upper", lcase: "lower", curdate: "current_date", random: "rand", bit_get: "getbit" },
-  }),
-);
 
 /** Functions whose first argument can be a unit without quotes. */
 const unitFunctions: ReadonlyMap<string, string> = new Map([
@@ -58,7 +49,7 @@ export function parseCall(parser: Parser): Expression {
 }
 
 function parseArguments(parser: Parser, given: string, at: number): Expression {
-  const name = otherNames.get(given) ?? given;
+  const name = functionOf(given)?.name ?? given;
   if (name === "count" && parser.sees("*", ")")) {
     parser.advance();
     return parser.call(name, [], at, ["count(1)"]);

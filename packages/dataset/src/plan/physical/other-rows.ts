@@ -1,22 +1,24 @@
+import { volatilityOf } from "../functions/registry.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { someExpression } from "../walk-expression.ts";
 
-const nondeterministic: ReadonlySet<string> = new Set(["rand", "randn", "monotonically_increasing_id"]);
-
-/** True if the result depends on the rows before this one. */
+/** True if the result depends on chance, or on the rows before this one. */
 export function isNondeterministic(one: Resolved): boolean {
-  return one.kind === "call" && nondeterministic.has(one.name);
+  return isRandomCall(one) || isNumbered(one);
 }
 
 /** True for a call that draws random numbers. */
 export function isRandomCall(one: Resolved): boolean {
-  return one.kind === "call" && ["rand", "randn", "shuffle"].includes(one.name);
+  return volatilityOf(one) === "random" || volatilityOf(one) === "seeded";
+}
+
+export function isRandom(expression: Resolved): boolean {
+  return someExpression(expression, isRandomCall);
 }
 
 /** True for a call whose result is computed from the position of its row. */
 export function isNumbered(one: Resolved): boolean {
-  if (one.kind !== "call") return false;
-  return one.name === "monotonically_increasing_id" || (one.name === "rand" && one.args.length > 0);
+  return volatilityOf(one) === "numbered" || volatilityOf(one) === "seeded";
 }
 
 /** True if the expression needs more than its own row. */

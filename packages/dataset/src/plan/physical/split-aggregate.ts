@@ -1,17 +1,10 @@
-import {
-  booleanType,
-  boundedDecimal,
-  doubleType,
-  isSameType,
-  longType,
-  type DataType,
-  type Field,
-  type Schema,
-} from "../data-type.ts";
-import { functionOf } from "../functions/catalogue.ts";
-import { averageOfParts } from "../functions/partial-aggregates.ts";
-import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+import { callWith, castTo, joinConditions } from "../analyze/resolve-call.ts";
 import { columnAt } from "../analyze/scope.ts";
+import { boundedDecimal, doubleType, longType, type DataType, type Field, type Schema } from "../data-type.ts";
+import { averageOfParts } from "../functions/partial-aggregates.ts";
+import { functionOf } from "../functions/registry.ts";
+import { constant } from "../functions/term.ts";
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { childrenOf, mapChildren, someExpression } from "../walk-expression.ts";
 
 type AggregatePlan = Extract<ResolvedPlan, { kind: "aggregate" }>;
@@ -194,32 +187,16 @@ function ofOneRow({ name, args, filter, type, nullable }: AggregateCall): Resolv
   const isCount = name === "count" || name === "count_if";
   const conditions = [
     ...(filter === undefined ? [] : [filter]),
-    ...(name === "count" ? args.map(isPresent) : name === "count_if" && arg !== undefined ? [arg] : []),
+    ...(name === "count"
+      ? args.map((one) => callWith("isnotnull", [one]))
+      : name === "count_if" && arg !== undefined
+        ? [arg]
+        : []),
   ];
-  const value: Resolved = isCount || arg === undefined ? longLiteral("1") : withType(arg, type);
-  const condition = conditions.reduce<Resolved | undefined>(
-    (all, one) => (all === undefined ? one : both(all, one)),
-    undefined,
-  );
-  if (condition === undefined) return value;
+  const value: Resolved = isCount || arg === undefined ? constant(1n) : castTo(arg, type);
+  if (conditions.length === 0) return value;
   // A pivot cell without rows is NULL: see onlyWhere.
   const isZero = isCount && !(filter !== undefined && nullable);
-  const branches = [{ when: condition, value }];
-  return { kind: "case", branches, ...(isZero ? { otherwise: longLiteral("0") } : {}), type, nullable: !isZero };
-}
-
-function longLiteral(text: string): Resolved {
-  return { kind: "literal", value: { tag: "bigint", text }, type: longType, nullable: false };
-}
-
-function withType(input: Resolved, type: DataType): Resolved {
-  return isSameType(input.type, type) ? input : { kind: "cast", input, isTry: false, type, nullable: input.nullable };
-}
-
-function isPresent(arg: Resolved): Resolved {
-  return { kind: "call", name: "isnotnull", args: [arg], isDistinct: false, type: booleanType, nullable: false };
-}
-
-function both(a: Resolved, b: Resolved): Resolved {
-  return { kind: "call", name: "and", args: [a, b], isDistinct: false, type: booleanType, nullable: true };
+  const branches = [{ when: joinConditions("and", conditions), value }];
+  return { kind: "case", branches, ...(isZero ? { otherwise: constant(0n) } : {}), type, nullable: !isZero };
 }

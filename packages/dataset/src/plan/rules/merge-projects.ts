@@ -1,4 +1,4 @@
-import { isNondeterministic, isRandomCall } from "../physical/other-rows.ts";
+import { isNondeterministic } from "../physical/other-rows.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { childrenOf, mapExpression, someExpression } from "../walk-expression.ts";
 import type { Rule } from "./rule.ts";
@@ -48,7 +48,7 @@ export function isPlain({ kind }: Resolved): boolean {
 
 /** True if an expression depends on its own row alone, so that it may move past other nodes. */
 export function isSteady(expression: Resolved): boolean {
-  return !someExpression(expression, (one) => one.kind === "window" || isNondeterministic(one) || isRandomCall(one));
+  return !someExpression(expression, (one) => one.kind === "window" || isNondeterministic(one));
 }
 
 /** Counts the references to each column of the input in `uses`. */

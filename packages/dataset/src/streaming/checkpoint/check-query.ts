@@ -35,12 +35,24 @@ export function checkLegacyState(
   { plan, sources }: { readonly plan: StreamPlan; readonly sources: readonly StreamLeaf[] },
 ): void {
   const wanted = legacyStateOf(plan, sources);
-  if (state === wanted) return;
+  const sourcesText = sources.map(({ name, schema }) => `${name} ${columnsOf(schema)}`).join("; ");
+  if (state?.startsWith(sourcesText) === true && isSameOrWider(state, wanted)) return;
   throw new DatasetError(
     "schema-mismatch",
     `checkpoint ${checkpoint} is of an earlier release of Tutti, and of a query with different columns or stateful operators; ` +
       `run that query once to upgrade it, or use another checkpoint directory\nstored: ${state}\nquery:  ${wanted}`,
   );
+}
+
+const numberKinds = ["byte", "short", "int", "long", "decimal", "float", "double"];
+
+/** These releases gave some calls a narrower type than Spark does, such as a product of a byte and 2. Reading the state widens it. */
+function isSameOrWider(stored: string, wanted: string): boolean {
+  const [before, words] = [stored.split(/\b/), wanted.split(/\b/)];
+  const fits = (word: string, index: number): boolean =>
+    word === words[index] ||
+    (numberKinds.includes(word) && numberKinds.indexOf(words[index] ?? "") > numberKinds.indexOf(word));
+  return before.length === words.length && before.every(fits);
 }
 
 /** Must give the same string as the releases that wrote these versions. */

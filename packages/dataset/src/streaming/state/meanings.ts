@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import { computedRowsOf, isStreamLeaf } from "../../frame/computed/computed-rows.ts";
 import { isIntegral, typeText, type DataType } from "../../plan/data-type.ts";
-import { signatureOf } from "../../plan/functions/js-call.ts";
+import { signatureOf } from "../../plan/functions/user-functions.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { childrenOf } from "../../plan/walk-expression.ts";
 import { foldPlan, inputsOf } from "../../plan/walk-plan.ts";
 
 /**
  * Describes a value in terms of the fields of the sources, whatever its name is and whichever filters it has passed. Checkpoints contain
- * these strings, so later releases must give the same ones.
+ * these strings, so a change needs a new `meaningsVersion`.
  */
 export interface Meaning {
   /** The whole computation. */

@@ -1,7 +1,9 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { typeText, type Schema } from "../../plan/data-type.ts";
+import { typeText, type DataType, type Schema } from "../../plan/data-type.ts";
+import { parseType } from "../../plan/parse/parse-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { mayHaveHadType, mayMeanSame, meaningsVersion } from "./earlier-meanings.ts";
 import { meaningsOf } from "./meanings.ts";
 
 /** Describes a column of a state, so that a changed query can find it. */
@@ -28,6 +30,8 @@ export interface StateLayout {
 
 /** A layout as the checkpoint has it. */
 export interface StoredLayout extends Pick<StateLayout, "meaning" | "expires"> {
+  /** The `meaningsVersion` of its descriptions. undefined: 1. */
+  readonly version?: number;
   readonly columns: readonly (StateColumn & { readonly type: string })[];
 }
 
@@ -35,7 +39,12 @@ export type StoredLayouts = Readonly<Record<string, StoredLayout>>;
 
 export function storedLayoutOf({ meaning, expires, columns }: StateLayout, schema: Schema): StoredLayout {
   const types = schema.map(({ type }) => typeText(type));
-  return { meaning, expires, columns: columns.map((column, index) => ({ ...column, type: types[index] ?? "" })) };
+  return {
+    version: meaningsVersion,
+    meaning,
+    expires,
+    columns: columns.map((column, index) => ({ ...column, type: types[index] ?? "" })),
+  };
 }
 
 /** Describes a state that has whole rows of a plan. Such a state accepts new columns. */
@@ -50,8 +59,14 @@ export function columnsOfRows(rows: ResolvedPlan): readonly StateColumn[] {
 /** The last column of states whose rows are replaced by those of later batches. */
 export const batchColumn: StateColumn = { exact: "batch number" };
 
-/** For each state, the stored position of each column. undefined: the column is new. */
-export type ColumnPositions = ReadonlyMap<string, readonly (number | undefined)[]>;
+export interface StoredColumn {
+  readonly position: number;
+  /** undefined: the type that the query has. */
+  readonly type: DataType | undefined;
+}
+
+/** For each state, where each column is stored. undefined: the column is new. */
+export type ColumnPositions = ReadonlyMap<string, readonly (StoredColumn | undefined)[]>;
 
 /** Finds the columns of a query's states among the stored ones. Throws `schema-mismatch` if a state would change its meaning. */
 export function matchLayouts(checkpoint: string, stored: StoredLayouts, wanted: StoredLayouts): ColumnPositions {
@@ -68,26 +83,44 @@ export function matchLayouts(checkpoint: string, stored: StoredLayouts, wanted: 
   const positions = Object.entries(wanted).map(([step, layout]) => {
     const before = stored[step];
     if (before === undefined) throw mismatch(step, "the step is new, so it lacks the rows of earlier batches");
-    if (before.meaning !== layout.meaning)
+    const isEarlier = before.version !== layout.version;
+    if (before.meaning !== layout.meaning && !(isEarlier && mayMeanSame(before.meaning, layout.meaning)))
       throw mismatch(step, `its state is of ${before.meaning}, but the query has ${layout.meaning}`);
+    if (before.meaning !== layout.meaning)
+      warnOnce(
+        `checkpoint ${checkpoint}, step ${step}: an earlier release stored ${before.meaning}, which continues as ${layout.meaning}`,
+      );
     if (before.expires && !layout.expires)
       throw mismatch(step, "a watermark has removed rows from its state, but the query keeps all rows");
     const found = positionsIn(before, layout);
-    for (const [index, column] of layout.columns.entries()) {
-      const old = before.columns[found[index] ?? -1];
+    const columns = layout.columns.map((column, index) => {
+      const position = found[index] ?? -1;
+      const old = before.columns[position];
       if (old === undefined && column.isOptional !== true) {
         const names = before.columns.map(({ exact }) => exact).join(", ");
         throw mismatch(step, `the query needs ${column.exact}, but the state has ${names}`);
       }
-      if (old !== undefined && old.type !== column.type)
+      const type = isEarlier && old !== undefined ? earlierType(old, column) : undefined;
+      if (old !== undefined && old.type !== column.type && type === undefined)
         throw mismatch(step, `${column.exact} is stored as ${old.type}, but the query has ${column.type}`);
-      if (old?.exact === column.exact) continue;
       const have = old === undefined ? "NULL" : old.exact;
-      warnOnce(`checkpoint ${checkpoint}, step ${step}: rows of earlier batches have ${have} for ${column.exact}`);
-    }
-    return [step, found] as const;
+      if (old?.exact !== column.exact)
+        warnOnce(`checkpoint ${checkpoint}, step ${step}: rows of earlier batches have ${have} for ${column.exact}`);
+      return old && { position, type };
+    });
+    return [step, columns] as const;
   });
   return new Map(positions);
+}
+
+/** Returns the stored type of a computed column if it must be converted, and can be. */
+function earlierType(
+  old: StoredLayout["columns"][number],
+  column: StoredLayout["columns"][number],
+): DataType | undefined {
+  if (old.type === column.type || !old.exact.includes("(") || !mayMeanSame(old.exact, column.exact)) return undefined;
+  const [from, to] = [parseType(old.type), parseType(column.type)];
+  return from && to && mayHaveHadType(from, to) ? from : undefined;
 }
 
 function positionsIn(stored: StoredLayout, wanted: StoredLayout): readonly (number | undefined)[] {
@@ -99,7 +132,9 @@ function positionsIn(stored: StoredLayout, wanted: StoredLayout): readonly (numb
   };
   // Both sides of a join with a static frame can have a column with the same description, so each one is taken once.
   const exact = wanted.columns.map((column) => take((one) => one.exact === column.exact));
-  return wanted.columns.map(
+  const outlined = wanted.columns.map(
     ({ outline }, index) => exact[index] ?? take((one) => outline !== undefined && one.outline === outline),
   );
+  if (stored.version === wanted.version) return outlined;
+  return wanted.columns.map((column, index) => outlined[index] ?? take((one) => mayMeanSame(one.exact, column.exact)));
 }

@@ -1,14 +1,15 @@
 import { entryName, locate } from "../../files/location.ts";
 import { syncTree } from "../../files/sync-files.ts";
+import { castTo } from "../../plan/analyze/resolve-call.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import type { BatchPlans, KeptPlan } from "../batch-plans.ts";
 import { knownRowCount } from "../known-rows.ts";
 import type { StateChange } from "./batch-inputs.ts";
-import type { StateLayout } from "./state-layout.ts";
 import { nullOf, projected, unionOf } from "./plan-parts.ts";
 import { firstToMerge, rowCountOf, type Segment } from "./segments.ts";
+import type { StateLayout, StoredColumn } from "./state-layout.ts";
 
 const defaultWholeRowsMax = 10_000;
 
@@ -19,14 +20,9 @@ interface HeldSegment extends Segment {
   readonly rows: KeptPlan;
 }
 
-/** How the stored rows of a step become rows with the columns of the query. */
+/** How the stored rows of a step become rows with the columns of the query. A column without a position is new. */
 export type StoredForm = { readonly columns: Schema } & (
-  | {
-      /** The stored position of each column. undefined: it is new. */ readonly positions: readonly (
-        | number
-        | undefined
-      )[];
-    }
+  | { readonly positions: readonly (StoredColumn | undefined)[] }
   | NonNullable<StateLayout["legacy"]>
 );
 
@@ -68,7 +64,10 @@ export class StateStore {
       step,
       segments.map((one, index) => ({ ...one, rows: plans.lasting(read(one, index)) })),
     );
-    if (!("positions" in form) || form.positions.some((position, index) => position !== index))
+    if (
+      !("positions" in form) ||
+      form.positions.some((one, index) => one?.position !== index || one.type !== undefined)
+    )
       this.#outdated.add(step);
   }
 
@@ -93,13 +92,15 @@ export class StateStore {
     return { kind: "scan", scan, columns: schema.map(({ name }) => name), schema };
   }
 
-  #scanPositions(segment: Segment, schema: Schema, positions: readonly (number | undefined)[]): ResolvedPlan {
+  #scanPositions(segment: Segment, schema: Schema, positions: readonly (StoredColumn | undefined)[]): ResolvedPlan {
     const fields = schema.flatMap(({ type }, index) =>
-      positions[index] === undefined ? [] : [{ name: `c${positions[index]}`, type, nullable: true }],
+      positions[index] === undefined
+        ? []
+        : [{ name: `c${positions[index].position}`, type: positions[index].type ?? type, nullable: true }],
     );
     const columns = schema.map(({ type }, index) => {
-      const found = fields.findIndex(({ name }) => name === `c${positions[index]}`);
-      return found === -1 ? nullOf(type) : columnAt(fields, found);
+      const found = fields.findIndex(({ name }) => name === `c${positions[index]?.position}`);
+      return found === -1 ? nullOf(type) : castTo(columnAt(fields, found), type);
     });
     return projected(this.#scan(segment, fields), columns);
   }

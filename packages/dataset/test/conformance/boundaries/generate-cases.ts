@@ -1,6 +1,6 @@
 import { createPrng } from "@tutti/stdx";
-import { functionNames, functionOf } from "../../../src/plan/functions/catalogue.ts";
-import type { Accepts, FunctionRow } from "../../../src/plan/functions/function-row.ts";
+import { functionNames, functionOf } from "../../../src/plan/functions/registry.ts";
+import type { Accepts, FunctionEntry } from "../../../src/plan/functions/function-entry.ts";
 import * as values from "./argument-values.ts";
 import type { Values } from "./argument-values.ts";
 import { specialForms, unrecorded, type Form } from "./special-forms.ts";
@@ -29,7 +29,7 @@ const typesOf: Partial<Record<Accepts, readonly Values[]>> = {
 };
 
 /** Returns a form for each number of arguments and each type that the signature accepts. */
-function formsOf({ name, params, kind }: FunctionRow): readonly Form[] {
+function formsOf({ name, params, kind }: FunctionEntry): readonly Form[] {
   const required = params.filter(({ count }) => count === "one").length;
   return Array.from({ length: params.length - required + 1 }, (_, more) => params.slice(0, required + more)).flatMap(
     (used) => {
@@ -71,7 +71,7 @@ function groupsOf(args: readonly Values[]): readonly BoundaryCase["rows"][] {
   ];
 }
 
-function casesOf(row: FunctionRow): readonly BoundaryCase[] {
+function casesOf(row: FunctionEntry): readonly BoundaryCase[] {
   const { name, kind } = row;
   return (specialForms[name] ?? formsOf(row)).flatMap(([call, ...args]): readonly BoundaryCase[] => {
     if (kind === "scalar" || kind === "generator") return scalarRows(args).map((one) => ({ name, call, rows: [one] }));
@@ -85,7 +85,7 @@ export const recordedFunctions: readonly string[] = functionNames.filter((name) 
 
 /** Returns calls of every function with NULL, empty, negative and boundary arguments. */
 export function generateCases(): readonly BoundaryCase[] {
-  const cases = recordedFunctions.flatMap((name) => casesOf(functionOf(name) as FunctionRow));
+  const cases = recordedFunctions.flatMap((name) => casesOf(functionOf(name) as FunctionEntry));
   return [...new Map(cases.map((one) => [JSON.stringify(one), one])).values()];
 }
 

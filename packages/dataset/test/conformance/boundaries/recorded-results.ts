@@ -36,27 +36,32 @@ const settings = {
   "spark.sql.codegen.factoryMode": "NO_CODEGEN",
 };
 
-/** Runs the cases without a recorded result on a real Spark, and rewrites the file with the results of exactly these cases. */
-export async function recordResults(cases: readonly BoundaryCase[]): Promise<void> {
-  const results = readResults();
-  const queries = [...new Set(cases.map(queryOf))];
-  const missing = [...new Map(cases.map((one) => [queryOf(one), one]))].filter(([query]) => !results.has(query));
+/** Runs queries on a real Spark, and returns their results. */
+export async function askSpark(texts: readonly string[]): Promise<readonly Answer[]> {
   const options = Object.entries(settings).map(([name, value]) => `-D${name}=${value}`);
   const program = ["-cp", sparkClassPath(), path.join(import.meta.dirname, "Record.java")];
   const child = spawn("java", ["-Xmx1500m", "-XX:TieredStopAtLevel=1", ...openedForSpark, ...options, ...program], {
     cwd: tmpdir(),
   });
   const output = keepOutput(child);
-  // Spark computes a query over `values` while it plans, without a job.
-  const texts = missing.map(([query, one]) => `select ${query}${isRowWise(one) ? " from values (1)" : ""}`);
   child.stdin.end(texts.map((text) => `${JSON.stringify(text)}\n`).join(""));
-  let done = 0;
-  for await (const line of createInterface({ input: child.stdout })) {
-    results.set(missing[done]?.[0] ?? "", JSON.parse(line) as Answer);
-    done += 1;
-    if (done % 1000 === 0) console.log(`recorded ${done} of ${missing.length}`);
-  }
-  const known = queries.filter((query) => results.has(query));
-  writeFileSync(file, known.map((query) => `${JSON.stringify([query, results.get(query)])}\n`).join(""));
-  if (done < missing.length) throw new Error(`Spark ended at ${texts[done]}\n${output()}`);
+  const results: Answer[] = [];
+  for await (const line of createInterface({ input: child.stdout }))
+    if (results.push(JSON.parse(line) as Answer) % 1000 === 0)
+      console.log(`Spark ran ${results.length} of ${texts.length}`);
+  if (results.length < texts.length) throw new Error(`Spark ended at ${texts[results.length]}\n${output()}`);
+  return results;
+}
+
+/** Runs the cases without a recorded result on a real Spark, and rewrites the file with the results of exactly these cases. */
+export async function recordResults(cases: readonly BoundaryCase[]): Promise<void> {
+  const results = readResults();
+  const byQuery = [...new Map(cases.map((one) => [queryOf(one), one]))];
+  const missing = byQuery.filter(([query]) => !results.has(query));
+  // Spark computes a query over `values` while it plans, without a job.
+  const found = await askSpark(
+    missing.map(([query, one]) => `select ${query}${isRowWise(one) ? " from values (1)" : ""}`),
+  );
+  for (const [index, [query]] of missing.entries()) results.set(query, found[index] as Answer);
+  writeFileSync(file, byQuery.map(([query]) => `${JSON.stringify([query, results.get(query)])}\n`).join(""));
 }

@@ -12,8 +12,8 @@ import {
   timeWindow,
   timeWindows,
 } from "../../../src/index.ts";
-import { functionNames, functionOf } from "../../../src/plan/functions/catalogue.ts";
-import type { Accepts } from "../../../src/plan/functions/function-row.ts";
+import { functionNames, functionOf } from "../../../src/plan/functions/registry.ts";
+import type { Accepts } from "../../../src/plan/functions/function-entry.ts";
 import type { OutputMode } from "../../../src/streaming/index.ts";
 
 /** The plans are untyped, as in a JavaScript program. */

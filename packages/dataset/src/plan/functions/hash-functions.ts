@@ -1,0 +1,75 @@
+import { warnOnce } from "@tutti/stdx";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { intType, longType, typeText, unitsOf, type DataType } from "../data-type.ts";
+import { isOfMonths } from "../parse/parse-interval.ts";
+import type { Resolved } from "../resolved-plan.ts";
+import { defineFunction, type FunctionEntry, type FunctionSql, type Rewrite } from "./function-entry.ts";
+import { amountOf } from "./intervals.ts";
+import { sqlName } from "./sql-type.ts";
+import { call, cast, type Term } from "./term.ts";
+
+/** Returns a list of the values that Spark hashes for a value, in the form that `spark-hashes.ts` reads. */
+function hashedLeaves(sql: string, type: DataType): string {
+  const leaf = (kind: string, value: string): string => `['${kind}' || (${value})::VARCHAR]`;
+  switch (type.kind) {
+    case "boolean":
+    case "byte":
+    case "short":
+    case "int":
+    case "null":
+      return leaf("i", `(${sql})::INTEGER`);
+    case "long":
+    case "float":
+    case "double":
+    case "string":
+      return leaf(type.kind.slice(0, 1), sql);
+    case "binary":
+      return leaf("b", `hex(${sql})`);
+    case "date":
+      return leaf("i", `${sql} - DATE '1970-01-01'`);
+    case "timestamp":
+    case "timestampNtz":
+      return leaf("l", `epoch_us(${sql})`);
+    case "decimal":
+      return leaf(type.precision <= 18 ? "l" : "n", `replace((${sql})::VARCHAR, '.', '')`);
+    case "array":
+      return `flatten(list_transform(${sql}, lambda tutti_h: ${hashedLeaves("tutti_h", type.element)}))`;
+    case "struct":
+      return `flatten([${type.fields.map((field) => hashedLeaves(`(${sql}).${sqlName(field.name)}`, field.type)).join(", ")}])`;
+    default:
+      throw new DatasetError("type-mismatch", `cannot hash a value of type ${typeText(type)}`);
+  }
+}
+
+/** Programs may have stored the engine's hashes, which columns and `expr()` return. So only statements have Spark's. */
+const rewrite: Rewrite = (args, { name, origin }) => {
+  if (origin === "statement") return call(`spark_${name}`, ...args.map(withoutUnits));
+  const remedy = "for Spark's values everywhere, call it in sparkSql";
+  warnOnce(
+    `${name} as a column function or in expr() has other values on the embedded engine than on Spark; ${remedy}`,
+  );
+  return undefined;
+};
+
+function withoutUnits(arg: Resolved): Term {
+  const units = unitsOf(arg.type);
+  return units === undefined ? arg : cast(amountOf(arg, units), isOfMonths(units[0]) ? intType : longType);
+}
+
+function hashing(
+  name: string,
+  type: DataType,
+  [engineSql, builtIn]: readonly [string, string],
+): readonly FunctionEntry[] {
+  const sql: FunctionSql = (args) =>
+    `${builtIn}(flatten([${args.map((arg) => hashedLeaves(arg.sql, arg.type)).join(", ")}]))`;
+  return [
+    defineFunction(name, ["any any*", type, engineSql], { nulls: "never", rewrite }),
+    defineFunction(`spark_${name}`, ["any any*", type, sql], { nulls: "never", visibility: "internal", spark: name }),
+  ];
+}
+
+export const hashFunctions: readonly FunctionEntry[] = [
+  ...hashing("hash", intType, ["((hash($*) % 4294967296)::BIGINT - 2147483648)::INTEGER", "tutti_js_murmur"]),
+  ...hashing("xxhash64", longType, ["(hash($*)::HUGEINT - 9223372036854775808::HUGEINT)::BIGINT", "tutti_js_xxhash"]),
+];

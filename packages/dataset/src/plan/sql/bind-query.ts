@@ -1,0 +1,119 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { castTo, foldConstant } from "../analyze/resolve-call.ts";
+import { widerTypeOf } from "../coercion.ts";
+import { numberedNames } from "../column-names.ts";
+import type { Expression } from "../expression.ts";
+import { constantInteger } from "../functions/term.ts";
+import type { Query } from "../parse/syntax-tree.ts";
+import type { ResolvedPlan } from "../resolved-plan.ts";
+import { foldPlan, inputsOf, subqueriesOf } from "../walk-plan.ts";
+import { bindRowExpression, located } from "./bind-expression.ts";
+import { withAlias } from "./bind-relation.ts";
+import { bindSelect } from "./bind-select.ts";
+import { depthOf, emptyScope, relationOf, type Binder } from "./query-scope.ts";
+import { columnsOf, project } from "./resolved-expressions.ts";
+
+/** Maximum number of operators that a query of `WITH` expands to. Each use repeats it, so that a short text can be a huge plan. */
+const operatorsMax = 10_000;
+
+/** Resolves the names and types of a query, and lowers it to a plan. `inputs` are the relations that the text reads. */
+export function bindStatement(query: Query, { sql, inputs }: Pick<Binder, "sql" | "inputs">): ResolvedPlan {
+  return withDistinctNames(bindQuery(query, { sql, inputs, commonTables: new Map(), outer: undefined, bindQuery }));
+}
+
+/** Numbers repeated names, as in `id`, `id_1`, because rows are objects. */
+function withDistinctNames(plan: ResolvedPlan): ResolvedPlan {
+  const names = numberedNames(
+    plan.schema.map(({ name }) => name),
+    { ignoresCase: true },
+  );
+  if (plan.schema.every(({ name }, index) => name === names[index])) return plan;
+  return project(
+    plan,
+    columnsOf(plan).map(({ name, value }, index) => ({ name: names[index] ?? name, value })),
+  );
+}
+
+function bindQuery(query: Query, binder: Binder): ResolvedPlan {
+  switch (query.kind) {
+    case "select":
+      return located(binder, query.at, () => bindSelect(query, binder));
+    case "with":
+      for (const { id, alias, query: definition } of query.definitions) {
+        const plan = bindQuery(definition, binder);
+        const relation = located(binder, alias.at, () => withAlias(relationOf(checkSize(plan, binder)), alias));
+        binder.commonTables.set(id, { ...relation, depth: depthOf(binder), useCount: 0 });
+      }
+      return bindQuery(query.body, binder);
+    case "setOperation": {
+      const sides = [bindQuery(query.left, binder), bindQuery(query.right, binder)] as const;
+      return located(binder, query.at, () => combine(query, sides));
+    }
+    case "limit": {
+      const input = bindQuery(query.input, binder);
+      const offset = query.offset === undefined ? 0 : countOf("OFFSET", query.offset, binder);
+      return {
+        kind: "limit",
+        input,
+        offset,
+        ...(query.count && { count: countOf("LIMIT", query.count, binder) }),
+        schema: input.schema,
+      };
+    }
+  }
+}
+
+function checkSize(plan: ResolvedPlan, { inputs }: Binder): ResolvedPlan {
+  const partsOf = (node: ResolvedPlan): readonly ResolvedPlan[] =>
+    inputs.includes(node) ? [] : [...inputsOf(node), ...subqueriesOf(node)];
+  const size = foldPlan<number>(
+    plan,
+    (node, sizeOf) => partsOf(node).reduce((sum, part) => sum + sizeOf(part), 1),
+    partsOf,
+  );
+  if (size <= operatorsMax) return plan;
+  const remedy = "make a part of it a view, and call cache() on its frame";
+  throw new DatasetError(
+    "invalid-plan",
+    `a query of WITH must expand to at most ${operatorsMax} operators, got ${size}; ${remedy}`,
+  );
+}
+
+function countOf(clause: string, expression: Expression, binder: Binder): number {
+  return located(binder, expression.written?.at, () => {
+    const count = Number(
+      constantInteger(clause, foldConstant(bindRowExpression(clause, expression, emptyScope(binder)))),
+    );
+    if (count >= 0 && Number.isSafeInteger(count)) return count;
+    throw new DatasetError("invalid-argument", `${clause} must be a non-negative integer, got ${count}`);
+  });
+}
+
+/** Matches the columns of both sides by position, and casts them to their wider types. */
+function combine(
+  { operation, isAll }: Extract<Query, { kind: "setOperation" }>,
+  [left, right]: readonly [ResolvedPlan, ResolvedPlan],
+): ResolvedPlan {
+  const word = operation.toUpperCase();
+  if (left.schema.length !== right.schema.length) {
+    const counts = `${left.schema.length} and ${right.schema.length}`;
+    throw new DatasetError(
+      "schema-mismatch",
+      `both sides of ${word} must have the same number of columns, got ${counts}`,
+    );
+  }
+  const schema = left.schema.map((field, index) => {
+    const other = right.schema[index] ?? field;
+    const type = widerTypeOf(`the two sides of column ${index + 1} of ${word}`, [field, other]);
+    return { name: field.name, type, nullable: field.nullable || other.nullable };
+  });
+  const aligned = (side: ResolvedPlan): ResolvedPlan => {
+    const given = columnsOf(side);
+    const cast = given.map(({ name, value }, index) => ({
+      name,
+      value: castTo(value, schema[index]?.type ?? value.type),
+    }));
+    return cast.every(({ value }, index) => value === given[index]?.value) ? side : project(side, cast);
+  };
+  return { kind: "setOperation", operation, isAll, left: aligned(left), right: aligned(right), schema };
+}

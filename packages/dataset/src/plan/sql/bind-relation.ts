@@ -1,0 +1,157 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { callWith, checkArity, foldConstant } from "../analyze/resolve-call.ts";
+import { longType } from "../data-type.ts";
+import type { Expression } from "../expression.ts";
+import { arrayOfRows } from "../functions/generators.ts";
+import { constantInteger } from "../functions/term.ts";
+import type { Call, LateralView, Relation, TableAlias } from "../parse/syntax-tree.ts";
+import { isRandom } from "../physical/other-rows.ts";
+import type { ResolvedPlan } from "../resolved-plan.ts";
+import { expressionsOf, walkPlan } from "../walk-plan.ts";
+import { bindRowExpression, located } from "./bind-expression.ts";
+import { bindJoin } from "./bind-join.ts";
+import { bindPivot, bindUnpivot } from "./bind-reshape.ts";
+import { generate, isGenerator, type GeneratorCall } from "./generators.ts";
+import {
+  depthOf,
+  emptyScope,
+  relationOf,
+  scopeOf,
+  type Binder,
+  type BoundCommonTable,
+  type BoundRelation,
+  type QueryScope,
+  type ScopeColumn,
+} from "./query-scope.ts";
+import { columnsOf, mapCorrelated, project, shiftLevels, singleRow } from "./resolved-expressions.ts";
+
+export function bindRelation(relation: Relation, binder: Binder): BoundRelation {
+  return located(binder, relation.at, () => {
+    switch (relation.kind) {
+      case "input": {
+        const { plan, columns } = relationOf(binder.inputs[relation.index] as ResolvedPlan, relation.name);
+        if (relation.showsAliases === true) return { plan, columns: [...columns, ...aliasedColumns(plan)] };
+        if (relation.isHeaderless !== true) return { plan, columns };
+        return { plan, columns: columns.map((one) => ({ ...one, name: one.name.replace(/^column0*(?=\d+$)/, "_c") })) };
+      }
+      case "commonTable":
+        return useCommonTable(binder.commonTables.get(relation.id) as BoundCommonTable, binder);
+      case "subquery":
+        return relationOf(binder.bindQuery(relation.query, binder));
+      case "values":
+        return relationOf(bindValues(relation.rows, binder));
+      case "function":
+        return relationOf(bindFunction(relation.call, binder));
+      case "alias":
+        return withAlias(bindRelation(relation.input, binder), relation.alias);
+      case "sample": {
+        const { plan: input, columns } = bindRelation(relation.input, binder);
+        return {
+          plan: { kind: "sample", input, from: 0, to: relation.fraction, seed: relation.seed, schema: input.schema },
+          columns,
+        };
+      }
+      case "join":
+        return bindJoin(relation, binder, bindRelation);
+      case "lateralView":
+        return bindLateralView(relation, binder);
+      case "pivot":
+        return relationOf(bindPivot(relation, bindRelation(relation.input, binder), binder));
+      case "unpivot":
+        return relationOf(bindUnpivot(relation, bindRelation(relation.input, binder), binder));
+    }
+  });
+}
+
+function aliasedColumns({ schema }: ResolvedPlan): readonly ScopeColumn[] {
+  return schema.flatMap(({ origin }, index) =>
+    origin === undefined ? [] : [{ name: origin.name, table: origin.alias, index, isHidden: true }],
+  );
+}
+
+export function withAlias(
+  { plan, columns }: BoundRelation,
+  { name: table, columns: names }: TableAlias,
+): BoundRelation {
+  const visible = columns.filter(({ isHidden }) => isHidden !== true);
+  if (names !== undefined && names.length !== visible.length)
+    throw new DatasetError(
+      "invalid-plan",
+      `the alias ${table} must name ${visible.length} columns, got ${names.length}`,
+    );
+  return {
+    plan,
+    columns: visible.map(({ name, index }, position) => ({ name: names?.[position] ?? name, table, index })),
+  };
+}
+
+/** Each use of a query of `WITH` computes it again. */
+function useCommonTable(table: BoundCommonTable, binder: Binder): BoundRelation {
+  table.useCount += 1;
+  if (table.useCount === 2) {
+    walkPlan(table.plan, (node) => {
+      if (!expressionsOf(node).some(isRandom)) return;
+      const remedy = "make it a view, and call cache() on its frame";
+      throw new DatasetError(
+        "invalid-plan",
+        `a query of WITH that has random values must be used only once; ${remedy}`,
+      );
+    });
+  }
+  const count = depthOf(binder) - table.depth;
+  return count === 0 ? table : { ...table, plan: mapCorrelated(table.plan, shiftLevels(count), 1) };
+}
+
+function bindValues(given: readonly (readonly Expression[])[], binder: Binder): ResolvedPlan {
+  const [first = []] = given;
+  const rows = given.map((row, index) => {
+    if (row.length !== first.length)
+      throw new DatasetError(
+        "invalid-plan",
+        `row ${index + 1} of VALUES must have ${first.length} values, got ${row.length}`,
+      );
+    return row.map((value) => bindRowExpression("VALUES", value, emptyScope(binder)));
+  });
+  const aliases = first.map((value, index) => (value.kind === "alias" ? value.name : `col${index + 1}`));
+  const inline = callWith("inline", [arrayOfRows(rows, (index) => `c${index}`)]) as GeneratorCall;
+  const { plan, values } = generate(singleRow(), inline, { aliases });
+  return project(plan, values);
+}
+
+function bindFunction(given: Call, binder: Binder): ResolvedPlan {
+  if (given.name !== "range") {
+    const { plan, values } = generate(singleRow(), bindGenerator(given, emptyScope(binder)));
+    return project(plan, values);
+  }
+  checkArity("range", given.args, [1, 4]);
+  const args = given.args.map((arg) =>
+    constantInteger("each argument of range", foldConstant(bindRowExpression("range", arg, emptyScope(binder)))),
+  );
+  const [start = "", end = "", step = "1"] = (args.length === 1 ? [0n, ...args] : args).map(String);
+  if (step === "0") throw new DatasetError("invalid-argument", "the step of range must not be 0");
+  return { kind: "range", start, end, step, schema: [{ name: "id", type: longType, nullable: false }] };
+}
+
+function bindGenerator(given: Call, scope: QueryScope): GeneratorCall {
+  if (/^read_|_scan$/.test(given.name))
+    throw new DatasetError(
+      "unknown-function",
+      `Spark SQL has no ${given.name}; name the file itself: FROM 'sales.csv'`,
+    );
+  const value = bindRowExpression(given.name, given, scope);
+  if (isGenerator(value)) return value;
+  throw new DatasetError(
+    "invalid-plan",
+    `${given.name} does not return rows; use a generator such as explode, inline or stack`,
+  );
+}
+
+function bindLateralView(
+  { input, call: given, isOuter, table, columns: aliases }: LateralView,
+  binder: Binder,
+): BoundRelation {
+  const left = bindRelation(input, binder);
+  const { plan, values } = generate(left.plan, bindGenerator(given, scopeOf(left, binder)), { isOuter, aliases });
+  const added = values.map(({ name }, index) => ({ name, table, index: left.plan.schema.length + index }));
+  return { plan: project(plan, [...columnsOf(left.plan), ...values]), columns: [...left.columns, ...added] };
+}

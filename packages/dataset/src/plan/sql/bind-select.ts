@@ -1,0 +1,289 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { NamedValue } from "../analyze/analyze-expression.ts";
+import { asCondition } from "../analyze/resolve-call.ts";
+import { columnAt } from "../analyze/scope.ts";
+import type { Expression, SortKeyExpression } from "../expression.ts";
+import type { GroupBy, Select } from "../parse/syntax-tree.ts";
+import { isRandom } from "../physical/other-rows.ts";
+import type { Resolved, ResolvedPlan, ResolvedSortKey } from "../resolved-plan.ts";
+import { mapChildren, mapExpression } from "../walk-expression.ts";
+import { bindCondition, bindExpression, located } from "./bind-expression.ts";
+import { bindRelation } from "./bind-relation.ts";
+import { columnNameOf } from "./column-name.ts";
+import { generate, isGenerator, type GeneratorCall } from "./generators.ts";
+import { createGrouping, type GroupKeys } from "./grouping.ts";
+import { placeConditions } from "./place-conditions.ts";
+import {
+  expandStar,
+  findColumn,
+  isSameName,
+  scopeOf,
+  type Binder,
+  type BoundRelation,
+  type QueryScope,
+} from "./query-scope.ts";
+import {
+  aggregateLevelOf,
+  columnsOf,
+  filter,
+  holdsAggregate,
+  holdsWindow,
+  isSameExpression,
+  project,
+  singleRow,
+} from "./resolved-expressions.ts";
+import { bindTimeWindow } from "./time-windows.ts";
+
+/** A column of the result, or a sort key, in terms of the input. */
+interface Output extends NamedValue {
+  readonly at: number | undefined;
+}
+
+/** The select list. A generated column is a variable until its generator is applied, after the aggregation. */
+interface SelectList {
+  readonly outputs: Output[];
+  readonly generators: { readonly call: GeneratorCall; readonly at: number | undefined }[];
+}
+
+/** Lowers a `SELECT` to: filter, aggregation, filter, generators, projection, distinct, sort, and a projection without hidden sort keys. */
+export function bindSelect(given: Select, binder: Binder): ResolvedPlan {
+  const { select, input, session } = bindTimeWindow(given, bindInput(given, binder), binder);
+  const scope = scopeOf(input, binder);
+  const implied = session === undefined ? [] : [{ name: "session_window", value: session }];
+  const { outputs, generators } = bindSelectList(select, scope, implied);
+  const aliases = [...outputs, ...implied.filter(({ name }) => !outputs.some((one) => isSameName(one.name, name)))];
+  const groups =
+    select.groupBy &&
+    located(binder, select.at, () => bindGroupBy(select.groupBy ?? "all", scope, { outputs, aliases }));
+  const having = select.having && bindHaving(select.having, scope, { aliases, keys: groups?.keys ?? [] });
+  const visibleCount = outputs.length;
+  const keys = bindOrderBy(select, scope, { outputs, aliases });
+  const values = [...outputs.map(({ value }) => value), ...generators.map(({ call }) => call)];
+  const isGrouped = groups !== undefined || having !== undefined || values.some(holdsAggregate);
+  const grouping = isGrouped
+    ? located(binder, select.at, () => createGrouping(input.plan, groups ?? { keys: [] }))
+    : undefined;
+  const lift = (value: Resolved, at: number | undefined): Resolved =>
+    located(binder, at, () => grouping?.lift(value) ?? value);
+  const lifted = outputs.map(({ name, value, at }) => ({ name, value: lift(value, at) }));
+  const calls = generators.map(({ call, at }) => lift(call, at) as GeneratorCall);
+  const condition = having && lift(having, select.having?.written?.at);
+  let plan = grouping?.plan() ?? input.plan;
+  if (condition !== undefined) plan = filter(plan, condition);
+  plan = projectGenerated(plan, calls, lifted);
+  if (select.isDistinct === true) plan = { kind: "distinct", input: plan, schema: plan.schema };
+  if (keys.length > 0) plan = { kind: "sort", input: plan, keys, schema: plan.schema };
+  return outputs.length === visibleCount ? plan : project(plan, columnsOf(plan).slice(0, visibleCount));
+}
+
+function bindInput({ from, where }: Select, binder: Binder): BoundRelation {
+  const input = from === undefined ? { plan: singleRow(), columns: [] } : bindRelation(from, binder);
+  if (where === undefined) return input;
+  return { ...input, plan: placeConditions(input.plan, bindCondition("WHERE", where, scopeOf(input, binder))) };
+}
+
+function generatedName(generator: number, column: number): string {
+  return `\0generated ${generator} ${column}`;
+}
+
+function bindSelectList({ items }: Select, scope: QueryScope, implied: readonly NamedValue[]): SelectList {
+  const { outputs, generators }: SelectList = { outputs: [], generators: [] };
+  const aliases = [...implied];
+  for (const item of items) {
+    const at = (item.kind === "star" ? item : item.expression).written?.at;
+    located(scope.binder, at, () => {
+      if (item.kind === "star") return outputs.push(...expandStar(scope, item).map((one) => ({ ...one, at })));
+      const value = bindExpression(item.expression, scope, { values: aliases, check: checkRepeatable });
+      if (isGenerator(value)) {
+        const { values } = generate(singleRow(), value, { aliases: item.aliases });
+        for (const [index, { name, value: column }] of values.entries()) {
+          const { type, nullable } = column;
+          outputs.push({
+            name,
+            value: { kind: "lambdaVariable", name: generatedName(generators.length, index), type, nullable },
+            at,
+          });
+        }
+        return generators.push({ call: value, at });
+      }
+      const [alias, second] = item.aliases;
+      if (second !== undefined)
+        throw new DatasetError("invalid-plan", "only a generator such as explode can have several aliases");
+      if (alias !== undefined) aliases.push({ name: alias, value });
+      return outputs.push({ name: alias ?? columnNameOf(item.expression, scope), value, at });
+    });
+  }
+  if (outputs.length === 0) throw new DatasetError("invalid-plan", "a query must have at least one column");
+  return { outputs, generators };
+}
+
+/** An alias is replaced by its expression, which would draw a second random value. */
+function checkRepeatable({ name, value }: NamedValue): void {
+  if (isRandom(value))
+    throw new DatasetError(
+      "invalid-plan",
+      `the alias ${JSON.stringify(name)} has a random value; to use it again, compute it in a subquery`,
+    );
+}
+
+function projectGenerated(
+  input: ResolvedPlan,
+  calls: readonly GeneratorCall[],
+  outputs: readonly NamedValue[],
+): ResolvedPlan {
+  if (calls.length === 0) return project(input, outputs);
+  const generated = new Map<string, Resolved>();
+  const plan = calls.reduce((rows, call, generator) => {
+    const made = generate(rows, call);
+    for (const [index, { value }] of made.values.entries()) generated.set(generatedName(generator, index), value);
+    return made.plan;
+  }, input);
+  const replace = (one: Resolved): Resolved =>
+    (one.kind === "lambdaVariable" ? generated.get(one.name) : undefined) ?? one;
+  return project(
+    plan,
+    outputs.map(({ name, value }) => ({ name, value: mapExpression(value, replace) })),
+  );
+}
+
+interface Names {
+  readonly outputs: Output[];
+  readonly aliases: readonly NamedValue[];
+}
+
+/** Returns the output that an integer in `GROUP BY` or `ORDER BY` names. undefined: the expression is no such integer. */
+function outputAt(expression: Expression, outputs: readonly NamedValue[], binder: Binder): Resolved | undefined {
+  if (expression.kind !== "literal" || expression.type?.kind !== "int") return undefined;
+  const position = Number(expression.value);
+  return located(binder, expression.written?.at, () => {
+    const output = outputs[position - 1];
+    if (output !== undefined) return output.value;
+    throw new DatasetError(
+      "invalid-plan",
+      `a position in the select list must be from 1 to ${outputs.length}, got ${position}`,
+    );
+  });
+}
+
+function bindGroupBy(groupBy: GroupBy, scope: QueryScope, { outputs, aliases }: Names): GroupKeys {
+  const keys: Resolved[] = [];
+  const indexOf = (value: Resolved): number => {
+    const index = keys.findIndex((key) => isSameExpression(key, value));
+    return index === -1 ? keys.push(value) - 1 : index;
+  };
+  if (groupBy === "all") {
+    const column = findColumn(scope, ["all"]);
+    const values = column === undefined ? outputs.map(({ value }) => value) : [column];
+    for (const value of values) if (!holdsAggregate(value) && !holdsWindow(value)) indexOf(value);
+    return { keys };
+  }
+  const known = new Map<Expression, number>();
+  const bind = (key: Expression): number => {
+    const index =
+      known.get(key) ??
+      indexOf(outputAt(key, outputs, scope.binder) ?? bindExpression(key, scope, { values: aliases }));
+    known.set(key, index);
+    return index;
+  };
+  for (const key of groupBy.keys) bind(key);
+  if (groupBy.sets !== undefined) checkRepeatedKeys(known, scope, outputs);
+  return { keys, sets: groupBy.sets?.map((set) => [...new Set(set.map(bind))]) };
+}
+
+/** Rejects grouping sets that have one expression under two names. Spark has two keys for it, and a grouping only one. */
+function checkRepeatedKeys(keys: ReadonlyMap<Expression, number>, scope: QueryScope, outputs: readonly Output[]): void {
+  const firstOutputs = new Map<number, Output | undefined>();
+  for (const [key, index] of keys) {
+    const output = computedOutputOf(key, scope, outputs);
+    if (!firstOutputs.has(index)) firstOutputs.set(index, output);
+    if (firstOutputs.get(index) !== output)
+      throw new DatasetError(
+        "invalid-plan",
+        "ROLLUP, CUBE and GROUPING SETS cannot have two keys with the same expression under different names; " +
+          "write the key the same way each time, or compute both columns in a subquery",
+      );
+  }
+}
+
+/** Returns the output that a key names by alias or position. undefined: the key is an expression, or a column under its own name. */
+function computedOutputOf(key: Expression, scope: QueryScope, outputs: readonly Output[]): Output | undefined {
+  const isAlias = key.kind === "column" && key.path.length === 1 && findColumn(scope, key.path) === undefined;
+  if (isAlias) return outputs.find(({ name }) => isSameName(name, key.path[0]));
+  const output = key.kind === "literal" && key.type?.kind === "int" ? outputs[Number(key.value) - 1] : undefined;
+  if (output?.value.kind !== "column" || !scope.columns.some(({ name }) => isSameName(name, output.name)))
+    return output;
+  const column = unlessAmbiguous(() => findColumn(scope, [output.name]));
+  return column === undefined || isSameExpression(column, output.value) ? undefined : output;
+}
+
+/** In `HAVING` a key wins over an alias, and an alias over any other column. */
+function bindHaving(
+  having: Expression,
+  scope: QueryScope,
+  { aliases, keys }: { readonly aliases: readonly NamedValue[]; readonly keys: readonly Resolved[] },
+): Resolved {
+  const hides = (column: () => Resolved | undefined): boolean => {
+    const found = unlessAmbiguous(column);
+    return found === undefined || !keys.some((key) => isSameExpression(key, found));
+  };
+  const value = bindExpression(having, scope, { values: aliases, hides, check: checkRepeatable });
+  return located(scope.binder, having.written?.at, () => {
+    if (holdsWindow(value))
+      throw new DatasetError("invalid-plan", "HAVING cannot contain a window function; compute it in a subquery");
+    return asCondition(value);
+  });
+}
+
+function unlessAmbiguous(column: () => Resolved | undefined): Resolved | undefined {
+  try {
+    return column();
+  } catch (thrown) {
+    if (thrown instanceof DatasetError && thrown.code === "ambiguous-column") return undefined;
+    throw thrown;
+  }
+}
+
+/** Returns the sort keys in terms of the outputs. Keys that need other columns are appended to `outputs`. */
+function bindOrderBy(
+  { orderBy = [], isDistinct }: Select,
+  scope: QueryScope,
+  { outputs, aliases }: Names,
+): readonly ResolvedSortKey[] {
+  const visible = [...outputs];
+  const columnOf = (index: number): Resolved =>
+    columnAt(
+      outputs.map(({ name, value: { type, nullable } }) => ({ name, type, nullable })),
+      index,
+    );
+  const [first, second] = orderBy;
+  if (first !== undefined && second === undefined && isAll(first, scope, aliases))
+    return visible.map((_, index) => ({ ...first, input: columnOf(index) }));
+  return orderBy.map((key) => {
+    const at = key.input.written?.at;
+    const value =
+      outputAt(key.input, visible, scope.binder) ??
+      bindExpression(key.input, scope, { values: aliases, hides: () => true });
+    let isComplete = true;
+    const overOutputs = (one: Resolved): Resolved => {
+      const index = visible.findIndex((output) => isSameExpression(output.value, one));
+      if (index !== -1) return columnOf(index);
+      if (one.kind === "column" || one.kind === "window" || "plan" in one || aggregateLevelOf(one) !== undefined)
+        isComplete = false;
+      return mapChildren(one, overOutputs);
+    };
+    const input = overOutputs(value);
+    return located(scope.binder, at, () => {
+      if (value.type.kind === "map") throw new DatasetError("type-mismatch", "cannot sort by a column of type map");
+      if (isComplete) return { ...key, input };
+      if (isDistinct === true)
+        throw new DatasetError("invalid-plan", "with SELECT DISTINCT, ORDER BY can use only the select list");
+      return { ...key, input: columnOf(outputs.push({ name: `key ${outputs.length}`, value, at }) - 1) };
+    });
+  });
+}
+
+/** True for `ORDER BY ALL`, unless a column has that name. */
+function isAll({ input }: SortKeyExpression, { columns }: QueryScope, aliases: readonly NamedValue[]): boolean {
+  const isNamed = [...columns, ...aliases].some(({ name }) => isSameName(name, "all"));
+  return input.kind === "column" && input.path.length === 1 && isSameName(input.path[0], "all") && !isNamed;
+}

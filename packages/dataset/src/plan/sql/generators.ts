@@ -1,0 +1,49 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { NamedValue } from "../analyze/analyze-expression.ts";
+import { columnAt, fieldOf } from "../analyze/scope.ts";
+import { fieldsOf } from "../data-type.ts";
+import { generatedFields } from "../functions/generators.ts";
+import { functionOf } from "../functions/registry.ts";
+import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
+
+export type GeneratorCall = Extract<Resolved, { kind: "call" }>;
+
+export function isGenerator(value: Resolved): value is GeneratorCall {
+  return value.kind === "call" && functionOf(value.name)?.kind === "generator";
+}
+
+export interface GeneratorOptions {
+  readonly isOuter?: boolean;
+  /** Names of the new columns. Empty: the generator names them. */
+  readonly aliases?: readonly string[];
+}
+
+/** Applies a generator to the rows of a plan. Returns the new plan, and the generated values in terms of its columns. */
+export function generate(
+  input: ResolvedPlan,
+  { name, args }: GeneratorCall,
+  { isOuter: isMadeOuter = false, aliases = [] }: GeneratorOptions = {},
+): { readonly plan: ResolvedPlan; readonly values: readonly NamedValue[] } {
+  const generator = args[0] as Resolved;
+  const form = { isOuter: isMadeOuter || name.endsWith("_outer"), withPosition: name.startsWith("pos") };
+  const fields = generatedFields(generator, form);
+  const schema = [...input.schema, ...fields];
+  let values = fields.map((field, index) => ({
+    name: field.name,
+    value: columnAt(schema, input.schema.length + index),
+  }));
+  if (name.startsWith("inline")) {
+    const struct = columnAt(schema, input.schema.length);
+    if (struct.type.kind !== "struct") throw new DatasetError("type-mismatch", "inline requires an array of structs");
+    values = fieldsOf(struct.type).map((field) => ({ name: field.name, value: fieldOf(struct, field.name) }));
+  }
+  if (aliases.length > 0 && aliases.length !== values.length)
+    throw new DatasetError(
+      "invalid-plan",
+      `the generator returns ${values.length} columns, but has ${aliases.length} aliases`,
+    );
+  return {
+    plan: { kind: "generate", input, generator, ...form, schema },
+    values: values.map((value, index) => ({ ...value, name: aliases[index] ?? value.name })),
+  };
+}
