@@ -74,6 +74,15 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "expressions",
+    about: "every function with mixed argument types: as a column, in expr(), in sparkSql and on Apache Spark",
+    program: "packages/dataset/test/conformance/entry-points/main.ts",
+    tools: java,
+    nightly: "",
+    short: "--calls 1",
+  },
+  {
+    kind: "interop",
     name: "s3",
     about: "files on an S3 server that verifies signatures, and the bytes that queries transfer",
     program: "packages/dataset/test/remote/main-s3.ts",
@@ -308,6 +317,14 @@ export const suites: readonly Suite[] = [
     program: "packages/dataset/test/conformance/boundaries/main.ts",
     nightly: "",
     short: "--only substring,round,filter,from_json",
+  },
+  {
+    kind: "stress",
+    name: "windows",
+    about: "measures how the cost of every aggregate grows with the rows of a running window",
+    program: "packages/dataset/test/conformance/window-growth.ts",
+    nightly: "",
+    short: "--only last_ignore_nulls,percentile_disc",
   },
   {
     kind: "stress",

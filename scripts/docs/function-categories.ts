@@ -11,6 +11,7 @@ export const functionCategories: readonly FunctionCategory[] = [
   { title: "Columns and values", page: "columns", files: ["core-functions"] },
   { title: "NULL, conditions and lambdas", page: "conditions", files: ["special-functions"] },
   { title: "Strings", page: "strings", files: ["string-functions"] },
+  { title: "JSON and variants", page: "json", files: ["json-functions"] },
   { title: "Numbers", page: "numbers", files: ["math-functions"] },
   { title: "Dates and times", page: "dates", files: ["date-functions", "time-windows"] },
   { title: "Arrays, maps and structs", page: "collections", files: ["collection-functions"] },

@@ -114,12 +114,9 @@ export {
   findInSet,
   formatNumber,
   formatString,
-  getJsonObject,
   ilike,
   initcap,
   instr,
-  jsonArrayLength,
-  jsonObjectKeys,
   left,
   length,
   levenshtein,
@@ -154,13 +151,13 @@ export {
   startsWith,
   substring,
   substringIndex,
-  toJson,
   translate,
   trim,
   unbase64,
   upper,
   urlDecode,
   urlEncode,
+  luhnCheck,
 } from "./frame/functions/string-functions.ts";
 export {
   abs,
@@ -279,6 +276,9 @@ export {
   weekOfYear,
   weekday,
   year,
+  convertTimezone,
+  tryMakeTimestamp,
+  windowTime,
 } from "./frame/functions/date-functions.ts";
 export {
   arrayAppend,
@@ -381,6 +381,21 @@ export {
 export { avg, count, countDistinct, max, min, sum, sumDistinct } from "./frame/functions/aggregate-functions.ts";
 export { sessionWindow, timeWindows } from "./frame/functions/time-windows.ts";
 export { udaf, udtf, type JsAggregator } from "./frame/functions/js-aggregate.ts";
+export {
+  fromJson,
+  getJsonObject,
+  isVariantNull,
+  jsonArrayLength,
+  jsonObjectKeys,
+  parseJson,
+  toJson,
+  tryParseJson,
+  tryVariantGet,
+  variantGet,
+  type FromJsonOptions,
+  type JsonFormats,
+  type ToJsonOptions,
+} from "./frame/functions/json-functions.ts";
 export { udf } from "./frame/functions/udf.ts";
 export { call, col, exists, expr, lit, not, when } from "./frame/functions/core-functions.ts";
 export {
@@ -397,7 +412,6 @@ export {
   mapFilter,
   namedStruct,
   nullIf,
-  fromJson,
   inputFileName,
   raiseError,
   reduce,
@@ -405,5 +419,6 @@ export {
   transformKeys,
   transformValues,
   zipWith,
+  mapZipWith,
 } from "./frame/functions/special-functions.ts";
 export type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./frame/computed/map-async.ts";

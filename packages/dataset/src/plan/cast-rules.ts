@@ -6,6 +6,7 @@ import {
   isNested,
   isNumeric,
   isSameType,
+  isVariant,
   partTypesOf,
   someType,
   typeText,
@@ -14,6 +15,7 @@ import {
 } from "./data-type.ts";
 import { castInterval } from "./functions/intervals.ts";
 import { call, cast, constant, literalValue, mapElements, structOf, when, type Term } from "./functions/term.ts";
+import { castVariant } from "./functions/variant-functions.ts";
 import type { Resolved } from "./resolved-plan.ts";
 
 /** Rejects the casts that Spark's ANSI mode rejects. */
@@ -23,7 +25,7 @@ export function checkCast(from: DataType, to: DataType): void {
 }
 
 function isAllowed(from: DataType, to: DataType): boolean {
-  if (from.kind === "null" || to.kind === "string") return true;
+  if (from.kind === "null" || isVariant(from) || to.kind === "string") return true;
   if (from.kind === to.kind) {
     const [parts, targets] = [partTypesOf(from), partTypesOf(to)];
     return parts.length === targets.length && parts.every((part, index) => isAllowed(part, targets[index] ?? part));
@@ -44,8 +46,8 @@ export function engineCast(input: Resolved, type: DataType, isTry: boolean = fal
 export function lowerCast(input: Resolved, type: DataType, isTry: boolean): Term {
   if (input.type === type) return input;
   if (literalValue(input) === null) return constant(null, type);
-  const interval = castInterval(input, type);
-  if (interval !== undefined) return interval;
+  const special = castVariant(input, type, isTry) ?? castInterval(input, type);
+  if (special !== undefined) return special;
   if (isSameType(input.type, type)) return input;
   if (type.kind === "string") warnOfWholeDoubles(input);
   const plain = engineCast(input, type, isTry);
@@ -71,10 +73,10 @@ function castLiteral(input: Resolved, type: DataType): Resolved | undefined {
   return constant({ tag: "date", days: ms / 86_400_000 }, type);
 }
 
-/** True for nested types with fields or intervals, whose rules an {@link engineCast} does not know. */
+/** True for nested types with fields, intervals or variants, whose rules an {@link engineCast} does not know. */
 function needsParts(from: DataType, to: DataType): boolean {
-  const isSpecial = ({ kind }: DataType): boolean => kind === "struct" || kind === "interval";
-  return isNested(from) && from.kind === to.kind && someType(from, isSpecial);
+  const isSpecial = (one: DataType): boolean => one.kind === "struct" || one.kind === "interval" || isVariant(one);
+  return isNested(from) && from.kind === to.kind && (someType(from, isSpecial) || someType(to, isVariant));
 }
 
 function castByParts(input: Resolved, type: DataType, isTry: boolean): Term {

@@ -12,6 +12,7 @@ import {
   isNested,
   isNumeric,
   isSameType,
+  isVariant,
   longType,
   mapOf,
   nullType,
@@ -24,7 +25,7 @@ import {
   type IntervalUnits,
   type TypeKind,
 } from "./data-type.ts";
-import type { CallSite } from "./functions/function-entry.ts";
+import type { CallSite, Origin } from "./functions/function-entry.ts";
 import { cast, constant, integerOf, literalValue, type Term } from "./functions/term.ts";
 import { isOfMonths, microsPerDay } from "./parse/parse-interval.ts";
 import type { Resolved } from "./resolved-plan.ts";
@@ -35,6 +36,7 @@ const integralBits: Readonly<Partial<Record<TypeKind, number>>> = { byte: 8, sho
 export function widerType(a: DataType, b: DataType): DataType | undefined {
   if (a === b || b.kind === "null") return a;
   if (a.kind === "null") return b;
+  if (isVariant(a) !== isVariant(b)) return undefined;
   if ((a.kind === "string") !== (b.kind === "string")) return besideString(a.kind === "string" ? b : a);
   if (isNumeric(a) && isNumeric(b)) return widerNumber(a, b);
   if (a.kind !== b.kind) {
@@ -138,18 +140,16 @@ export interface Meeting {
   readonly type: DataType;
 }
 
-/** Finds the type of values that must have one. In column functions, literals first adapt to the other values. */
+/** Finds the type of values that must have one. */
 export function meet(given: readonly Resolved[], { name, origin }: CallSite): Meeting {
   const what = `the arguments of ${name}`;
-  const values = origin === "column" ? adaptLiterals(given) : given;
+  const values = adaptJsLiterals(given, origin);
   const type = widerTypeOf(what, values);
   if (origin !== "column") return { values, type };
-  const startsWithString = values[0]?.type.kind === "string" && values.every(({ kind }) => kind === "literal");
-  if (
-    values.every((one) => isPlausibleCast(one, type)) &&
-    !(startsWithString && isNumeric(type) && Number.isNaN(Number(literalValue(values[0]))))
-  )
-    return { values, type };
+  // Among literals alone, a word beside a number is a mistake that needs no rows to show.
+  const isWord = (one: Resolved): boolean => one.type.kind === "string" && Number.isNaN(Number(literalValue(one)));
+  const isMixed = isNumeric(type) && values.every(({ kind }) => kind === "literal") && values.some(isWord);
+  if (!isMixed && values.every((one) => isPlausibleCast(one, type))) return { values, type };
   throw incompatible(
     what,
     given.map((one) => one.type),
@@ -160,6 +160,15 @@ export function meet(given: readonly Resolved[], { name, origin }: CallSite): Me
 export function widen(given: readonly Resolved[], site: CallSite): readonly Term[] {
   const { values, type } = meet(given, site);
   return values.map((value) => cast(value, type));
+}
+
+/** In JavaScript a date is an instant, and a large integer is a double. Only these literals take the type of the other values. */
+export function adaptJsLiterals(values: readonly Resolved[], origin: Origin): readonly Resolved[] {
+  const isOpen = (one: Resolved): boolean =>
+    one.kind === "literal" && ["double", "timestamp"].includes(constant(one.value).type.kind);
+  if (origin !== "column" || !values.some(isOpen)) return values;
+  const adapted = adaptLiterals(values);
+  return values.map((one, index) => (isOpen(one) ? (adapted[index] ?? one) : one));
 }
 
 /** Gives literals the type of the other values, where that loses nothing. Among literals alone, the first one decides. */

@@ -3,6 +3,8 @@ export type DataType =
   | { readonly kind: SimpleKind }
   /** A 64-bit integer. `asNumber`: rows have numbers, and a value beyond 2^53 is an error. */
   | { readonly kind: "long"; readonly asNumber?: true }
+  /** `isVariant`: Spark's type `variant`. Rows and files have its JSON text. */
+  | { readonly kind: "string"; readonly isVariant?: true }
   /** A day of the calendar. `plain`: rows have texts such as `2001-02-03`. */
   | { readonly kind: "date"; readonly plain?: true }
   /** An interval of Spark SQL, with its largest and its smallest unit: either of years and months, or of days and time. */
@@ -75,6 +77,8 @@ export const timestampType: DataType = simple("timestamp");
 export const timestampNtzType: DataType = simple("timestampNtz");
 export const intervalType: DataType = simple("interval");
 
+export const variantType: DataType = Object.freeze({ kind: "string", isVariant: true });
+
 /** The type of inferred doubles that are all integers. Only its identity tells it apart, so that schemas show a plain double. */
 export const wholeDoubleType: DataType = simple("double");
 
@@ -130,6 +134,10 @@ export function isMoment({ kind }: DataType): boolean {
   return kind === "date" || kind === "timestamp" || kind === "timestampNtz";
 }
 
+export function isVariant(type: DataType): boolean {
+  return "isVariant" in type;
+}
+
 export function isNested({ kind }: DataType): boolean {
   return kind === "array" || kind === "map" || kind === "struct";
 }
@@ -157,7 +165,7 @@ export function decimalOfIntegral({ kind }: DataType): DecimalType {
 
 /** True if values of both types are stored in the same way. Ignores nullability and the form that rows have. */
 export function isSameType(a: DataType, b: DataType): boolean {
-  if (a.kind !== b.kind) return false;
+  if (a.kind !== b.kind || isVariant(a) !== isVariant(b)) return false;
   if (a.kind === "decimal" && b.kind === "decimal") return a.precision === b.precision && a.scale === b.scale;
   if (a.kind === "array" && b.kind === "array") return isSameType(a.element, b.element);
   if (a.kind === "map" && b.kind === "map") return isSameType(a.key, b.key) && isSameType(a.value, b.value);
@@ -186,6 +194,6 @@ export function typeText(type: DataType): string {
     case "timestampNtz":
       return "timestamp_ntz";
     default:
-      return type.kind;
+      return isVariant(type) ? "variant" : type.kind;
   }
 }

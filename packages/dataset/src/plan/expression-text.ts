@@ -25,6 +25,7 @@ export function expressionText(expression: Expression): string {
       return `${expressionText(expression.input)} over (${[partition && `partition by ${partition}`, order && `order by ${order}`].filter(Boolean).join(" ")})`;
     }
     case "sqlSubquery":
+      return `${expression.values.map((one) => `${expressionText(one)} `).join("")}${expression.mode}(subquery)`;
     case "subquery":
       return `${expression.mode}(subquery)`;
     case "inSubquery":

@@ -1,5 +1,5 @@
 import type { DataType } from "./data-type.ts";
-import type { Query } from "./parse/syntax-tree.ts";
+import type { Query, QueryInput } from "./parse/syntax-tree.ts";
 import type { PlanNode } from "./plan-node.ts";
 
 /**
@@ -46,6 +46,10 @@ export type ExpressionShape =
       readonly mode: "scalar" | "exists" | "in";
       readonly query: Query;
       readonly values: readonly Expression[];
+      /** In `expr()`: the whole text, and the relations that it names. */
+      readonly source?: { readonly sql: string; readonly inputs: readonly QueryInput[] };
+      /** The plans of those relations, from the context of the frame that uses the expression. */
+      readonly plans?: readonly PlanNode[];
     }
   /** All columns. In Spark SQL, `path` names a relation or a struct, and `except` the columns to leave out. */
   | { readonly kind: "star"; readonly path?: readonly string[]; readonly except?: readonly (readonly string[])[] };

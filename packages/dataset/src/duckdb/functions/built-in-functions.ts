@@ -13,16 +13,18 @@ import {
 } from "../../plan/data-type.ts";
 import { quoteDecimals } from "../../plan/functions/json-decimals.ts";
 import { enginePath } from "../../plan/functions/json-path.ts";
+import { formatNumber, parseNumber } from "../../plan/functions/number-format.ts";
+import { scalarFunction } from "./js-scalar.ts";
+import { firstPresent } from "./json-tree.ts";
+import { strictJson } from "./lenient-json.ts";
+import { mergeSketches, quantilesOf, sketchOf } from "./quantile-sketch.ts";
+import { murmur3, xxhash64 } from "./spark-hashes.ts";
+import { urlPart } from "./url-parts.ts";
+import { parseVariant, variantAt, variantParts } from "./variants.ts";
 import * as decimals from "./long-decimals.ts";
 import * as format from "./java-format.ts";
 import * as regex from "./java-regex-functions.ts";
 import * as text from "./java-text.ts";
-import { strictJson } from "./lenient-json.ts";
-import { mergeSketches, quantilesOf, sketchOf } from "./quantile-sketch.ts";
-import { scalarFunction } from "./js-scalar.ts";
-import { murmur3, xxhash64 } from "./spark-hashes.ts";
-import { urlPart } from "./url-parts.ts";
-import { formatNumber, parseNumber } from "../../plan/functions/number-format.ts";
 
 interface BuiltIn {
   readonly params: readonly DataType[];
@@ -80,6 +82,10 @@ const builtIns: Readonly<Record<string, BuiltIn>> = {
   tutti_js_json: onText(stringType, strictJson),
   tutti_js_quote_decimals: onText(stringType, quoteDecimals, stringType),
   tutti_js_json_path: onText(stringType, (path: string) => enginePath(path)?.text),
+  tutti_js_json_present: onText(stringType, firstPresent, stringType),
+  tutti_js_variant: onText(stringType, parseVariant, booleanType),
+  tutti_js_variant_at: onText(stringType, variantAt, stringType),
+  tutti_js_variant_parts: onText(arrayOf(stringType, false), variantParts),
   tutti_js_is_zone: onText(booleanType, text.isTimeZone),
   tutti_js_encode: onText(binaryType, text.encode, stringType),
   tutti_js_decode: { params: [binaryType, stringType], result: stringType, fn: text.decode },

@@ -4,7 +4,7 @@ import { functionOf } from "../../plan/functions/registry.ts";
 import { isNondeterministic, isNumbered } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isPlain } from "../../plan/rules/merge-projects.ts";
-import { holdsAggregate } from "../../plan/sql/resolved-expressions.ts";
+import { holdsAggregate, holdsWindow } from "../../plan/sql/resolved-expressions.ts";
 import { conjunctsOf, mapChildren, mapExpression, someExpression } from "../../plan/walk-expression.ts";
 
 interface ColumnsBelow {
@@ -48,7 +48,7 @@ export function withNumbersBelow(plan: Filter): Pick<Filter, "input" | "predicat
 
 /**
  * Moves the parts of aggregates and windows that the engine cannot compute in place into a projection below: nondeterministic
- * arguments, which their SQL may repeat, and computed keys, which it rejects if they can raise an error.
+ * arguments, which their SQL may repeat, windows within windows, and computed keys, which it rejects if they can raise an error.
  */
 export function withOperandsBelow<P extends Extract<ResolvedPlan, { kind: "project" | "aggregate" }>>(plan: P): P {
   const below = columnsBelow(plan.input);
@@ -61,7 +61,9 @@ export function withOperandsBelow<P extends Extract<ResolvedPlan, { kind: "proje
   const change = (one: Resolved): Resolved => {
     const kind = one.kind === "call" ? functionOf(one.name)?.kind : undefined;
     if (kind === "aggregate" || kind === "window")
-      return mapChildren(one, (arg) => (someExpression(arg, isNondeterministic) ? move(arg) : change(arg)));
+      return mapChildren(one, (arg) =>
+        someExpression(arg, isNondeterministic) || holdsWindow(arg) ? move(arg) : change(arg),
+      );
     if (one.kind !== "window" || plan.kind === "aggregate") return mapChildren(one, change);
     return mapChildren(one, (part) => (part === one.input ? change(part) : isPlain(part) ? part : move(part)));
   };

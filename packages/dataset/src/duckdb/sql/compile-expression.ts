@@ -1,3 +1,5 @@
+import { when } from "../../plan/functions/term.ts";
+import { resolveTerm } from "../../plan/analyze/resolve-call.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { asDecimal } from "../../plan/coercion.ts";
 import { decimalPrecisionMax, type DataType } from "../../plan/data-type.ts";
@@ -144,8 +146,6 @@ function compileCall(call: Extract<Resolved, { kind: "call" }>, scope: Expressio
   const long = scope.isWide ? longDecimals(call, args) : undefined;
   if (long !== undefined) return withVariables(values, long);
   const filter = call.filter === undefined ? "" : ` FILTER (WHERE ${compileExpression(call.filter, scope)})`;
-  if (entry.window !== undefined && over !== "" && filter === "" && !call.isDistinct)
-    return fill(entry.window, args, over);
   const sql = entry.sql(scope.isWide ? widen(call, args) : args, call.type, `${filter}${over}`);
   // A pivot cell without rows is NULL: see onlyWhere.
   const isPivotCell =
@@ -233,7 +233,15 @@ function compileWindow(window: Extract<Resolved, { kind: "window" }>, scope: Exp
     orderBy.length === 0 ? "" : `ORDER BY ${orderBy.map((key) => compileSortKey(key, scope)).join(", ")}`,
     bounds === undefined ? "" : `${bounds.unit.toUpperCase()} BETWEEN ${bound(bounds.start)} AND ${bound(bounds.end)}`,
   ];
-  return compileCall(input, scope, ` OVER (${parts.filter(Boolean).join(" ")})`);
+  const over = ` OVER (${parts.filter(Boolean).join(" ")})`;
+  const template = functionOf(input.name)?.window;
+  if (template === undefined) return compileCall(input, scope, over);
+  const args = input.args.map((arg) => (input.filter === undefined ? arg : resolveTerm(when(input.filter, arg))));
+  return fill(
+    template,
+    args.map((arg) => ({ sql: compileExpression(arg, scope), type: arg.type, nullable: arg.nullable })),
+    over,
+  );
 }
 
 function bound(offset: WindowBound): string {

@@ -13,6 +13,7 @@ import {
 } from "./compile-expression.ts";
 import { drawsAgain } from "./evaluate-once.ts";
 import { repeatedPlans } from "./repeated-plans.ts";
+import { withRunningForms } from "./running-windows.ts";
 
 /** Compiles the leaves of a plan. The compiler itself knows neither files nor rows in memory. */
 export interface LeafCompiler {
@@ -104,7 +105,7 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
       case "sql":
         return named(typedSql(plan, sqlText(plan, outer)), plan.schema.length);
       case "project":
-        return project(withOperandsBelow(plan), outer);
+        return project(withOperandsBelow(withRunningForms(plan)), outer);
       case "filter":
         return filter(plan, outer);
       case "aggregate":

@@ -1,20 +1,22 @@
+import type { NullIn, Numeric, Valued } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
-import type { NullIn } from "../columns/column-types.ts";
 import type { Int } from "../columns/schema.ts";
 import type { Interval } from "../rows/values.ts";
+import { lambda } from "./lambda.ts";
 import {
   define,
   type Arg,
   type Binary,
-  type ColumnOrName,
-  type ValueArg,
   type BinaryOr,
+  type ColumnOrName,
+  type Like,
   type Moment,
   type Nullable,
   type Unary,
+  type ValueArg,
   type Whole,
-  type Like,
 } from "./signature.ts";
+import { callWithNames } from "./string-arguments.ts";
 
 type ElementOf<H> =
   NonNullable<H> extends readonly (infer E)[] ? E : NonNullable<H> extends ReadonlyMap<unknown, infer V> ? V : never;
@@ -92,13 +94,20 @@ export const arrayDistinct: <V extends readonly unknown[] | null = never>(array:
 export const arrayCompact: <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>) => Column<V> =
   define("array_compact");
 /**
- * The sorted array, NULLs last.
+ * The sorted array, NULLs last. A comparator returns a negative number if its first argument comes first, and never NULL.
  * @example arraySort(array(3, 1, 2)) // => [1, 2, 3]
  * @spark array_sort
  * @function
  */
-export const arraySort: <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>) => Column<V> =
-  define("array_sort");
+export const arraySort: {
+  <V extends readonly unknown[] | null = never>(
+    array: ColumnOrName<V>,
+    compare: (a: Column<ElementOf<V>>, b: Column<ElementOf<V>>) => Valued<Numeric | null>,
+  ): Column<V>;
+  <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>): Column<V>;
+} = (array: unknown, compare?: (...elements: never[]) => Valued<unknown>): Column<never> =>
+  callWithNames("array_sort", array, ...(compare === undefined ? [] : [lambda(compare, 2)]));
+
 /**
  * The array or the text in reverse order.
  * @example reverse(array(1, 2, 3)) // => [3, 2, 1]

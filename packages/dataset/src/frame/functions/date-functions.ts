@@ -345,6 +345,36 @@ export const makeTimestamp: (
   second: Arg<Numeric>,
 ) => Column<Nullable<Timestamp>> = define("make_timestamp");
 /**
+ * Like `makeTimestamp`, with NULL for invalid parts.
+ * @example tryMakeTimestamp(2024, 2, 30, 8, 9, 10) // => null
+ * @spark try_make_timestamp
+ * @function
+ */
+export const tryMakeTimestamp: (
+  year: Arg<Whole>,
+  month: Arg<Whole>,
+  day: Arg<Whole>,
+  hour: Arg<Whole>,
+  minute: Arg<Whole>,
+  second: Arg<Numeric>,
+) => Column<Nullable<Timestamp>> = define("try_make_timestamp");
+/**
+ * Converts the local time of one zone to that of another. The result has no time zone.
+ * @example hour(convertTimezone("Europe/Berlin", "Asia/Tokyo", toTimestampNtz("2024-01-15 08:00:00"))) // => 16
+ * @params sourceZone, targetZone, time
+ * @spark convert_timezone
+ * @function
+ */
+export const convertTimezone: Ternary<string, string, Moment, Timestamp> = define("convert_timezone");
+/**
+ * The event time of a time window: one microsecond before its end.
+ * @example minute(windowTime(timeWindow(makeTimestamp(2024, 5, 17, 8, 3, 0), "10 minutes"))) // => 9
+ * @spark window_time
+ * @function
+ */
+export const windowTime: Unary<TimeWindow, Timestamp> = define("window_time");
+
+/**
  * Interprets a timestamp as local time of a zone, and converts it to UTC.
  * @example toUtcTimestamp(toTimestamp("2024-05-17 08:00:00"), "Asia/Tokyo") // => 2024-05-16T23:00:00Z
  * @params timestamp, zone

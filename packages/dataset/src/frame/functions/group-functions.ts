@@ -75,19 +75,20 @@ export const median: (column: ColumnOrName<Numeric | null>) => Column<number | n
  */
 export const product: (column: ColumnOrName<Numeric | null>) => Column<number | null> = defineOverColumns("product");
 /**
- * The value of the first row.
+ * The value of the first row. `ignoreNulls` skips NULL.
  * @example first(c.x) // x = 7, 8, 9 => 7
  * @spark first
  * @function
  */
-export const first: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("first");
+export const first: <V>(column: ColumnOrName<V>, ignoreNulls?: boolean) => Column<V | null> =
+  defineOverColumns("first");
 /**
- * The value of the last row.
+ * The value of the last row. `ignoreNulls` skips NULL.
  * @example last(c.x) // x = 7, 8, 9 => 9
  * @spark last
  * @function
  */
-export const last: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("last");
+export const last: <V>(column: ColumnOrName<V>, ignoreNulls?: boolean) => Column<V | null> = defineOverColumns("last");
 /**
  * The first value that is not NULL.
  * @example firstIgnoreNulls(c.x) // x = null, 8, 9 => 8
@@ -109,7 +110,8 @@ export const lastIgnoreNulls: <V>(column: ColumnOrName<V>) => Column<V | null> =
  * @spark any_value
  * @function
  */
-export const anyValue: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("any_value");
+export const anyValue: <V>(column: ColumnOrName<V>, ignoreNulls?: boolean) => Column<V | null> =
+  defineOverColumns("any_value");
 /**
  * The value in the row in which another column is largest.
  * @example maxBy(c.x, c.y) // x = "a", "b"; y = 2, 1 => "a"
@@ -444,34 +446,53 @@ export const ntile: (count: number) => Column<Int> = define("ntile");
  * @spark lag
  * @function
  */
-export const lag: <V>(column: ColumnOrName<V>, offset?: number, missing?: Arg<Like<V>>) => Column<V | null> =
-  defineOverColumns("lag");
+export const lag: <V>(
+  column: ColumnOrName<V>,
+  offset?: number,
+  missing?: Arg<Like<V>>,
+  ignoreNulls?: boolean,
+) => Column<V | null> = neighbor("lag");
 /**
  * The value of a later row in the window. Default: the next row.
  * @example lead(c.x, 1, 0).over(window().orderBy(c.x)) // x = 5, 7, 9 => 7, 9, 0
  * @spark lead
  * @function
  */
-export const lead: <V>(column: ColumnOrName<V>, offset?: number, missing?: Arg<Like<V>>) => Column<V | null> =
-  defineOverColumns("lead");
+export const lead: <V>(
+  column: ColumnOrName<V>,
+  offset?: number,
+  missing?: Arg<Like<V>>,
+  ignoreNulls?: boolean,
+) => Column<V | null> = neighbor("lead");
 /**
  * The value of the n-th row of the window, from 1.
  * @example nthValue(c.x, 2).over(window().orderBy(c.x)) // x = 5, 7, 9 => null, 7, 7
  * @spark nth_value
  * @function
  */
-export const nthValue: <V>(column: ColumnOrName<V>, n: number) => Column<V | null> = defineOverColumns("nth_value");
+export const nthValue: <V>(column: ColumnOrName<V>, n: number, ignoreNulls?: boolean) => Column<V | null> =
+  defineOverColumns("nth_value");
 /**
  * The value of the first row of the window.
  * @example firstValue(c.x).over(window().orderBy(c.x)) // x = 5, 7, 9 => 5, 5, 5
  * @spark first_value
  * @function
  */
-export const firstValue: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("first_value");
+export const firstValue: <V>(column: ColumnOrName<V>, ignoreNulls?: boolean) => Column<V | null> =
+  defineOverColumns("first_value");
 /**
  * The value of the last row of the window.
  * @example lastValue(c.x).over(window().orderBy(c.x)) // x = 5, 7, 9 => 5, 7, 9
  * @spark last_value
  * @function
  */
-export const lastValue: <V>(column: ColumnOrName<V>) => Column<V | null> = defineOverColumns("last_value");
+export const lastValue: <V>(column: ColumnOrName<V>, ignoreNulls?: boolean) => Column<V | null> =
+  defineOverColumns("last_value");
+
+/** Creates `lag` or `lead`, whose options can be left out before a later one. */
+function neighbor(name: string) {
+  return (column: unknown, ...options: readonly unknown[]): Column<never> => {
+    const given = options.slice(0, options.findLastIndex((one) => one !== undefined) + 1);
+    return call(name, columnOf(column), ...given.map((one, index) => (one === undefined ? [1, null][index] : one)));
+  };
+}

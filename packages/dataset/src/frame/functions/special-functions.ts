@@ -1,10 +1,7 @@
-import type { Expression } from "../../plan/expression.ts";
-import type { DataType, Schema } from "../../plan/data-type.ts";
-import { createColumn, toExpression } from "../columns/column-handle.ts";
-import type { Column } from "../columns/column.ts";
 import type { Literal, NullIn, OperandValue, Valued } from "../columns/column-types.ts";
-import { dataTypeOf, type Struct, type Type } from "../columns/schema.ts";
+import type { Column } from "../columns/column.ts";
 import { call } from "./core-functions.ts";
+import { lambda } from "./lambda.ts";
 import type { ColumnOrName, Like } from "./signature.ts";
 import { callWithNames, columnWithName } from "./string-arguments.ts";
 
@@ -143,55 +140,6 @@ export function inputFileName(): Column<string> {
   return call("input_file_name");
 }
 
-/**
- * A JSON text as a value of a type. A value of another type is NULL, and so are the fields of a text that is no JSON.
- * @example fromJson('{"a": 7, "b": ["x"]}', t.struct({ a: t.int, b: t.array(t.string) })) // => { a: 7, b: ["x"] }
- * @spark from_json
- */
-export function fromJson<V>(json: string | Valued<string | null>, type: Type<V>): Column<V | null>;
-export function fromJson<S>(json: string | Valued<string | null>, struct: Struct<S>): Column<S | null>;
-export function fromJson(json: unknown, type: unknown): Column<unknown> {
-  const { schema } = (type ?? {}) as { readonly schema?: Schema };
-  const dataType: DataType = Array.isArray(schema) ? { kind: "struct", fields: schema } : dataTypeOf(type, "fromJson");
-  return callWithNames("from_json", json, JSON.stringify(dataType));
-}
-
-/**
- * A function of elements. It is called once, with columns that stand for the elements. Nested lambdas need different
- * variable names, which depend on the number of lambdas inside. Until that number is known, variables are objects.
- */
-function lambda(fn: (...elements: never[]) => Valued<unknown>, arity: number): Column<never> {
-  const used = Math.min(Math.max(fn.length, 1), arity);
-  const stand: readonly Expression[] = Array.from({ length: used }, () =>
-    Object.freeze({ kind: "lambdaVariable", name: "" }),
-  );
-  const body = toExpression(fn(...(stand.map((one) => createColumn(one)) as never[])));
-  const depth = depthOf(body);
-  const parameters = stand.map((_, index) => `x${depth}_${index}`);
-  const named = replaceObjects(
-    body,
-    new Map(stand.map((one, index) => [one, { kind: "lambdaVariable", name: parameters[index] }])),
-  );
-  return createColumn({ kind: "lambda", parameters, body: named as Expression });
-}
-
-/** Depth of nested lambdas. */
-function depthOf(value: unknown): number {
-  if (typeof value !== "object" || value === null) return 0;
-  const inner = Math.max(0, ...Object.values(value).map(depthOf));
-  return (value as { readonly kind?: unknown }).kind === "lambda" ? inner + 1 : inner;
-}
-
-function replaceObjects(value: unknown, others: ReadonlyMap<unknown, unknown>): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  const other = others.get(value);
-  if (other !== undefined) return other;
-  // Variables of an outer lambda keep their identity. So do literals, because a UDF lives as long as that of its signature.
-  if (["lambdaVariable", "literal"].includes((value as Expression).kind)) return value;
-  if (Array.isArray(value)) return value.map((one) => replaceObjects(one, others));
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, replaceObjects(one, others)]));
-}
-
 type ArrayColumn<E> = ColumnOrName<readonly E[] | null>;
 type MapColumn<K, V> = ColumnOrName<ReadonlyMap<K, V> | null>;
 
@@ -303,4 +251,17 @@ export function transformValues<K = never, V = never, R = never>(
   fn: (key: Column<K>, value: Column<V>) => Valued<R>,
 ): Column<ReadonlyMap<K, R> | null> {
   return callWithNames("transform_values", map, lambda(fn, 2));
+}
+
+/**
+ * Combines the values of two maps by their keys. The value of a key that a map lacks is NULL.
+ * @example mapValues(mapZipWith(createMap("a", 1), createMap("a", 2, "b", 3), (_key, a, b) => coalesce(a, b))) // => [1, 3]
+ * @spark map_zip_with
+ */
+export function mapZipWith<K = never, A = never, B = never, R = never>(
+  left: MapColumn<K, A>,
+  right: MapColumn<K, B>,
+  fn: (key: Column<K>, left: Column<A | null>, right: Column<B | null>) => Valued<R>,
+): Column<ReadonlyMap<K, R> | null> {
+  return callWithNames("map_zip_with", left, right, lambda(fn, 3));
 }

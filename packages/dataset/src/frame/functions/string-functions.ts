@@ -470,32 +470,11 @@ export const findInSet: Binary<string, string, Int> = define("find_in_set");
  * @function
  */
 export const quote: Unary<string, string> = define("quote");
+
 /**
- * The value at a JSONPath of a JSON text, as text.
- * @example getJsonObject('{"a": {"b": 7}}', "$.a.b") // => "7"
- * @params json, path
- * @spark get_json_object
+ * True if a string of digits has a valid Luhn checksum, as the number of a credit card does.
+ * @example luhnCheck("4242424242424242") // => true
+ * @spark luhn_check
  * @function
  */
-export const getJsonObject: Binary<string, string, Nullable<string>> = define("get_json_object");
-/**
- * The number of elements of a JSON array; NULL for other strings.
- * @example jsonArrayLength("[1, 2, 3]") // => 3
- * @spark json_array_length
- * @function
- */
-export const jsonArrayLength: Unary<string, Nullable<Int>> = define("json_array_length");
-/**
- * The keys of a JSON object; NULL for other strings.
- * @example jsonObjectKeys('{"a": 1, "b": 2}') // => ["a", "b"]
- * @spark json_object_keys
- * @function
- */
-export const jsonObjectKeys: Unary<string, Nullable<readonly string[]>> = define("json_object_keys");
-/**
- * Converts a value to JSON.
- * @example toJson(namedStruct({ a: lit(1), b: lit("x") })) // => "{\"a\":1,\"b\":\"x\"}"
- * @spark to_json
- * @function
- */
-export const toJson: Unary<object, string> = define("to_json");
+export const luhnCheck: Unary<string, boolean> = define("luhn_check");

@@ -22,6 +22,7 @@ import { withPivotLists } from "../groups/pivot-lists.ts";
 import { pivotValuesPlan } from "../groups/pivot-values.ts";
 import { withOwnScan, withWholeScans, type ScanConditions } from "../io/scan-schemas.ts";
 import { withColumnNames } from "../sql/aliases-in-text.ts";
+import { withSubqueryInputs } from "../sql/subquery-inputs.ts";
 import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
 import type { FrameHost } from "./frame-host.ts";
 import { untilAborted } from "./query-signal.ts";
@@ -67,8 +68,9 @@ export function createPlanAnalysis(host: FrameHost, { spools, closing, readValue
     known: new WeakMap(),
   };
 
-  const node = (shape: PlanShape): PlanNode => {
+  const node = (given: PlanShape): PlanNode => {
     host.checkOpen();
+    const shape = withSubqueryInputs(given, host);
     const site = shape.kind === "analyzed" || shape.kind === "local" ? undefined : callSite();
     const state = { schemas, conditions };
     const plan = withWholeScans(

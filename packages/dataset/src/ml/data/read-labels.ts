@@ -3,7 +3,7 @@ import type { Column } from "../../frame/columns/column.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { planOf } from "../../frame/frame-plan.ts";
 import { arrayPosition } from "../../frame/functions/collection-functions.ts";
-import { col, lit, when } from "../../frame/functions/core-functions.ts";
+import { call, col, lit, when } from "../../frame/functions/core-functions.ts";
 import { array, coalesce, concat, raiseError } from "../../frame/functions/special-functions.ts";
 import { t } from "../../frame/columns/schema.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -31,7 +31,7 @@ export async function readLabels(
   { signal }: FitOptions,
 ): Promise<Labels> {
   planOf("fit", frame);
-  const text = col<string | null>(name).cast(t.string).as("label");
+  const text = call<string | null>("as_string", col(name)).as("label");
   const counts = (frame as DataFrame)
     .select(text)
     .groupBy("label")
@@ -75,7 +75,7 @@ export function labelIndex(
   { labels, isNumeric: isByValue }: Labels,
   unseen: Unseen,
 ): Column<number | null> {
-  const text = col<string | null>(name).cast(t.string);
+  const text = call<string | null>("as_string", col(name));
   const position =
     isByValue === true
       ? arrayPosition(array(...labels.map((label) => doubleOf(Number(label)))), text.tryCast(t.double))

@@ -1,10 +1,8 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Column } from "../../frame/columns/column.ts";
-import { col, when } from "../../frame/functions/core-functions.ts";
-import { array } from "../../frame/functions/special-functions.ts";
-import { toJson } from "../../frame/functions/string-functions.ts";
 import { t } from "../../frame/columns/schema.ts";
+import { call, col, when } from "../../frame/functions/core-functions.ts";
 import { numberPattern } from "../steps/label-steps.ts";
 import type { RatingId } from "./read-ratings.ts";
 
@@ -27,7 +25,7 @@ export function indexFinder(ids: readonly RatingId[]): (id: unknown) => number {
 /** Returns a column in the type of a model's ids, for a join. The type of the column is not known before the frame runs. */
 export function idKey(name: string, ids: readonly RatingId[]): Column<RatingId> {
   const given = col<string>(name);
-  const text = given.cast(t.string);
+  const text = call<string>("as_string", given);
   if (typeof ids[0] !== "string") {
     // The cast alone would also accept Java's literals, such as "1d". The first test is the faster one.
     const number = given.tryCast(t.double);
@@ -36,13 +34,10 @@ export function idKey(name: string, ids: readonly RatingId[]): Column<RatingId> 
       number,
     ) as Column<RatingId>;
   }
-  // The cast writes a whole double as "1.0" or "1.2345678E7". JSON tells it from a string with the same characters.
+  // The cast writes a whole double as "1.0" or "1.2345678E7". The type tells it from a string with the same characters.
   const number = text.tryCast(t.double);
   const whole = number.tryCast(t.long);
-  const isWhole = whole
-    .cast(t.double)
-    .eq(number)
-    .and(toJson(array(given)).startsWith('["').not());
+  const isWhole = whole.cast(t.double).eq(number).and(call<string>("typeof", given).ne("string"));
   return when(text.contains("."), when(isWhole, whole.cast(t.string)).otherwise(text)).otherwise(
     text,
   ) as Column<RatingId>;

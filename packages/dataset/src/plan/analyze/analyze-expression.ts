@@ -1,6 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { engineCast } from "../cast-rules.ts";
-import { isIntegral, isNested, wholeDoubleType } from "../data-type.ts";
+import { isIntegral, isNested, isVariant, someType, wholeDoubleType } from "../data-type.ts";
 import type { Expression, SortKeyExpression } from "../expression.ts";
 import type { Origin } from "../functions/function-entry.ts";
 import { entryNamed } from "../functions/registry.ts";
@@ -137,7 +137,8 @@ function explicitCast(
 ): Resolved {
   // A cast number is no literal, whose digits would count beside a decimal.
   const isNumber = integerOf(input) !== undefined && isIntegral(type);
-  if (isNumber || (origin === "column" && isNested(type))) return engineCast(input, type, isTry);
+  if (isNumber || (origin === "column" && isNested(type) && !someType(input.type, isVariant)))
+    return engineCast(input, type, isTry);
   const made = castTo(input, type, isTry);
   // The type also chooses the form of the values in rows, such as numbers for longs.
   const changesForm = made === input && (origin !== "statement" || input.type === wholeDoubleType);

@@ -6,7 +6,7 @@ import { hasPosition } from "../parse/sql-error.ts";
 import { isNumbered } from "../physical/other-rows.ts";
 import type { AggregateNode, PlanNode, ScanNode } from "../plan-node.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { bindStatement } from "../sql/bind-query.ts";
+import { bindStatement, bindSubquery } from "../sql/bind-query.ts";
 import { someExpression } from "../walk-expression.ts";
 import { selectedByText, withAlias, withOrigins } from "./aliases.ts";
 import { analyzeAggregate } from "./analyze-aggregate.ts";
@@ -117,7 +117,8 @@ function analysisOf(environment: AnalyzerEnvironment, outer: Scope | undefined):
       const scope = { columns, outer, ...(leftCount === undefined ? {} : { leftCount }) };
       const subquery = (one: Subquery): ResolvedPlan => {
         if (one.kind !== "sqlSubquery") return analyzePlan(one.plan, environment, scope);
-        throw new DatasetError("invalid-plan", "a subquery in Spark SQL must be in a statement");
+        const inputs = (one.plans ?? []).map((input) => analyzePlan(input, environment));
+        return bindSubquery(one.query, { sql: one.source?.sql ?? "", inputs }, columns);
       };
       return { scope, subquery };
     },

@@ -1,5 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { adaptLiteral, asDecimal, commonType, isPlausibleCast, widen, widerType } from "../coercion.ts";
+import { adaptLiteral, asDecimal, isPlausibleCast, isRelated, widen, widerType } from "../coercion.ts";
 import {
   arrayOf,
   dateType,
@@ -10,11 +10,13 @@ import {
   isMoment,
   isNested,
   isNumeric,
-  isSameType,
+  isVariant,
   mapOf,
   nullType,
+  partTypesOf,
   stringType,
   typeText,
+  variantType,
   type DataType,
 } from "../data-type.ts";
 import { parameterAt, type Accepts, type CallSite, type Parameter } from "../functions/function-entry.ts";
@@ -51,27 +53,37 @@ export function coerceArguments(
 /** True if a user's function can take a value as another type. Such a cast fails rather than cutting a column's values. */
 function fitsExactly(arg: Resolved, to: DataType): boolean {
   if (arg.kind === "literal") return isPlausibleCast(arg, to) || (isNumeric(arg.type) && to.kind === "decimal");
-  if (isExact(arg.type) && isExact(to)) return asDecimal(arg.type).scale <= asDecimal(to).scale;
-  return isSameType(commonType(arg.type, to) ?? nullType, to);
+  return isRelated(arg.type, to) && keepsDigits(arg.type, to);
+}
+
+function keepsDigits(from: DataType, to: DataType): boolean {
+  if (isExact(from) && isExact(to)) return asDecimal(from).scale <= asDecimal(to).scale;
+  if (!isNested(from)) return widerType(from, to)?.kind === to.kind;
+  return partTypesOf(from).every((part, index) => keepsDigits(part, partTypesOf(to)[index] ?? part));
 }
 
 function isAccepted(type: DataType, accepts: Accepts): boolean {
   if (accepts === "numeric") return isNumeric(type);
   if (accepts === "integral") return isIntegral(type);
   if (accepts === "moment") return isMoment(type);
-  return accepts === type.kind || accepts === "any" || accepts === "operand" || accepts === "lambda";
+  return (
+    accepts === (isVariant(type) ? "variant" : type.kind) ||
+    accepts === "any" ||
+    accepts === "operand" ||
+    accepts === "lambda"
+  );
 }
 
 /** The type to which other values are cast, for classes that are not the name of a simple type. */
 const defaultTypes: Readonly<Partial<Record<Accepts, readonly DataType[]>>> = {
   ...{ numeric: [doubleType], integral: [intType], moment: [dateType], printed: [], decimal: [], struct: [] },
-  ...{ array: [arrayOf(nullType)], map: [mapOf(stringType, nullType)] },
+  ...{ variant: [variantType], array: [arrayOf(nullType)], map: [mapOf(stringType, nullType)] },
 };
 
 /** Returns the type that an argument must be cast to. undefined: no implicit cast helps. */
 function targetOf(from: DataType, accepts: readonly Accepts[]): DataType | undefined {
   const all = accepts.flatMap((one) => defaultTypes[one] ?? ({ kind: one } as DataType));
-  const simple = all.filter((one) => !isNested(one));
+  const simple = all.filter((one) => !isNested(one) && !isVariant(one));
   if (from.kind === "null") return simple[0] ?? all.find(({ kind }) => kind === "array") ?? all[0];
   if (from.kind === "string") return simple.find(({ kind }) => kind !== "interval");
   if (isNested(from)) return undefined;

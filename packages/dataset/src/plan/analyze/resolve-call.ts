@@ -1,7 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { lowerCast } from "../cast-rules.ts";
 import { adaptLiteral, meet, withNullsOfValues } from "../coercion.ts";
-import { booleanType, isIntegral, isNumeric, isSameType, typeText, type DataType } from "../data-type.ts";
+import { booleanType, isIntegral, isSameType, typeText, type DataType } from "../data-type.ts";
 import {
   parameterAt,
   type Arguments,
@@ -129,10 +129,7 @@ export function foldConstant(expression: Resolved): Resolved {
 /** Resolves `CASE`. `parts` are conditions and their values in turn, and optionally the value of all other rows. */
 export function resolveCase(parts: readonly Resolved[], origin: Origin): Resolved {
   const given = parts.filter((_, index) => index % 2 === 1 || index === parts.length - 1);
-  // Beside a decimal, an integer literal has Spark's ten digits here.
-  const hasDecimal = given.some(({ type }) => type.kind === "decimal") && given.every(({ type }) => isNumeric(type));
-  const site: CallSite = { name: origin === "column" ? "when()" : "CASE", origin: hasDecimal ? "planner" : origin };
-  const { values, type } = meet(given, site);
+  const { values, type } = meet(given, { name: origin === "column" ? "when()" : "CASE", origin });
   const results = values.map((value) => castTo(value, type));
   const otherwise = parts.length % 2 === 1 ? results.pop() : undefined;
   const branches = results.map((value, index) => ({ when: asCondition(parts[2 * index] as Resolved), value }));

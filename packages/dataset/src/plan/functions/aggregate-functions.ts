@@ -16,7 +16,6 @@ import {
   defineFunction,
   defineRewrite,
   fill,
-  rejectBytes,
   splitDistinct,
   type EntryOptions,
   type FunctionEntry,
@@ -26,7 +25,7 @@ import {
 } from "./function-entry.ts";
 import { allUnits, amountOf, intervalOfAmount, unitsOfArgument } from "./intervals.ts";
 import { hasInnerNulls, orderKey } from "./nested-order.ts";
-import { orderedList, orderedPercentile } from "./ordered-aggregates.ts";
+import { orderedList, orderedPercentile, runningPercentile } from "./ordered-aggregates.ts";
 import { sqlError, sqlType } from "./sql-type.ts";
 import { call, cast } from "./term.ts";
 import { isLongDecimal, trySumDecimals } from "./try-decimals.ts";
@@ -122,7 +121,6 @@ const ofIntervals: Rewrite = ([value, ...others], site) => {
 
 const picking = (name: "first" | "last"): EntryOptions => ({
   clause: "IGNORE NULLS",
-  window: `${name}_value($1)$over`,
   rewrite: ([value, flag], site) => {
     if (ignoresNulls(flag, site)) return call(`${name}_ignore_nulls`, value);
     const own = site.name === "any_value" ? site.name : name;
@@ -184,7 +182,9 @@ export const aggregates: readonly FunctionEntry[] = [
   aggregate("bit_or", ["integral", "first", "bit_or($1)$over"]),
   aggregate("bit_xor", ["integral", "first", "bit_xor($1)$over"]),
   aggregate("product", ["numeric", doubleType, "product($1)$over"]),
-  aggregate("mode", ["any", "first", firstMode]),
+  aggregate("mode", ["any", "first", firstMode], {
+    running: ([value], over) => over(call("max_by", value, over(call("count", value), value))),
+  }),
   aggregate("approx_count_distinct", ["any double?", longType, typed("approx_count_distinct($1)$over")], {
     nulls: "never",
     coerce: ([value]) => [value],
@@ -192,7 +192,7 @@ export const aggregates: readonly FunctionEntry[] = [
   aggregate(
     "percentile",
     ["numeric|interval double|array", (args) => perShare(args, doubleType), "quantile_cont($1::DOUBLE, $2)$over"],
-    { rewrite: ofIntervals },
+    { running: runningPercentile(true), rewrite: ofIntervals },
   ),
   defineRewrite("percentile_cont percentile_disc", ["double", orderedPercentile], {
     kind: "aggregate",
@@ -206,21 +206,23 @@ export const aggregates: readonly FunctionEntry[] = [
       (args) => perShare(args, args[0]?.type ?? doubleType),
       typed("quantile_disc($1, $2)$over"),
     ],
-    { aliases: ["approx_percentile"] },
+    { running: runningPercentile(false), aliases: ["approx_percentile"] },
   ),
-  aggregate("collect_list", ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collect("list($1)$over")], {
+  aggregate("collect_list", ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collect(false)], {
     nulls: "never",
     aliases: ["array_agg"],
   }),
-  aggregate("collect_set", ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collectSet], { nulls: "never" }),
+  aggregate("collect_set", ["any", ([arg]) => arrayOf(arg?.type ?? stringType, false), collect(true)], {
+    nulls: "never",
+  }),
   aggregate(
     "listagg",
     [
-      "string string?",
+      "string|binary string|binary?",
       stringType,
       ([arg, separator], _, over) => `string_agg(${arg?.sql}, coalesce(${separator?.sql ?? "''"}, ''))${over}`,
     ],
-    { aliases: ["string_agg"], clause: "WITHIN GROUP", coerce: rejectBytes, rewrite: orderedList },
+    { aliases: ["string_agg"], clause: "WITHIN GROUP", rewrite: orderedList },
   ),
   aggregate("regr_count", ["numeric numeric", longType, typed("regr_count($1, $2)$over")], { nulls: "never" }),
   aggregate("grouping", ["any", { kind: "byte" }, typed("grouping($1)$over")], { nulls: "never" }),
@@ -229,7 +231,10 @@ export const aggregates: readonly FunctionEntry[] = [
     ["any*", longType, (args) => (args.length === 0 ? "0::BIGINT" : fill("grouping($*)::BIGINT", args))],
     { nulls: "never" },
   ),
-  aggregate("median", ["double|interval", doubleType, "median($1)$over"], { rewrite: ofIntervals }),
+  aggregate("median", ["double|interval", doubleType, "median($1)$over"], {
+    running: runningPercentile(true),
+    rewrite: ofIntervals,
+  }),
   aggregate("var_samp", ["double", doubleType, "var_samp($1)$over"], { aliases: ["variance"] }),
   aggregate("stddev_samp", ["double", doubleType, "stddev_samp($1)$over"], { aliases: ["std", "stddev"] }),
   ...momentNames.map((name) => aggregate(name, ["double", doubleType, finite(engineName(name))])),
@@ -291,14 +296,11 @@ function correlation(args: readonly SqlArgument[], type: DataType, over: string)
 }
 
 /** Collects values without NULL. An empty group gives an empty array. */
-function collect(template: string): FunctionSql {
-  return (args, type, over) =>
-    `coalesce(list_filter(${fill(template, args, over)}, lambda e: e IS NOT NULL), []::${sqlType(type)})`;
-}
-
-function collectSet(args: readonly SqlArgument[], type: DataType, over: string): string {
-  const values = args.map((arg) => ({ ...arg, sql: splitDistinct(arg.sql).value }));
-  return collect("list(DISTINCT $1)$over")(values, type, over);
+function collect(isSet: boolean): FunctionSql {
+  return ([arg], type, over) => {
+    const { distinct, value } = splitDistinct(arg?.sql ?? "NULL");
+    return `coalesce(list(${isSet ? "DISTINCT " : distinct}${value})${onlyIf(`${value} IS NOT NULL`, over)}, []::${sqlType(type)})`;
+  };
 }
 
 function countOf(args: readonly SqlArgument[], over: string): string {

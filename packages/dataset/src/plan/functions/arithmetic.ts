@@ -1,5 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { adaptLiteral, adaptLiterals, asDecimal, isPlausibleCast, widerTypeOf } from "../coercion.ts";
+import { adaptJsLiterals, adaptLiteral, asDecimal, isPlausibleCast, widerTypeOf } from "../coercion.ts";
 import {
   boundedDecimal,
   decimalPrecisionMax,
@@ -142,9 +142,7 @@ const isOfTime = ({ type }: Resolved): boolean => isMoment(type) || type.kind ==
 
 /** Casts numbers to their wider type. Each operand of decimal arithmetic keeps its precision, and an integer literal has its digits. */
 const coerce: Coerce = (given, { name, origin }) => {
-  // JavaScript has no literals for dates and longs. Other literals keep their type, so that a result overflows only if it does in SQL.
-  const adapts = ({ type }: Resolved): boolean => origin === "column" && (type.kind === "double" || isMoment(type));
-  const args = adaptLiterals(given).map((one, index) => (adapts(given[index] ?? one) ? one : (given[index] ?? one)));
+  const args = adaptJsLiterals(given, origin);
   if (args.some(isOfTime)) return args;
   const wider = widerTypeOf(`the arguments of ${name}`, args);
   if (origin === "column" && !args.every((arg) => isPlausibleCast(arg, wider))) return undefined;

@@ -31,7 +31,7 @@ import {
 } from "./function-entry.ts";
 import { extremeOfList, sortedList } from "./nested-order.ts";
 import { sqlError, sqlText, sqlType } from "./sql-type.ts";
-import { joinedList } from "./string-functions.ts";
+import { joinedList, withStringElements } from "./string-functions.ts";
 import { call, cast, retyped, type Term } from "./term.ts";
 
 const elementType = ([arg]: readonly Resolved[]): DataType =>
@@ -100,8 +100,6 @@ const withKey: Coerce = ([holder, given], site) => {
   return [cast(holder, { ...holder.type, key }), value];
 };
 
-const whole = (name: string, sql: string | FunctionSql): FunctionEntry => defineFunction(name, ["array", "first", sql]);
-
 export const collectionFunctions: readonly FunctionEntry[] = [
   defineFunction("size cardinality", [
     "array|map",
@@ -152,16 +150,22 @@ export const collectionFunctions: readonly FunctionEntry[] = [
     ["array array", "first", unlessNull(asSets("list_filter(tutti_distinct($1), lambda e: NOT tutti_holds($2, e))"))],
     { coerce: widen },
   ),
-  defineFunction("array_join", [
-    "array string string?",
-    stringType,
-    unlessNull(([list, separator, missing]) =>
-      joinedList(
-        missing === undefined ? `${list?.sql}` : `list_transform(${list?.sql}, lambda e: coalesce(e, ${missing.sql}))`,
-        separator,
+  defineFunction(
+    "array_join",
+    [
+      "array string string?",
+      stringType,
+      unlessNull(([list, separator, missing]) =>
+        joinedList(
+          missing === undefined
+            ? `${list?.sql}`
+            : `list_transform(${list?.sql}, lambda e: coalesce(e, ${missing.sql}))`,
+          separator,
+        ),
       ),
-    ),
-  ]),
+    ],
+    { coerce: withStringElements },
+  ),
   defineFunction("array_max", ["array", elementType, ([list], type) => extremeOfList("max", `${list?.sql}`, type)], {
     nulls: "always",
   }),
@@ -201,7 +205,7 @@ export const collectionFunctions: readonly FunctionEntry[] = [
       coerce: withElement,
     },
   ),
-  whole("array_compact", "list_filter($1, lambda e: e IS NOT NULL)"),
+  defineFunction("array_compact", ["array", "first", "list_filter($1, lambda e: e IS NOT NULL)"]),
   defineFunction(
     "array_repeat",
     [
@@ -236,7 +240,6 @@ export const collectionFunctions: readonly FunctionEntry[] = [
       return upwards.literal === false ? down : `CASE ${upwards.sql} WHEN true THEN ${up} WHEN false THEN ${down} END`;
     },
   ]),
-  whole("array_sort", ([list]) => sorted(list, "'ASC', 'NULLS LAST'")),
   defineFunction(
     "shuffle",
     ["array", "first", "list_select($1, list_grade_up(list_transform($1, lambda e: random())))"],

@@ -125,6 +125,11 @@ const clockPattern =
 const zonePattern = "[zZ]|[+-][0-9:]+|[a-zA-Z][a-zA-Z_]+(?:[/+-][a-zA-Z0-9_:+-]+)*";
 const momentPattern = `${clockPattern} ?(?:${zonePattern})?|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}[ T]`;
 
+/** Returns the condition that a string is an offset or the name of a time zone. */
+function isZone(sql: string): string {
+  return `CASE WHEN tutti_offset(${sql}) IS NULL THEN tutti_js_is_zone(${sql}) ELSE true END`;
+}
+
 /** Reads a date with or without a time of day and a zone. Fields are read with brackets, because `m.zone` would prefer a column `m`. */
 function momentOf(text: string, to: DataType, isTry: boolean): string {
   const parts = `regexp_extract(${text}, '^(${clockPattern})[ T]?(${zonePattern}|)$', ['clock', 'zone'])`;
@@ -132,13 +137,13 @@ function momentOf(text: string, to: DataType, isTry: boolean): string {
   const whole = `CASE WHEN ${hyphens} < 2 THEN m['clock'] || left('-01-01', 6 - 3 * (${hyphens})) WHEN regexp_matches(m['clock'], '[ T][0-9]+$') THEN m['clock'] || ':00' ELSE m['clock'] END`;
   const clock = `${isTry ? "TRY_CAST" : "CAST"}(${whole} AS TIMESTAMP)`;
   // The pattern takes any word for a zone, also "PM".
-  const isZone = "CASE WHEN tutti_offset(m['zone']) IS NULL THEN tutti_js_is_zone(m['zone']) ELSE true END";
+  const isKnown = isZone("m['zone']");
   const instant = `tutti_instant(${clock}, m['zone'])`;
   const otherwise = isTry ? "NULL" : sqlErrorAbout("invalid-cast", "a timestamp has an unknown time zone", "m['zone']");
   const moment =
     to.kind === "timestampNtz"
-      ? `CASE WHEN CASE WHEN m['zone'] = '' THEN true ELSE ${isZone} END THEN ${clock} ELSE ${otherwise} END`
-      : `CASE WHEN m['zone'] = '' THEN tutti_here(${clock}) ELSE ${isTry ? `CASE WHEN ${isZone} THEN ${instant} END` : instant} END`;
+      ? `CASE WHEN CASE WHEN m['zone'] = '' THEN true ELSE ${isKnown} END THEN ${clock} ELSE ${otherwise} END`
+      : `CASE WHEN m['zone'] = '' THEN tutti_here(${clock}) ELSE ${isTry ? `CASE WHEN ${isKnown} THEN ${instant} END` : instant} END`;
   return `list_extract(list_transform([${parts}], lambda m: ${moment}), 1)`;
 }
 

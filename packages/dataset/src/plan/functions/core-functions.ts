@@ -1,15 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import { engineCast } from "../cast-rules.ts";
 import { widen, widerTypeOf } from "../coercion.ts";
-import {
-  arrayOf,
-  booleanType,
-  isNumeric,
-  isSameType,
-  mapOf,
-  nullType,
-  stringType,
-  type DataType,
-} from "../data-type.ts";
+import { arrayOf, booleanType, isSameType, mapOf, nullType, stringType, type DataType } from "../data-type.ts";
 import { castNames, parseType } from "../parse/parse-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { compileCast } from "./compile-cast.ts";
@@ -83,6 +75,8 @@ export const basicFunctions: readonly FunctionEntry[] = [
     spark: "map",
   }),
   defineRewrite("assert_true", ["any string?", assertTrue]),
+  // A cast without the warning for inferred doubles, for code that handles "7.0".
+  defineRewrite("as_string", ["any", ([value]) => engineCast(value, stringType)], { visibility: "internal" }),
   defineRewrite(castNames.join(" "), ["any", ([value], { name }) => cast(value, parseType(name) ?? stringType)]),
 ];
 
@@ -116,10 +110,7 @@ function arrayType(args: readonly Resolved[]): DataType {
 
 function widenEntries(args: Arguments, site: CallSite): readonly Term[] {
   if (args.length % 2 === 1) throw new DatasetError("invalid-argument", "map must have an even number of arguments");
-  // The types of a map do not depend on which of its parts are literals.
-  const [keys = [], values = []] = unzip(args).map((part) =>
-    widen(part, part.every(({ type }) => isNumeric(type)) ? { ...site, origin: "planner" } : site),
-  );
+  const [keys = [], values = []] = unzip(args).map((part) => widen(part, site));
   return keys.flatMap((key, index) => [key, values[index] ?? key]);
 }
 

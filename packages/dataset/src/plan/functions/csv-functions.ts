@@ -5,23 +5,9 @@ import { dateType, fieldsOf, isIntegral, stringType, type DataType } from "../da
 import { parseType, sparkTypeText } from "../parse/parse-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { defineRewrite, type FunctionEntry, type Rewrite } from "./function-entry.ts";
-import { offsetLetters } from "./json-functions.ts";
+import { optionsOf } from "./option-arguments.ts";
 import { call, cast, constantText, joinTerms, mapElements, structOf, when, type Term } from "./term.ts";
-
-/** Reads `map('name', 'value', …)`. The keys of the result are in lower case. */
-function optionsOf(name: string, given: Resolved | undefined, known: readonly string[]): ReadonlyMap<string, string> {
-  if (given === undefined) return new Map();
-  if (given.kind !== "call" || given.name !== "create_map")
-    throw new DatasetError("invalid-argument", `the options of ${name} must be a call of map with string literals`);
-  const texts = given.args.map((arg) => constantText(`each option of ${name}`, arg));
-  const keys = texts.filter((_, index) => index % 2 === 0);
-  const unknown = keys.find((key) => !known.some((one) => one.toLowerCase() === key.toLowerCase()));
-  if (unknown === undefined) return new Map(keys.map((key, index) => [key.toLowerCase(), texts[2 * index + 1] ?? ""]));
-  throw new DatasetError(
-    "invalid-argument",
-    `the option ${unknown} of ${name} is not supported; it has ${known.join(", ")}`,
-  );
-}
+import { offsetLetters } from "./to-json.ts";
 
 const csvOptions = ["sep", "delimiter", "nullValue", "dateFormat", "timestampFormat"];
 

@@ -16,7 +16,6 @@ import {
   defineFunction,
   defineRewrite,
   fill,
-  unlessNull,
   type Arguments,
   type Coerce,
   type FunctionEntry,
@@ -26,7 +25,7 @@ import {
 } from "./function-entry.ts";
 import { intervalField } from "./intervals.ts";
 import { parseDate } from "./parse-date.ts";
-import { sqlError, sqlErrorAbout } from "./sql-type.ts";
+import { sqlErrorAbout } from "./sql-type.ts";
 import { call, cast, constant, constantText, literalValue, when, type Term } from "./term.ts";
 
 const part = (name: string, sql: string, params: string = "moment"): FunctionEntry =>
@@ -87,18 +86,6 @@ const strict =
 
 /** Truncates towards zero, unlike `unix_seconds`. */
 const seconds: FunctionSql = (args, type, over) => `(epoch_us(${strict("TIMESTAMPTZ")(args, type, over)}) // 1000000)`;
-
-const clockParams = "integral integral integral integral integral numeric";
-
-/** The engine would carry the hour 24 and 60.5 seconds over. */
-const clockOfParts = `CASE WHEN $4 > 23 OR $6 > 60 THEN ${sqlError("invalid-value", "the hour must be from 0 to 23, and the seconds from 0 to 60")} ELSE make_timestamp($1::BIGINT, $2::BIGINT, $3::BIGINT, $4::BIGINT, $5::BIGINT, $6::DOUBLE) END`;
-
-/** `make_timestamp` with a time zone: the instant at which its clocks show the time. */
-const inZone: Rewrite = (args) => {
-  const clock = call("make_timestamp_ntz", ...args.slice(0, 6));
-  const micros = call("interval_micros", call("subtract_moments", clock, cast("1970-01-01", timestampNtzType)));
-  return args[6] && call("to_utc_timestamp", call("timestamp_micros", micros), args[6]);
-};
 
 /** Without a pattern, a number counts seconds. */
 const fromSeconds: Coerce = ([value, format], { name }) =>
@@ -211,23 +198,6 @@ export const dateFunctions: readonly FunctionEntry[] = [
   defineFunction("timestamp_micros", ["integral", timestampType, "make_timestamptz($1::BIGINT)"]),
   day("make_date", "integral integral integral", "make_date($1::BIGINT, $2::BIGINT, $3::BIGINT)"),
   defineFunction(
-    "make_timestamp",
-    [`${clockParams} string?`, timestampType, unlessNull(`tutti_here(${clockOfParts})`)],
-    { rewrite: inZone },
-  ),
-  defineRewrite("make_timestamp_ltz", [`${clockParams} string?`, (args) => call("make_timestamp", ...args)]),
-  defineFunction("make_timestamp_ntz", [clockParams, timestampNtzType, unlessNull(clockOfParts)]),
-  defineFunction("to_utc_timestamp", [
-    "timestamp string",
-    timestampType,
-    "tutti_instant(make_timestamp(epoch_us($1)), $2)",
-  ]),
-  defineFunction("from_utc_timestamp", [
-    "timestamp string",
-    timestampType,
-    "make_timestamptz(epoch_us(tutti_clock($1, $2)))",
-  ]),
-  defineFunction(
     "date_part datepart",
     ["string! timestamp|moment|interval", ([field]) => partOf(field).type, datePart],
     { rewrite: ofInterval },
@@ -235,6 +205,16 @@ export const dateFunctions: readonly FunctionEntry[] = [
   defineRewrite("extract", ["string any", (args) => call("date_part", ...args)]),
   // The time, and the width and the offset of the windows in microseconds.
   defineFunction("time_window", ["timestamp long long", windowType, timeWindow], { spark: timeWindowOnSpark }),
+  // The last instant of a window.
+  defineRewrite("window_time", [
+    "struct",
+    ([window]) =>
+      call(
+        "add_interval",
+        call("get_field", window, "end"),
+        constant({ tag: "interval", months: 0, days: 0, micros: "-1" }),
+      ),
+  ]),
   // The time, and the gap that ends a session in microseconds.
   defineFunction("session_window", [
     "timestamp long",

@@ -55,9 +55,7 @@ function fieldSql(
   { letter, count }: Extract<PatternPart, { kind: "field" }>,
   { clock, instant, java }: FieldParts,
 ): string {
-  const minutes = `((epoch_us((${instant})::TIMESTAMP) - epoch_us(${instant})) // 60000000)`;
   const padded = (value: string): string => (count === 1 ? `(${value})::VARCHAR` : `lpad((${value})::VARCHAR, 2, '0')`);
-  const orZero = (zero: string, text: string): string => `CASE WHEN ${minutes} = 0 THEN '${zero}' ELSE ${text} END`;
   switch (letter) {
     case "y":
     case "u":
@@ -89,27 +87,6 @@ function fieldSql(
       const [after, before] = count === 4 ? ["Anno Domini", "Before Christ"] : ["AD", "BC"];
       return `CASE WHEN year(${clock}) > 0 THEN '${after}' ELSE '${before}' END`;
     }
-    case "X":
-    case "x": {
-      const text =
-        count === 1
-          ? `regexp_replace(tutti_offset_text(${minutes}, ''), '00$', '')`
-          : `tutti_offset_text(${minutes}, '${count % 2 === 0 ? "" : ":"}')`;
-      if (count <= 5) return letter === "X" ? orZero("Z", text) : text;
-      break;
-    }
-    case "Z":
-      if (count <= 3) return `tutti_offset_text(${minutes}, '')`;
-      if (count === 4) return orZero("GMT", `'GMT' || tutti_offset_text(${minutes}, ':')`);
-      if (count === 5) return orZero("Z", `tutti_offset_text(${minutes}, ':')`);
-      break;
-    case "O": {
-      const text = `tutti_offset_text(${minutes}, ':')`;
-      if (count === 4) return orZero("GMT", `'GMT' || ${text}`);
-      const short = `regexp_replace(regexp_replace(${text}, ':00$', ''), '^([+-])0', '\\1')`;
-      if (count === 1) return orZero("GMT", `'GMT' || ${short}`);
-      break;
-    }
     case "V":
       if (count === 2) return `(current_setting('TimeZone') || left((${clock})::VARCHAR, 0))`;
       break;
@@ -119,5 +96,48 @@ function fieldSql(
     }
     default:
   }
+  const offset = offsetSql({ letter, count }, instant);
+  if (offset !== undefined) return offset;
   throw unknownLetters(letter.repeat(count), java);
+}
+
+/** Formats the offset of the session's zone. undefined: the letters mean no offset. */
+function offsetSql(
+  { letter, count }: { readonly letter: string; readonly count: number },
+  instant: string,
+): string | undefined {
+  const seconds = `((epoch_us((${instant})::TIMESTAMP) - epoch_us(${instant})) // 1000000)`;
+  const minutes = `(${seconds} // 60)`;
+  // Historical offsets have seconds, which only the longest forms show.
+  const exact = (mark: string): string =>
+    `(tutti_offset_text(${minutes}, '${mark}') || replace(printf('${mark}%02d', abs(${seconds}) % 60), '${mark}00', ''))`;
+  const orZero = (zero: string, text: string): string => `CASE WHEN ${minutes} = 0 THEN '${zero}' ELSE ${text} END`;
+  switch (letter) {
+    case "X":
+    case "x": {
+      const mark = count % 2 === 0 ? "" : ":";
+      const text =
+        count === 1
+          ? `regexp_replace(tutti_offset_text(${minutes}, ''), '00$', '')`
+          : count < 4
+            ? `tutti_offset_text(${minutes}, '${mark}')`
+            : exact(mark);
+      if (count <= 5) return letter === "X" ? orZero("Z", text) : text;
+      break;
+    }
+    case "Z":
+      if (count <= 3) return `tutti_offset_text(${minutes}, '')`;
+      if (count === 4) return orZero("GMT", `'GMT' || ${exact(":")}`);
+      if (count === 5) return orZero("Z", exact(":"));
+      break;
+    case "O": {
+      const text = exact(":");
+      if (count === 4) return orZero("GMT", `'GMT' || ${text}`);
+      const short = `regexp_replace(regexp_replace(${text}, ':00$', ''), '^([+-])0', '\\1')`;
+      if (count === 1) return orZero("GMT", `'GMT' || ${short}`);
+      break;
+    }
+    default:
+  }
+  return undefined;
 }

@@ -1,4 +1,3 @@
-import { DatasetError } from "../../base/dataset-error.ts";
 import { nullType, type DataType, type TypeKind } from "../data-type.ts";
 import type { Resolved, ResolvedSortKey } from "../resolved-plan.ts";
 import type { Term } from "./term.ts";
@@ -34,8 +33,9 @@ export interface EntryOptions {
   readonly rewrite?: Rewrite;
   /** Computes the result of constant strings and bigints, for parameters that require a constant. */
   readonly fold?: (...values: never[]) => string | bigint | undefined;
-  /** A faster template for an aggregate over a window, without a filter or DISTINCT. */
+  /** The template over a window, for an aggregate that skips NULL and duplicates. A filter makes its argument NULL. */
   readonly window?: string;
+  readonly running?: RunningForm;
   /** The name on Spark, or a term of Spark's functions. `[]` extracts a part, and `schema` gives a type as JSON. Default: the same name. */
   readonly spark?: string | ((args: Arguments, type: DataType) => Term);
 }
@@ -67,6 +67,15 @@ export type Coerce = (args: Arguments, site: CallSite) => readonly Term[] | unde
 export type Rewrite = (args: Arguments, site: CallSite) => Term | undefined;
 
 /**
+ * Computes an aggregate that skips NULL over a frame from the first row to the current one, where the engine's own form is quadratic.
+ * `over` gives a call that window, with further partitioning keys. undefined: the call stays.
+ */
+export type RunningForm = (
+  args: Arguments,
+  over: (call: Term, ...keys: readonly Resolved[]) => Term,
+) => Term | undefined;
+
+/**
  * Returns a single operand: an operator must be in parentheses, because callers add none. `over` follows each aggregate of the engine
  * in the SQL. It has the filter and the window.
  */
@@ -91,7 +100,17 @@ export interface SqlArgument {
  * A class of types. `same`: all arguments of it meet in one type. `operand`: the entry's `coerce` decides. `printed`: column functions
  * too cast other values to strings.
  */
-export type Accepts = TypeKind | "any" | "same" | "operand" | "numeric" | "integral" | "moment" | "printed" | "lambda";
+export type Accepts =
+  | TypeKind
+  | "any"
+  | "same"
+  | "operand"
+  | "numeric"
+  | "integral"
+  | "moment"
+  | "variant"
+  | "printed"
+  | "lambda";
 
 export interface Parameter {
   readonly accepts: readonly Accepts[];
@@ -186,10 +205,4 @@ export function fill(template: string, args: readonly SqlArgument[], over: strin
 /** Splits alternating arguments, such as names and values. */
 export function unzip<T>(args: readonly T[]): readonly [readonly T[], readonly T[]] {
   return [args.filter((_, index) => index % 2 === 0), args.filter((_, index) => index % 2 === 1)];
-}
-
-/** For functions that Spark also computes on bytes. The implicit cast to strings would give another result. */
-export function rejectBytes(args: readonly Resolved[], { name }: CallSite): undefined {
-  if (args.every(({ type }) => type.kind !== "binary")) return;
-  throw new DatasetError("type-mismatch", `${name} does not support the type binary; cast it to string`);
 }

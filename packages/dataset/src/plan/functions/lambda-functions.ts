@@ -1,10 +1,24 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { commonType, isRelated, widerType, withNullsOfValues } from "../coercion.ts";
-import { arrayOf, booleanType, isSameType, mapOf, nullType, typeText, type DataType } from "../data-type.ts";
+import { engineCast } from "../cast-rules.ts";
+import { commonType, isRelated, widerType, widerTypeOf, withNullsOfValues } from "../coercion.ts";
+import {
+  arrayOf,
+  booleanType,
+  doubleType,
+  intType,
+  isNumeric,
+  isSameType,
+  mapOf,
+  nullType,
+  partTypesOf,
+  typeText,
+  type DataType,
+} from "../data-type.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import {
   defineFunction,
   unlessNull,
+  unzip,
   type Coerce,
   type EntryOptions,
   type FunctionEntry,
@@ -12,6 +26,8 @@ import {
   type SqlArgument,
 } from "./function-entry.ts";
 import { generatedFields } from "./generators.ts";
+import { sortedList } from "./nested-order.ts";
+import { sqlError } from "./sql-type.ts";
 import { cast, constant } from "./term.ts";
 
 type Variables = NonNullable<EntryOptions["variables"]>;
@@ -44,6 +60,38 @@ const asState: Coerce = ([array, start, merge, ...finish]) => {
     return [array, start, cast(merge, withNullsOfValues(to, [merge])), ...finish];
   const what = `the initial value has the type ${typeText(to)}, but the lambda function returns ${typeText(from)}`;
   throw new DatasetError("type-mismatch", `aggregate: ${what}; cast the initial value`);
+};
+
+const keyTypeOf = (maps: readonly Resolved[]): DataType =>
+  widerTypeOf(
+    "the keys of map_zip_with",
+    maps.slice(0, 2).flatMap((map) => partsOf(map).slice(0, 1)),
+  );
+const ofBothMaps: Variables = (maps) => [{ type: keyTypeOf(maps), nullable: false }, ...unzip(ofBoth(maps, 0))[1]];
+const zippedMap = (args: readonly Resolved[]): DataType => mapOf(keyTypeOf(args), lastType(args), args[2]?.nullable);
+const withOneKeyType: Coerce = (args) =>
+  args.map((arg, index) =>
+    index < 2 && arg.type.kind === "map" ? cast(arg, { ...arg.type, key: keyTypeOf(args) }) : arg,
+  );
+
+/** Spark requires an int. As in JavaScript, only the sign of another number counts. */
+const asComparator: Coerce = ([array, compare]) => {
+  if (compare === undefined || compare.type.kind === "int") return undefined;
+  if (isNumeric(compare.type) && compare.kind === "lambda") {
+    const sign: Resolved = {
+      kind: "call",
+      name: "signum",
+      args: [engineCast(compare.body, doubleType)],
+      isDistinct: false,
+      type: doubleType,
+      nullable: compare.nullable,
+    };
+    return [array, cast({ ...compare, body: sign }, intType)];
+  }
+  throw new DatasetError(
+    "type-mismatch",
+    `the comparator of array_sort must return a number, got ${typeText(compare.type)}`,
+  );
 };
 
 const lastType = (args: readonly Resolved[]): DataType => args.at(-1)?.type ?? nullType;
@@ -90,6 +138,16 @@ export const higherOrderFunctions: readonly FunctionEntry[] = [
   defineFunction("map_filter", ["map lambda", "first", filterEntries], { ...testing, nulls }),
   defineFunction("transform_keys", ["map lambda", mapWith(0), mapKeys], mapping),
   defineFunction("transform_values", ["map lambda", mapWith(1), mapValues], mapping),
+  defineFunction("map_zip_with", ["map map lambda", zippedMap, unlessNull(zipMaps)], {
+    variables: ofBothMaps,
+    coerce: withOneKeyType,
+    nulls,
+  }),
+  defineFunction("array_sort", ["array lambda?", "first", arraySort], {
+    variables: ([array]) => [...partsOf(array), ...partsOf(array)],
+    coerce: asComparator,
+    nulls,
+  }),
 ];
 
 /** Passes the index from 0. The engine counts from 1. */
@@ -115,4 +173,29 @@ function zipWith([left, right, lambda]: readonly SqlArgument[]): string {
 function overEntries(name: string, [map, lambda]: readonly SqlArgument[]): string {
   const entry = lambda?.variable;
   return `${name}(map_entries(${map?.sql}), lambda ${entry}: ${lambda?.body?.([`${entry}.key`, `${entry}.value`])})`;
+}
+
+function zipMaps([left, right, lambda]: readonly SqlArgument[]): string {
+  const [both, key] = [lambda?.variable, `${lambda?.variable}_k`];
+  const keys = `tutti_distinct(list_concat(map_keys(${both}[1]), map_keys(${both}[2])))`;
+  const value = lambda?.body?.([key, ...[1, 2].map((side) => `map_extract_value(${both}[${side}], ${key})`)]);
+  return `list_transform([row(${left?.sql}, ${right?.sql})], lambda ${both}: map(${keys}, list_transform(${keys}, lambda ${key}: ${value})))[1]`;
+}
+
+/**
+ * The engine has no sort with a comparator, so a bitonic network sorts the positions. In each round, a position is compared with the one
+ * that differs from it in the bits of a mask. Equal elements keep their order.
+ */
+function arraySort([list, compare]: readonly SqlArgument[], type: DataType): string {
+  if (compare === undefined) return sortedList(`${list?.sql}`, partTypesOf(type)[0] ?? nullType, "'ASC', 'NULLS LAST'");
+  const [all, order, mask, own, at] = ["l", "o", "m", "p", "i"].map((name) => `${compare.variable}_${name}`);
+  const stages = `range(1, length(bin(greatest(len(${all}) - 1, 0))) + 1)`;
+  const masks = `flatten(list_transform(${stages}, lambda k: list_transform(range(k), lambda j: CASE j WHEN 0 THEN (1 << k) - 1 ELSE 1 << (k - j - 1) END)))`;
+  const partner = `(xor(${at} - 1, ${mask}) + 1)`;
+  const [early, late] = ["least", "greatest"].map((pick) => `${pick}(${own}, ${order}[${partner}])`);
+  const failure = sqlError("invalid-value", "the comparator of array_sort must not return NULL");
+  const isReversed = `coalesce(${compare.body?.([`${all}[${late}]`, `${all}[${early}]`])}, ${failure}) < 0`;
+  const next = `CASE WHEN ${partner} > len(${order}) THEN ${own} WHEN (${isReversed}) = (${at} < ${partner}) THEN ${late} ELSE ${early} END`;
+  const sorted = `list_reduce(${masks}, lambda ${order}, ${mask}: list_transform(${order}, lambda ${own}, ${at}: ${next}), range(1, len(${all}) + 1))`;
+  return `list_transform([${list?.sql}], lambda ${all}: list_select(${all}, ${sorted}))[1]`;
 }

@@ -2,8 +2,9 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { fieldOf } from "../analyze/scope.ts";
 import { doubleType, intType, isNumeric } from "../data-type.ts";
 import type { ResolvedSortKey } from "../resolved-plan.ts";
-import type { Arguments, CallSite } from "./function-entry.ts";
-import { call, cast, mapElements, structOf, when, type Term } from "./term.ts";
+import type { Arguments, CallSite, RunningForm } from "./function-entry.ts";
+import { onBytes } from "./on-bytes.ts";
+import { call, cast, constant, mapElements, structOf, when, type Term } from "./term.ts";
 
 /** Rewrites `percentile_cont` and `percentile_disc`. */
 export function orderedPercentile([share]: Arguments, { name, keys, isWindowed }: CallSite): Term {
@@ -25,8 +26,9 @@ export function orderedPercentile([share]: Arguments, { name, keys, isWindowed }
 }
 
 /** Collects the values with their keys and sorts them, which every engine and the state of a stream can do. */
-export function orderedList([value, separator]: Arguments, { keys }: CallSite): Term | undefined {
-  if (keys === undefined) return undefined;
+export function orderedList(args: Arguments, site: CallSite): Term | undefined {
+  const [[value, separator], { keys }] = [args, site];
+  if (keys === undefined) return onBytes(true)(args, site);
   const isAscending = (keys.find(({ input }) => !isNumeric(input.type)) ?? keys[0])?.direction === "asc";
   const fields = keys.flatMap(({ input, direction, nulls }) => {
     const isReversed = (direction === "asc") !== isAscending;
@@ -42,4 +44,22 @@ export function orderedList([value, separator]: Arguments, { keys }: CallSite): 
   const sorted = call("sort_array", call("collect_list", when(call("isnotnull", value), entry)), isAscending);
   const values = mapElements(sorted, "entry", (one) => fieldOf(one, "value"));
   return when(call("gt", call("count", value), 0n), call("array_join", values, call("coalesce", separator ?? "", "")));
+}
+
+/** The engine counts the values of each frame one by one if they can be NULL. */
+export function runningPercentile(isContinuous: boolean): RunningForm {
+  return ([given, wanted = constant(0.5)], over) => {
+    if (!given.nullable || wanted.type.kind === "array") return undefined;
+    const isValid = call("and", call("ge", wanted, 0), call("le", wanted, 1));
+    const share = when(isValid, wanted, call("raise_error", "a percentile must be from 0 to 1"));
+    const [value, count] = [isContinuous ? cast(given, doubleType) : given, over(call("count", given))];
+    const at = (rank: Term): Term => over(call("nth_smallest", value, call("greatest", rank, 1n)));
+    if (!isContinuous)
+      return at(call("subtract", count, call("floor", call("subtract", count, call("multiply", count, share)))));
+    const position = call("multiply", call("subtract", count, 1), share);
+    const [low, high] = ["floor", "ceil"].map((name) => at(call("add", call(name, position), 1))) as [Term, Term];
+    const weight = call("subtract", position, call("floor", position));
+    const between = call("add", call("multiply", low, call("subtract", 1, weight)), call("multiply", high, weight));
+    return when(call("eq", low, high), low, between);
+  };
 }

@@ -34,6 +34,7 @@ function groupOf({ letter, count }: Field): Group | undefined {
     const offset = ["(?:[0-9]{2})?", "[0-9]{2}", ":[0-9]{2}"][count - 1] ?? "";
     return { role: "zone", match: `${letter === "X" ? "z|" : ""}${hours}${offset}` };
   }
+  if (letter === "y" && count >= 3 && count <= 6) return { role: "year", match: `[0-9]{${count},6}` };
   return other[text];
 }
 
@@ -45,7 +46,6 @@ const other: Readonly<Record<string, Group>> = {
   u: { role: "year", match: "[0-9]{1,6}" },
   yy: { role: "shortYear", match: "[0-9]{2}" },
   uu: { role: "shortYear", match: "[0-9]{2}" },
-  yyyy: { role: "year", match: "[0-9]{4,6}" },
   uuuu: { role: "year", match: "[0-9]{4,6}" },
   MMM: { role: "monthName", match: "jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec" },
   MMMM: {
@@ -53,6 +53,7 @@ const other: Readonly<Record<string, Group>> = {
     match: "january|february|march|april|may|june|july|august|september|october|november|december",
   },
   D: { role: "dayOfYear", match: "[0-9]{1,3}" },
+  DD: { role: "dayOfYear", match: "[0-9]{2,3}" },
   DDD: { role: "dayOfYear", match: "[0-9]{3}" },
   E: { role: "weekday", match: "mon|tue|wed|thu|fri|sat|sun" },
   EEE: { role: "weekday", match: "mon|tue|wed|thu|fri|sat|sun" },

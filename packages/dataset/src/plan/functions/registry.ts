@@ -3,6 +3,7 @@ import { nearestNames, suggest } from "../nearest-names.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { aggregates } from "./aggregate-functions.ts";
 import { arithmeticFunctions } from "./arithmetic.ts";
+import { clockFunctions } from "./clock-functions.ts";
 import { collectionFunctions } from "./collection-functions.ts";
 import { basicFunctions } from "./core-functions.ts";
 import { csvFunctions } from "./csv-functions.ts";
@@ -23,6 +24,7 @@ import { stringFunctions } from "./string-functions.ts";
 import { structFunctions } from "./struct-functions.ts";
 import { timeArithmetic } from "./time-arithmetic.ts";
 import { userCalls } from "./user-functions.ts";
+import { variantFunctions } from "./variant-functions.ts";
 import { windowFunctions } from "./window-functions.ts";
 
 /** The entries of all functions. */
@@ -30,7 +32,7 @@ export const functionEntries: readonly FunctionEntry[] = [
   ...[arithmeticFunctions, predicates, basicFunctions, mathFunctions, stringFunctions, regexFunctions, formatFunctions],
   ...[dateFunctions, timeArithmetic, intervalFunctions, collectionFunctions, structFunctions, higherOrderFunctions],
   ...[generators, jsonFunctions, csvFunctions, hashFunctions, aggregates, windowFunctions, streamStates, userCalls],
-  [averageOfParts],
+  ...[clockFunctions, variantFunctions, [averageOfParts]],
 ]
   .flat()
   .flatMap((entry) => entry.name.split(" ").map((name) => ({ ...entry, name })));

@@ -14,8 +14,8 @@ import { formatString } from "./format-text.ts";
 import {
   defineFunction,
   defineRewrite,
-  rejectBytes,
   unlessNull,
+  type Arguments,
   type Coerce,
   type EntryOptions,
   type FunctionEntry,
@@ -24,6 +24,7 @@ import {
   type SqlArgument,
   type SqlRule,
 } from "./function-entry.ts";
+import { onBytes } from "./on-bytes.ts";
 import { sqlError, sqlErrorAbout } from "./sql-type.ts";
 import { call, cast, constantText, when, type Term } from "./term.ts";
 
@@ -101,6 +102,10 @@ function joinTexts([separator, ...parts]: readonly SqlArgument[]): string {
     return `concat_ws(${[separator, ...parts].map((arg) => arg?.sql).join(", ")})`;
   const lists = parts.map(({ sql, type }) => (type.kind === "array" ? `coalesce(${sql}, [])` : `[${sql}]`));
   return joinedList(`flatten([${lists.join(", ")}])`, separator);
+}
+
+export function withStringElements(args: Arguments): readonly Term[] {
+  return args.map((arg) => (arg.type.kind === "array" ? cast(arg, { ...arg.type, element: stringType }) : arg));
 }
 
 /** Joins the strings of a list, without NULLs. The engine's own function needs a constant separator, and gives NULL for no strings. */
@@ -187,34 +192,53 @@ export const stringFunctions: readonly FunctionEntry[] = [
       // SQL has the characters first. Column functions have them last, as in PySpark.
       coerce: (args, { origin }) => (origin === "expr" || origin === "statement" ? args.toReversed() : undefined),
       spark: (args) => call(name, ...args.toReversed()),
+      fold: (value: string, characters?: string) =>
+        characters === undefined
+          ? value.replace({ trim: /^ +| +$/g, ltrim: /^ +/, rtrim: / +$/ }[name], "")
+          : undefined,
     }),
   ),
   text("btrim", "string string?", trimmed("trim")),
-  text("concat_ws", "string string|array|printed*", joinTexts),
+  text("concat_ws", "string string|array|printed*", joinTexts, {
+    coerce: withStringElements,
+    fold: (separator: string, ...parts: string[]) => parts.join(separator),
+  }),
   defineFunction(
     "concat",
     ["string|binary|array|printed*", "first", (args) => `(${args.map((arg) => arg.sql).join(" || ")})`],
     { coerce: concatenated, fold: (...parts: string[]) => parts.join("") },
   ),
-  text("substring substr", "string int int?", unlessNull(substring, 1), { coerce: rejectBytes }),
-  text("left", "string int", unlessNull("left($1, greatest(0, $2))", 1), { coerce: rejectBytes }),
+  text("substring substr", "string|binary int int?", unlessNull(substring, 1), {
+    fold: (value: string, start: bigint, length: bigint = 2n ** 31n) =>
+      start > 0n && length >= 0n
+        ? Array.from(value)
+            .splice(Number(start) - 1, Number(length))
+            .join("")
+        : undefined,
+    rewrite: onBytes(true),
+  }),
+  text("left", "string|binary int", unlessNull("left($1, greatest(0, $2))", 1), { rewrite: onBytes(true) }),
   text("right", "string int", unlessNull("right($1, greatest(0, $2))", 1)),
-  text("lpad", "string int string?", unlessNull(pad("lpad")), { coerce: rejectBytes }),
-  text("rpad", "string int string?", unlessNull(pad("rpad")), { coerce: rejectBytes }),
-  text("repeat", "string int", unlessNull("repeat($1, greatest(0, $2))", 1)),
+  text("lpad", "string|binary int string|binary?", unlessNull(pad("lpad")), { rewrite: onBytes(true, { 2: "\0" }) }),
+  text("rpad", "string|binary int string|binary?", unlessNull(pad("rpad")), { rewrite: onBytes(true, { 2: "\0" }) }),
+  text("repeat", "string int", unlessNull("repeat($1, greatest(0, $2))", 1), {
+    fold: (value: string, count: bigint) =>
+      count >= 0n && value.length * Number(count) <= 1000 ? value.repeat(Number(count)) : undefined,
+  }),
   text(
     "replace",
     "string string string?",
     ([value, from, to]) =>
       `CASE WHEN ${from?.sql} = '' THEN ${value?.sql} ELSE replace(${value?.sql}, ${from?.sql}, ${to?.sql ?? "''"}) END`,
+    { fold: (value: string, from: string, to: string = "") => (from === "" ? value : value.split(from).join(to)) },
   ),
   text("translate", "string string string", "translate($1, $2, $3)"),
   text(
     "overlay",
-    "string string int int?",
+    "string|binary string|binary int int?",
     ([value, by, start, length]) =>
       `(substr(${value?.sql}, 1, ${start?.sql} - 1) || ${by?.sql} || substr(${value?.sql}, ${start?.sql} + ${length === undefined ? `length(${by?.sql})` : `CASE WHEN ${length.sql} < 0 THEN length(${by?.sql}) ELSE ${length.sql} END`}))`,
-    { coerce: rejectBytes },
+    { rewrite: onBytes(true) },
   ),
   text("substring_index", "string string int", unlessNull("tutti_substring_index($1, $2, $3)")),
   text(
@@ -264,10 +288,10 @@ export const stringFunctions: readonly FunctionEntry[] = [
   ),
   text(
     "elt",
-    "int string string*",
+    "int string|binary string|binary*",
     ([index, ...values]) =>
       `CASE WHEN ${index?.sql} < 1 OR ${index?.sql} > ${values.length} THEN ${sqlError("invalid-value", `elt: the index must be from 1 to ${values.length}`)} ELSE list_extract([${values.map((value) => value.sql).join(", ")}], ${index?.sql}) END`,
-    { coerce: rejectBytes },
+    { rewrite: onBytes(true) },
   ),
   text("quote", "string", String.raw`('''' || replace($1, '''', '\''') || '''')`),
   defineRewrite("uuid", ["", uuid], { volatility: "random" }),
@@ -305,9 +329,15 @@ export const stringFunctions: readonly FunctionEntry[] = [
   defineFunction("jaro_winkler_similarity", ["string string", doubleType, "jaro_winkler_similarity($1, $2)"]),
   test("like", "string string string!?", like("LIKE"), { rewrite: withBackslashes }),
   test("ilike", "string string string!?", like("ILIKE"), { rewrite: withBackslashes }),
-  test("contains", "string string", "contains($1, $2)", { coerce: rejectBytes }),
-  test("startswith", "string string", "starts_with($1, $2)", { coerce: rejectBytes }),
-  test("endswith", "string string", "ends_with($1, $2)", { coerce: rejectBytes }),
+  test("contains", "string|binary string|binary", "contains($1, $2)", { rewrite: onBytes(false) }),
+  test("startswith", "string|binary string|binary", "starts_with($1, $2)", { rewrite: onBytes(false) }),
+  test("endswith", "string|binary string|binary", "ends_with($1, $2)", { rewrite: onBytes(false) }),
+  // From the right, every second digit counts with the digit sum of its double.
+  test(
+    "luhn_check",
+    "string",
+    "CASE regexp_full_match($1, '[0-9]+') WHEN false THEN false WHEN true THEN list_sum(list_transform(string_split(reverse($1), ''), lambda d, i: strpos(CASE i % 2 WHEN 1 THEN '123456789' ELSE '516273849' END, d))) % 10 = 0 END",
+  ),
 ];
 
 /** Returns the position of a part from 1, or 0 if there is none. An empty part is at 1, and a start of NULL finds nothing. */

@@ -64,6 +64,11 @@ export const windowFunctions: readonly FunctionEntry[] = [
   rank("ntile", ["int", intType, "(ntile($1)$over)::INTEGER"]),
   rank("percent_rank", ["", doubleType, "percent_rank()$over"]),
   rank("cume_dist", ["", doubleType, "cume_dist()$over"]),
+  defineFunction("nth_smallest", ["any long", "first", "nth_value($1, $2 ORDER BY $1 NULLS LAST)$over"], {
+    kind: "window",
+    nulls: "always",
+    visibility: "internal",
+  }),
   ...reading("lag", "any int? any?", withDefault),
   ...reading("lead", "any int? any?", withDefault),
   ...reading("nth_value", "any int", checkPosition),

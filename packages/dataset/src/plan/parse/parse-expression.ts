@@ -2,17 +2,19 @@ import { isStackOverflow } from "../../base/too-deep.ts";
 import type { CaseBranch, Expression } from "../expression.ts";
 import { parseCall, parseCastType, parsePath } from "./parse-call.ts";
 import { elementsOfParameter, parseLiteral, parseNumber, parseParameter } from "./parse-literal.ts";
+import { parseQuery } from "./parse-query.ts";
 import { label, labelOfList, literal, Parser, type ParserOptions } from "./parser.ts";
 
-/** The rules for expressions. */
-export const expressionGrammar: ParserOptions["grammar"] = {
+/** The rules that refer to each other. */
+export const grammar: ParserOptions["grammar"] = {
   expression: (parser) => parseLogic(parser, "or"),
   value: (parser) => parseBinary(parser, 0),
+  query: parseQuery,
 };
 
 /** Reads the argument of `expr()`: an expression in Spark SQL, with an optional alias. */
 export function parseExpression(sql: string): Expression {
-  const parser = new Parser(sql, { grammar: expressionGrammar, doublesQuotes: true });
+  const parser = new Parser(sql, { grammar, doublesQuotes: true, isExpression: true });
   try {
     const input = parser.sees("*") ? parseStarOnly(parser) : parser.expression();
     const hasAlias = parser.take("as") || parser.isName();
@@ -127,10 +129,9 @@ function parseMembership(parser: Parser, left: Expression, isNot: boolean): Expr
   }
   if (!parser.take("in")) return undefined;
   if (parser.startsQuery(1)) {
-    const query = parser.parenthesized(() => parser.query());
     const values = left.kind === "call" && left.name === "struct" ? left.args : [left];
     const shown = label`(${left} IN (listquery()))`;
-    return signed(parser.written({ kind: "sqlSubquery", mode: "in", query, values }, at, shown));
+    return signed(parser.written(parser.subquery("in", values), at, shown));
   }
   const list =
     elementsOfParameter(parseParameter(parser)) ??
@@ -247,8 +248,7 @@ function parsePrimary(parser: Parser): Expression {
   if (parser.take("case")) return parseCase(parser, at);
   if (parser.sees("exists", "(") && parser.startsQuery(2)) {
     parser.advance();
-    const query = parser.parenthesized(() => parser.query());
-    return parser.written({ kind: "sqlSubquery", mode: "exists", query, values: [] }, at, ["exists()"]);
+    return parser.written(parser.subquery("exists"), at, ["exists()"]);
   }
   const isClause = reserved.has(text) || (parser.isAt(1, "by") && (text === "group" || text === "order"));
   if (!parser.isName() || (kind === "word" && parser.isStatement && isClause)) throw parser.expected("an expression");
@@ -271,8 +271,7 @@ function parsePrimary(parser: Parser): Expression {
 function parseParenthesized(parser: Parser): Expression {
   const { at } = parser.next;
   if (parser.startsQuery(1)) {
-    const query = parser.parenthesized(() => parser.query());
-    return parser.written({ kind: "sqlSubquery", mode: "scalar", query, values: [] }, at, ["scalarsubquery()"]);
+    return parser.written(parser.subquery("scalar"), at, ["scalarsubquery()"]);
   }
   const items = parser.parenthesized(() =>
     parser.list((): Expression => {

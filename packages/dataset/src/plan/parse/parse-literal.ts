@@ -117,7 +117,7 @@ export function plainDecimal(text: string): string | undefined {
   return scale <= 0 ? padded : `${padded.slice(0, -scale)}.${padded.slice(-scale)}`;
 }
 
-function javaNumberText(value: number): string {
+export function javaNumberText(value: number): string {
   const isPlain = value === 0 || (Math.abs(value) >= 1e-3 && Math.abs(value) < 1e7);
   const [mantissa = "", exponent] = (isPlain ? String(value) : value.toExponential()).split("e");
   return `${mantissa}${mantissa.includes(".") ? "" : ".0"}${exponent === undefined ? "" : `E${Number(exponent)}`}`;

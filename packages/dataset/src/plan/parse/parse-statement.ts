@@ -1,7 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { suggest } from "../nearest-names.ts";
-import { expressionGrammar } from "./parse-expression.ts";
-import { parseQuery } from "./parse-query.ts";
+import { grammar } from "./parse-expression.ts";
 import { addInput, parseSource } from "./parse-relation.ts";
 import { Parser, sqlLengthMax, type ParserOptions } from "./parser.ts";
 import { selectAll, type Query, type Statement } from "./syntax-tree.ts";
@@ -14,7 +13,7 @@ export function createStatementParser(sql: string, options: Omit<ParserOptions, 
       `a statement must have at most ${sqlLengthMax} characters, got ${sql.length}; pass long lists of values as frames`,
     );
   }
-  return new Parser(sql, { ...options, grammar: { ...expressionGrammar, query: parseQuery } });
+  return new Parser(sql, { ...options, grammar });
 }
 
 /** Reads the whole text as one statement. Afterwards `parser.inputs` lists the relations that it reads. */

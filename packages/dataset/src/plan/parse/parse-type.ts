@@ -1,4 +1,4 @@
-import { arrayOf, intervalUnits, mapOf, unitsOf, type DataType } from "../data-type.ts";
+import { arrayOf, intervalUnits, isVariant, mapOf, unitsOf, variantType, type DataType } from "../data-type.ts";
 import { isOfMonths, unitsText } from "./parse-interval.ts";
 
 /** Spark's names of types. */
@@ -16,6 +16,7 @@ const simple: Readonly<Record<string, DataType>> = {
   real: { kind: "float" },
   double: { kind: "double" },
   string: { kind: "string" },
+  variant: variantType,
   binary: { kind: "binary" },
   date: { kind: "date" },
   timestamp: { kind: "timestamp" },
@@ -98,7 +99,7 @@ export function sparkTypeText(type: DataType): string {
     case "struct":
       return `struct<${type.fields.map((field) => `${field.name}:${sparkTypeText(field.type)}`).join(",")}>`;
     default:
-      return type.kind;
+      return isVariant(type) ? "variant" : type.kind;
   }
 }
 

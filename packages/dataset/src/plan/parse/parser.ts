@@ -24,10 +24,11 @@ export interface ParserOptions extends TokenOptions {
     readonly expression: (parser: Parser) => Expression;
     /** An expression without comparisons and logic. */
     readonly value: (parser: Parser) => Expression;
-    /** undefined: the text is the argument of `expr()`. */
-    readonly query?: (parser: Parser) => Query;
+    readonly query: (parser: Parser) => Query;
   };
   readonly bindings?: SqlBindings;
+  /** True for the argument of `expr()`. */
+  readonly isExpression?: true;
 }
 
 /** `OVER name`. The `WINDOW` clause comes later in the text, and fills `spec`. */
@@ -39,8 +40,8 @@ export interface WindowReference {
 
 /** The state that all rules of the grammar share. */
 export class Parser extends TokenCursor {
-  /** False for `expr()`, whose columns keep the names that typed columns have. */
-  readonly isStatement: boolean;
+  /** False for `expr()` outside of its subqueries. Its columns keep the names that typed columns have. */
+  isStatement: boolean;
   readonly bindings: SqlBindings | undefined;
   readonly inputs: QueryInput[] = [];
   /** Variables of the enclosing lambdas in lower case. The position of a variable gives its name in the plan. */
@@ -54,7 +55,7 @@ export class Parser extends TokenCursor {
   constructor(sql: string, options: ParserOptions) {
     super(sql, options);
     this.#grammar = options.grammar;
-    this.isStatement = options.grammar.query !== undefined;
+    this.isStatement = options.isExpression !== true;
     this.bindings = options.bindings;
   }
 
@@ -67,9 +68,16 @@ export class Parser extends TokenCursor {
   }
 
   query(): Query {
-    const { query } = this.#grammar;
-    if (query === undefined) throw this.unsupported("a subquery in expr()", "use sparkSql, or a frame as the subquery");
-    return this.nested(() => query(this));
+    return this.nested(() => this.#grammar.query(this));
+  }
+
+  /** Reads a query in parentheses that is a part of an expression. */
+  subquery(mode: "scalar" | "exists" | "in", values: readonly Expression[] = []): Expression {
+    const { isStatement, sql, inputs } = this;
+    this.isStatement = true;
+    const query = this.parenthesized(() => this.query());
+    this.isStatement = isStatement;
+    return { kind: "sqlSubquery", mode, query, values, ...(!isStatement && { source: { sql, inputs } }) };
   }
 
   /** Runs a rule that can contain itself. */

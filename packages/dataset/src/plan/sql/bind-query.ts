@@ -2,13 +2,14 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { castTo, foldConstant } from "../analyze/resolve-call.ts";
 import { widerTypeOf } from "../coercion.ts";
 import { numberedNames } from "../column-names.ts";
+import type { Schema } from "../data-type.ts";
 import type { Expression } from "../expression.ts";
 import { constantInteger } from "../functions/term.ts";
 import type { Query } from "../parse/syntax-tree.ts";
 import type { ResolvedPlan } from "../resolved-plan.ts";
 import { foldPlan, inputsOf, subqueriesOf } from "../walk-plan.ts";
 import { bindRowExpression, located } from "./bind-expression.ts";
-import { withAlias } from "./bind-relation.ts";
+import { aliasedColumns, withAlias } from "./bind-relation.ts";
 import { bindSelect } from "./bind-select.ts";
 import { depthOf, emptyScope, relationOf, type Binder } from "./query-scope.ts";
 import { columnsOf, project } from "./resolved-expressions.ts";
@@ -19,6 +20,17 @@ const operatorsMax = 10_000;
 /** Resolves the names and types of a query, and lowers it to a plan. `inputs` are the relations that the text reads. */
 export function bindStatement(query: Query, { sql, inputs }: Pick<Binder, "sql" | "inputs">): ResolvedPlan {
   return withDistinctNames(bindQuery(query, { sql, inputs, commonTables: new Map(), outer: undefined, bindQuery }));
+}
+
+/** Like {@link bindStatement}, for a subquery of `expr()`, which can name the columns of its frame. */
+export function bindSubquery(
+  query: Query,
+  { sql, inputs }: Pick<Binder, "sql" | "inputs">,
+  schema: Schema,
+): ResolvedPlan {
+  const binder: Binder = { sql, inputs, commonTables: new Map(), outer: undefined, bindQuery };
+  const columns = [...schema.map(({ name }, index) => ({ name, index })), ...aliasedColumns(schema)];
+  return bindQuery(query, { ...binder, outer: { schema, columns, binder } });
 }
 
 /** Numbers repeated names, as in `id`, `id_1`, because rows are objects. */

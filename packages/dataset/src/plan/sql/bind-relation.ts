@@ -1,6 +1,6 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { callWith, checkArity, foldConstant } from "../analyze/resolve-call.ts";
-import { longType } from "../data-type.ts";
+import { longType, type Schema } from "../data-type.ts";
 import type { Expression } from "../expression.ts";
 import { arrayOfRows } from "../functions/generators.ts";
 import { constantInteger } from "../functions/term.ts";
@@ -30,7 +30,7 @@ export function bindRelation(relation: Relation, binder: Binder): BoundRelation 
     switch (relation.kind) {
       case "input": {
         const { plan, columns } = relationOf(binder.inputs[relation.index] as ResolvedPlan, relation.name);
-        if (relation.showsAliases === true) return { plan, columns: [...columns, ...aliasedColumns(plan)] };
+        if (relation.showsAliases === true) return { plan, columns: [...columns, ...aliasedColumns(plan.schema)] };
         if (relation.isHeaderless !== true) return { plan, columns };
         return { plan, columns: columns.map((one) => ({ ...one, name: one.name.replace(/^column0*(?=\d+$)/, "_c") })) };
       }
@@ -63,7 +63,7 @@ export function bindRelation(relation: Relation, binder: Binder): BoundRelation 
   });
 }
 
-function aliasedColumns({ schema }: ResolvedPlan): readonly ScopeColumn[] {
+export function aliasedColumns(schema: Schema): readonly ScopeColumn[] {
   return schema.flatMap(({ origin }, index) =>
     origin === undefined ? [] : [{ name: origin.name, table: origin.alias, index, isHidden: true }],
   );

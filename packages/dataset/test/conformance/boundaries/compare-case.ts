@@ -17,7 +17,7 @@ export interface Difference {
 const withOneInterval = (type: string): string =>
   type.replaceAll(/interval( (year|month|day|hour|to|second))*/g, "interval");
 
-async function resultOf(build: () => DataFrame): Promise<Answer> {
+export async function resultOf(build: () => DataFrame): Promise<Answer> {
   try {
     const frame = build();
     const [schema, rows] = [await frame.schema(), await frame.collect()];

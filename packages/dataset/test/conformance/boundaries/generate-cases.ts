@@ -21,7 +21,7 @@ const numbers = [...integers, values.double, values.float, values.decimal];
 const comparable = [values.int, values.double, values.string, values.decimal, values.date, values.ints];
 
 const typesOf: Partial<Record<Accepts, readonly Values[]>> = {
-  ...{ any: comparable, same: comparable, sameNumeric: numbers, numeric: numbers, integral: integers },
+  ...{ any: comparable, same: comparable, operand: numbers, numeric: numbers, integral: integers },
   ...{ int: [values.int], long: [values.long], double: [values.double], float: [values.float] },
   ...{ string: [values.string], binary: [values.binary], boolean: [values.boolean], printed: [values.double] },
   ...{ date: [values.date], timestamp: [values.timestamp], moment: [values.date, values.timestamp] },
@@ -33,7 +33,9 @@ function formsOf({ name, params, kind }: FunctionEntry): readonly Form[] {
   const required = params.filter(({ count }) => count === "one").length;
   return Array.from({ length: params.length - required + 1 }, (_, more) => params.slice(0, required + more)).flatMap(
     (used) => {
-      const types = used.map(({ accepts }) => accepts.flatMap((one) => typesOf[one] ?? []));
+      const types = used.map(({ accepts }) =>
+        accepts.flatMap((one) => (one === "interval" && accepts.length > 1 ? [] : (typesOf[one] ?? []))),
+      );
       const over = kind === "window" ? " over (order by i)" : "";
       const call = `${name}(${used.map((_, index) => `$${columnNames[index]}`).join(", ")})${over}`;
       const variants = Math.max(1, ...types.map(({ length }) => length));

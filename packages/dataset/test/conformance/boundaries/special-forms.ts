@@ -8,13 +8,13 @@ export type Form = readonly [call: string, ...args: readonly Values[]];
 export const unrecorded: ReadonlySet<string> = new Set(
   [
     // Their results depend on chance, the clock, the files or the engine's own hash.
-    "rand randn shuffle monotonically_increasing_id input_file_name hash xxhash64 approx_count_distinct",
+    "uuid rand randn shuffle monotonically_increasing_id input_file_name hash xxhash64 approx_count_distinct",
     "current_date current_timestamp now localtimestamp",
     // Spark's SQL has no function of this name.
-    "nan_to_null assert_not_null js_call engine_call time_window session_window product jaro_winkler_similarity",
+    "nan_to_null assert_not_null time_window session_window product jaro_winkler_similarity",
     "quote try_to_date",
-    // They need grouping sets.
-    "grouping grouping_id",
+    // They need grouping sets or time windows.
+    "grouping grouping_id window_time",
   ].flatMap((names) => names.split(" ")),
 );
 
@@ -79,8 +79,18 @@ const scalars: Record<string, readonly Form[]> = {
   ...calls("unbase64", [v.strings("QUI=", "QUI", "Q", "QU\nI=", "Q=I=", "!")]),
   ...calls("base64", [v.binary], [v.strings("harbour", "x".repeat(60))]),
   ...calls("url_decode", [v.strings("a+b%20c", "%C3%A4", "%FF", "%4", "ä")]),
-  ...calls("lpad rpad", [v.string, v.count], [v.string, v.count, v.string]),
+  ...calls(
+    "lpad rpad",
+    [v.string, v.count],
+    [v.string, v.count, v.string],
+    [v.binary, v.count],
+    [v.binary, v.count, v.binary],
+  ),
   ...calls("repeat", [v.string, v.count]),
+  ...calls("substring substr", [v.string, v.int], [v.string, v.int, v.int], [v.binary, v.count, v.count]),
+  ...calls("nullifzero zeroifnull", ...numbers.map((type) => [type])),
+  ...calls("luhn_check", [v.strings("4242424242424242", "4242424242424241", "59", "5 9", "0")]),
+  ...calls("assert_true", [v.boolean]),
   ...calls("space", [v.count]),
   ...calls("chr char", [[...v.long, "65", "228", "256"]]),
   ...calls("sha2", [v.string, ["256", "0", "224", "384", "512", "1", "cast(null as int)"]]),
@@ -100,7 +110,13 @@ const scalars: Record<string, readonly Form[]> = {
   ),
   ...calls("split", [v.string, v.regex], [v.string, v.regex, v.int]),
   ...calls("concat", ...[v.string, v.binary, v.ints].map((type) => [type, type]), [v.double, v.timestamp]),
-  ...calls("concat_ws", [v.string], [v.string, v.string, v.string], [v.string, v.words, v.double]),
+  ...calls(
+    "concat_ws",
+    [v.string],
+    [v.string, v.string, v.string],
+    [v.string, v.words, v.double],
+    [v.strings("-"), v.doubles],
+  ),
   ...calls("elt", [v.int, v.string, v.string]),
   ...calls("raise_error", [v.strings("stop")]),
 };
@@ -122,12 +138,35 @@ const dates: Record<string, readonly Form[]> = {
   ),
   ...calls("from_unixtime", [epochs], [epochs, v.pattern]),
   ...calls("to_utc_timestamp from_utc_timestamp", [v.timestamp, v.zone]),
+  ...each("make_timestamp_ltz try_make_timestamp_ltz", (name) => over([v.zone], `${name}(2024, 10, 27, 2, 30, 0, $a)`)),
+  convert_timezone: [
+    ["convert_timezone($a, $b, timestamp_ntz'2024-10-27 02:30:00')", v.zone, v.zone],
+    ["convert_timezone($a, '2024-03-31 01:30:00')", v.zone],
+  ],
+  ...calls("to_timestamp_ltz", [v.moments]),
+  ...calls("make_ym_interval make_dt_interval", [v.count, v.count]),
+  extract: over([v.timestamp], "extract(doy from $a)"),
+  timestampadd: [["timestampadd(month, $a, $b)", v.count, v.timestamp]],
+  timestampdiff: [["timestampdiff(month, $a, $b)", v.timestamp, v.timestamp]],
   ...calls("make_date", [years, clock, clock]),
-  ...calls("make_timestamp make_timestamp_ntz", [years, clock, clock, clock, clock, seconds]),
+  ...calls("make_timestamp make_timestamp_ntz try_make_timestamp try_make_timestamp_ntz", [
+    years,
+    clock,
+    clock,
+    clock,
+    clock,
+    seconds,
+  ]),
   ...calls("make_interval", [], [v.int], [v.count, v.count, v.count, v.int, v.int, v.int, seconds]),
 };
 
 const paths = v.strings("$.k", "$", "$.a", "$.a[1]", "$.a[2].k", "$[0]", "$[*].k", "$['k']", "$. k", "$.a[9]", "k");
+const nestedJson = v.strings(
+  ...["[1,null]", '[1,"x"]', "[[1],3]", '[{"k":"x"},{"k":2}]', '{"k":1,"l":"x"}', "1700000000", '"03.02.2024"'].map(
+    (value) => `{"a":${value},"k":2}`,
+  ),
+);
+
 const schemas = ["k int", "k string", "k double", "k decimal(3,1)", "array<struct<k:int>>", "map<string,string>"];
 
 const collections: Record<string, readonly Form[]> = {
@@ -141,10 +180,40 @@ const collections: Record<string, readonly Form[]> = {
   ...calls("map_from_entries inline inline_outer", [v.entries]),
   ...calls("sequence", [v.count, v.count], [v.count, v.count, v.count]),
   ...calls("str_to_map", [v.strings("a:1,b", "a:1:2,,", "a:1,a:2"), v.strings(",", "[,b]"), v.strings(":")]),
-  ...calls("get_json_object", [v.json, paths]),
+  ...calls(
+    "get_json_object",
+    [v.json, paths],
+    [v.strings('{"a":{"x":1},"a":{"k":2}}', '{"a":null,"a":[3]}'), v.strings("$.a.k", "$.a")],
+  ),
   ...calls("json_array_length json_object_keys", [v.json]),
-  ...calls("to_json", [v.ints], [v.doubles], [v.words], [v.map], [v.entries], [v.nested]),
-  from_json: over([v.json], ...schemas.map((schema) => `from_json($a, '${schema}')`)),
+  to_json: [
+    ...over([v.ints, v.doubles, v.words, v.map, v.entries, v.nested], "to_json($a)"),
+    ...over([v.date], "to_json(named_struct('k', $a), map('ignoreNullFields', 'false', 'dateFormat', 'dd.MM.yyyy'))"),
+  ],
+  from_json: [
+    ...over([v.json], ...schemas.map((schema) => `from_json($a, '${schema}')`)),
+    ...over(
+      [nestedJson],
+      ...["array<int>", "array<array<int>>", "array<struct<k:int>>", "map<string,int>", "timestamp"].map(
+        (type) => `from_json($a, 'a ${type}, k int')`,
+      ),
+    ),
+    ...over(
+      [nestedJson],
+      "from_json($a, 'a array<int>', map('mode', 'FAILFAST'))",
+      "from_json($a, 'a date', map('dateFormat', 'dd.MM.yyyy'))",
+    ),
+  ],
+  json_tuple: over([nestedJson], "json_tuple($a, 'k', 'a')"),
+  struct: over([v.count], "struct($a as k)"),
+  stack: [["stack(2, $a, $b, 1)", v.count, v.double]],
+  // The fields have the names of columns, and the positions of other arguments.
+  arrays_zip: [["arrays_zip(concat($a), concat($b))", v.ints, v.words]],
+  array_sort: [
+    ...over([v.ints, v.doubles, v.words], "array_sort($a)"),
+    ...over([[...v.ints, "sequence(1, 37)"]], "array_sort($a, (x, y) -> y % 5 - x % 5)"),
+  ],
+  map_zip_with: [["map_zip_with($a, $b, (k, x, y) -> concat_ws('/', k, x, y))", v.map, v.map]],
   create_map: [["map($a, $b, 'r', 1)", v.string, v.count]],
   transform: over(
     [v.ints],
@@ -177,8 +246,17 @@ const groups: Record<string, readonly Form[]> = {
   count: [["count(*)"], ...over([v.double], "count($a)"), ["count($a, $b)", v.count, v.string]],
   count_distinct: [...over(comparable, "count(distinct $a)"), ["count(distinct $a, $b)", v.count, v.string]],
   ...each("first last", (name) => over(comparable, `${name}($a)`)),
+  ...each("first_value last_value", (name) => over(comparable, `${name}($a) over (order by i)`)),
+  any_value: over(comparable, "any_value($a)"),
+  try_avg: over([v.count, v.double], "try_avg($a)"),
+  ...each("percentile_cont percentile_disc", (name) =>
+    over(
+      [v.count],
+      ...["$a)", "$a) over ()", "$a desc) over ()"].map((key) => `${name}(0.5) within group (order by ${key}`),
+    ),
+  ),
   first_ignore_nulls: over([v.count], "first($a, true)"),
-  last_ignore_nulls: over([v.count], "last($a, true)"),
+  last_ignore_nulls: over([v.count], "last($a, true)", "last($a, true) over (order by i)"),
   collect_set: over([v.count, v.string, v.ints], "array_sort(collect_set($a))"),
   // Spark picks any of equally frequent values.
   mode: over([v.count.slice(0, 1), ["'r'", "cast(null as string)"]], "mode($a)"),
@@ -194,7 +272,33 @@ const groups: Record<string, readonly Form[]> = {
   ...each("lag lead", (name) =>
     windows(...["", ", 0", ", 2", ", -1", ", 1, 9", ", 33, 9"].map((rest) => `${name}($a${rest})`)),
   ),
-  nth_value: windows(...["1", "2", "33", "0", "-1"].map((place) => `nth_value($a, ${place})`)),
+  nth_value: windows(...["1", "2", "33", "0", "-1", "2, true"].map((place) => `nth_value($a, ${place})`)),
+};
+
+const conversions: Record<string, readonly Form[]> = {
+  ...calls("boolean tinyint smallint int bigint double decimal date timestamp binary string", [
+    v.strings("1", "2024", "x"),
+  ]),
+  ...calls("float", [v.double]),
+  ...each("to_number try_to_number", (name) => over([v.strings("12.5", "1234", "x")], `${name}($a, '99.9')`)),
+  ...each("to_char to_varchar", (name) => over([v.count], `${name}($a, 'S00')`)),
+  ...calls("to_binary try_to_binary try_url_decode", [v.strings("41", "%4")]),
+  ...calls("parse_url try_parse_url", [v.strings("https://example.org/a?b=1", ":"), v.strings("HOST", "QUERY")]),
+  from_csv: over([v.strings("1,x", "x")], "from_csv($a, 'k int, l string')"),
+  to_csv: over([v.string], "to_csv(named_struct('k', $a, 'l', 1))"),
+  schema_of_json: [[`schema_of_json('{"k":[1]}')`]],
+};
+
+const variantTypes = ["int", "string", "double", "boolean", "array<int>", "map<string,string>", "struct<k:int>"];
+const variantJson = v.strings("1.50", '"12"', "true", "1e3", "99999999999", "null", '[1,"x"]', '{"l":[],"k":1}');
+
+const variants: Record<string, readonly Form[]> = {
+  ...each("parse_json try_parse_json", (name) => over([v.json], `to_json(${name}($a))`)),
+  ...each("variant_get try_variant_get", (name) => [
+    [`to_json(${name}(try_parse_json($a), $b))`, v.json, paths],
+    ...over([variantJson], ...variantTypes.map((type) => `${name}(try_parse_json($a), '$', '${type}')`)),
+  ]),
+  is_variant_null: over([variantJson], "is_variant_null(try_parse_json($a))"),
 };
 
 /** The forms of the functions whose signature does not say enough: operators, lambdas, and arguments with a syntax. */
@@ -204,4 +308,6 @@ export const specialForms: Readonly<Record<string, readonly Form[]>> = {
   ...dates,
   ...collections,
   ...groups,
+  ...conversions,
+  ...variants,
 };

@@ -33,7 +33,13 @@ const fitting: Partial<Record<Accepts, readonly string[]>> = {
   ...{ int: integers, long: integers, integral: integers, numeric: numbers, double: numbers, string: strings },
   ...{ date: moments, timestamp: moments, moment: moments, boolean: ["yes", "true"], interval: ["span", "term"] },
   ...{ array: ["ints", "prices", "words", "pairs", "no_ints"], map: ["counts", "rates"], struct: ["pair"] },
-  ...{ binary: ["bytes"], same: numbers, operand: numbers, any: [...numbers, ...strings] },
+  ...{
+    variant: ["parse_json(digits)", "parse_json(to_json(pair))"],
+    binary: ["bytes"],
+    same: numbers,
+    operand: numbers,
+    any: [...numbers, ...strings],
+  },
 };
 
 const lambdas = ["a -> a", "a -> a > 2", "(a, b) -> b", "(a, b) -> a + b", "(a, b) -> a > b", "(a, b, c) -> b + c"];
@@ -70,6 +76,9 @@ const forms: Readonly<Record<string, string>> = {
   ...each("to_number try_to_number to_char to_varchar", "f($0, '999')"),
   ...each("to_utc_timestamp from_utc_timestamp", "f($0, 'Asia/Tokyo')"),
   ...each("from_json from_csv", "f($0, 'a int')"),
+  ...each("parse_json try_parse_json", "to_json(f($0))"),
+  ...each("variant_get try_variant_get", "f($0, '$.a', 'double')"),
+  ...{ convert_timezone: "convert_timezone('CET', 'UTC', $2)", window_time: "window_time(named_struct('end', ts))" },
   ...each("encode", "f($0, 'utf-8')"),
   ...{
     date_format: "date_format($0, 'yyyy' || 'MM HH')",

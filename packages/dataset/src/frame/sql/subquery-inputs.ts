@@ -1,0 +1,29 @@
+import { frameTooDeep, isStackOverflow } from "../../base/too-deep.ts";
+import type { Expression } from "../../plan/expression.ts";
+import type { PlanShape } from "../../plan/plan-node.ts";
+import type { FrameHost } from "../session/frame-host.ts";
+
+/** The properties of a plan node that can have expressions. */
+const holders = ["columns", "predicate", "keys", "aggregates", "pivot", "condition", "on"];
+
+/** Looks up the views and files that the subqueries of `expr()` in one plan node read. */
+export function withSubqueryInputs(shape: PlanShape, host: FrameHost): PlanShape {
+  const visit = (node: unknown, only?: readonly string[]): unknown => {
+    if (typeof node !== "object" || node === null) return node;
+    let made = node as Record<string, unknown>;
+    for (const key of only ?? Object.keys(node)) {
+      // Another frame has looked up its own inputs, and a query shares those of its expression.
+      const part = ["plan", "plans", "query", "source"].includes(key) ? made[key] : visit(made[key]);
+      if (!Object.is(part, made[key])) made = Object.assign(Array.isArray(made) ? [] : {}, made, { [key]: part });
+    }
+    const one = made as Expression;
+    if (one.kind !== "sqlSubquery" || one.source === undefined) return made;
+    const { sql, inputs } = one.source;
+    return { ...one, plans: one.plans ?? inputs.map((input) => host.planOfInput(input, sql)) };
+  };
+  try {
+    return visit(shape, holders) as PlanShape;
+  } catch (thrown) {
+    throw isStackOverflow(thrown) ? frameTooDeep(thrown) : thrown;
+  }
+}
