@@ -92,7 +92,7 @@ export interface ContextOptions extends StateOptions {
   readonly skewedRowsMin?: number;
   /** True if SQL texts may read files. By default they can read only frames and views. */
   readonly sqlReadsFiles?: boolean;
-  /** With `spark`, `sql`, `selectExpr` and `filter("…")` take Spark SQL, as `sparkSql` does. Default: `duckdb`. */
+  /** With `spark`, `sql`, `selectExpr` and `filter("…")` take Spark SQL, as `sparkSql` does. Default: `duckdb`, with a warning for each construct that has another meaning in Spark. */
   readonly sqlDialect?: SqlDialect;
   /** The tables that `table("db.sales")` and Spark SQL find besides views. Default: none. */
   readonly catalog?: TableCatalog;

@@ -1,4 +1,6 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { warningSinks, type WithWarningSinks } from "@tutti/stdx";
 
 /** Runs `work`, and returns its result with the messages of the process warnings that it caused. */
 export async function collectWarnings<T>(work: () => Promise<T>): Promise<{ result: T; warnings: string[] }> {
@@ -12,4 +14,11 @@ export async function collectWarnings<T>(work: () => Promise<T>): Promise<{ resu
   } finally {
     process.off("warning", listen);
   }
+}
+
+/** Like `collectWarnings`, but also returns the warnings that the process has emitted before. Actions of frames bypass it. */
+export async function collectRepeatedWarnings<T>(work: () => Promise<T>): Promise<{ result: T; warnings: string[] }> {
+  const warnings: string[] = [];
+  const sinks = ((globalThis as WithWarningSinks)[warningSinks] ??= new AsyncLocalStorage());
+  return { result: await sinks.run((message) => void warnings.push(message), work), warnings };
 }

@@ -13,17 +13,18 @@ import type {
 } from "../frame/session/frame-engine.ts";
 import { openSource, sourceOfScan } from "../frame/tables/source-scan.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
-import { checkDistinct } from "../plan/column-names.ts";
+import { numberedNames } from "../plan/column-names.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { explainStages } from "../plan/physical/explain-stages.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
-import type { ResolvedPlan, TextFlow, TextPlan } from "../plan/resolved-plan.ts";
+import type { ResolvedHole, ResolvedPlan, TextFlow, TextPlan } from "../plan/resolved-plan.ts";
 import type { FrameSplit } from "../rdd/frame-split.ts";
 import type { EngineConnection } from "./connection/engine-connection.ts";
 import { lendJsFunctions } from "./connection/js-plan-functions.ts";
 import { checkSqlText } from "./connection/sql-text.ts";
-import { stableParts } from "./connection/stable-dialect.ts";
 import { flowOfText } from "./connection/text-flow.ts";
+import { sparkDifferencesOf } from "./dialect/spark-differences.ts";
+import { stableParts } from "./dialect/stable-dialect.ts";
 import { openContextConnections, type ContextConnections } from "./run/context-connections.ts";
 import { createHost } from "./run/create-host.ts";
 import { openLeaves, scansIn } from "./run/open-leaves.ts";
@@ -87,7 +88,15 @@ export class DuckDbEngine implements FrameEngine {
   }
 
   partsOf(text: TextPlan, signal: AbortSignal | undefined): Promise<readonly string[]> {
-    return this.#host.withConnection((connection) => stableParts(text, connection), signal);
+    return this.#host.withConnection((connection) => {
+      const compileValue = (hole: ResolvedHole): Promise<string> =>
+        this.#compileText({ ...text, parts: ["", ""], holes: [hole], views: [] }, connection);
+      return stableParts(text, { connection, compileValue });
+    }, signal);
+  }
+
+  sparkDifferencesOf(text: TextPlan, written: string, signal: AbortSignal): Promise<readonly string[]> {
+    return this.#host.withConnection((connection) => sparkDifferencesOf(text, written, connection), signal);
   }
 
   flowOf(text: TextPlan, streams: readonly number[]): Promise<TextFlow> {
@@ -204,10 +213,19 @@ export class DuckDbEngine implements FrameEngine {
   async #describe(plan: TextPlan, connection: EngineConnection): Promise<Schema> {
     await checkSqlText(plan, { connection, readsFiles: this.#sqlReadsFiles });
     lendJsFunctions(plan, connection);
-    const leaves = await openLeaves(plan, { connection, find: this.#host.find });
-    const columns = await connection.columns(compileSqlText(plan, leaves));
-    const schema = columns.map(({ name, type }) => ({ name, type: fromEngineType(type), nullable: true }));
-    checkDistinct(schema.map(({ name }) => name));
-    return schema;
+    const columns = await connection.columns(await this.#compileText(plan, connection));
+    const names = numberedNames(
+      columns.map(({ name }) => name),
+      { ignoresCase: true },
+    );
+    return columns.map(({ name, type }, index) => ({
+      name: names[index] ?? name,
+      type: fromEngineType(type),
+      nullable: true,
+    }));
+  }
+
+  async #compileText(plan: TextPlan, connection: EngineConnection): Promise<string> {
+    return compileSqlText(plan, await openLeaves(plan, { connection, find: this.#host.find }));
   }
 }

@@ -35,6 +35,8 @@ import { crossJoinOptions, joinCondition, joinOptions } from "./join-arguments.t
 import { readsStream } from "./session/stream-batches.ts";
 import { callWith, checkTexts, itemExpression, namedColumns } from "./frame-arguments.ts";
 import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNames } from "./frame-options.ts";
+import { sparkReadings } from "./sql/default-dialect.ts";
+import { withClosedComment } from "./sql/engine-tokens.ts";
 import { sparkFilter, sparkSelect } from "./sql/spark-sql-clauses.ts";
 
 const dayMs = 86_400_000;
@@ -66,15 +68,16 @@ class FrameHandle extends FrameActions implements Methods {
   selectExpr(...expressions: readonly string[]): FrameHandle {
     checkTexts("selectExpr", expressions);
     const { host } = this.session;
-    if (host.sqlDialect === "spark") return this.derive(sparkSelect(host, this.plan, expressions));
-    return this.#sql([`SELECT ${expressions.join(", ")} FROM `, ""]);
+    const parts = [`SELECT ${expressions.map(withClosedComment).join(", ")} FROM `, ""];
+    return this.#sql(parts, () => sparkSelect(host, this.plan, expressions));
   }
 
   filter(condition: unknown): FrameHandle {
     const { host } = this.session;
-    if (typeof condition === "string" && host.sqlDialect === "spark")
-      return this.derive(sparkFilter(host, this.plan, condition));
-    if (typeof condition === "string") return this.#sql(["SELECT * FROM ", ` WHERE ${condition}`], { isFilter: true });
+    if (typeof condition === "string") {
+      const parts = ["SELECT * FROM ", ` WHERE ${condition}`];
+      return this.#sql(parts, () => sparkFilter(host, this.plan, condition), { isFilter: true });
+    }
     const predicate = callWith(condition);
     if (typeof condition === "function" && !isColumn(predicate)) {
       throw new DatasetError(
@@ -89,7 +92,9 @@ class FrameHandle extends FrameActions implements Methods {
     return this.filter(condition);
   }
 
-  #sql(parts: readonly string[], kind: { readonly isFilter?: true } = {}): FrameHandle {
+  #sql(parts: readonly string[], readAsSpark: () => PlanShape, kind: { readonly isFilter?: true } = {}): FrameHandle {
+    if (this.session.host.sqlDialect === "spark") return this.derive(readAsSpark());
+    sparkReadings.set(parts, readAsSpark);
     const holes = [{ kind: "frame", plan: this.plan, label: "frame" }] as const;
     return this.derive({ kind: "sql", parts, holes, views: [], isNarrow: true, ...kind });
   }

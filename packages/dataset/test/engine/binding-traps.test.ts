@@ -104,10 +104,8 @@ test("mode picks the most frequent value, also in a pivot and a window", async (
   ).toEqual([{ x: 3 }]);
 });
 
-test("names that differ in case alone are ambiguous, and never the first of them", async () => {
-  await expect(tutti.sql`select 1 as a, 2 as "A"`.select(col("a")).collect()).rejects.toThrow(
-    /\[(ambiguous|duplicate)-column\]/,
-  );
+test("names that differ in case alone are numbered, so that each column keeps its value", async () => {
+  expect(await tutti.sql`select 1 as a, 2 as "A"`.select(col("a"), col("A_1")).collect()).toEqual([{ a: 1, A_1: 2 }]);
 });
 
 test("a function over a dictionary-encoded column never receives NULL", async () => {

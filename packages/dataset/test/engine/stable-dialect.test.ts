@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "vitest";
 import { createContext } from "../../src/index.ts";
 
-const tutti = createContext();
+const tutti = createContext({ sqlDialect: "duckdb" });
 afterAll(() => tutti.close());
 
 // The results are those of DuckDB 1.5.
@@ -63,4 +63,32 @@ test.each([
   await expect(tutti.sql(`with w as (${statement}) select 1`, {}).collect()).rejects.toThrow(
     /\[invalid-argument\].*read-only query/,
   );
+});
+
+test("no cast of a column or an inserted value drops PM", async () => {
+  const text = "2026-03-02 03:04:05 PM";
+  const frame = tutti.createDataFrame([{ text }]);
+  const local = frame.selectExpr("timestamp '2026-03-02 10:00:00' as t");
+  for (const query of [
+    frame.selectExpr("max(text)::timestamp"),
+    tutti.sql`select ${text}::timestamp`,
+    local.filter(`t > '${text}'`),
+    tutti.sql`select l.t from ${local} l where t = ${text}`,
+  ])
+    await expect(query.collect()).rejects.toThrow(/\[invalid-cast\].*use strptime/);
+});
+
+test("a rewritten expression keeps its generated name, also in a subquery and with an inserted value", async () => {
+  expect(await tutti.sql`select "stddev(x)" from (select stddev(x) from unnest([1e0, 3, 5]) t(x))`.first()).toEqual({
+    "stddev(x)": 2,
+  });
+  const [value, list] = await tutti.sql`select ${"a"}, apply([1], x -> ${"a"})`.schema();
+  expect(list?.name).toBe(`apply(list_value(1), (x -> ${value?.name}))`);
+});
+
+test("a standard deviation that overflows is an error, and that of NaN is NaN", async () => {
+  const of = (x: number) => tutti.createDataFrame([{ x }, { x: 1 }]);
+  await expect(of(1e300).selectExpr("stddev(x)").first()).rejects.toThrow("[overflow]");
+  await expect(tutti.sql`select stddev(x * ${2}) from ${of(1e300)}`.first()).rejects.toThrow("[overflow]");
+  expect(await of(Number.NaN).selectExpr("stddev(x) as v").first()).toEqual({ v: Number.NaN });
 });

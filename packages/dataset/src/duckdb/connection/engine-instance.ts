@@ -7,6 +7,8 @@ import { contextClosed } from "../../base/aborted.ts";
 import { reserveDirectory, sweepOnce, type ReservedDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
+import { dialectSettings } from "../dialect/stable-dialect.ts";
+import { temporalCastMacros } from "../dialect/temporal-casts.ts";
 import { macros } from "../functions/macros.ts";
 import { stableMathMacros } from "../functions/stable-math.ts";
 import type { EngineLimits, TaskOptions } from "../stages/engine-options.ts";
@@ -14,7 +16,6 @@ import { keepByteOrderMarks } from "../values/keep-byte-order-marks.ts";
 import { EngineConnection } from "./engine-connection.ts";
 import { fromEngine } from "./engine-error.ts";
 import { JsRegistry } from "./js-registry.ts";
-import { dialectSettings } from "./stable-dialect.ts";
 
 export interface ConnectOptions extends Partial<TaskOptions> {
   /** Aborting ends the statement in flight, and rejects later ones. */
@@ -83,7 +84,11 @@ class EngineInstance {
       autoload_known_extensions: "false",
     });
     const native = await database.connect();
-    (await native.run(["SET GLOBAL TimeZone = 'UTC'", ...macros, ...stableMathMacros].join(";\n"))).closeSync();
+    (
+      await native.run(
+        ["SET GLOBAL TimeZone = 'UTC'", ...macros, ...stableMathMacros, ...temporalCastMacros].join(";\n"),
+      )
+    ).closeSync();
     return { database, registry: new JsRegistry(native) };
   }
 }

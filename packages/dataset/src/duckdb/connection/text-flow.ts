@@ -1,7 +1,7 @@
 import type { TextFlow, TextPlan } from "../../plan/resolved-plan.ts";
 import { inputsOf } from "../../plan/walk-plan.ts";
 import type { EngineConnection } from "./engine-connection.ts";
-import { nodesBelow, parseSql, placeholdersOf, type SyntaxNode } from "./sql-syntax.ts";
+import { childOf, childrenOf, lower, nodesBelow, parseSql, placeholdersOf, type SyntaxNode } from "./sql-syntax.ts";
 
 type Copy = NonNullable<TextFlow["copies"][number]>;
 
@@ -195,16 +195,4 @@ function together(relations: readonly Relation[]): Relation {
 /** A list of aliases renames by position, which is not tracked. */
 function renamed(relation: Relation, aliases: unknown): Relation {
   return Array.isArray(aliases) && aliases.length > 0 ? { ...relation, copies: [] } : relation;
-}
-
-function childOf(node: SyntaxNode | undefined, name: string): SyntaxNode {
-  return (node?.[name] ?? {}) as SyntaxNode;
-}
-
-function childrenOf(node: SyntaxNode, name: string): readonly SyntaxNode[] {
-  return (node[name] ?? []) as readonly SyntaxNode[];
-}
-
-function lower(name: unknown): string {
-  return typeof name === "string" ? name.toLowerCase() : "";
 }

@@ -1,13 +1,17 @@
-// Keeps the meaning of users' SQL text across releases of the engine: by settings, or else by small insertions into the text.
-// DuckDB deprecates some of the settings, so check each upgrade with `test/engine/stable-dialect.test.ts`.
+// Keeps the meaning of users' SQL text across releases of the engine: by settings, or else by small rewrites of the text.
+// DuckDB deprecates some of the settings, so check each upgrade with `test/engine/stable-dialect.test.ts` and
+// `recorded-texts.nightly.test.ts`.
 import type { TextPlan } from "../../plan/resolved-plan.ts";
-import type { EngineConnection } from "./engine-connection.ts";
-import { parseSql, placeholdersOf, tableFunctionName, withPlaceholders, type SyntaxNode } from "./sql-syntax.ts";
+import { childOf, childrenOf, parseSql, tableFunctionName, type SyntaxNode } from "../connection/sql-syntax.ts";
+import { arrowLambdaOf } from "./arrow-lambdas.ts";
+import { generatedNamesOf, type NamingTools } from "./generated-names.ts";
+import { OperandTypes } from "./operand-types.ts";
+import { insertion, ParsedQuery, type Rewrite } from "./parsed-query.ts";
+import { temporalCastsOf } from "./temporal-casts.ts";
+import { varianceGuardOf } from "./variance-overflow.ts";
 
 /** Settings of each instance of the engine. */
 export const dialectSettings: Readonly<Record<string, string>> = {
-  // `x -> x + 1` is a lambda.
-  lambda_syntax: "enable_single_arrow",
   // `5 % 0` and `5 // 0` are NULL.
   error_on_division_by_zero: "false",
   // `'abc' ~ 'b'` is false, because the pattern must match the whole string.
@@ -19,74 +23,53 @@ export const dialectSettings: Readonly<Record<string, string>> = {
 /** Table functions with a single column, which the engine would name after the table's alias. */
 const singleColumnFunctions: ReadonlySet<string> = new Set(["range", "generate_series", "unnest"]);
 
-/** Texts without these words need no insertion, and so are not parsed. */
-const affectedWords = /\b(range|generate_series|unnest|true|false|2147483648)\b/i;
-
-interface Insertion {
-  /** Position in the UTF-8 bytes of the whole text. */
-  readonly offset: number;
-  readonly text: string;
-}
-
-/** Returns the parts of an SQL text with the insertions that keep its meaning. */
-export async function stableParts(
-  { parts, holes }: TextPlan,
-  connection: EngineConnection,
-): Promise<readonly string[]> {
-  if (!parts.some((part) => affectedWords.test(part))) return parts;
-  const placeholders = placeholdersOf(holes);
-  const bytes = Buffer.from(withPlaceholders({ parts, holes }));
-  const nodes = await parseSql({ parts, holes }, connection);
-  const found = nodes.flatMap((node) => [...columnAliasOf(node, bytes), ...sortCastsOf(node), ...integerCastOf(node)]);
-  // The parser copies some nodes, for example a named window.
-  const insertions = [...new Map(found.map(({ offset, text }) => [offset, text]))].toSorted(([a], [b]) => a - b);
-  let start = 0;
-  return parts.map((part, index) => {
-    const end = start + Buffer.byteLength(part);
-    let changed = "";
-    for (const [offset, text] of insertions.filter(([at]) => at > start && at <= end)) {
-      changed += bytes.toString("utf8", start, offset) + text;
-      start = offset;
-    }
-    changed += bytes.toString("utf8", start, end);
-    start = end + (placeholders[index]?.length ?? 0);
-    return changed;
+/** Returns the parts of an SQL text with the rewrites that keep its meaning. */
+export async function stableParts(text: TextPlan, tools: NamingTools): Promise<readonly string[]> {
+  const query = new ParsedQuery(text, await parseSql(text, tools.connection));
+  const types = new OperandTypes(query);
+  const renamed = new Set<SyntaxNode>();
+  const rewrites = query.nodes.flatMap((node) => {
+    if (node["type"] === undefined) return [];
+    const found = [arrowLambdaOf, temporalCastsOf, varianceGuardOf].flatMap((rule) => rule(node, query, types));
+    if (found.length > 0) renamed.add(node);
+    return [...found, ...[columnAliasOf, sortCastsOf, integerCastOf].flatMap((rule) => rule(node, query))];
   });
+  if (rewrites.length === 0) return text.parts;
+  return query.partsWith([...(await generatedNamesOf(query, renamed, tools)), ...rewrites]);
 }
 
 /** `FROM range(3) t` has the column `range`, not `t`, so it becomes `FROM range(3) t(range)`. */
-function columnAliasOf(node: SyntaxNode, bytes: Buffer): readonly Insertion[] {
+function columnAliasOf(node: SyntaxNode, query: ParsedQuery): readonly Rewrite[] {
   const { type, alias, column_name_alias: columns } = node;
   if (type !== "TABLE_FUNCTION" || !alias || (Array.isArray(columns) && columns.length > 0)) return [];
   const name = tableFunctionName(node);
-  if (!singleColumnFunctions.has(name)) return [];
-  const start = Number(node["query_location"]);
-  const located = bytes.toString("utf8", start, endOf(node));
+  const span = query.spanOf(node);
+  if (!singleColumnFunctions.has(name) || span === undefined) return [];
+  const located = query.sql.slice(span.start, span.end);
   const table = node["sample"] ? located.replace(/\s*\b(tablesample|using\s+sample)\b(?!.*\1).*$/is, "") : located;
-  const end = start + Buffer.byteLength(table);
+  const end = span.start + table.length;
   const [prefix] = /^(?:"(?:[^"]|"")*"\s*|[^:("]+):/.exec(table) ?? [];
-  if (prefix === undefined) return [{ offset: end, text: `("${name}")` }];
+  if (prefix === undefined) return [insertion(end, `("${name}")`)];
   // An alias in front, as in `t: range(3)`, takes no list of columns.
-  return [
-    { offset: start + Buffer.byteLength(prefix), text: " (FROM " },
-    { offset: end, text: ")" },
-  ];
+  return [insertion(span.start + prefix.length, " (FROM "), insertion(end, ")")];
 }
 
 /** `ORDER BY true` is valid. The engine rejects the literal, but not a cast of it. */
-function sortCastsOf(node: SyntaxNode): readonly Insertion[] {
+function sortCastsOf(node: SyntaxNode, query: ParsedQuery): readonly Rewrite[] {
   if (node["type"] !== "ORDER_MODIFIER") return [];
-  return (node["orders"] as readonly { readonly expression: SyntaxNode }[])
-    .filter(({ expression }) => (expression["literal"] as SyntaxNode | undefined)?.["kind"] === "BOOLEAN")
-    .map(({ expression }) => ({ offset: endOf(expression), text: "::BOOLEAN" }));
+  return childrenOf(node, "orders")
+    .map((order) => childOf(order, "expression"))
+    .filter((key) => childOf(key, "literal")["kind"] === "BOOLEAN")
+    .flatMap((key) => castOf(key, "BOOLEAN", query));
 }
 
 /** `-2147483648` is a BIGINT, as its digits are, so that subtracting from it does not overflow. */
-function integerCastOf(node: SyntaxNode): readonly Insertion[] {
+function integerCastOf(node: SyntaxNode, query: ParsedQuery): readonly Rewrite[] {
   const { kind, text } = (node["literal"] as SyntaxNode | undefined) ?? {};
-  return kind === "INTEGER" && text === "-2147483648" ? [{ offset: endOf(node), text: "::BIGINT" }] : [];
+  return kind === "INTEGER" && text === "-2147483648" ? castOf(node, "BIGINT", query) : [];
 }
 
-function endOf(node: SyntaxNode): number {
-  return Number(node["query_location"]) + Number(node["query_location_length"]);
+function castOf(literal: SyntaxNode, type: string, query: ParsedQuery): readonly Rewrite[] {
+  const span = query.spanOf(literal);
+  return span === undefined ? [] : [insertion(span.end, `::${type}`)];
 }

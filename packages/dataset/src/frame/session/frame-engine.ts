@@ -114,6 +114,11 @@ export interface FrameEngine {
   readonly forgetFiles?: (scan: ScanNode) => void;
   /** Returns the parts of a text as the engine must run them. Default: unchanged. */
   readonly partsOf?: (text: TextPlan, signal: AbortSignal) => Promise<readonly string[]>;
+  /**
+   * Describes the constructs of a text that have another meaning in Spark SQL. `written` is the text as the user wrote it.
+   * undefined: the engine's SQL is Spark's.
+   */
+  readonly sparkDifferencesOf?: (text: TextPlan, written: string, signal: AbortSignal) => Promise<readonly string[]>;
   /** Parses a text, and finds out how it uses the inputs that are streams. undefined: the engine does not run streams. */
   readonly flowOf?: (text: TextPlan, streams: readonly number[]) => Promise<TextFlow>;
   readonly run: (plan: ResolvedPlan, run: QueryRun) => AsyncGenerator<ColumnBatch>;

@@ -35,7 +35,8 @@ export interface FrameHost {
   readonly checkOpen: () => void;
   readonly newKey: () => string;
   readonly views: Map<string, View>;
-  readonly sqlDialect: SqlDialect;
+  /** undefined: `duckdb`, with warnings for constructs that have another meaning in Spark. */
+  readonly sqlDialect: SqlDialect | undefined;
   /** Returns the plan of a relation that a text in Spark SQL names. */
   readonly planOfInput: (input: QueryInput, sql: string) => PlanNode;
   readonly toRdd: (rows: readonly unknown[]) => Rdd<unknown>;

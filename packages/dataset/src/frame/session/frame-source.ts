@@ -12,6 +12,7 @@ import { createFrameSession, type FrameSession } from "./frame-session.ts";
 import type { FrameHost, SqlDialect } from "./frame-host.ts";
 import { createFrameReader, type FrameReader } from "../io/frame-reader.ts";
 import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import { sparkReadings } from "../sql/default-dialect.ts";
 import { withHoles, type SqlText } from "../sql/sql-holes.ts";
 import { sqlParts } from "../sql/sql-parameters.ts";
 import type { RowOf } from "../columns/column-types.ts";
@@ -119,7 +120,7 @@ export interface Frames {
 }
 
 /** Creates the frames of one context. */
-export function createFrameSource({ openEngine, sqlDialect = "duckdb", sqlAccess, ...parts }: SourceParts): Frames {
+export function createFrameSource({ openEngine, sqlDialect, sqlAccess, ...parts }: SourceParts): Frames {
   const views: FrameHost["views"] = new Map();
   let loading: Promise<FrameEngine> | undefined;
   const engine = async (): Promise<FrameEngine> => {
@@ -185,7 +186,7 @@ export function createFrameSource({ openEngine, sqlDialect = "duckdb", sqlAccess
       sqlDialect === "spark"
         ? sparkSql
         : <F>(texts: unknown, ...holes: readonly unknown[]): F =>
-            createFrame<F>(session, sqlNode(session, sqlTextOf(texts, holes))),
+            createFrame<F>(session, sqlNode(session, texts, holes)),
   };
   return {
     source,
@@ -232,13 +233,22 @@ function sqlTextOf(texts: unknown, given: readonly unknown[]): SqlText {
   return { parts: texts as readonly string[], holes: given };
 }
 
-function sqlNode(session: FrameSession, given: SqlText): PlanNode {
-  const { parts, holes } = withHoles(given);
+function sqlNode(session: FrameSession, texts: unknown, given: readonly unknown[]): PlanNode {
+  const { parts, holes } = withHoles(sqlTextOf(texts, given));
+  sparkReadings.set(parts, () => {
+    const { sql, statement, inputs } = parseSparkSql(texts, given);
+    if (!("query" in statement)) return undefined;
+    return {
+      kind: "sparkSql",
+      sql,
+      query: statement.query,
+      inputs: inputs.map((input) => session.host.planOfInput(input, sql)),
+    };
+  });
   const text = parts.join(" ").toLowerCase();
   return session.node({
     kind: "sql",
-    // The text becomes a subquery, which cannot end with a semicolon.
-    parts: parts.map((part, index) => (index === holes.length ? part.replace(/;[\s;]*$/, "") : part)),
+    parts,
     holes,
     // Views whose name occurs in the text. The engine uses those that the query really reads.
     views: [...session.host.views.values()]

@@ -23,6 +23,8 @@ import { pivotValuesPlan } from "../groups/pivot-values.ts";
 import { withOwnScan, withWholeScans, type ScanConditions } from "../io/scan-schemas.ts";
 import { withColumnNames } from "../sql/aliases-in-text.ts";
 import { withSubqueryInputs } from "../sql/subquery-inputs.ts";
+import { sparkReadings, warnOfDialect, withDialectHint } from "../sql/default-dialect.ts";
+import { withoutTerminator } from "../sql/engine-tokens.ts";
 import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
 import type { FrameHost } from "./frame-host.ts";
 import { untilAborted } from "./query-signal.ts";
@@ -89,11 +91,19 @@ export function createPlanAnalysis(host: FrameHost, { spools, closing, readValue
   const pivotValuesIn = (query: PlanNode, signal: AbortSignal): Promise<readonly LiteralValue[]> =>
     readValues(optimize(analyzePlan(query, environment)), signal);
 
-  /** Returns the parts of a text. In a `filter` or a `selectExpr` they can name columns by the aliases of frames. */
-  const withoutAliases = ({ parts, holes: [input], isNarrow }: SqlNode, engine: FrameEngine): readonly string[] => {
+  /**
+   * Returns the parts of a text as a subquery, which cannot end with a semicolon. In a `filter` or a `selectExpr` they can name columns
+   * by the aliases of frames.
+   */
+  const subqueryParts = (
+    { parts: given, holes: [input], isNarrow }: SqlNode,
+    engine: FrameEngine,
+  ): readonly string[] => {
+    const nameQuote = engine.nameQuote ?? '"';
+    const parts = given.with(-1, withoutTerminator(given.at(-1) ?? "", nameQuote));
     if (isNarrow !== true || input?.kind !== "frame") return parts;
     const { schema } = analyzePlan(input.plan, environment);
-    return parts.map((part) => withColumnNames(part, schema, engine.nameQuote ?? '"'));
+    return parts.map((part) => withColumnNames(part, schema, nameQuote));
   };
 
   /** Adds the leaves whose columns it infers to `inferred`. */
@@ -114,17 +124,30 @@ export function createPlanAnalysis(host: FrameHost, { spools, closing, readValue
         if (pivotValues.has(leaf)) continue;
         pivotValues.set(leaf, await pivotValuesIn(pivotValuesPlan(leaf), signal));
       } else if (leaf.kind === "sql") {
-        const valuesOf = async (query: PlanNode): Promise<readonly LiteralValue[]> => {
-          await look(query, signal, inferred);
-          return await pivotValuesIn(query, signal);
-        };
-        const named = { ...leaf, parts: withoutAliases(leaf, engine) };
-        const listed = engine.partsOf === undefined ? named.parts : await withPivotLists(named, valuesOf);
-        const text = analyzeSqlText({ ...leaf, parts: listed }, environment);
-        const parts = (await engine.partsOf?.(text, signal)) ?? text.parts;
-        sqlParts.set(leaf, parts);
-        schemas.set(leaf, await engine.schemaOf({ ...text, parts }, { signal, local: columnsIn(text) }));
+        await lookAtText(leaf, signal, inferred);
       }
+    }
+  };
+
+  const lookAtText = async (leaf: SqlNode, signal: AbortSignal, inferred: PlanNode[]): Promise<void> => {
+    const engine = await host.engine();
+    const isOpen = host.sqlDialect === undefined && engine.sparkDifferencesOf !== undefined;
+    const readAsSpark = isOpen ? sparkReadings.get(leaf.parts) : undefined;
+    const valuesOf = async (query: PlanNode): Promise<readonly LiteralValue[]> => {
+      await look(query, signal, inferred);
+      return await pivotValuesIn(query, signal);
+    };
+    try {
+      const named = { ...leaf, parts: subqueryParts(leaf, engine) };
+      const listed = engine.partsOf === undefined ? named.parts : await withPivotLists(named, valuesOf);
+      const text = analyzeSqlText({ ...leaf, parts: listed }, environment);
+      const parts = (await engine.partsOf?.(text, signal)) ?? text.parts;
+      sqlParts.set(leaf, parts);
+      schemas.set(leaf, await engine.schemaOf({ ...text, parts }, { signal, local: columnsIn(text) }));
+      if (readAsSpark !== undefined)
+        (await engine.sparkDifferencesOf?.(text, leaf.parts.join(" "), signal))?.forEach(warnOfDialect);
+    } catch (thrown) {
+      throw readAsSpark === undefined ? thrown : withDialectHint(thrown, readAsSpark, environment);
     }
   };
 
