@@ -12,7 +12,7 @@ const tolerated: readonly (readonly [reason: string, names: RegExp, label: RegEx
     /^(ceil|ceiling|floor|multiply|remainder|acosh|asinh|pow|power|atan2|sign|substr|substring|overlay)$/,
     /NaN|Infinity|\de[-+]?\d\d|-0\.0|214748364/,
   ],
-  ["special rules of Unicode", /^(upper|ucase|lower|trim|reverse)$/, /[^ -~]|\\u/],
+  ["special rules of Unicode", /^(upper|ucase|lower|l?trim|reverse)$/, /[^ -~]|\\u/],
   ["more digits of a decimal quotient", /^divide$/, /\d\.\d|decimal/],
   ["the zero in front of a decimal without integer digits", /^(cast as string|concat)$/, /\b0\.\d/],
   ["the order of NULL in arrays", /^(lt|gt|greatest|least|max)$/, /array\(cast\(null/],
