@@ -17,12 +17,6 @@ const reasons: Readonly<Record<string, readonly string[]>> = {
     "try_aggregates 7d0bbe",
     "try_aggregates 3b4297",
   ],
-  "The offset of a zone before 1883 has seconds, which date_format leaves out.": [
-    "datetime-formatting dbcb3b",
-    "datetime-formatting fd7647",
-    "datetime-formatting 8eb174",
-    "datetime-formatting 6031b0",
-  ],
 };
 
 export const explained: ReadonlySet<string> = new Set(Object.values(reasons).flat());

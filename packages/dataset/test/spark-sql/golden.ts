@@ -7,7 +7,7 @@ import { prepare, sharedView } from "./golden-tables.ts";
 import { differenceOf, resultOf, type Difference } from "./text-result.ts";
 
 const timeZone = "America/Los_Angeles";
-const matchingShareMin = 0.85;
+const matchingMin = 3000;
 
 /** `error`: Spark has a result, and the query fails here. `accepted`: the reverse. */
 type Finding = Difference | { readonly kind: "error" | "accepted"; readonly message: string };
@@ -45,8 +45,7 @@ export async function checkGoldenFiles(tally: Tally, { directory, only, isVerbos
       `${counts.names} of them with another column name and ${counts.order} in another order; ${counts.error} are rejected; ` +
       `${counts.values} have other values and ${counts.types} other types. ${accepted} queries that Spark rejects have a result.`,
   );
-  if (only === undefined)
-    await tally.check("at least 85 % match", () => assert.ok(matching >= total * matchingShareMin));
+  if (only === undefined) await tally.check(`at least ${matchingMin} match`, () => assert.ok(matching >= matchingMin));
 }
 
 /** Runs the statements that prepare a file, and yields its queries, except those under changed settings. */

@@ -6,7 +6,10 @@ import {
   collectList,
   collectSet,
   count,
+  expr,
   first,
+  nullifzero,
+  zeroifnull,
   interval,
   last,
   maxBy,
@@ -76,6 +79,24 @@ export const queries: Readonly<Record<string, readonly [OutputMode, (events: Loo
       timed(events)
         .groupBy("key", (c: Loose) => sessionWindow(c.at, "10 seconds"))
         .agg((c: Loose) => ({ latest: maxBy(c.id, c.at), n: count() })),
+  ],
+  // These calls had other types or other resolved forms.
+  retyped: [
+    "complete",
+    (events) =>
+      events
+        .groupBy((c: Loose) => c.id.cast(t.byte).mod(2).as("odd"))
+        .agg(() => ({ most: expr("max(cast(id as tinyint) * 2)"), total: expr("sum(cast(id as decimal(5,2)) * 2D)") })),
+  ],
+  rewritten: [
+    "complete",
+    (events) =>
+      events
+        .groupBy(
+          (c: Loose) => nullifzero(c.id.mod(2)).as("odd"),
+          (c: Loose) => c.at.cast(t.date).gt("2025-06-01").as("isRecent"),
+        )
+        .agg((c: Loose) => ({ total: sum(zeroifnull(c.id)), n: count() })),
   ],
   distinct: ["append", (events) => events.select("id").distinct()],
   limit: ["append", (events) => events.limit(6)],

@@ -1,8 +1,9 @@
 // oxlint-disable typescript/no-unsafe-assignment -- the plans are untyped, as in a JavaScript program
-import { rm } from "node:fs/promises";
+import { access, rm } from "node:fs/promises";
 import { unpackStored } from "@tutti/testkit";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createContext } from "@tutti/dataset";
+import { mayMeanSame } from "../../src/streaming/state/earlier-meanings.ts";
 import { Event, eventsOf, files, queries, writeEvents } from "./stream-queries.ts";
 
 const textsOf = (rows: readonly Record<string, unknown>[]): string[] =>
@@ -35,6 +36,7 @@ describe.each(["v2", "v3"])("a stream checkpoint of version %s", (version) => {
       mode === "append"
         ? { directory: `outputs/${name}` }
         : async (rows: { collect(): Promise<typeof last> }) => void (last = await rows.collect());
+    await access(`checkpoints/${name}`);
     await rm("events/1.json", { force: true });
     // The first run only upgrades the checkpoint, and the second one reads what the first has stored.
     for (const index of [0, 1]) {
@@ -53,4 +55,14 @@ describe.each(["v2", "v3"])("a stream checkpoint of version %s", (version) => {
       textsOf(expected),
     );
   });
+});
+
+test.each([
+  ["case(eq(a, 0), null, a)", "nullif(a, 0)", true],
+  ["transform(a, lambda(lambdaVariable()))", "a", true],
+  ["case(eq(a, 0), null, a)", "nullif(b, 0)", false],
+  ["subtract(a, b)", "subtract(b, a)", false],
+  ["add_interval(at, 0 0 9000000)", "add_interval(at, 0 0 8000000)", false],
+])("an earlier release's %s may mean %s: %s", (earlier, current, expected) => {
+  expect(mayMeanSame(earlier, current)).toBe(expected);
 });
