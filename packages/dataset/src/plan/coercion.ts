@@ -48,20 +48,25 @@ export function widerType(a: DataType, b: DataType): DataType | undefined {
     return { kind: "interval", ...(units && { units }) };
   }
   if (a.kind === "array" && b.kind === "array") {
-    const element = widerType(a.element, b.element);
+    const element = widerPart(a.element, b.element);
     return element && arrayOf(element, a.containsNull || b.containsNull);
   }
   if (a.kind === "map" && b.kind === "map") {
-    const [key, value] = [widerType(a.key, b.key), widerType(a.value, b.value)];
+    const [key, value] = [widerPart(a.key, b.key), widerPart(a.value, b.value)];
     return key && value && mapOf(key, value, a.valueContainsNull || b.valueContainsNull);
   }
   if (a.kind !== "struct" || b.kind !== "struct") return a;
   const fields = a.fields.flatMap((field, index) => {
     const other = b.fields[index];
-    const type = other && widerType(field.type, other.type);
+    const type = other && widerPart(field.type, other.type);
     return type === undefined ? [] : [{ ...field, type, nullable: field.nullable || other?.nullable === true }];
   });
   return fields.length === Math.max(a.fields.length, b.fields.length) ? { kind: "struct", fields } : undefined;
+}
+
+/** Within nested values, the first type decides whether rows have longs as numbers. */
+function widerPart(a: DataType, b: DataType): DataType | undefined {
+  return a.kind === "long" && b.kind === "long" ? a : widerType(a, b);
 }
 
 function besideString(other: DataType): DataType | undefined {
@@ -143,7 +148,7 @@ export interface Meeting {
 /** Finds the type of values that must have one. */
 export function meet(given: readonly Resolved[], { name, origin }: CallSite): Meeting {
   const what = `the arguments of ${name}`;
-  const values = adaptJsLiterals(given, origin);
+  const values = adaptJsLiterals(origin === "column" ? withDecimalStrings(given) : given, origin);
   const type = widerTypeOf(what, values);
   if (origin !== "column") return { values, type };
   // Among literals alone, a word beside a number is a mistake that needs no rows to show.
@@ -160,6 +165,12 @@ export function meet(given: readonly Resolved[], { name, origin }: CallSite): Me
 export function widen(given: readonly Resolved[], site: CallSite): readonly Term[] {
   const { values, type } = meet(given, site);
   return values.map((value) => cast(value, type));
+}
+
+/** JavaScript programs write decimals as strings, whose digits a double would lose. */
+function withDecimalStrings(values: readonly Resolved[]): readonly Resolved[] {
+  const decimal = values.find(({ type }) => type.kind === "decimal");
+  return decimal ? values.map((one) => (one.type.kind === "string" ? adaptLiteral(one, decimal.type) : one)) : values;
 }
 
 /** In JavaScript a date is an instant, and a large integer is a double. Only these literals take the type of the other values. */
@@ -190,7 +201,9 @@ export function adaptLiteral(literal: Resolved, type: DataType): Resolved {
   }
   if (value === undefined || !isExact(type) || isSameType(literal.type, type)) return literal;
   const [text, fraction] =
-    /^-?\d{1,38}(\.\d+)?$/.exec(typeof value === "string" ? value : `${integerOf(literal)}`) ?? [];
+    /^-?\d{1,38}(\.\d+)?$/.exec(
+      typeof value === "string" ? value.trim().replace(/^\+/, "") : `${integerOf(literal)}`,
+    ) ?? [];
   if (text === undefined) return literal;
   if (type.kind === "decimal") {
     const exact = constant({ tag: "decimal", text });

@@ -84,3 +84,21 @@ test.each([
   expect(await over("order by id div 5")).toEqual(await over("order by id div 5 range 99 preceding"));
   expect(await over("order by id rows unbounded preceding")).toEqual(await over("order by id rows 99 preceding"));
 });
+
+test("a JavaScript string beside a decimal keeps all digits", async () => {
+  const rows = tutti.sparkSql("select 12345678901234567890.12 as big");
+  const values = await valuesOf(
+    rows.select(f.ifNull(col("big"), "0"), f.nullIf(col("big"), "12345678901234567890.13")),
+  );
+  expect(values.map(String)).toEqual(["12345678901234567890.12", "12345678901234567890.12"]);
+});
+
+test("a fraction as a pivot value matches no integer", async () => {
+  const pivoted = tutti.sparkSql("select 1 as i, 0 as k").groupBy("k").pivot("i", [1, 1.5]);
+  expect(await valuesOf(pivoted.agg(() => ({ n: f.count() })).drop("k"))).toEqual([1n, null]);
+});
+
+test("groupingId without arguments covers all keys", async () => {
+  const levels = people.rollup("id", "name").agg(() => ({ level: f.groupingId() }));
+  expect(await valuesOf(levels.select("level").orderBy("level"))).toEqual([0n, 1n, 3n]);
+});

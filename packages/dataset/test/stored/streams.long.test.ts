@@ -61,6 +61,10 @@ test.each([
   ["case(eq(a, 0), null, a)", "nullif(a, 0)", true],
   ["transform(a, lambda(lambdaVariable()))", "a", true],
   ["case(eq(a, 0), null, a)", "nullif(b, 0)", false],
+  ["sum(i)", "sum(divide(j, nullif(i, 0)))", false],
+  ["sum(m)", "sum(int(m))", false],
+  ["sum(add(add(i, j), …#0123456789ab", "max(nullif(j, 0))", false],
+  ["min(row order, equal_null(k, 1))", "min(row order, and(equal_null(k, 1), isnotnull(v)))", true],
   ["subtract(a, b)", "subtract(b, a)", false],
   ["add_interval(at, 0 0 9000000)", "add_interval(at, 0 0 8000000)", false],
 ])("an earlier release's %s may mean %s: %s", (earlier, current, expected) => {

@@ -1,14 +1,14 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { adaptLiteral } from "../coercion.ts";
 import { checkDistinct, nameOf } from "../column-names.ts";
-import { isNumeric, type Field, type Schema } from "../data-type.ts";
+import { isExact, isNumeric, type Field, type Schema } from "../data-type.ts";
 import { literalText } from "../expression-text.ts";
 import type { LiteralValue } from "../expression.ts";
 import { functionOf } from "../functions/registry.ts";
 import { constant } from "../functions/term.ts";
 import type { AggregateNode } from "../plan-node.ts";
-import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { childrenOf, mapChildren, someExpression } from "../walk-expression.ts";
+import type { Resolved, ResolvedCall, ResolvedPlan } from "../resolved-plan.ts";
+import { childrenOf, mapChildren, mapExpression, someExpression } from "../walk-expression.ts";
 import { originOf, shortestNames, type Selection } from "./aliases.ts";
 import { analyzeExpression } from "./analyze-expression.ts";
 import { analyzeGenerator, singleColumnOf } from "./analyze-generator.ts";
@@ -29,7 +29,9 @@ export function analyzeAggregate(plan: AggregateNode, analysis: PlanAnalysis): R
   });
   const keys = namedKeys.map(([, key]) => key);
   const keyNames = shortestNames(input.schema, namedKeys);
-  const aggregates = plan.aggregates.map((one) => analyzeExpression(one, context));
+  const aggregates = plan.aggregates.map((one) =>
+    mapExpression(analyzeExpression(one, context), (part) => (isOfAllKeys(part) ? { ...part, args: keys } : part)),
+  );
   const aggregateNames = plan.aggregates.map((one, index) => nameOf(one, aggregates[index] as Resolved));
   const session = keys.findIndex(isSession);
   if (session !== -1) checkSession(plan, keys);
@@ -59,6 +61,10 @@ export function analyzeAggregate(plan: AggregateNode, analysis: PlanAnalysis): R
     names: [...keyNames, ...columns.map(([, name]) => name)],
     groupingSets: plan.groupingSets,
   });
+}
+
+function isOfAllKeys(one: Resolved): one is ResolvedCall {
+  return one.kind === "call" && one.name === "grouping_id" && one.args.length === 0;
 }
 
 function isSession(key: Resolved): key is Extract<Resolved, { kind: "call" }> {
@@ -92,7 +98,9 @@ function asValueOf({ type }: Resolved, value: LiteralValue): LiteralValue {
 }
 
 function isValue(by: Resolved, value: LiteralValue): Resolved {
-  return callWith("equal_null", [by, castTo(adaptLiteral(constant(value), by.type), by.type)]);
+  const literal = adaptLiteral(constant(value), by.type);
+  // A cast would make 1.5 match the integer 1.
+  return callWith("equal_null", [by, isExact(by.type) && isNumeric(literal.type) ? literal : castTo(literal, by.type)]);
 }
 
 /** Spark has two plans for a pivot, and chooses by the types of the aggregates. */
@@ -169,6 +177,8 @@ function checkKey(key: Resolved): void {
 }
 
 function checkFlat(aggregate: Extract<Resolved, { kind: "call" }>): void {
+  if (aggregate.name === "grouping_id" && aggregate.args.length === 0)
+    throw new DatasetError("invalid-plan", "groupingId requires rollup or cube");
   if (!aggregate.args.some((arg) => someExpression(arg, readsSeveralRows))) return;
   throw new DatasetError(
     "invalid-plan",

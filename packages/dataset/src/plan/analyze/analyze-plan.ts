@@ -1,5 +1,6 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { longType, typeText, type Schema } from "../data-type.ts";
+import { isVariant, longType, someType, typeText, type Schema } from "../data-type.ts";
 import type { LiteralValue } from "../expression.ts";
 import { functionOf } from "../functions/registry.ts";
 import { hasPosition } from "../parse/sql-error.ts";
@@ -299,6 +300,12 @@ function sqlOf(
       : ({ ...hole, value: analyzeExpression(hole.value, contextOf([])) } as const),
   );
   const views = plan.views.map((view) => ({ name: view.name, plan: analyze(view.plan) }));
+  const read = [...holes, ...views].flatMap((one) => ("plan" in one ? one.plan.schema : []));
+  const variant = read.find(({ name, type }) => someType(type, isVariant) && schema.some((one) => one.name === name));
+  if (variant !== undefined && plan.isFilter !== true)
+    warnOnce(
+      `the engine's SQL returns the variant ${JSON.stringify(variant.name)} as a string; use sparkSql, or parse it again`,
+    );
   const [first] = holes;
   const input = plan.isNarrow === true && first?.kind === "frame" ? first.plan.schema : undefined;
   const narrowed = input && (plan.isFilter === true ? input : selectedByText(input, schema));

@@ -26,7 +26,7 @@ import {
 import { allUnits, amountOf, intervalOfAmount, unitsOfArgument } from "./intervals.ts";
 import { hasInnerNulls, orderKey } from "./nested-order.ts";
 import { orderedList, orderedPercentile, runningPercentile } from "./ordered-aggregates.ts";
-import { sqlError, sqlType } from "./sql-type.ts";
+import { sqlType } from "./sql-type.ts";
 import { call, cast } from "./term.ts";
 import { isLongDecimal, trySumDecimals } from "./try-decimals.ts";
 import { ignoresNulls } from "./window-functions.ts";
@@ -93,6 +93,7 @@ function onlyIf(condition: string, over: string): string {
 const momentNames = ["var_pop", "stddev_pop", "kurtosis"] as const;
 
 const pairNames = [
+  "corr",
   "covar_pop",
   "covar_samp",
   "regr_avgx",
@@ -238,9 +239,11 @@ export const aggregates: readonly FunctionEntry[] = [
   aggregate("var_samp", ["double", doubleType, "var_samp($1)$over"], { aliases: ["variance"] }),
   aggregate("stddev_samp", ["double", doubleType, "stddev_samp($1)$over"], { aliases: ["std", "stddev"] }),
   ...momentNames.map((name) => aggregate(name, ["double", doubleType, finite(engineName(name))])),
-  aggregate("corr", ["double double", doubleType, correlation]),
   // `stat.corr` returns NaN for a constant column, as in Spark.
-  aggregate("corr_or_nan", ["double double", doubleType, finite("corr")], { visibility: "internal", spark: "corr" }),
+  aggregate("corr_or_nan", ["double double", doubleType, finite("corr", true)], {
+    visibility: "internal",
+    spark: "corr",
+  }),
   ...pairNames.map((name) => aggregate(name, ["double double", doubleType, finite(name)])),
 ];
 
@@ -259,7 +262,7 @@ function engineName(name: string): string {
 }
 
 /** Makes the result NaN if a value is NaN or infinite. The engine does that itself only for the variance of a sample. */
-function finite(name: string): FunctionSql {
+function finite(name: string, keepsNaN: boolean = false): FunctionSql {
   return (args, _, over) => {
     const { distinct } = splitDistinct(args[0]?.sql ?? "");
     const values = args.map(({ sql }) => splitDistinct(sql).value);
@@ -267,8 +270,8 @@ function finite(name: string): FunctionSql {
     const others = values.slice(1);
     const first = `CASE WHEN ${isFinite} THEN ${values[0]} END`;
     const call = `${name}(${distinct}${[first, ...others].join(", ")})${over}`;
-    // A vertical line has no slope.
-    const result = name === "regr_slope" ? `nullif(${call}, 'NaN'::DOUBLE)` : call;
+    // A vertical line has no slope, and a constant no correlation.
+    const result = name === "regr_slope" || (name === "corr" && !keepsNaN) ? `nullif(${call}, 'NaN'::DOUBLE)` : call;
     const count =
       distinct === ""
         ? `count(${values.join(" + ")})${over}`
@@ -282,17 +285,6 @@ function finite(name: string): FunctionSql {
     const isSample = name === "covar_samp" ? `${count} > 1 AND ` : "";
     return `CASE ${single}WHEN ${isSample}coalesce(bool_or(NOT (${isFinite}))${over}, false) THEN 'NaN'::DOUBLE ELSE ${result} END`;
   };
-}
-
-/** Fails if one side is constant, as Spark's ANSI mode does. */
-function correlation(args: readonly SqlArgument[], type: DataType, over: string): string {
-  const [a, b] = args.map(({ sql }) => splitDistinct(sql).value);
-  const pairs = onlyIf(`${a} + ${b} IS NOT NULL`, over);
-  const isConstant = [a, b].map((sql) => `min(${sql})${pairs} = max(${sql})${pairs}`).join(" OR ");
-  const isFinite = `bool_and(isfinite(${a}) AND isfinite(${b}))${pairs}`;
-  const remedy = "for NULL instead, divide covar_pop by both stddev_pop with try_divide";
-  const failure = sqlError("division-by-zero", `corr is undefined if one of its arguments is constant; ${remedy}`);
-  return `CASE WHEN count(*)${pairs} > 1 AND ${isFinite} AND (${isConstant}) THEN ${failure} ELSE ${finite("corr")(args, type, over)} END`;
 }
 
 /** Collects values without NULL. An empty group gives an empty array. */

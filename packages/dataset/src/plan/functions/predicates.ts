@@ -12,15 +12,13 @@ import {
 } from "./function-entry.ts";
 import { amountOf } from "./intervals.ts";
 import { hasInnerNulls, orderKey } from "./nested-order.ts";
-import { call, constant, literalValue } from "./term.ts";
+import { call, constant } from "./term.ts";
 
 /** A literal takes the type of a column if the result is the same, because files and tables can be pruned only by plain columns. */
 const coerce: Coerce = (args, site) => {
   const isPlain = (arg: Resolved): boolean => isExact(arg.type) || isMoment(arg.type);
   const isWhole = (arg: Resolved): boolean => isIntegral(arg.type) || arg.type.kind === "string";
-  // JavaScript programs also write long decimals as strings, whose digits a double would lose.
-  const isDigits = (arg: Resolved): boolean => site.origin === "column" && typeof literalValue(arg) === "string";
-  if (args.every((arg) => isPlain(arg) || isDigits(arg)) || args.every(isWhole)) return adaptLiterals(args);
+  if (args.every(isPlain) || args.every(isWhole)) return adaptLiterals(args);
   const units = args.some(({ type }) => type.kind === "interval") ? unitsOf(meet(args, site).type) : undefined;
   return units && args.map((arg) => amountOf(arg, units));
 };

@@ -71,5 +71,5 @@ export const windowFunctions: readonly FunctionEntry[] = [
   }),
   ...reading("lag", "any int? any?", withDefault),
   ...reading("lead", "any int? any?", withDefault),
-  ...reading("nth_value", "any int", checkPosition),
+  ...reading("nth_value", "any int!", checkPosition),
 ];

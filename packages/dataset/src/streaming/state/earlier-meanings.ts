@@ -4,11 +4,16 @@ import { microsPerDay } from "../../plan/parse/parse-interval.ts";
 /** Version of the strings of `meanings.ts`. Raise it if an expression resolves to other functions, and list them below. */
 export const meaningsVersion = 2;
 
-/** Version 1 resolved these calls in one way for columns and in another for Spark SQL. Each pattern matches a trace of one. */
-const changedCalls = new RegExp(
-  String.raw`\b(nullif|nullifzero|zeroifnull|subtract_moments|interval_\w+|add_interval|map_from_\w+|arrays_zip|format_number|transform|named_struct|isnotnull|to_timestamp|try_to_timestamp|date_part|int|float|date|decimal)\(`,
-  "g",
-);
+/** Version 1 resolved these calls to other functions: a trace of each form, and the words in which the two differ. */
+const changes: readonly (readonly [earlier: RegExp, current: RegExp, words: string])[] = [
+  [/case\(eq\(|nullifzero\(/, /nullif\(/, "case eq null nullif nullifzero 0"],
+  [/zeroifnull\(/, /coalesce\(/, "zeroifnull coalesce 0"],
+  [/transform\(/, /^/, "transform lambda lambdaVariable map_from_arrays map_keys map_values int long float"],
+  [/transform\(arrays_zip\(/, /arrays_zip\(/, "named_struct 0 1 2 3"],
+  [/map_from_entries\(array_compact\(/, /map_from_entries\(/, "case eq size array_compact map_from_entries"],
+  [/^/, /interval_(micros|months)\(/, "interval_micros interval_months interval_of_micros"],
+  [/interval_(micros|months)\(/, /^/, "interval_micros interval_months"],
+];
 
 /** Gives each literal one spelling, whether or not it was converted to the type of its neighbor. */
 function withPlainLiterals(description: string): string {
@@ -17,23 +22,34 @@ function withPlainLiterals(description: string): string {
   return description
     .replaceAll(/"(\d{4}-\d\d-\d\d)"/g, (_, date: string) => String(Date.parse(date) / 86_400_000))
     .replaceAll(/negative\((\d+)\)/g, "-$1")
-    .replaceAll(/"(-?[\d.]+)"|\b(?:long|int)\((-?\d+)\)/g, "$1$2")
+    .replaceAll(/"(-?[\d.]+)"|\b(?:long|int|float|decimal\(\d+,\d+\))\((-?[\d.]+)\)/g, "$1$2")
     .replaceAll(/\b0 (-?\d+) (-?\d+)\b/g, microsOf);
 }
 
+/** The condition with which `first` and `last` skip NULL in the cell of a pivot. */
+const pivotCell = /(?<=row order, )and\((equal_null\(.*\)), isnotnull\(.*\)\)(?=\)$)/;
+
 /**
- * True if a description of an earlier version may be of the same expression as a current one. One form of a changed call only adds
- * words to the other. A long description ends in a hash, so only its start can be compared.
+ * True if a description of an earlier version may be of the same expression as a current one: apart from changed calls, both use the
+ * same words in the same order. A long description ends in a hash, so only its start can be compared.
  */
 export function mayMeanSame(earlier: string, current: string): boolean {
   const isCut = `${earlier}${current}`.includes("…#");
+  const matches = (a: string, b: string): boolean => (isCut ? a.startsWith(b) || b.startsWith(a) : a === b);
   const [a = "", b = ""] = [earlier, current].map((one) => withPlainLiterals(one.replace(/[^(),]*…#[^]*/, "")));
-  if (isCut ? a.startsWith(b) || b.startsWith(a) : a === b) return true;
-  if (a.match(changedCalls)?.join() === b.match(changedCalls)?.join()) return false;
-  const wordsOf = (text: string): readonly string[] =>
-    text.replaceAll(changedCalls, " ").match(/[\p{L}\p{N}_]+/gu) ?? [];
-  const isPart = (part: string, whole: string): boolean => wordsOf(part).every((word) => wordsOf(whole).includes(word));
-  return isCut || isPart(a, b) || isPart(b, a);
+  if (matches(a, b) || a === b.replace(pivotCell, "$1")) return true;
+  const ignored = changes.flatMap(([before, after, words]) =>
+    before.test(a) && after.test(b) ? words.split(" ") : [],
+  );
+  const wordsOf = (text: string): string =>
+    [...new Set(text.match(/[\p{L}\p{N}_-]+/gu))]
+      .filter((word) => !ignored.includes(word))
+      .map((word) => `${word} `)
+      .join("");
+  // The keys of a state are sorted by their descriptions.
+  const sorted = (text: string): string => wordsOf(text).split(" ").sort().join();
+  const areKeys = /^(groups by|distinct|states by) /.test(a);
+  return ignored.length > 0 && (matches(wordsOf(a), wordsOf(b)) || (areKeys && sorted(a) === sorted(b)));
 }
 
 /** True if a computed value of an earlier version may have had another type, because the types of some calls were not Spark's. */

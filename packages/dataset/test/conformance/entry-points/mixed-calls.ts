@@ -31,7 +31,14 @@ const operands = [...new Set([...Object.keys(columns), ...numbers, ...strings, .
 
 const fitting: Partial<Record<Accepts, readonly string[]>> = {
   ...{ int: integers, long: integers, integral: integers, numeric: numbers, double: numbers, string: strings },
-  ...{ date: moments, timestamp: moments, moment: moments, boolean: ["yes", "true"], interval: ["span", "term"] },
+  ...{
+    date: moments,
+    timestamp: moments,
+    timestampNtz: moments,
+    moment: moments,
+    boolean: ["yes", "true"],
+    interval: ["span", "term"],
+  },
   ...{ array: ["ints", "prices", "words", "pairs", "no_ints"], map: ["counts", "rates"], struct: ["pair"] },
   ...{
     variant: ["parse_json(digits)", "parse_json(to_json(pair))"],
