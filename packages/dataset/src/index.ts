@@ -73,7 +73,9 @@ export type {
   StoredName,
   TableCatalog,
   TableFile,
+  TableQuery,
   TableScan,
+  TableStream,
   TableSource,
 } from "./frame/tables/table-source.ts";
 export type {
@@ -81,7 +83,9 @@ export type {
   ColumnStatistics,
   FileWrite,
   PendingWrite,
+  RowCheck,
   RowWrite,
+  TableRead,
   TableSink,
   TableWrite,
   WriteJob,
@@ -89,6 +93,7 @@ export type {
   WriteTask,
   WrittenTableFile,
 } from "./frame/tables/table-sink.ts";
+export type { TableVersion } from "./base/table-reads.ts";
 export type { FilterOperator, FilterValue, TableFilter } from "./frame/tables/table-filter.ts";
 export type { ModuleFunction, Secrets, TableTask, TaskCode } from "./frame/tables/task-code.ts";
 export type { SaveMode } from "./files/save-mode.ts";

@@ -38,7 +38,7 @@ import type { FrameEngineOptions } from "./stages/engine-options.ts";
 import { createPartitionedRuns } from "./stages/partitioned-runs.ts";
 import { splitFrame } from "./stages/split-frame.ts";
 import { createRowStore } from "./stored/row-store.ts";
-import { openTables, parallelismOf, type TableQuery, type TableTools } from "./tables/open-tables.ts";
+import { openTables, parallelismOf, type OpenedQuery, type TableTools } from "./tables/open-tables.ts";
 import { removeStagedFiles } from "./tables/stage-files.ts";
 import { stagingOf } from "./tables/stage-rows.ts";
 import { fromEngineType } from "./values/engine-type.ts";
@@ -67,10 +67,10 @@ export class DuckDbEngine implements FrameEngine {
 
   async schemaOf(source: ScanNode | TextPlan, { signal, conditions = [] }: SchemaRun): Promise<Schema> {
     const table = source.kind === "scan" ? sourceOfScan(source) : undefined;
-    if (table !== undefined) {
-      const { schema, close } = await openSource(table, signal);
+    if (source.kind === "scan" && table !== undefined) {
+      const { columnsOf, close } = await openSource(table, { signal });
       await close();
-      return schema;
+      return columnsOf(source).schema;
     }
     const { scans } = this.#tools;
     return await this.#host.withConnection(
@@ -97,9 +97,13 @@ export class DuckDbEngine implements FrameEngine {
   async *run(whole: ResolvedPlan, run: QueryRun): AsyncGenerator<ColumnBatch> {
     throwIfAborted(run.signal);
     if (whole.kind === "local" && run.local.get(whole.attachment.id)?.rowCount === 0) return;
-    const { plan, close } = await this.#open(whole, run);
+    const { plan, close, closeRowTables } = await this.#open(whole, run);
     try {
-      yield* (await rowsFromStart(plan, run, this.#host)) ?? new PlanRunner(plan, run, this.#tools).batches();
+      const batches = (await rowsFromStart(plan, run, this.#host)) ?? new PlanRunner(plan, run, this.#tools).batches();
+      for await (const batch of batches) {
+        await closeRowTables();
+        yield batch;
+      }
     } finally {
       await close();
     }
@@ -125,7 +129,9 @@ export class DuckDbEngine implements FrameEngine {
   async stage(whole: ResolvedPlan, target: SinkTarget, run: QueryRun): Promise<StagedRows> {
     const staging = stagingOf(whole.schema, target);
     try {
-      return await this.#withQuery(whole, run, (runner) => runner.stage(staging));
+      return await this.#withQuery(whole, { ...run, writeId: target.job.id }, (runner) =>
+        runner.stage(staging, target.write),
+      );
     } catch (thrown) {
       // Files that cannot be removed are no part of the table.
       if ("files" in staging) await removeStagedFiles(staging.files).catch(() => undefined);
@@ -183,14 +189,14 @@ export class DuckDbEngine implements FrameEngine {
   }
 
   /** Fixes the files and the versions of tables that one query reads. */
-  async #open(whole: ResolvedPlan, { signal }: QueryRun): Promise<TableQuery> {
-    return await openTables(await this.#tools.scans.pin(whole, signal), this.#tools, signal);
+  async #open(whole: ResolvedPlan, { signal, writeId }: QueryRun): Promise<OpenedQuery> {
+    return await openTables(await this.#tools.scans.pin(whole, signal), this.#tools, { signal, writeId });
   }
 
   async #withQuery<T>(
     whole: ResolvedPlan,
     run: QueryRun,
-    use: (runner: PlanRunner, query: TableQuery) => Promise<T>,
+    use: (runner: PlanRunner, query: OpenedQuery) => Promise<T>,
   ): Promise<T> {
     const query = await this.#open(whole, run);
     try {

@@ -17,8 +17,8 @@ export interface FileAccess {
    * the files of a commit one by one have it.
    */
   readonly surplusIn?: (directory: string) => Promise<readonly string[]>;
-  /** Returns the direct entries of a directory, in no order. */
-  list(directory: string): Promise<readonly FileEntry[]>;
+  /** Returns the direct entries of a directory, in no order. A store may leave out the names up to `after`. */
+  list(directory: string, options?: { readonly after: string }): Promise<readonly FileEntry[]>;
   /**
    * Returns what `list` would return for a directory and those below it, by their names relative to it. Omits directories that are being
    * written. Only stores that list a whole tree in one request have it.

@@ -36,6 +36,7 @@ import { readsStream } from "./session/stream-batches.ts";
 import { callWith, checkTexts, itemExpression, namedColumns } from "./frame-arguments.ts";
 import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNames } from "./frame-options.ts";
 import { sparkFilter, sparkSelect } from "./sql/spark-sql-clauses.ts";
+import { forwardReads } from "../base/table-reads.ts";
 
 const dayMs = 86_400_000;
 
@@ -363,6 +364,7 @@ class FrameHandle extends FrameActions implements Methods {
     const plan = this.session.later(schema, async (own) => {
       const linked = streamSignal && linkSignals([own, streamSignal]);
       const signal = linked?.signal ?? own;
+      forwardReads(signal, own);
       const results = runAsyncStep((ofInput) => this.iterate(step.method, { signal: ofInput }), step, signal);
       return await storeBatches(results, { host: this.session.host, schema, signal }).finally(linked?.[Symbol.dispose]);
     });

@@ -15,6 +15,7 @@ import { sourcesOf, summarizeLineage, type Lineage, type SourceNode } from "./li
 import type { Struct } from "../frame/columns/schema.ts";
 import type { Rdd } from "./rdd.ts";
 import { planJob, type ActionSink, type PlanOptions } from "./plan-job.ts";
+import { collectorOf, collectReads, inheritReads, retainReads } from "../base/table-reads.ts";
 
 /** The parts of the context that RDDs use. */
 export interface RddHost {
@@ -94,6 +95,8 @@ export class RddHandle {
       signal,
       timeoutMs >= 0 && timeoutMs < 2 ** 31 ? AbortSignal.timeout(Math.ceil(timeoutMs)) : undefined,
     ]);
+    const isCollected = collectorOf(signal) !== undefined;
+    const reads = collectReads(planning.signal, { isRetained: true });
     const plan = await this.planOptions(name, planning.signal).finally(planning[Symbol.dispose]);
     const { graph, keeps } = planJob(this.lineage, sink, {
       ...plan,
@@ -102,6 +105,12 @@ export class RddHandle {
       ...(rowsMax === undefined ? {} : { rowsMax }),
       ...(hasEffects === undefined ? {} : { hasEffects }),
     });
+    retainReads(plan, reads);
+    inheritReads(plan, { signal, isCached: false });
+    if (keeps.size > 0) for (const source of plan.splits.keys()) retainReads(source, reads);
+    // A persisted RDD stands for the sources that this job does not read.
+    for (const source of isCollected ? sourcesOf(this.lineage, () => false) : [])
+      if (!plan.splits.has(source)) inheritReads(source, { signal, isCached: true });
     const result = await executor.run({ ...graph, label }, { signal: options?.signal, timeoutMs: options?.timeoutMs });
     for (const [key, partitionCount] of keeps) {
       if (result.kept.includes(key)) this.host.kept.set(key, partitionCount);

@@ -33,6 +33,8 @@ import { rateSource } from "./sources/rate-source.ts";
 import { socketLines, type SocketAddress } from "./sources/socket-lines.ts";
 import { ownSourceName, streamPlan } from "./stream-leaves.ts";
 import type { StreamSource } from "./stream-source.ts";
+import type { AnyTableSource } from "../frame/tables/table-source.ts";
+import { tableStreamSource } from "./sources/table-source.ts";
 
 /** Options of streams from files. */
 export interface FileStreamOptions {
@@ -72,8 +74,8 @@ export interface StreamReader<S extends Shape = Row> {
   }): DataFrame<{ readonly timestamp: Timestamp; readonly value: bigint }>;
   /** Reads rows from a source that knows its columns, such as `kafkaSource`. */
   from<R extends Shape>(source: StreamSource & { readonly columns: Struct<R> }): DataFrame<R>;
-  /** Reads rows from an async iterable, or from your own source. */
-  from(rows: AsyncIterable<RowOf<S>> | StreamSource): DataFrame<S>;
+  /** Reads rows from an async iterable, from a table such as `deltaTable`, or from your own source. */
+  from(rows: AsyncIterable<RowOf<S>> | StreamSource | AnyTableSource): DataFrame<S>;
   /** Creates a stream whose rows the program adds. */
   queue(): StreamQueue<S>;
 }
@@ -88,7 +90,7 @@ export interface StreamQueue<S extends Shape> {
   end(): void;
 }
 
-function isTable(source: object): source is { readonly name: string } {
+function isTable(source: object): source is AnyTableSource {
   return "name" in source && "open" in source && !("read" in source) && !(Symbol.asyncIterator in source);
 }
 
@@ -234,11 +236,12 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       sourceDescriptions.set(source, { kind: "rate", rowsPerSecond });
       return frameOf(source, "rate", ticks.schema);
     },
-    from(rows: AsyncIterable<object> | StreamSource) {
+    from(rows: AsyncIterable<object> | StreamSource | AnyTableSource) {
       if (isTable(rows))
-        throw new DatasetError(
-          "invalid-argument",
-          `${rows.name} is a table, which is no source for streams; use read.from`,
+        return frameOf(
+          perQuery(() => tableStreamSource(rows, session.host.frames())),
+          `the table ${rows.name}`,
+          declared("from"),
         );
       const own = "columns" in rows ? (rows.columns as Struct<unknown> | undefined) : undefined;
       const columns = schema ?? own?.schema ?? declared("from");

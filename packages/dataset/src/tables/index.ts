@@ -3,12 +3,15 @@
  *
  * @module
  */
+export { throwIfAborted } from "../base/aborted.ts";
+export { jsonTextWith } from "../frame/rows/json-rows.ts";
 export { typeText } from "../plan/data-type.ts";
 export { parseType } from "../plan/parse/parse-type.ts";
 export {
   storage,
   type Storage,
   type StorageEntry,
+  type StorageListOptions,
   type StorageOptions,
   type StorageReadOptions,
   type StorageStatus,

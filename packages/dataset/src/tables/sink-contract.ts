@@ -20,11 +20,15 @@ export interface SinkContractStore extends ContractStore {
   readonly isAtomic?: boolean;
   /** False if the sink rejects the mode `overwrite`. Default: true. */
   readonly canOverwrite?: boolean;
+  /** True if scans report a `version`, and the commit checks `WriteJob.reads` and the signal. Default: false. */
+  readonly hasVersions?: boolean;
 }
 
 interface Trial {
   readonly tutti: Context;
   readonly sink: AnyTableSink;
+  /** Reads the table. */
+  readonly table: DataFrame;
   /** The rows to write. */
   readonly frame: DataFrame;
   readonly expect: (rows: readonly ContractRow[], what: string) => Promise<void>;
@@ -40,7 +44,7 @@ const staged: ContextOptions = { partitionedPlans: "always", partitionCount: 3 }
 
 /**
  * Returns the checks that every `TableSink` must pass: each row once, a task that runs twice, an abort, a failure midway, the
- * save modes, and the batches of streams.
+ * save modes, the batches of streams, and with `hasVersions` other writers.
  */
 export function sinkContract(store: SinkContractStore): readonly ContractCheck[] {
   const { createTable, isAtomic = true, canOverwrite = true } = store;
@@ -51,7 +55,13 @@ export function sinkContract(store: SinkContractStore): readonly ContractCheck[]
         const { source, sink } = await createTable(before);
         ok(sink !== undefined, "createTable must return a sink");
         const frame = tutti.createDataFrame(added, contractColumns) as unknown as DataFrame;
-        await run({ tutti, sink, frame, expect: (rows, what) => assertRows(tutti.read.from(source), rows, what) });
+        await run({
+          tutti,
+          sink,
+          frame,
+          table: tutti.read.from(source),
+          expect: (rows, what) => assertRows(tutti.read.from(source), rows, what),
+        });
       }),
   });
   const append = async ({ frame, sink, expect }: Trial): Promise<void> => {
@@ -122,7 +132,59 @@ export function sinkContract(store: SinkContractStore): readonly ContractCheck[]
         await expect(before, "after the writes");
       },
     ),
+    ...Object.entries(store.hasVersions === true ? versionChecks : {}).map(([name, run]) => check(name, {}, run)),
   ];
+}
+
+const versionChecks: Readonly<Record<string, (trial: Trial) => Promise<void>>> = {
+  async "an overwrite fails if the table has changed since its query read it"({ table, frame, sink, expect }) {
+    const late = beforeCommit(sink, () => frame.write.mode("append").to(sink));
+    await rejects(table.write.mode("overwrite").to(late), { code: "write-failed" });
+    await expect(both, "after the conflict");
+    await table
+      .filter(expr("id < 100") as never)
+      .write.mode("overwrite")
+      .to(sink);
+    await expect(before, "after an overwrite without a conflict");
+  },
+  async "an overwrite knows the versions that were read before it began"({ tutti, table, sink, expect }) {
+    const inputs = [
+      table.cache(),
+      table.mapAsync(async (row) => row as ContractRow, contractColumns),
+      table.rdd.toDF(contractColumns as never) as DataFrame,
+    ];
+    for (const [index, rows] of inputs.entries()) {
+      const late = changed(sink, async (job) => {
+        await tutti
+          .createDataFrame(added.slice(index, index + 1), contractColumns)
+          .write.mode("append")
+          .to(sink);
+        return await sink.begin(job);
+      });
+      // The second write is a retry with the same stale rows.
+      for (const target of [late, sink])
+        await rejects(rows.write.mode("overwrite").to(target), { code: "write-failed" });
+    }
+    await expect([...before, ...added.slice(0, inputs.length)], "after the conflicts");
+  },
+  async "an append succeeds although the table has changed since its query read it"({ table, frame, sink, expect }) {
+    const late = beforeCommit(sink, () => frame.write.mode("append").to(sink));
+    await table.withColumn("id", expr("id + 5000")).write.mode("append").to(late);
+    await expect([...both, ...before.map((row) => ({ ...row, id: row.id + 5000n }))], "after the appends");
+  },
+  async "a write that is canceled at the start of its commit changes nothing"({ frame, sink, expect }) {
+    const controller = new AbortController();
+    const canceled = beforeCommit(sink, async () => controller.abort());
+    await rejects(frame.write.mode("append").to(canceled, { signal: controller.signal }), { code: "canceled" });
+    await expect(before, "after the cancellation");
+  },
+};
+
+function beforeCommit(sink: AnyTableSink, action: () => Promise<unknown>): AnyTableSink {
+  return changed(sink, async (job) => {
+    const write = await sink.begin(job);
+    return write && withCommit(write, (results) => action().then(() => write.commit(results)));
+  });
 }
 
 /** Writes ten of the added rows as a batch of a stream. */
@@ -138,10 +200,11 @@ function changed(
   return { name, secrets, begin };
 }
 
-function withCommit(write: Write, commit: () => void | Promise<void>): Write {
+function withCommit(write: Write, commit: Write["commit"]): Write {
+  const ends = { commit, abort: () => write.abort() };
   // A spread would lose the methods and getters of a class.
-  const { schema } = write;
-  const ends = { ...(schema && { schema }), commit, abort: () => write.abort() };
-  if (write.directory === undefined) return { ...ends, part: write.part, write: write.write };
-  return { ...ends, directory: write.directory, partitionBy: write.partitionBy ?? [] };
+  return new Proxy(ends as Write, {
+    get: (_, name): unknown => Reflect.get(Object.hasOwn(ends, name) ? ends : write, name),
+    has: (_, name) => name in write,
+  });
 }

@@ -19,6 +19,12 @@ export interface StorageReadOptions extends StorageOptions {
   readonly end?: number;
 }
 
+/** Options of {@link Storage.list}. */
+export interface StorageListOptions extends StorageOptions {
+  /** Lists only greater names. S3 does not send the others. Default: all names. */
+  readonly after?: string | undefined;
+}
+
 /** An entry of a directory. */
 export interface StorageEntry {
   /** The name within the directory. */
@@ -35,6 +41,8 @@ export interface StorageStatus {
   readonly bytes: number;
   /** Milliseconds since 1970. 0: the store does not report it. */
   readonly modifiedMs: number;
+  /** Changes when the file is replaced, such as the ETag. undefined: the store has none. */
+  readonly tag?: string;
 }
 
 /** Files on this machine, S3, HDFS and web servers. Paths and credentials are those of `read.parquet`, without globs. */
@@ -44,7 +52,7 @@ export interface Storage {
   /** undefined: nothing has this path. */
   stat(file: string, options?: StorageOptions): Promise<StorageStatus | undefined>;
   /** Returns the direct entries of a directory, sorted by name. A directory that does not exist has none. */
-  list(directory: string, options?: StorageOptions): Promise<readonly StorageEntry[]>;
+  list(directory: string, options?: StorageListOptions): Promise<readonly StorageEntry[]>;
   /** Returns the content of a file, or a range of it. Throws `not-found` or `unreadable`. */
   read(file: string, options?: StorageReadOptions): Promise<Uint8Array>;
   /** The same in chunks, for large files. */
@@ -58,6 +66,10 @@ export interface Storage {
 }
 
 const checkOptions: OptionChecker<StorageOptions> = optionChecker<StorageOptions>({ signal: true });
+const checkListOptions: OptionChecker<StorageListOptions> = optionChecker<StorageListOptions>({
+  signal: true,
+  after: true,
+});
 const checkReadOptions: OptionChecker<StorageReadOptions> = optionChecker<StorageReadOptions>({
   signal: true,
   start: true,
@@ -96,14 +108,25 @@ export const storage: Storage = {
   stat: (name, options) =>
     at({ caller: "stat", name, options }, async (place) => {
       const status = await place.files.look(place.path);
-      return status && { kind: status.kind, bytes: status.bytes, modifiedMs: status.modifiedMs };
+      return (
+        status && {
+          kind: status.kind,
+          bytes: status.bytes,
+          modifiedMs: status.modifiedMs,
+          ...(status.tag !== undefined && { tag: status.tag }),
+        }
+      );
     }),
-  list: (name, options) =>
-    at({ caller: "list", name, options }, async ({ files, path: directory }) => {
+  list(name, options) {
+    const { signal, after } = checkListOptions("storage.list", options);
+    return at({ caller: "list", name, options: { signal } }, async ({ files, path: directory }) => {
       if ((await files.look(directory)) === undefined) return [];
-      const entries = (await files.list(directory)).map((entry) => ({ name: entry.name, kind: entry.kind }));
-      return entries.sort((left, right) => (left.name < right.name ? -1 : 1));
-    }),
+      return (await files.list(directory, after === undefined ? undefined : { after }))
+        .filter((entry) => entry.name > (after ?? ""))
+        .map((entry) => ({ name: entry.name, kind: entry.kind }))
+        .sort((left, right) => (left.name < right.name ? -1 : 1));
+    });
+  },
   async read(file, options) {
     const parts: Uint8Array[] = [];
     for await (const chunk of chunks("read", file, options)) parts.push(chunk);

@@ -87,6 +87,9 @@ export function openSession(place: PlanPlace): FrameSession {
   return createFrameSession({
     engine: () => Promise.resolve(engine),
     loadedEngine: () => Promise.resolve(engine),
+    frames: () => {
+      throw new Error("the plans write no tables");
+    },
     checkOpen: () => undefined,
     newKey: () => `plan_${(keyCount += 1)}`,
     views: new Map(),

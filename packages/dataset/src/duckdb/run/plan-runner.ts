@@ -86,10 +86,10 @@ export class PlanRunner {
     return written?.rowCount ?? 0;
   }
 
-  async stage(staging: Staging): Promise<StagedRows> {
+  async stage(staging: Staging, { isLocal = false }: { readonly isLocal?: boolean }): Promise<StagedRows> {
     const [plan, run, { host, stages }] = [this.#plan, this.#run, this.#tools];
     await this.#checkFiles();
-    const physical = await stages?.cut(plan, run);
+    const physical = isLocal ? undefined : await stages?.cut(plan, run);
     if (stages !== undefined && physical !== undefined) return await stages.stage(physical, staging, run);
     const { signal } = run;
     return await host.execute(

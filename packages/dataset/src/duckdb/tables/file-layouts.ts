@@ -24,7 +24,11 @@ export interface FileLayout {
 /** `file`: a file with this schema, for errors. */
 export function parquetLayout(
   { columns, namesById }: ParquetSchema,
-  { storedAs, file }: { readonly storedAs: FileScan["storedAs"]; readonly file: string },
+  {
+    storedAs,
+    positionColumn,
+    file,
+  }: { readonly positionColumn: string | undefined; readonly storedAs: FileScan["storedAs"]; readonly file: string },
 ): FileLayout {
   const indexIn: StoredPlace["indexIn"] = (fields, path) => {
     const { name = path.at(-1), fieldId } = storedAs?.(path) ?? {};
@@ -45,7 +49,10 @@ export function parquetLayout(
   return {
     relationOf: (sources, options) =>
       `read_parquet(${fileList(sources)}, ${options}, can_have_nan = true) AS stored(${aliases})`,
-    valueOf: (field) => storedField(field, { stored, sqlOf }, { path: [], indexIn, file }),
+    valueOf: (field) =>
+      field.name === positionColumn
+        ? "file_row_number"
+        : storedField(field, { stored, sqlOf }, { path: [], indexIn, file }),
     storedNameOf: ({ name }) => stored[indexIn(stored, [name])]?.name,
     storedNames: stored.map(({ name }) => name),
     isParquet: true,

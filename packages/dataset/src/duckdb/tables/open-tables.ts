@@ -20,6 +20,7 @@ import { createSplitStore } from "./split-store.ts";
 import { storeCodeOf, type StoreCode } from "./store-code.ts";
 import { findTableFiles, isParquetFile } from "./table-files.ts";
 import { tableFiltersOf } from "./table-filters.ts";
+import { collectorOf } from "../../base/table-reads.ts";
 
 /** One use of a table in one query. */
 export interface PlannedTable {
@@ -37,10 +38,12 @@ export interface PlannedRows {
 }
 
 /** A plan whose tables are open. */
-export interface TableQuery {
+export interface OpenedQuery {
   readonly plan: ResolvedPlan;
   /** Describes the pushdown of each scan. */
   readonly descriptions: readonly string[];
+  /** Closes the tables that have splits, which are all read before the first row. Its consumer may need their connections. */
+  readonly closeRowTables: () => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
@@ -74,8 +77,8 @@ export function plannedTableOf(scan: ScanNode): PlannedTable | undefined {
 export async function openTables(
   whole: ResolvedPlan,
   tools: TableTools,
-  signal: AbortSignal | undefined,
-): Promise<TableQuery> {
+  { signal, writeId }: Pick<QueryRun, "signal" | "writeId">,
+): Promise<OpenedQuery> {
   let hasTables = false;
   walkPlan(whole, (node) => void (hasTables ||= node.kind === "scan" && node.scan.source !== undefined));
   const uses: TableUse[] = [];
@@ -95,14 +98,30 @@ export async function openTables(
   };
   const tables = new Map<AnyTableSource, CheckedTable>();
   const descriptions: string[] = [];
+  const query = { writeId, isRetained: collectorOf(signal)?.isRetained === true };
+  const unread = new Set(uses);
+  const onRead = async (use: TableUse): Promise<void> => {
+    if (!unread.delete(use) || [...unread].some(({ source }) => source === use.source)) return;
+    // `close` reports a failure.
+    await tables
+      .get(use.source)
+      ?.close()
+      .catch(() => undefined);
+  };
+  const closeRowTables = async (): Promise<void> => {
+    for (const use of unread) if (planned.get(use.scan)?.rows !== undefined) await onRead(use);
+  };
   try {
-    for (const use of uses) {
-      const table = tables.get(use.source) ?? (await openSource(use.source, signal));
-      if (!tables.has(use.source)) closers.push(table.close);
-      tables.set(use.source, table);
-      descriptions.push(await planUse(use, { ...tools, table, signal, closers }));
+    for (const source of new Set(uses.map((use) => use.source))) {
+      const table = await openSource(source, { signal, query });
+      closers.push(table.close);
+      tables.set(source, table);
     }
-    return { plan, descriptions, close };
+    for (const use of uses) {
+      const table = tables.get(use.source) as CheckedTable;
+      descriptions.push(await planUse(use, { ...tools, table, signal, closers, onRead }));
+    }
+    return { plan, descriptions, closeRowTables, close };
   } catch (thrown) {
     await close();
     throw thrown;
@@ -121,21 +140,33 @@ interface UseTools extends TableTools {
   readonly table: CheckedTable;
   readonly signal: AbortSignal | undefined;
   readonly closers: (() => Promise<void>)[];
+  /** Called when this thread has read all splits of a use. */
+  readonly onRead: (use: TableUse) => Promise<void>;
 }
 
 /** Returns the description of the scan. */
 async function planUse(use: TableUse, tools: UseTools): Promise<string> {
   const { source, leaf, scan, hints } = use;
   const { table, signal, withConnection, remoteCopies } = tools;
-  const used = columnsOf(use, table.schema);
+  const { schema, declaredNames } = table.columnsOf(scan);
+  const used = columnsOf(use, schema);
   // A query may read only the names of files.
-  const columns = used.length > 0 ? used : table.schema.slice(0, 1);
+  const columns = used.length > 0 ? used : schema.slice(0, 1);
   const filters = await withConnection(
-    (connection) => tableFiltersOf(hints.conditions, { columns, connection }),
+    (connection) => tableFiltersOf(hints.conditions, { columns, connection, listLengthMax: table.listLengthMax }),
     signal,
   );
-  const request: ScanRequest = { columns, filters, limit: hints.limit, splitCount: tools.splitCount(), signal };
+  const request: ScanRequest = {
+    columns,
+    declaredNames,
+    ignoresValues: hints.ignoresValues === true,
+    filters,
+    limit: hints.limit,
+    splitCount: tools.splitCount(),
+    signal,
+  };
   const result = await table.scan(request);
+  if (result?.version !== undefined) collectorOf(signal)?.reads.set(result.version, false);
   if (result !== undefined && "files" in result) {
     const found = await withConnection(
       (engine) => findTableFiles(result, { columns, remoteCopies, engine, signal }),
@@ -143,7 +174,7 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
     );
     scan.format = result.files.every(isParquetFile) ? "parquet" : "csv";
     // The size of a scan of Parquet is scaled by the share of its columns.
-    const others = table.schema.filter((field) => !columns.includes(field));
+    const others = schema.filter((field) => !columns.includes(field));
     const unread = others.map(({ name, type }) => ({ name, type, sql: "NULL", hasNoNull: false }));
     planned.set(scan, { found: { ...found, columns: [...found.columns, ...unread] } });
     return describe(source, request, result);
@@ -165,7 +196,9 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
   const concurrency = Math.min(tools.concurrency, request.splitCount);
   let loading: Promise<string> | undefined;
   const load: PlannedRows["load"] = (run) =>
-    (loading ??= loadSplits(store, { ...run, splits, limit, concurrency }).then(store.query));
+    (loading ??= loadSplits(store, { ...run, splits, limit, concurrency })
+      .then(() => tools.onRead(use))
+      .then(store.query));
   const bytes = splits.reduce((sum, split) => sum + (split.bytes ?? Infinity), 0);
   const limited = Math.min(bytes, (limit ?? Infinity) * columns.length * valueBytes);
   planned.set(scan, { found: { ...noFiles, bytes: limited }, rows: { reader, splits, load } });

@@ -1,7 +1,7 @@
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { holdsSubquery, isSteady, replaceColumns } from "../../plan/rules/merge-projects.ts";
 import { conjunctsOf, mapExpression, someExpression } from "../../plan/walk-expression.ts";
-import { inputsOf, isUnionAll, mapPlan } from "../../plan/walk-plan.ts";
+import { expressionsOf, inputsOf, isUnionAll, mapPlan } from "../../plan/walk-plan.ts";
 
 export type ScanPlan = Extract<ResolvedPlan, { kind: "scan" }>;
 
@@ -11,6 +11,8 @@ export interface RowHints {
   readonly conditions: readonly Resolved[];
   /** undefined: all rows that meet the conditions. */
   readonly limit: number | undefined;
+  /** True if only the number of rows matters. */
+  readonly ignoresValues?: boolean;
 }
 
 const none: RowHints = { conditions: [], limit: undefined };
@@ -37,11 +39,21 @@ function hintsOfInputs(plan: ResolvedPlan, hints: RowHints): readonly RowHints[]
       return [{ conditions: [...conditions, ...conditionsOf(plan.predicate)], limit: undefined }];
     case "project":
       if (!plan.columns.every(isSteady)) return [];
-      return [{ ...hints, conditions: conditions.flatMap((one) => overProjection(one, plan.columns)) }];
+      return [
+        {
+          ...hints,
+          ignoresValues:
+            readsNoColumn(plan) ||
+            (hints.ignoresValues === true && plan.columns.every(({ kind }) => kind === "column")),
+          conditions: conditions.flatMap((one) => overProjection(one, plan.columns)),
+        },
+      ];
+    case "aggregate":
+      return [{ ...none, ignoresValues: readsNoColumn(plan) }];
     case "sort":
       return [{ conditions, limit: undefined }];
     case "limit":
-      return [{ conditions: [], limit: plan.count === undefined ? undefined : plan.count + plan.offset }];
+      return [{ ...hints, conditions: [], limit: plan.count === undefined ? undefined : plan.count + plan.offset }];
     case "setOperation":
       return isUnionAll(plan) ? [hints, hints] : [];
     case "join":
@@ -49,6 +61,10 @@ function hintsOfInputs(plan: ResolvedPlan, hints: RowHints): readonly RowHints[]
     default:
       return [];
   }
+}
+
+function readsNoColumn(plan: ResolvedPlan): boolean {
+  return !expressionsOf(plan).some((one) => holdsSubquery(one) || someExpression(one, ({ kind }) => kind === "column"));
 }
 
 /** Drops a condition on a computed column, because repeated substitution could make it grow exponentially. */

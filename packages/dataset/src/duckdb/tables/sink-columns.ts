@@ -1,14 +1,10 @@
 import { DatasetError } from "../../base/dataset-error.ts";
-import { isNumeric, isSameType, typeText, type DataType, type Field, type Schema } from "../../plan/data-type.ts";
-import { sqlError, sqlErrorAbout, sqlType } from "../../plan/functions/sql-type.ts";
+import { isNumeric, isSameType, typeText, type DataType, type Schema } from "../../plan/data-type.ts";
+import { sqlError, sqlErrorAbout, sqlName, sqlType } from "../../plan/functions/sql-type.ts";
 import { suggest } from "../../plan/nearest-names.ts";
 
 /** Returns select items that convert the columns `c0`, `c1` … of a frame to those of a table, without changing a value. */
 export function sinkColumns(frame: Schema, { table, name }: { readonly table: Schema; readonly name: string }): string {
-  const indexOf = (schema: Schema, column: string): number => {
-    const exact = schema.findIndex((field) => field.name === column);
-    return exact >= 0 ? exact : schema.findIndex((field) => field.name.toLowerCase() === column.toLowerCase());
-  };
   const surplus = frame.find((field) => indexOf(table, field.name) < 0);
   if (surplus !== undefined) {
     const hint = suggest(
@@ -24,7 +20,9 @@ export function sinkColumns(frame: Schema, { table, name }: { readonly table: Sc
     if (from === undefined && !field.nullable)
       throw new DatasetError("schema-mismatch", `${column} is not nullable, but the frame lacks it`);
     const value =
-      from === undefined ? `CAST(NULL AS ${sqlType(field.type)})` : converted(`c${index}`, { from, field, column });
+      from === undefined
+        ? `CAST(NULL AS ${sqlType(field.type)})`
+        : converted(`c${index}`, { from: from.type, to: field.type, nullable: from.nullable, column, depth: 0 });
     const isChecked = !field.nullable && from?.nullable === true;
     const error = sqlError("schema-mismatch", `${column} is not nullable, got NULL`);
     const present = isChecked ? `coalesce(${value}, ${error})` : value;
@@ -58,36 +56,62 @@ function hasForbiddenNull(sql: string, type: DataType, depth: number): string | 
   return inFields && `(${sql} IS NOT NULL AND (${inFields}))`;
 }
 
-function converted(
-  sql: string,
-  { from, field, column }: { readonly from: Field; readonly field: Field; readonly column: string },
-): string {
-  const [source, target] = [sqlType(from.type), sqlType(field.type)];
-  if (isSameType(from.type, field.type) || from.type.kind === "null") return `CAST(${sql} AS ${target})`;
-  const wanted = typeText(field.type);
-  if (!isConvertible(from.type, field.type)) {
-    const what = `${column} has the type ${wanted}, got ${typeText(from.type)}; convert it with cast("${wanted}")`;
-    throw new DatasetError("schema-mismatch", what);
-  }
-  const value = `TRY_CAST(${sql} AS ${target})`;
-  const what = `${column} has the type ${wanted}, which would change a value; to accept that, use cast("${wanted}"). The value`;
-  const error = sqlErrorAbout("schema-mismatch", what, sql);
-  return `CASE WHEN TRY_CAST(${value} AS ${source}) IS NOT DISTINCT FROM ${sql} THEN ${value} ELSE ${error} END`;
+interface Conversion {
+  readonly from: DataType;
+  readonly to: DataType;
+  readonly nullable: boolean;
+  /** For errors. */
+  readonly column: string;
+  readonly depth: number;
 }
 
 const momentKinds: ReadonlySet<DataType["kind"]> = new Set(["date", "timestamp", "timestampNtz"]);
 
-function isConvertible(from: DataType, to: DataType): boolean {
-  if (from.kind === "array" && to.kind === "array") return isConvertible(from.element, to.element);
-  if (from.kind === "map" && to.kind === "map")
-    return isConvertible(from.key, to.key) && isConvertible(from.value, to.value);
-  if (from.kind === "struct" && to.kind === "struct") {
-    const fits = (field: Field): boolean =>
-      to.fields.some(
-        (other) => other.name.toLowerCase() === field.name.toLowerCase() && isConvertible(field.type, other.type),
-      );
-    return from.fields.every(fits);
+function converted(sql: string, conversion: Conversion): string {
+  const { from, to, nullable, column, depth } = conversion;
+  const [source, target] = [sqlType(from), sqlType(to)];
+  if (isSameType(from, to) || from.kind === "null") return `CAST(${sql} AS ${target})`;
+  const nested = convertedParts(sql, conversion);
+  if (nested !== undefined) return nested;
+  const wanted = typeText(to);
+  const subject = `${column} has ${depth > 0 ? "a part of " : ""}the type ${wanted}`;
+  if (!(isNumeric(from) && isNumeric(to)) && !(momentKinds.has(from.kind) && momentKinds.has(to.kind))) {
+    const what = `${subject}, got ${typeText(from)}; convert it with cast("${wanted}")`;
+    if (from.kind !== "string" || !nullable) throw new DatasetError("schema-mismatch", what);
+    // Readers infer strings for a column that has only NULL, and for the elements of empty arrays.
+    return `CASE WHEN ${sql} IS NULL THEN CAST(NULL AS ${target}) ELSE ${sqlError("schema-mismatch", what)} END`;
   }
-  if (isNumeric(from) && isNumeric(to)) return true;
-  return from.kind === "null" || isSameType(from, to) || (momentKinds.has(from.kind) && momentKinds.has(to.kind));
+  const value = `TRY_CAST(${sql} AS ${target})`;
+  // 21.7 fits a float, because the nearest float is printed as 21.7.
+  const forms =
+    to.kind === "float" && (from.kind === "double" || from.kind === "decimal") ? [value, `${value}::VARCHAR`] : [value];
+  const fits = forms.map((form) => `TRY_CAST(${form} AS ${source}) IS NOT DISTINCT FROM ${sql}`).join(" OR ");
+  const what = `${subject}, which would change a value; to accept that, use cast("${wanted}"). The value`;
+  return `CASE WHEN ${fits} THEN ${value} ELSE ${sqlErrorAbout("schema-mismatch", what, sql)} END`;
+}
+
+/** undefined: the types are not nested in the same way. */
+function convertedParts(sql: string, { from, to, column, depth }: Conversion): string | undefined {
+  const item = `tutti_part_${depth}`;
+  const part = (value: string, source: DataType, target: DataType): string =>
+    converted(value, { from: source, to: target, nullable: true, column, depth: depth + 1 });
+  if (from.kind === "array" && to.kind === "array")
+    return `list_transform(${sql}, lambda ${item}: ${part(item, from.element, to.element)})`;
+  if (from.kind === "map" && to.kind === "map") {
+    const entry = `row(${part(`${item}['key']`, from.key, to.key)}, ${part(`${item}['value']`, from.value, to.value)})`;
+    return `map_from_entries(list_transform(map_entries(${sql}), lambda ${item}: ${entry}))`;
+  }
+  if (from.kind !== "struct" || to.kind !== "struct") return undefined;
+  if (from.fields.some(({ name }) => indexOf(to.fields, name) < 0)) return undefined;
+  const fields = to.fields.map(({ name, type }) => {
+    const index = indexOf(from.fields, name);
+    const value = index < 0 ? "NULL" : `struct_extract_at(${sql}, ${index + 1})`;
+    return `${sqlName(name)} := ${part(value, from.fields[index]?.type ?? type, type)}`;
+  });
+  return `(CASE WHEN ${sql} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END)`;
+}
+
+function indexOf(schema: Schema, column: string): number {
+  const exact = schema.findIndex((field) => field.name === column);
+  return exact >= 0 ? exact : schema.findIndex((field) => field.name.toLowerCase() === column.toLowerCase());
 }

@@ -12,11 +12,15 @@ import type { ColumnStatistics, WrittenTableFile } from "../../frame/tables/tabl
 import type { Field, Schema } from "../../plan/data-type.ts";
 import { sqlError, sqlName } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
+import type { StoredColumn } from "./stored-columns.ts";
 
 /** The files that the tasks of a write add to a table. Plain data. */
 export interface FileStaging {
   readonly directory: string;
   readonly columns: Schema;
+  /** One for each column. */
+  readonly stored: readonly StoredColumn[];
+  readonly fileBytesMax: number | undefined;
   readonly partitionBy: readonly string[];
   /** Part of the name of each file, by which those of a failed job are found. */
   readonly jobId: string;
@@ -32,7 +36,7 @@ type CopyRow = readonly [
 ];
 
 /** Without partitions, a task starts another file at about this size. */
-const fileBytesMax = 256 * 1024 * 1024;
+const defaultFileBytesMax = 256 * 1024 * 1024;
 
 /** Writes the rows of a query to temporary files, and copies those to the table. */
 export async function stageFiles(
@@ -40,13 +44,16 @@ export async function stageFiles(
   staging: FileStaging,
   { connection, signal }: { readonly connection: EngineConnection; readonly signal: AbortSignal | undefined },
 ): Promise<readonly WrittenTableFile[]> {
-  const { directory, columns, partitionBy, jobId } = staging;
+  const { directory, columns, stored, partitionBy, jobId, fileBytesMax = defaultFileBytesMax } = staging;
   await checkShared(directory);
   const keys = partitionBy.map((_, index) => `tutti_key_${index}`);
   const items = columns.map((field, index) => {
     const key = keys[partitionBy.indexOf(field.name)];
-    return key === undefined ? `c${index} AS ${sqlName(field.name)}` : `${keySql(`c${index}`, field)} AS ${key}`;
+    const { sql, name } = stored[index] as StoredColumn;
+    return key === undefined ? `${sql} AS ${sqlName(name)}` : `${keySql(`c${index}`, field)} AS ${key}`;
   });
+  const ids = columns.flatMap(({ name }, index) => (partitionBy.includes(name) ? [] : (stored[index]?.ids ?? [])));
+  const storedNameOf = (name: string): string => stored[columns.findIndex((one) => one.name === name)]?.name ?? name;
   const division = keys.length === 0 ? `FILE_SIZE_BYTES ${fileBytesMax}` : `PARTITION_BY (${keys.join(", ")})`;
   const local = await openFragmentDirectory();
   try {
@@ -54,21 +61,24 @@ export async function stageFiles(
     const rows = await connection.copy(
       `SELECT ${items.join(", ")} FROM (${query})`,
       root,
-      `FORMAT parquet, COMPRESSION snappy, RETURN_STATS true, ${division}`,
+      `FORMAT parquet, COMPRESSION snappy, RETURN_STATS true, ${division}${ids.length === 0 ? "" : `, FIELD_IDS {${ids.join(", ")}}`}`,
     );
     const written: WrittenTableFile[] = [];
     for (const [file, rowCount, bytes, , statistics] of rows as readonly CopyRow[]) {
       if (Number(rowCount) === 0) continue;
       const folders = path.relative(root, file).split(path.sep);
       const values = partitionBy.map((name, index) => ({ name, value: valueOfKey(folders[index] ?? "") }));
-      const name = [...values.map(formatPartitionName), `part-${jobId}-${randomUUID()}.snappy.parquet`].join("/");
+      const name = [
+        ...values.map((one) => formatPartitionName({ ...one, name: storedNameOf(one.name) })),
+        `part-${jobId}-${randomUUID()}.snappy.parquet`,
+      ].join("/");
       await copyFile(file, entryName(directory, name), signal);
       written.push({
         path: name,
         bytes: Number(bytes),
         rowCount: Number(rowCount),
         constants: Object.fromEntries(values.map((one) => [one.name, one.value])),
-        statistics: statisticsOf(statistics, columns),
+        statistics: statisticsOf(statistics, staging),
       });
     }
     return written;
@@ -108,10 +118,13 @@ function valueOfKey(folder: string): string | null {
   return decodeURIComponent(folder.slice(folder.indexOf("=") + 2)) || null;
 }
 
-function statisticsOf(entries: CopyRow[4], columns: Schema): Readonly<Record<string, ColumnStatistics>> {
+function statisticsOf(
+  entries: CopyRow[4],
+  { columns, stored }: FileStaging,
+): Readonly<Record<string, ColumnStatistics>> {
   const byName = new Map(entries.map(({ key, value }) => [key, new Map(value.map((one) => [one.key, one.value]))]));
-  const known = columns.flatMap(({ name, type }): (readonly [string, ColumnStatistics])[] => {
-    const found = byName.get(sqlName(name));
+  const known = columns.flatMap(({ name, type }, index): (readonly [string, ColumnStatistics])[] => {
+    const found = byName.get(sqlName(stored[index]?.name ?? name));
     if (found?.has("null_count") !== true || ["array", "map", "struct"].includes(type.kind)) return [];
     const bound = (key: string): string | undefined => (found.get("has_nan") === "true" ? undefined : found.get(key));
     return [[name, { nullCount: Number(found.get("null_count")), min: bound("min"), max: bound("max") }]];

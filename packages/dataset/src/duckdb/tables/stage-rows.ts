@@ -11,26 +11,31 @@ import { batchesOf, openQuery } from "../connection/read-chunks.ts";
 import { sinkColumns } from "./sink-columns.ts";
 import { stageFiles, type FileStaging } from "./stage-files.ts";
 import { callCode, storeCodeOf, type StoreCode } from "./store-code.ts";
+import { ruleColumns } from "./rule-columns.ts";
+import { storedColumns } from "./stored-columns.ts";
 
 /** The work of the tasks that write to a sink. Plain data if `Code` is. */
 export type Staging<Code = StoreCode> = {
-  /** Converts the columns of the query to those of the table. */
-  readonly items: string;
+  /** Select lists that convert the columns of the query to those of the table, innermost first. */
+  readonly items: readonly string[];
 } & (
   | { readonly files: FileStaging }
   | { readonly writer: Code; readonly part: unknown; readonly columns: Schema; readonly timestampMicros: bigint }
 );
 
 /** `schema`: the columns of the frame. */
-export function stagingOf(schema: Schema, { sink, job, write }: SinkTarget): Staging {
+export function stagingOf(schema: Schema, { sink, job, write, rules }: SinkTarget): Staging {
   const columns = write.schema ?? job.schema;
-  const items = sinkColumns(schema, { table: columns, name: sink.name });
+  const { name } = sink;
+  const given = columns.map((field) => (rules.computed.has(field.name) ? { ...field, nullable: true } : field));
+  const items = [sinkColumns(schema, { table: given, name }), ...ruleColumns(rules, { table: columns, name })];
   if (write.directory === undefined) {
     const writer = storeCodeOf(sink, "write", write.write);
     return { items, writer, part: write.part, columns, timestampMicros: job.timestampMicros };
   }
-  const { directory, partitionBy = [] } = write;
-  return { items, files: { directory, columns, partitionBy, jobId: job.id } };
+  const { directory, partitionBy = [], fileBytesMax } = write;
+  const stored = storedColumns(columns, write.storedAs);
+  return { items, files: { directory, columns, stored, partitionBy, fileBytesMax, jobId: job.id } };
 }
 
 export interface StagingTask {
@@ -42,7 +47,7 @@ export interface StagingTask {
 /** Runs one task of a write on the rows of a query. */
 export async function stageRows(query: string, staging: Staging, task: StagingTask): Promise<StagedRows> {
   const { connection, partition, signal = new AbortController().signal } = task;
-  const converted = `SELECT ${staging.items} FROM (${query})`;
+  const converted = staging.items.reduce((input, items) => `SELECT ${items} FROM (${input})`, query);
   if ("files" in staging) {
     const results = await stageFiles(converted, staging.files, task);
     return { results, rowCount: results.reduce((sum, file) => sum + file.rowCount, 0) };

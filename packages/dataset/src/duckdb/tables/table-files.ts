@@ -88,7 +88,7 @@ async function lookAt(file: TableFile, { remoteCopies, signal }: TableFileTools)
 
 async function withLayouts(
   listed: readonly ListedFile[],
-  { storedAs }: FileScan,
+  { storedAs, positionColumn }: FileScan,
   { engine, signal }: TableFileTools,
 ): Promise<readonly OpenedFile[]> {
   const parquet = listed.filter(isParquetFile);
@@ -102,7 +102,9 @@ async function withLayouts(
     const key = "signature" in form ? form.signature : JSON.stringify(form);
     const layout =
       layouts.get(key) ??
-      ("signature" in form ? parquetLayout(form, { storedAs, file: file.path }) : delimitedLayout(form));
+      ("signature" in form
+        ? parquetLayout(form, { storedAs, positionColumn, file: file.path })
+        : delimitedLayout(form));
     layouts.set(key, layout);
     return { ...file, layout };
   });

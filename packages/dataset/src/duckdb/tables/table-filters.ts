@@ -11,6 +11,7 @@ interface FilterScope {
   /** The columns of the scan. */
   readonly columns: Schema;
   readonly connection: EngineConnection;
+  readonly listLengthMax: number | undefined;
 }
 
 /** Converts conditions on a scan to filters that all rows meet for which the conditions are true. Omits those that have no such form. */
@@ -31,7 +32,7 @@ const negated = { "=": "<>", "<>": "=", "<": ">=", "<=": ">", ">": "<=", ">=": "
 const mirrored = { "=": "=", "<>": "<>", "<": ">", "<=": ">=", ">": "<", ">=": "<=" } as const;
 
 /** Longer lists are not pushed down, because they would make the store's query large. */
-const valuesMax = 1000;
+const defaultListLengthMax = 1000;
 
 /** `isNegated`: the filter is for the rows in which the condition is false. */
 async function filterOf(condition: Resolved, isNegated: boolean, scope: FilterScope): Promise<TableFilter | undefined> {
@@ -49,7 +50,13 @@ async function filterOf(condition: Resolved, isNegated: boolean, scope: FilterSc
   const field = fieldOf(first, scope.columns);
   if (name === "isnull" || name === "isnotnull")
     return field && { kind: (name === "isnull") === isNegated ? "isNotNull" : "isNull", column: field.name };
+  if (name === "like" || name === "startswith")
+    return field && !isNegated ? prefixFilter(name, field, others) : undefined;
   if (name === "in") {
+    if (
+      others.length > Math.min(scope.listLengthMax ?? defaultListLengthMax, isNegated ? defaultListLengthMax : Infinity)
+    )
+      return undefined;
     const values = field && (await valuesOf(others, field, scope));
     if (field === undefined || values === undefined) return undefined;
     const column = field.name;
@@ -65,6 +72,18 @@ async function filterOf(condition: Resolved, isNegated: boolean, scope: FilterSc
   const operator = field === undefined ? mirrored[written] : written;
   if (value === undefined) return undefined;
   return { kind: "compare", column: compared.name, operator: isNegated ? negated[operator] : operator, value };
+}
+
+function prefixFilter(
+  name: "like" | "startswith",
+  field: Field,
+  [pattern, escape]: readonly Resolved[],
+): TableFilter | undefined {
+  if (field.type.kind !== "string" || escape !== undefined) return undefined;
+  if (pattern?.kind !== "literal" || typeof pattern.value !== "string") return undefined;
+  const value =
+    name === "like" ? /^(?:[^%_\\]|\\[%_\\])*/.exec(pattern.value)?.[0].replaceAll(/\\(.)/g, "$1") : pattern.value;
+  return value ? { kind: "compare", column: field.name, operator: ">=", value, isPrefix: true } : undefined;
 }
 
 async function combined(
@@ -115,7 +134,7 @@ async function valuesOf(
   { connection }: FilterScope,
 ): Promise<readonly FilterValue[] | undefined> {
   const [first] = constants;
-  if (first === undefined || constants.length > valuesMax || unordered.has(field.type.kind)) return undefined;
+  if (first === undefined || unordered.has(field.type.kind)) return undefined;
   if (!constants.every((one) => dependsOnlyOn(one, []))) return undefined;
   const scope = { columns: [], outer: undefined, isWide: true, compileSubquery: (): string => "" };
   const list = constants.map((one) => compileExpression(one, scope)).join(", ");

@@ -66,7 +66,14 @@ function createS3Files(signal: Signal): ObjectStore {
         : undefined;
     },
     join,
-    list: (directory) => listCommitted(directory, signal),
+    list: (directory, options) =>
+      options === undefined
+        ? listCommitted(directory, signal)
+        : listAll(
+            directory,
+            { delimiter: "/", "start-after": parseS3Name(join(directory, options.after)).key },
+            signal,
+          ),
     surplusIn: (directory) => surplusIn(directory, signal),
     listBelow: (directory) => listBelow(directory, signal),
     match: (directory, pattern, lister) => matchByListing({ list: lister.list, join }, directory, pattern),

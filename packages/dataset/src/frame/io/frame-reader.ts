@@ -156,7 +156,7 @@ export function createFrameReader(session: FrameSession, schema?: Schema, basePa
           "invalid-argument",
           "read.from takes no options; pass them to the source, as in deltaTable(path, options)",
         );
-      const input = planOfSource(session, source);
+      const input = planOfSource(session, source, schema);
       return createFrame(session, schema === undefined ? input : session.node({ kind: "conform", input, schema }));
     },
   };

@@ -18,7 +18,7 @@ function warnOfNull(): string {
   return "null";
 }
 
-/** Like {@link jsonText}, but `special` spells NaN and the infinities. */
+/** Converts a value of a row to JSON, with all digits of bigints and with bytes in base64. `special` spells NaN and the infinities. */
 export function jsonTextWith(value: unknown, special: (number: number) => string): string {
   if (value === null || value === undefined) return "null";
   switch (typeof value) {

@@ -4,6 +4,7 @@ import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";
 import type { LocalRows, StoredRows } from "./frame-engine.ts";
 import { SharedWork } from "./shared-work.ts";
+import { collectReads, inheritReads, retainReads } from "../../base/table-reads.ts";
 
 export type ComputeRows = (signal: AbortSignal) => Promise<LocalRows>;
 
@@ -38,7 +39,13 @@ export class AttachedRows {
 
   /** The first query that needs the rows computes them, and queries at the same time share that work. */
   attachLater(attachment: Attachment, compute: ComputeRows): void {
-    this.#rows.set(attachment, new SharedWork(async (signal) => this.attach(attachment, await compute(signal))));
+    const work = new SharedWork(async (signal) => {
+      const reads = collectReads(signal, { isRetained: true });
+      const rows = await compute(signal);
+      retainReads(rows, reads);
+      this.attach(attachment, rows);
+    });
+    this.#rows.set(attachment, work);
   }
 
   /** Computes the rows that a plan reads and that do not exist yet. */
@@ -46,6 +53,8 @@ export class AttachedRows {
     for (const attachment of attachmentsOf(plan)) {
       const rows = this.#rows.get(attachment);
       if (rows instanceof SharedWork) await rows.result(signal);
+      const computed = this.#rows.get(attachment);
+      if (computed !== undefined) inheritReads(computed, { signal, isCached: false });
     }
   }
 

@@ -9,6 +9,7 @@ import type { QueryOptions } from "../data-frame.ts";
 import type { WriteOptions } from "../io/frame-writer.ts";
 import type { SaveMode } from "../../files/save-mode.ts";
 import type { AnyTableSink, TableWrite, WriteJob } from "../tables/table-sink.ts";
+import type { WriteRules } from "../tables/write-rules.ts";
 
 /** Rows in memory, by column. */
 export interface RowsInMemory {
@@ -52,6 +53,8 @@ export interface EngineUsage {
 export interface QueryRun {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: QueryOptions["onProgress"] | undefined;
+  /** The id of the `WriteJob` that gets the rows. */
+  readonly writeId?: string | undefined;
   /** True if the caller keeps all rows, so that the engine need not hand them out as it computes them. */
   readonly keepsAllRows?: boolean;
   /** Rows from JavaScript that the plan reads, by the ids of their attachments. */
@@ -94,6 +97,7 @@ export interface SinkTarget {
   readonly sink: AnyTableSink;
   readonly job: WriteJob;
   readonly write: TableWrite<unknown, unknown>;
+  readonly rules: WriteRules;
 }
 
 /** The outcome of the tasks of a write. */

@@ -7,6 +7,7 @@ import type { StreamOptions, StreamQuery } from "../../streaming/stream-query.ts
 import type { FrameEngine } from "./frame-engine.ts";
 import type { FrameSession } from "./frame-session.ts";
 import type { QueryObserver } from "./running-queries.ts";
+import type { FrameSource } from "./frame-source.ts";
 
 export type StartStream = (
   session: FrameSession,
@@ -28,6 +29,7 @@ export interface View {
 
 /** The parts of the context that frames use. */
 export interface FrameHost {
+  readonly frames: () => FrameSource;
   /** Loads the engine at the first call. Throws `executor-closed` if the context is closed. */
   readonly engine: () => Promise<FrameEngine>;
   /** Returns the engine if it is loaded, also while the context is closing. */

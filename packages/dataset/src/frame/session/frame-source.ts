@@ -20,6 +20,7 @@ import { planOfInput, type SqlAccess } from "../sql/spark-sql-inputs.ts";
 import { planOfStatement } from "../sql/spark-sql-statements.ts";
 import { parseSparkSql } from "../sql/spark-sql-text.ts";
 import { planOfSource } from "../tables/source-scan.ts";
+import { collectReads, retainReads } from "../../base/table-reads.ts";
 
 /** The views of a context. */
 export interface Catalog {
@@ -130,6 +131,7 @@ export function createFrameSource({ openEngine, sqlDialect = "duckdb", sqlAccess
     ...parts,
     engine,
     loadedEngine: () => loading,
+    frames: () => source,
     views,
     sqlDialect,
     planOfInput: (input, sql) => planOfInput(input, { sql, session, access: sqlAccess }),
@@ -152,7 +154,9 @@ export function createFrameSource({ openEngine, sqlDialect = "duckdb", sqlAccess
     read: (parts: StoreParts) => Promise<LocalRows>,
   ): Promise<F> =>
     session.queries.run({ name, options: {} }, async (query) => {
+      const reads = collectReads(query.signal, { isRetained: true });
       const rows = await read({ host: session.host, schema: struct?.schema, signal: query.signal });
+      retainReads(rows, reads);
       query.rowCount = rows.rowCount;
       return createFrame<F>(session, session.local(rows));
     });

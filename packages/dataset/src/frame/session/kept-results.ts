@@ -5,6 +5,7 @@ import { foldPlan, mapPlan, walkPlan } from "../../plan/walk-plan.ts";
 import type { AttachedRows } from "./attached-rows.ts";
 import type { FrameHost } from "./frame-host.ts";
 import { SharedWork } from "./shared-work.ts";
+import { collectReads, inheritReads, retainReads } from "../../base/table-reads.ts";
 
 type KeptPlan = Extract<ResolvedPlan, { kind: "kept" }>;
 
@@ -53,17 +54,24 @@ export class KeptResults {
   async compute(plan: ResolvedPlan, { signal, ended, unpersisted }: KeptReader): Promise<ResolvedPlan> {
     await this.#rows.compute(plan, signal);
     const results = new Map<string, KeptResult>();
+    const states = new Set<KeptResult["work"]>();
     walkPlan(plan, (node) => {
       if (node.kind !== "kept" || results.has(node.attachment)) return;
       const result = this.#current.get(node.attachment) ?? this.#add(node);
       results.set(node.attachment, result);
+      if (node.isState === true) states.add(result.work);
       if (unpersisted?.has(node.attachment) !== true) this.#current.set(node.attachment, result);
     });
     if (results.size === 0) return plan;
     for (const result of results.values()) result.readerCount += 1;
     // `close` tries again what cannot be dropped here.
     ended.then(() => this.#letGo([...results.values()])).catch(() => undefined);
-    for (const { work } of results.values()) await work.result(signal);
+    for (const { work } of results.values()) {
+      const isCached = work.done !== undefined;
+      await work.result(signal);
+      // The state of a stream would accumulate the reads of all batches.
+      if (!states.has(work)) inheritReads(work, { signal, isCached });
+    }
     if ([...results].every(([attachment, { id }]) => id === attachment)) return plan;
     return foldPlan<ResolvedPlan>(plan, (node, madeOf) =>
       node.kind === "kept"
@@ -98,7 +106,8 @@ export class KeptResults {
     const id = this.#all.has(attachment) ? this.#host.newKey() : attachment;
     // Without its input, a computed result keeps neither the plans of earlier batches nor their rows alive.
     let pending: ResolvedPlan | undefined = input;
-    const work = new SharedWork(async (signal) => {
+    const work: KeptResult["work"] = new SharedWork(async (signal) => {
+      retainReads(work, collectReads(signal, { isRetained: true }));
       const engine = await this.#host.engine();
       const keep = (plan: ResolvedPlan): Promise<number | undefined> =>
         engine.keep(plan, id, { signal, local: this.#rows.allOf(plan) });

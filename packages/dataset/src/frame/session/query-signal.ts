@@ -1,5 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { throwIfAborted } from "../../base/aborted.ts";
+import { forwardReads } from "../../base/table-reads.ts";
 
 /** The waits of a query for admission. */
 export interface QueryWaits {
@@ -28,6 +29,7 @@ export function createQueryController(
     deadline: Math.min(deadline, Date.now() + timeoutMs),
     waits: waits ? [...inherited, waits] : inherited,
   });
+  forwardReads(controller.signal, parent);
   return controller;
 }
 

@@ -5,13 +5,14 @@ import type { Schema } from "../../plan/data-type.ts";
 import type { Attachment, PlanNode, ScanNode } from "../../plan/plan-node.ts";
 import type { FrameSession } from "../session/frame-session.ts";
 import { callStore } from "./store-error.ts";
-import type { AnyTableSource, OpenTable } from "./table-source.ts";
+import type { AnyTableSource, OpenTable, OpenTableOptions } from "./table-source.ts";
 
 /** An entry is collected with the last plan that contains the attachment. */
 const sources = new WeakMap<Attachment, AnyTableSource>();
+const declaredColumns = new WeakMap<Attachment, Schema>();
 
-/** Returns the plan that reads a source. */
-export function planOfSource(session: FrameSession, source: AnyTableSource): PlanNode {
+/** Returns the plan that reads a source. `declared`: the columns of `read.schema`. */
+export function planOfSource(session: FrameSession, source: AnyTableSource, declared: Schema = []): PlanNode {
   if (typeof source?.open !== "function" || typeof source.name !== "string") {
     const got =
       typeof source === "object" && source !== null
@@ -21,6 +22,7 @@ export function planOfSource(session: FrameSession, source: AnyTableSource): Pla
   }
   const attachment: Attachment = Object.freeze({ id: session.host.newKey() });
   sources.set(attachment, source);
+  declaredColumns.set(attachment, declared);
   return session.node({ kind: "scan", format: "table", paths: [source.name], options: {}, source: attachment });
 }
 
@@ -31,19 +33,39 @@ export function sourceOfScan({ source }: ScanNode): AnyTableSource | undefined {
 
 /** An open table whose schema has been checked. */
 export interface CheckedTable {
-  readonly schema: Schema;
+  /** Returns the columns as a scan reads them. */
+  readonly columnsOf: (scan: ScanNode) => { readonly schema: Schema; readonly declaredNames: readonly string[] };
+  readonly listLengthMax: number | undefined;
   readonly scan: OpenTable<unknown>["scan"];
   readonly close: () => Promise<void>;
 }
 
-export async function openSource(source: AnyTableSource, signal: AbortSignal | undefined): Promise<CheckedTable> {
-  const table: OpenTable<unknown> = await callStore(source, () => source.open({ signal }), signal);
-  const close = (): Promise<void> => callStore(source, () => table?.close?.());
+export async function openSource(source: AnyTableSource, options: OpenTableOptions): Promise<CheckedTable> {
+  const { signal } = options;
+  const table: OpenTable<unknown> = await callStore(source, () => source.open(options), signal);
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => (closing ??= callStore(source, () => table?.close?.()));
   try {
     if (typeof table?.scan !== "function")
       throw new DatasetError("invalid-argument", `${source.name}: open must return an object with schema and scan`);
     const schema = checkSchema(source.name, table.schema);
-    return { schema, close, scan: (request) => callStore(source, () => table.scan(request), signal) };
+    const columnsOf: CheckedTable["columnsOf"] = (scan) => {
+      const declared = (scan.source && declaredColumns.get(scan.source)) ?? [];
+      const types = schema.map(({ name }) => {
+        const field = declared.find((one) => one.name.toLowerCase() === name.toLowerCase());
+        return field && table.typeFor?.({ ...field, name });
+      });
+      return {
+        schema: schema.map((field, index) => ({ ...field, type: types[index] ?? field.type })),
+        declaredNames: schema.flatMap(({ name }, index) => (types[index] === undefined ? [] : [name])),
+      };
+    };
+    return {
+      columnsOf,
+      listLengthMax: table.listLengthMax,
+      close,
+      scan: (request) => callStore(source, () => table.scan(request), signal),
+    };
   } catch (thrown) {
     await close();
     throw thrown;

@@ -10,6 +10,8 @@ export type TableFilter =
       readonly column: string;
       readonly operator: FilterOperator;
       readonly value: FilterValue;
+      /** True if the strings also start with the value. The operator is then `>=`. */
+      readonly isPrefix?: boolean;
     }
   | { readonly kind: "in"; readonly column: string; readonly values: readonly FilterValue[] }
   | { readonly kind: "isNull" | "isNotNull"; readonly column: string }
@@ -28,7 +30,7 @@ const shownValuesMax = 10;
 export function filterText(filter: TableFilter): string {
   switch (filter.kind) {
     case "compare":
-      return `${filter.column} ${filter.operator} ${valueText(filter.value)}`;
+      return `${filter.column} ${filter.isPrefix === true ? "starts with" : filter.operator} ${valueText(filter.value)}`;
     case "in": {
       const shown = filter.values.slice(0, shownValuesMax).map(valueText);
       return `${filter.column} in (${shown.join(", ")}${filter.values.length > shownValuesMax ? ", …" : ""})`;

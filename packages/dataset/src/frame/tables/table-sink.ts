@@ -2,6 +2,9 @@ import type { SaveMode } from "../../files/save-mode.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Row } from "../columns/column-types.ts";
 import type { Secrets, TableTask, TaskCode } from "./task-code.ts";
+import type { TableVersion } from "../../base/table-reads.ts";
+import type { FrameSource } from "../session/frame-source.ts";
+import type { FileScan } from "./table-source.ts";
 
 /**
  * A table that `write.to` and a stream's `writeTo` write. Tasks stage rows, and the driver commits them. Creating a sink must not
@@ -49,8 +52,23 @@ export interface WriteJob {
   readonly timestampMicros: bigint;
   /** Set for a batch of a stream. A repeated batch has the same values: commit them with the rows to write it exactly once. */
   readonly stream: { readonly queryId: string; readonly batch: number } | undefined;
-  /** Aborts when the write is canceled. */
+  /** Aborts when the write is canceled. A sink must not send its commit after that. */
   readonly signal: AbortSignal | undefined;
+  /**
+   * Returns the versions of all tables from which the rows were computed. The list is complete when `commit` is called. A commit that
+   * removes or changes rows must fail with `write-failed` if its table is among them, and another writer has changed it since.
+   */
+  readonly reads?: () => readonly TableRead[];
+  /** False if all tasks run in the driver's process. */
+  readonly hasWorkers?: boolean;
+  /** The context of the write, for a commit that runs queries. */
+  readonly frames?: FrameSource;
+}
+
+/** A version of a table on which a write depends. */
+export interface TableRead extends TableVersion {
+  /** True if an earlier action has cached the rows. The program may want these old rows, so a change is only a warning. */
+  readonly isCached: boolean;
 }
 
 /** A write in progress: tasks call a function, or write Parquet files. */
@@ -63,10 +81,24 @@ export interface PendingWrite<Result> {
    * NULL. Numbers, dates and timestamps are converted to these types, and a value that would change is an error.
    */
   readonly schema?: Schema;
+  /** Expressions in Spark SQL that replace columns of `schema`, by name. They read the converted columns of the frame. */
+  readonly computed?: Readonly<Record<string, string>>;
+  /** Conditions on the final columns. A row for which one is false or NULL fails the write with `write-failed`. */
+  readonly checks?: readonly RowCheck[];
+  /** True if one task writes all rows, in the driver's thread. Its function is not serialized. */
+  readonly isLocal?: boolean;
   /** Makes the rows of these tasks visible. It gets the result of exactly one attempt for each task, and must ignore other attempts. */
   commit(results: readonly Result[]): void | Promise<void>;
   /** Discards the staged rows. Called if a task or `commit` has failed. */
   abort(): void | Promise<void>;
+}
+
+/** A rule that all written rows must meet. */
+export interface RowCheck {
+  /** Names the rule in the error, such as `the constraint positive`. */
+  readonly name: string;
+  /** A condition in Spark SQL. */
+  readonly condition: string;
 }
 
 /** A write whose tasks call a function. */
@@ -106,6 +138,10 @@ export interface FileWrite<Result = WrittenTableFile> extends PendingWrite<Resul
   readonly write?: undefined;
   /** Columns whose values name the directories of the files. The files do not store them. Default: none. */
   readonly partitionBy?: readonly string[];
+  /** The names and ids of fields in the files, as for scans. The results of tasks have the names of `schema`. */
+  readonly storedAs?: FileScan["storedAs"];
+  /** Without partitions, a task starts another file at about this size. Default: 256 MiB. */
+  readonly fileBytesMax?: number;
 }
 
 /** A file that a task has written. It has at least one row. */

@@ -1,8 +1,10 @@
-import type { Schema } from "../../plan/data-type.ts";
+import type { DataType, Field, Schema } from "../../plan/data-type.ts";
 import type { Row, Shape } from "../columns/column-types.ts";
 import type { Struct } from "../columns/schema.ts";
 import type { TableFilter } from "./table-filter.ts";
 import type { Secrets, TableTask, TaskCode } from "./task-code.ts";
+import type { TableVersion } from "../../base/table-reads.ts";
+import type { StreamSource } from "../../streaming/stream-source.ts";
 
 /**
  * A table that `read.from` reads. Creating a source must not connect to anything. Spark: `TableProvider` of DataSource V2.
@@ -16,18 +18,43 @@ export interface TableSource<Part = unknown> {
   readonly secrets?: Secrets;
   /** Runs on the driver: once for the columns of a frame, and once for each query. All scans of the result must see one version. */
   open(options: OpenTableOptions): OpenTable<Part> | Promise<OpenTable<Part>>;
+  /** Called once for each stream that reads the table. It must not connect. undefined: the table is no source for streams. */
+  stream?(): TableStream;
+}
+
+/** The rows that are added to a table over time. Offsets have the rules of a `StreamSource`. Spark: `MicroBatchStream`. */
+export interface TableStream<Offset = unknown> extends Pick<
+  StreamSource<Offset>,
+  "prepare" | "latest" | "freeze" | "backlog"
+> {
+  /** Returns a source with the rows after one offset, up to and including another. They must be the same after a restart. */
+  read(after: Offset | undefined, upTo: Offset): Promise<AnyTableSource>;
 }
 
 /** The argument of {@link TableSource.open}. */
 export interface OpenTableOptions {
   /** Aborts when the query is canceled. */
   readonly signal: AbortSignal | undefined;
+  /** The same object for all tables of one query, which are all opened before the first scan. undefined: only the columns are needed. */
+  readonly query?: TableQuery | undefined;
+}
+
+/** A query that reads tables. A store can use it as the key of a shared connection or snapshot. */
+export interface TableQuery {
+  /** The id of the `WriteJob` that gets the rows. undefined: the query does not write to a table. */
+  readonly writeId: string | undefined;
+  /** True if a later write may use the rows, as after `cache()`. Without this and `writeId`, scans need no `version`. */
+  readonly isRetained: boolean;
 }
 
 /** One version of a table. */
 export interface OpenTable<Part = unknown> {
   /** The columns: a `struct({ … })` or a list of fields. */
   readonly schema: Schema | Struct<Shape>;
+  /** The maximum number of values in a filter `in`. Longer lists are not pushed down. Default: 1,000. */
+  readonly listLengthMax?: number;
+  /** Returns the type in which scans return a column of `read.schema`. undefined: that of `schema`. The engine casts the result. */
+  typeFor?(declared: Field): DataType | undefined;
   /** Plans a read, without reading rows. It is called once for each use of the table in a query. */
   scan(request: ScanRequest): TableScan<Part> | Promise<TableScan<Part>>;
   /** Called when no task reads the table any more, also after a failure. */
@@ -38,6 +65,10 @@ export interface OpenTable<Part = unknown> {
 export interface ScanRequest {
   /** The columns that the query reads, at least one. They include those of the filters. */
   readonly columns: Schema;
+  /** The names of the columns whose types come from {@link OpenTable.typeFor}. */
+  readonly declaredNames?: readonly string[];
+  /** True if the query only counts the rows, so that a nullable column may be NULL in all of them. */
+  readonly ignoresValues?: boolean;
   /** The query uses only rows that meet all of these. */
   readonly filters: readonly TableFilter[];
   /** The query uses at most this many rows, and any will do. undefined: no limit, or the query has a filter. */
@@ -63,6 +94,8 @@ export interface Pushdown {
 
 /** Splits that together have each row once. */
 export interface RowScan<Part = unknown> extends Pushdown {
+  /** Sinks get it in `WriteJob.reads`. undefined: writes do not depend on the version that was read. */
+  readonly version?: TableVersion | undefined;
   /** The parts of the table. Tasks read them in parallel. */
   readonly splits: readonly Split<Part>[];
   /** The function that reads one split in a task. */
@@ -116,6 +149,10 @@ export interface CsvBatch {
 
 /** Files that together have each row once. Tasks must be able to read them by their paths. */
 export interface FileScan extends Pushdown {
+  /** As {@link RowScan.version}. */
+  readonly version?: TableVersion | undefined;
+  /** A column of the type `long` that gets the position of each row in its Parquet file, from 0. */
+  readonly positionColumn?: string;
   /** The files to read. */
   readonly files: readonly TableFile[];
   /**

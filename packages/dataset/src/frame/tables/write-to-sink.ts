@@ -11,6 +11,8 @@ import type { FrameSession } from "../session/frame-session.ts";
 import { layoutOf } from "../io/row-layout.ts";
 import { callStore } from "./store-error.ts";
 import type { AnyTableSink, TableWrite, WriteJob } from "./table-sink.ts";
+import { collectReads, type TableVersion } from "../../base/table-reads.ts";
+import { resolveRules } from "./write-rules.ts";
 
 export interface SinkCall extends Pick<WriteJob, "mode" | "partitionBy" | "stream">, Pick<QueryCall, "options"> {
   readonly sink: AnyTableSink;
@@ -20,6 +22,9 @@ export function isTableSink(value: unknown): value is AnyTableSink {
   const { name, begin } = (value ?? {}) as Partial<AnyTableSink>;
   return typeof name === "string" && typeof begin === "function";
 }
+
+/** Versions that a write has cached, but not committed. A retry must not pass with a warning just because it finds them cached. */
+const uncommitted = new WeakSet<TableVersion>();
 
 let lastMicros = 0n;
 
@@ -56,17 +61,37 @@ async function runWrite(
   const resolved = await session.resolve(plan, signal);
   const schema = withoutOrigins(resolved.schema);
   const partitionBy = call.partitionBy.map((name) => schema[indexOfName(schema, name)]?.name ?? name);
+  const versions = collectReads(signal, { isRetained: false });
   const { plan: prepared, run } = await session.prepare(query, resolved);
+  for (const [version, isCached] of versions) if (!isCached) uncommitted.add(version);
   const timestampMicros = nextTimestampMicros();
-  const job: WriteJob = { id: randomUUID(), schema, mode, partitionBy, timestampMicros, stream, signal };
+  const job: WriteJob = {
+    id: randomUUID(),
+    schema,
+    mode,
+    partitionBy,
+    timestampMicros,
+    stream,
+    signal,
+    reads: () =>
+      Array.from(versions, ([version, isCached]) => ({ ...version, isCached: isCached && !uncommitted.has(version) })),
+    hasWorkers: session.host.isRemote?.() === true,
+    frames: session.host.frames(),
+  };
+  const finish = (rowCount: number): number => {
+    for (const version of versions.keys()) uncommitted.delete(version);
+    return rowCount;
+  };
   const write: TableWrite<unknown, unknown> | undefined = await callStore(sink, () => sink.begin(job), signal);
-  if (write === undefined) return 0;
+  if (write === undefined) return finish(0);
   checkWrite(sink, write);
   try {
-    const { results, rowCount } = await engine.stage(prepared, { sink, job, write }, run);
+    const rules = await resolveRules(session, { write, columns: write.schema ?? schema });
+    const { results, rowCount } = await engine.stage(prepared, { sink, job, write, rules }, run);
     throwIfAborted(signal);
+    // The error of a commit is not replaced by that of the signal, because it may say that the outcome is unknown.
     await callStore(sink, () => write.commit(results));
-    return rowCount;
+    return finish(rowCount);
   } catch (thrown) {
     await callStore(sink, () => write.abort()).catch((failure: unknown) =>
       warnOnce(`${sink.name}: staged rows of a failed write may remain: ${(failure as Error).message}`),

@@ -11,6 +11,7 @@ export function tableStreamSink(sink: AnyTableSink, outputMode: OutputMode): Str
   const mode = outputMode === "complete" ? "overwrite" : "append";
   let queryId: string | undefined;
   return {
+    location: `table:${sink.name}`,
     modes: sink.isUpsert === true ? ["append", "update", "complete"] : ["append", "complete"],
     async open(id, query) {
       const lastBatch = (await callStore(sink, () => sink.lastBatch?.(id))) ?? -1;

@@ -1,0 +1,48 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { DataType, Schema } from "../../plan/data-type.ts";
+import { parseExpression } from "../../plan/parse/parse-expression.ts";
+import type { Resolved } from "../../plan/resolved-plan.ts";
+import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import type { FrameSession } from "../session/frame-session.ts";
+import type { PendingWrite } from "./table-sink.ts";
+
+/** The computed columns and the checks of a write, as expressions on the columns of its table. */
+export interface WriteRules {
+  readonly computed: ReadonlyMap<string, Resolved>;
+  readonly checks: readonly { readonly name: string; readonly condition: Resolved }[];
+}
+
+export async function resolveRules(
+  session: FrameSession,
+  { write, columns }: { readonly write: PendingWrite<unknown>; readonly columns: Schema },
+): Promise<WriteRules> {
+  const resolve = async (sql: string, type: DataType, rule: string): Promise<Resolved> => {
+    try {
+      const input = session.local(
+        rowsInMemory(
+          [],
+          columns.map((field) => ({ ...field, nullable: true })),
+        ),
+      );
+      const value = { kind: "cast", input: parseExpression(sql), type, isTry: false } as const;
+      const plan = await session.analyze(session.node({ kind: "project", input, columns: [value] }));
+      if (plan.kind === "project" && plan.input.kind === "local" && plan.columns[0] !== undefined)
+        return plan.columns[0];
+      throw new DatasetError("invalid-plan", "the expression must depend on one row only");
+    } catch (thrown) {
+      if (!(thrown instanceof DatasetError)) throw thrown;
+      throw new DatasetError(thrown.code, `${rule} (${sql}): ${thrown.plainMessage}`, { cause: thrown });
+    }
+  };
+  const expressions = new Map(Object.entries(write.computed ?? {}));
+  const computed = new Map<string, Resolved>();
+  for (const { name, type } of columns) {
+    const sql = expressions.get(name);
+    if (sql !== undefined) computed.set(name, await resolve(sql, type, `column ${JSON.stringify(name)}`));
+  }
+  const checks = (write.checks ?? []).map(async ({ name, condition }) => ({
+    name: `${name} (${condition})`,
+    condition: await resolve(condition, { kind: "boolean" }, name),
+  }));
+  return { computed, checks: await Promise.all(checks) };
+}

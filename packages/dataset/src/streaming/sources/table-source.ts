@@ -1,0 +1,24 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import type { FrameSource } from "../../frame/session/frame-source.ts";
+import { callStore } from "../../frame/tables/store-error.ts";
+import type { AnyTableSource } from "../../frame/tables/table-source.ts";
+import type { StreamSource } from "../stream-source.ts";
+
+/** Reads the rows that are added to a table. */
+export function tableStreamSource(table: AnyTableSource, frames: FrameSource): StreamSource {
+  const stream = table.stream?.();
+  if (stream === undefined)
+    throw new DatasetError(
+      "invalid-argument",
+      `${table.name} is a table, which is no source for streams; use read.from`,
+    );
+  return {
+    isReplayable: true,
+    location: `table:${table.name}`,
+    prepare: () => callStore(table, () => stream.prepare?.()),
+    freeze: () => callStore(table, () => stream.freeze?.()),
+    latest: (after) => callStore(table, () => stream.latest(after)),
+    read: async (after, upTo) => frames.read.from(await callStore(table, () => stream.read(after, upTo))),
+    ...(stream.backlog && { backlog: stream.backlog.bind(stream) }),
+  };
+}
