@@ -7,6 +7,12 @@ export interface ServerType {
   readonly name: string;
   /** The `typmod`, which holds precision and scale. -1: none. */
   readonly modifier: number;
+  /** The type in SQL, such as `character varying(10)`. */
+  readonly sql: string;
+  /** True if the column has a domain over this type. */
+  readonly isDomain?: boolean;
+  /** The values of an enumeration. */
+  readonly labels: readonly string[];
   /** Set for arrays. */
   readonly element?: ServerType;
 }
@@ -104,16 +110,20 @@ export function csvValueSql(sql: string, type: ServerType, position: number): st
   }
 }
 
-/** Returns the type without limits for a type that rounds or cuts its input without an error. undefined: it does neither. */
-export function wideTypeOf({ name, modifier, element }: ServerType): string | undefined {
-  if (element !== undefined) {
-    const inner = wideTypeOf(element);
-    return inner && `${inner}[]`;
-  }
-  if (name === "name" || name === "char") return "text";
-  if (modifier < 0) return undefined;
-  if (name === "numeric") return digitsOf(modifier).scale < 0 ? name : undefined;
-  return ["varchar", "time", "timetz", "timestamp", "timestamptz", "interval"].includes(name) ? name : undefined;
+/** Returns the declared type if the server must convert a column to it, because the default type is missing or may not hold a value. */
+export function convertedTypeOf(type: ServerType, declared: DataType): DataType | undefined {
+  if (dataTypeOf(type) === undefined) return declared.kind === "string" ? declared : undefined;
+  return isWideNumeric(type) && ["string", "float", "double", "decimal"].includes(declared.kind) ? declared : undefined;
+}
+
+/** Like {@link csvValueSql} for a result of {@link convertedTypeOf}. */
+export function convertedValueSql(sql: string, type: DataType): string {
+  return type.kind === "decimal" ? `${sql}::numeric(${type.precision}, ${type.scale})` : sql;
+}
+
+/** True for a `numeric` whose limits no decimal has. */
+export function isWideNumeric({ name, modifier }: ServerType): boolean {
+  return name === "numeric" && declaredDigits(modifier) === undefined;
 }
 
 const createdTypes: Partial<Record<DataType["kind"], string>> = {

@@ -7,14 +7,16 @@ const headBytes = 5;
 const [copyData, errorResponse, readyForQuery] = Buffer.from("dEZ");
 
 /**
- * Runs `COPY … TO STDOUT`, and yields whole rows. The connection ends with it.
+ * Runs `COPY … TO STDOUT`, and yields whole rows. Unless it completes, the caller must end the connection.
  *
  * The server sends a message for each row, for which `pg` would create several objects. So this function takes the socket from `pg`, and
  * removes the heads of the messages in place.
  */
 export async function* copyOut(client: Client, statement: string): AsyncGenerator<CsvBatch> {
   const connection = client.connection as Client["connection"] & { readonly query: (text: string) => void };
+  const listeners = connection.stream.listeners("data") as ((chunk: Buffer) => void)[];
   const socket = connection.stream.removeAllListeners("data");
+  let isDone = false;
   connection.query(statement);
   let buffer = Buffer.allocUnsafe(2 * batchBytes);
   // The bytes [0, rowBytes) are rows, and [position, end) are messages that have not been parsed.
@@ -37,9 +39,13 @@ export async function* copyOut(client: Client, statement: string): AsyncGenerato
       move(Math.max(2 * batchBytes, end - position), 0);
       yield batch;
     }
-    if (parsed.isDone) return void socket.resume();
+    ({ isDone } = parsed);
+    if (isDone) break;
   }
-  throw new Error("Connection terminated during a read");
+  if (!isDone) throw new Error("Connection terminated during a read");
+  if (position < end) socket.unshift(buffer.subarray(position, end));
+  for (const listener of listeners) socket.on("data", listener);
+  socket.resume();
 }
 
 interface Cursor {

@@ -1,15 +1,14 @@
 import type { FilterValue, TableFilter } from "@tutti/dataset";
 import type { ServerColumn } from "./catalog.ts";
 import { dataTypeOf } from "./column-types.ts";
-import { quoted } from "./sql-names.ts";
+import { literal, quoted } from "./sql-names.ts";
 import { arrayText, valueText } from "./value-text.ts";
+import { constantRange, mayMeet } from "../shared/value-range.ts";
 
 export interface FilterScope {
   readonly columns: readonly ServerColumn[];
   /** True if the server stores strings in UTF-8, so that their bytes have the engine's order. */
   readonly isUtf8: boolean;
-  /** Returns SQL for a value that is sent as a parameter. */
-  readonly parameter: (text: string, type: string) => string;
 }
 
 /** Types that the server compares as the engine does. */
@@ -35,30 +34,37 @@ export function filterSql(filter: TableFilter, scope: FilterScope): string | und
   if (filter.kind !== "compare" && filter.kind !== "in")
     return `${sql} IS ${filter.kind === "isNull" ? "" : "NOT "}NULL`;
   const [operator, values] = filter.kind === "in" ? ["=", filter.values] : [filter.operator, [filter.value]];
-  const operand = operandOf(column, { operator, values, isUtf8: scope.isUtf8 });
-  if (operand === undefined) return undefined;
-  const texts = values.map((value) => valueText(value, type));
-  if (filter.kind === "in") return `${operand.sql} = ANY (${scope.parameter(arrayText(texts), `${operand.type}[]`)})`;
-  return `${operand.sql} ${operator} ${scope.parameter(texts[0] ?? "", operand.type)}`;
+  const compare = (operand: string, cast: string): string => {
+    const texts = values.map((value) => valueText(value, type));
+    if (filter.kind === "in") return `${operand} = ANY (${literal(arrayText(texts))}${cast && `${cast}[]`})`;
+    return `${operand} ${operator} ${literal(texts[0] ?? "")}${cast}`;
+  };
+  const { name } = column.type;
+  if (comparable.has(name)) return values.every(isInRange) ? compare(sql, `::${name}`) : undefined;
+  if (name === "uuid") return values.every((one) => uuid.test(one as string)) ? compare(sql, "::uuid") : undefined;
+  if (name === "enum") return labelsSql(column, filter);
+  if (
+    !["text", "varchar", "bpchar", "citext"].includes(name) ||
+    values.some((one) => !isStorable(one as string, scope))
+  )
+    return undefined;
+  // Strings with equal bytes are equal in every collation and type, so that `=` can use the column's index.
+  if (operator === "=") return compare(sql, "");
+  if (filter.kind === "compare" && filter.isPrefix === true)
+    return `${sql} COLLATE "C" LIKE ${literal(`${(filter.value as string).replaceAll(/[%_\\]/g, "\\$&")}%`)}`;
+  return scope.isUtf8 && ["text", "varchar"].includes(name) ? compare(`${sql} COLLATE "C"`, "::text") : undefined;
 }
 
-interface Comparison {
-  readonly operator: string;
-  readonly values: readonly FilterValue[];
-  readonly isUtf8: boolean;
+/** Lists the labels that meet a filter. The server rejects other strings, and orders labels by their positions. */
+function labelsSql({ name, type }: ServerColumn, filter: TableFilter): string {
+  const labels = type.labels.filter((label) => mayMeet([filter], () => constantRange(label, { kind: "string" })));
+  // A domain over an enumeration has no operators.
+  const sql = type.isDomain === true ? `${quoted(name)}::${type.sql}` : quoted(name);
+  return labels.length === 0 ? "false" : `${sql} IN (${labels.map(literal).join(", ")})`;
 }
 
-function operandOf(
-  { name, type }: ServerColumn,
-  { operator, values, isUtf8 }: Comparison,
-): { readonly sql: string; readonly type: string } | undefined {
-  const sql = quoted(name);
-  if (comparable.has(type.name)) return values.every(isInRange) ? { sql, type: type.name } : undefined;
-  if (type.name === "uuid") return values.every((one) => uuid.test(one as string)) ? { sql, type: "uuid" } : undefined;
-  if (!["text", "varchar", "enum"].includes(type.name) || !isUtf8) return undefined;
-  if (values.some((one) => (one as string).includes("\0"))) return undefined;
-  // Strings with equal bytes are equal in every collation, so that `=` can use the column's index.
-  return { sql: `${sql}::text${operator === "=" ? "" : ' COLLATE "C"'}`, type: "text" };
+function isStorable(text: string, { isUtf8 }: FilterScope): boolean {
+  return !text.includes("\0") && (isUtf8 || Buffer.byteLength(text) === text.length);
 }
 
 function isInRange(value: FilterValue): boolean {

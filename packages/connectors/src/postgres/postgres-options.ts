@@ -1,6 +1,6 @@
 import type { Decimal, Secrets, Timestamp } from "@tutti/dataset";
 import { showValue, type OptionNames } from "@tutti/stdx";
-import { checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
+import { checkColumnNames, checkCounts, checkStoreOptions, invalidArgument } from "../shared/check-store-options.ts";
 import { pemText } from "../shared/pem-text.ts";
 import { reconnectMsOf, type ReconnectOptions } from "../shared/with-retries.ts";
 import { checkUrlParameters } from "./url-parameters.ts";
@@ -23,11 +23,13 @@ export interface PostgresOptions extends ReconnectOptions {
   readonly parameters?: readonly PostgresParameter[];
   /** An integer column whose ranges are the splits. Default: a table is split by its pages, and a view or a query has one split. */
   readonly partitionColumn?: string;
-  /** The number of splits, each with a connection. Default: one for each task that can run, if the table is large. Spark: `numPartitions`. */
+  /** The number of splits. Default: one for each task that can run, if the table is large. Spark: `numPartitions`. */
   readonly splitCount?: number;
   /** The columns of a primary key or a unique constraint. A written row then replaces the row with the same key. */
   readonly upsertKey?: readonly string[];
-  /** The schema in which writes create their staging tables. Default: that of the table. */
+  /** The size of the pool that a thread has for this server and login. Default: 10. `pg`: `max`. */
+  readonly connectionsMax?: number;
+  /** The schema for the staging tables of workers, and for `tutti_stream_batches`. Default: that of the table. */
   readonly stagingSchema?: string;
 }
 
@@ -62,6 +64,7 @@ export interface Server {
   readonly passwordVariable: string;
   readonly tls: { readonly ca: string | undefined; readonly cert: string | undefined } | undefined;
   readonly reconnectMs: number;
+  readonly connectionsMax: number;
 }
 
 export const tlsKeyVariable = "TUTTI_POSTGRES_TLS_KEY";
@@ -85,6 +88,7 @@ const names: OptionNames<PostgresOptions> = {
   partitionColumn: true,
   splitCount: true,
   upsertKey: true,
+  connectionsMax: true,
   stagingSchema: true,
   reconnectMs: true,
 };
@@ -95,6 +99,7 @@ const foreign = {
   connectionString: { use: "url" },
   dbtable: { use: "table" },
   numPartitions: { use: "splitCount" },
+  max: { use: "connectionsMax" },
   ssl: { use: "tls" },
   key: { use: "upsertKey" },
   schema: { remedy: "put it in table: schema.table" },
@@ -104,7 +109,15 @@ const foreign = {
 export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
   checkStoreOptions(caller, options, { names, foreign });
   const { url: given = "postgres://", password, tls, ...rest } = options;
-  const { table, query, parameters, splitCount, upsertKey, passwordVariable = "PGPASSWORD" } = rest;
+  const {
+    table,
+    query,
+    parameters,
+    splitCount,
+    connectionsMax = 10,
+    upsertKey,
+    passwordVariable = "PGPASSWORD",
+  } = rest;
   const reject = (rule: string): Error => invalidArgument(`${caller}: ${rule}`);
   for (const name of ["table", "query", "partitionColumn", "stagingSchema", "passwordVariable"] as const) {
     const value = options[name];
@@ -116,13 +129,8 @@ export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
   if ((table === undefined) === (query === undefined)) throw reject("exactly one of table and query must be set");
   if (parameters !== undefined && (query === undefined || !Array.isArray(parameters)))
     throw reject("parameters must be an array, and requires query");
-  if (splitCount !== undefined && !(Number.isSafeInteger(splitCount) && splitCount > 0))
-    throw reject(`splitCount must be a positive integer, got ${showValue(splitCount)}`);
-  if (
-    upsertKey !== undefined &&
-    !(Array.isArray(upsertKey) && upsertKey.length > 0 && upsertKey.every((one) => typeof one === "string"))
-  )
-    throw reject(`upsertKey must be a non-empty array of column names, got ${showValue(upsertKey)}`);
+  checkCounts(caller, { splitCount, connectionsMax });
+  checkColumnNames(`${caller}: upsertKey`, upsertKey);
   const { url, passwordOfUrl } = parseUrl(given);
   const { key, ...certificates } = checkTls(tls, url);
   const address = `postgres://${url.host}${url.pathname.replace(/^\/$/, "")}`;
@@ -135,6 +143,7 @@ export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
       name: address === "postgres://" ? "PostgreSQL" : address,
       passwordVariable,
       tls: tls === undefined ? undefined : certificates,
+      connectionsMax,
       reconnectMs: reconnectMsOf(caller, options),
     },
   };

@@ -27,7 +27,7 @@ export function postgresTable(options: PostgresOptions): PostgresTable {
   const table: PostgresTable = {
     name: checked.name,
     isUpsert: checked.upsertKey !== undefined,
-    open: ({ signal }) => openTable(checked, signal),
+    open: (opening) => openTable(checked, opening),
     lastBatch: (queryId) => readLastBatch(checked, queryId),
     begin: (job) => beginWrite(checked, job),
   };

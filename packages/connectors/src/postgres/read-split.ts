@@ -3,29 +3,25 @@ import { typeText } from "@tutti/dataset/tables";
 import { unfitMark } from "./column-types.ts";
 import { copyOut } from "./copy-out.ts";
 import type { Server } from "./postgres-options.ts";
-import { openSession, type Session } from "./session.ts";
-import { quoted } from "./sql-names.ts";
+import { beginRead, findRewritten, QuerySnapshot } from "./query-snapshot.ts";
+import { leaseSession, openSession, rollBack, type Session } from "./session.ts";
+import { literal, quoted } from "./sql-names.ts";
 
 /** The rows that one task reads. */
 export interface PostgresSplit {
   readonly server: Server;
   /** The id that `pg_export_snapshot` has returned. */
   readonly snapshot: string;
+  /** Finds the connection of the query in the driver's thread. */
+  readonly snapshotKey: string;
   readonly query: string;
-  readonly parameters: readonly string[];
+  /** True if the query has a limit. */
+  readonly isLimited: boolean;
 }
 
-/** `COPY` has no parameters, so values are settings of the transaction. They never become part of the query's text. */
-export function parameterSql(index: number, type: string): string {
-  return `(current_setting('tutti.parameter${index}')::${type})`;
-}
-
-export async function setParameters({ query }: Session, parameters: readonly string[]): Promise<void> {
-  if (parameters.length === 0) return;
-  await query(
-    "SELECT count(set_config('tutti.parameter' || (n - 1), value, true)) FROM unnest($1::text[]) WITH ORDINALITY AS p(value, n)",
-    [parameters],
-  );
+interface Reader {
+  readonly session: Session;
+  readonly end: () => void | Promise<void>;
 }
 
 /**
@@ -33,29 +29,69 @@ export async function setParameters({ query }: Session, parameters: readonly str
  * @internal
  */
 export async function* readPostgresSplit(split: PostgresSplit, task: ReadTask): AsyncGenerator<CsvBatch> {
-  const { server, snapshot, query, parameters } = split;
-  const session = await openSession({ server, ...task }, async (opened) => {
-    await opened.query("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-    await opened.query(`SET TRANSACTION SNAPSHOT ${opened.client.escapeLiteral(snapshot)}`).catch((thrown: unknown) => {
+  const shared = QuerySnapshot.find(split.snapshotKey);
+  const { session, end } = await (shared === undefined ? openOwn(split, task) : openShared(shared, split, task));
+  const batches = copyOut(session.client, `COPY (${split.query}) TO STDOUT (FORMAT csv)`);
+  let isComplete = false;
+  task.signal.addEventListener("abort", session.discard);
+  try {
+    task.signal.throwIfAborted();
+    if (shared?.hasLocks === false) await lockTables(session, split);
+    // A reader with a limit stops at its last row. The statement must have ended by then, because other scans need the connection.
+    let held: CsvBatch | undefined;
+    for await (const batch of batches) {
+      if (held !== undefined) yield held;
+      if (split.isLimited) held = batch;
+      else yield batch;
+    }
+    isComplete = true;
+    if (held !== undefined) yield held;
+  } catch (thrown) {
+    const error = unfitError(thrown, task) ?? session.errorOf(thrown);
+    throw shared === undefined ? error : (shared.failure ??= error);
+  } finally {
+    task.signal.removeEventListener("abort", session.discard);
+    if (!isComplete) session.discard();
+    await end();
+  }
+}
+
+/** A further connection only makes the read faster. It waits neither for the pool nor for locks. */
+async function openShared(shared: QuerySnapshot, split: PostgresSplit, task: ReadTask): Promise<Reader> {
+  if (!shared.isBusy) return await shared.take();
+  return await leaseSession({ server: split.server, ...task, ifFull: "fail" }, async (session) => {
+    await session.query(
+      `${beginRead}; SET TRANSACTION SNAPSHOT ${literal(split.snapshot)}; SET LOCAL lock_timeout = '10ms'`,
+    );
+    await lockTables(session, split);
+    return { session, end: () => rollBack(session) };
+  }).catch(() => shared.take());
+}
+
+async function openOwn(split: PostgresSplit, task: ReadTask): Promise<Reader> {
+  const { server, snapshot } = split;
+  return await openSession({ server, ...task, ifFull: "exceed" }, async (session) => {
+    await session.query(`${beginRead}; SET TRANSACTION SNAPSHOT ${literal(snapshot)}`).catch((thrown: unknown) => {
       if ((thrown as DatasetError).code === "connection-lost") throw thrown;
       throw new SnapshotLost(thrown);
     });
-    // A repeated task must return its rows in the same order.
-    await opened.query("SET synchronize_seqscans = off; SET max_parallel_workers_per_gather = 0");
-    await setParameters(opened, parameters);
-    return opened;
+    await lockTables(session, split);
+    return { session, end: () => rollBack(session) };
   }).catch((thrown: unknown) => {
     if (!(thrown instanceof SnapshotLost)) throw thrown;
     const what = `${server.name} has lost the snapshot of the query, probably in a restart; run the query again`;
     throw new DatasetError("connection-lost", what, { cause: thrown.cause });
   });
-  try {
-    yield* copyOut(session.client, `COPY (${query}) TO STDOUT (FORMAT csv)`);
-  } catch (thrown) {
-    throw unfitError(thrown, task) ?? session.errorOf(thrown);
-  } finally {
-    await session.close();
-  }
+}
+
+async function lockTables(session: Session, { query, snapshotKey }: PostgresSplit): Promise<void> {
+  await session.query(`/* ${snapshotKey} */ SELECT FROM (${query}) AS split LIMIT 0`);
+  const table = await findRewritten(session);
+  if (table !== undefined)
+    throw new DatasetError(
+      "query-failed",
+      `the table ${table} was truncated or rewritten during the query; run the query again`,
+    );
 }
 
 /** Ends the retries, which cannot bring a snapshot back. */
@@ -73,5 +109,8 @@ function unfitError(thrown: unknown, { columns }: ReadTask): DatasetError | unde
   const casts =
     column.type.kind === "decimal" ? `${name}::numeric(38, 10), ${name}::float8 or ${name}::text` : `${name}::text`;
   const what = `column ${JSON.stringify(column.name)} has the value ${value}, which ${typeText(column.type)} cannot hold`;
-  return new DatasetError("unsupported-type", `${what}; read a query with ${casts}`);
+  return new DatasetError(
+    "unsupported-type",
+    `${what}; ${column.type.kind === "decimal" ? "declare its type with read.schema, or " : ""}read a query with ${casts}`,
+  );
 }

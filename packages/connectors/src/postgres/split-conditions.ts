@@ -31,7 +31,7 @@ export async function pageRanges({ query }: Session, { oid }: Relation, count: n
 export function checkPartitionColumn(name: string, columns: readonly ServerColumn[]): void {
   const column = columns.find((one) => one.name === name);
   if (column !== undefined && /^int[248]$/.test(column.type.name)) return;
-  const got = column === undefined ? `none of ${columns.map((one) => one.name).join(", ")}` : column.typeSql;
+  const got = column === undefined ? `none of ${columns.map((one) => one.name).join(", ")}` : column.type.sql;
   throw invalidArgument(
     `postgresTable: partitionColumn must be an integer column, but ${JSON.stringify(name)} is ${got}`,
   );

@@ -11,6 +11,15 @@ export function quoted(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
 
+/**
+ * Returns a string constant, because `COPY` has no parameters. It means the same for both settings of `standard_conforming_strings`, and
+ * no character of the value can end a comment or any kind of quotes.
+ */
+export function literal(text: string): string {
+  const escape = (character: string): string => `\\x${character.charCodeAt(0).toString(16).padStart(2, "0")}`;
+  return `E'${text.replaceAll(/['"\\$*\r\n\0]/g, escape)}'`;
+}
+
 /** The name of a table, as a user wrote it. */
 export interface TableName {
   /** One or two parts, as they were written. */
@@ -35,7 +44,7 @@ export function parseTableName(text: string): TableName {
 
 /** Comments, strings, quoted names and words, in which `$1` is no parameter; then a parameter, or a semicolon. */
 const token =
-  /--[^\n]*|\/\*[^]*?\*\/|[eE]'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(\$(?:[\p{L}_][\p{L}\d_]*)?\$)[^]*?\1|[\p{L}_][\p{L}\d_$]*|\$(\d+)|;/gu;
+  /--[^\r\n]*|\/\*[^]*?\*\/|[eE]'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(\$(?:[\p{L}_][\p{L}\d_]*)?\$)[^]*?\1|[\p{L}_][\p{L}\d_$]*|\$(\d+)|;/gu;
 
 /** Replaces `$1`, `$2` … in a query. */
 export function withParameters(query: string, sqlOf: (index: number) => string): string {

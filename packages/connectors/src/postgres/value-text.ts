@@ -16,10 +16,12 @@ export function valueText(value: unknown, type: DataType): string {
       const clock = `${micros / 3_600_000_000n} hours ${(micros / 1_000_000n) % 3600n} seconds`;
       return `${months} months ${days} days ${clock} ${micros % 1_000_000n} microseconds`;
     }
-    case "array":
-      return arrayText(
-        (value as readonly unknown[]).map((one) => (one === null ? null : valueText(one, type.element))),
-      );
+    case "array": {
+      const elements = (value as readonly unknown[]).map((one) => (one === null ? null : valueText(one, type.element)));
+      return type.element.kind === "array"
+        ? `{${elements.map((one) => one ?? "NULL").join(",")}}`
+        : arrayText(elements);
+    }
     default:
       return Object.is(value, -0) ? "-0" : String(value);
   }

@@ -1,5 +1,5 @@
 import { DatasetError } from "@tutti/dataset";
-import { checkOptions, type OptionNames, type OptionRules } from "@tutti/stdx";
+import { checkOptions, showValue, type OptionNames, type OptionRules } from "@tutti/stdx";
 
 export function invalidArgument(message: string): DatasetError {
   return new DatasetError("invalid-argument", message);
@@ -17,4 +17,27 @@ export function checkStoreOptions<Options extends object>(
       `${caller}: the options must be an object with ${Object.keys(names).join(", ")}, got ${typeof options}`,
     );
   checkOptions(caller, options, names, { ...rules, isStrict: true, toError: invalidArgument });
+}
+
+/** Throws unless each option is a positive integer or undefined. */
+export function checkCounts(caller: string, counts: Readonly<Record<string, number | undefined>>): void {
+  for (const [name, count] of Object.entries(counts))
+    if (count !== undefined && !(Number.isSafeInteger(count) && count > 0))
+      throw invalidArgument(`${caller}: ${name} must be a positive integer, got ${showValue(count)}`);
+}
+
+/** Throws unless each option is a boolean or undefined. */
+export function checkFlags(caller: string, flags: Readonly<Record<string, boolean | undefined>>): void {
+  for (const [name, flag] of Object.entries(flags))
+    if (flag !== undefined && typeof flag !== "boolean")
+      throw invalidArgument(`${caller}: ${name} must be a boolean, got ${showValue(flag)}`);
+}
+
+export function checkColumnNames(option: string, names: unknown): void {
+  if (
+    names === undefined ||
+    (Array.isArray(names) && names.length > 0 && names.every((one) => typeof one === "string"))
+  )
+    return;
+  throw invalidArgument(`${option} must be a non-empty array of column names, got ${showValue(names)}`);
 }

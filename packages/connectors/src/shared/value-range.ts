@@ -28,6 +28,12 @@ export function mayMeet(filters: readonly TableFilter[], rangeOf: (column: strin
     if ("filters" in filter) return filter.kind === "and" ? filter.filters.every(test) : filter.filters.some(test);
     const range = rangeOf(filter.column);
     if (range === undefined) return true;
+    if (
+      filter.kind === "compare" &&
+      filter.isPrefix === true &&
+      !mayCompare(range, "<", `${keyOfValue(filter.value, range.type)}\u0100`)
+    )
+      return false;
     if (filter.kind === "compare") return mayCompare(range, filter.operator, keyOfValue(filter.value, range.type));
     if (filter.kind === "in")
       return filter.values.some((value) => mayCompare(range, "=", keyOfValue(value, range.type)));

@@ -63,7 +63,8 @@ async function runWrite(
   const partitionBy = call.partitionBy.map((name) => schema[indexOfName(schema, name)]?.name ?? name);
   const versions = collectReads(signal, { isRetained: false });
   const { plan: prepared, run } = await session.prepare(query, resolved);
-  for (const [version, isCached] of versions) if (!isCached) uncommitted.add(version);
+  const own = [...versions.keys()].filter((version) => versions.get(version) === false && !uncommitted.has(version));
+  for (const version of own) uncommitted.add(version);
   const timestampMicros = nextTimestampMicros();
   const job: WriteJob = {
     id: randomUUID(),
@@ -79,7 +80,7 @@ async function runWrite(
     frames: session.host.frames(),
   };
   const finish = (rowCount: number): number => {
-    for (const version of versions.keys()) uncommitted.delete(version);
+    for (const version of own) uncommitted.delete(version);
     return rowCount;
   };
   const write: TableWrite<unknown, unknown> | undefined = await callStore(sink, () => sink.begin(job), signal);

@@ -1,0 +1,61 @@
+// The text format of `COPY`.
+import { DatasetError, type Row } from "@tutti/dataset";
+import { jsonTextWith } from "@tutti/dataset/tables";
+import { arrayText, valueText } from "./value-text.ts";
+import type { WrittenColumn } from "./written-column.ts";
+
+/** Returns the function that encodes rows as lines. `lineEnd` follows the last column. */
+export function lineEncoder(columns: readonly WrittenColumn[], lineEnd: string): (rows: readonly Row[]) => Buffer {
+  const cells = columns.map((column, index) => ({
+    textOf: cellOf(column),
+    end: index < columns.length - 1 ? "\t" : lineEnd,
+  }));
+  return (rows) => {
+    let text = "";
+    for (const row of rows) for (const { textOf, end } of cells) text += textOf(row) + end;
+    return Buffer.from(text);
+  };
+}
+
+/** Returns the values of each line. */
+export function decodeLines(lines: Buffer): readonly (readonly (string | null)[])[] {
+  const decode = (cell: string): string | null =>
+    cell === "\\N" ? null : cell.replaceAll(/\\./g, (pair) => characters.get(pair) ?? pair);
+  return lines
+    .toString()
+    .split("\n")
+    .slice(0, -1)
+    .map((line) => line.split("\t").map(decode));
+}
+
+const escapes: Readonly<Record<string, string>> = { "\\": "\\\\", "\n": "\\n", "\r": "\\r", "\t": "\\t" };
+const characters = new Map(Object.entries(escapes).map(([character, pair]) => [pair, character]));
+
+/** Returns the function that spells a column in the text format of `COPY`. */
+function cellOf({ field: { name, type }, json }: WrittenColumn): (row: Row) => string {
+  const column = `column ${JSON.stringify(name)}`;
+  const needsEscapes = json !== undefined || ["string", "binary", "array"].includes(type.kind);
+  const escape = (character: string): string => {
+    if (character !== "\0") return escapes[character] ?? character;
+    throw new DatasetError(
+      "invalid-value",
+      `${column} has a NUL character, which PostgreSQL cannot store; cast it to binary`,
+    );
+  };
+  const jsonOf = (value: unknown): string =>
+    jsonTextWith(value, (number) => {
+      throw new DatasetError("schema-mismatch", `${column} has the value ${number}, which JSON cannot hold`);
+    });
+  const textOf = (value: unknown): string => {
+    if (json === undefined) return valueText(value, type);
+    return json === "value"
+      ? jsonOf(value)
+      : arrayText((value as readonly unknown[]).map((one) => (one === null ? null : jsonOf(one))));
+  };
+  return (row) => {
+    const value = row[name];
+    if (value === null) return "\\N";
+    const text = textOf(value);
+    return needsEscapes ? text.replaceAll(/[\\\n\r\t\0]/g, escape) : text;
+  };
+}
