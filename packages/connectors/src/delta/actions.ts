@@ -48,7 +48,7 @@ export interface Protocol {
 }
 
 /** The last version that an application has written. */
-export interface Transaction {
+export interface AppVersion {
   readonly appId: string;
   readonly version: number;
   readonly lastUpdated?: number;
@@ -64,9 +64,11 @@ export interface DomainMetadata {
 export interface Action {
   readonly add?: AddFile;
   readonly remove?: RemoveFile;
+  /** A file of the change data feed. */
+  readonly cdc?: Pick<AddFile, "path" | "partitionValues" | "size" | "dataChange">;
   readonly metaData?: Metadata;
   readonly protocol?: Protocol;
-  readonly txn?: Transaction;
+  readonly txn?: AppVersion;
   readonly domainMetadata?: DomainMetadata;
   readonly sidecar?: { readonly path: string };
   readonly commitInfo?: { readonly inCommitTimestamp?: number } & Readonly<Record<string, unknown>>;

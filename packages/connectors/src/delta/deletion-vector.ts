@@ -8,7 +8,7 @@ import { pathOfUri, type TableAccess } from "./log-files.ts";
 /** Returns the positions of the deleted rows of a file, ascending. */
 export async function readDeletionVector(vector: DeletionVector, access: TableAccess): Promise<readonly number[]> {
   const { storageType, pathOrInlineDv, offset = 1, sizeInBytes, cardinality } = vector;
-  const file = storageType === "i" ? undefined : fileOf(vector, access.root);
+  const file = storageType === "i" ? undefined : fileOfVector(vector, access.root);
   // In a file, the bitmap is between its length and its checksum.
   const range = { start: offset + 4, end: offset + 8 + sizeInBytes, signal: access.signal };
   const bytes = file === undefined ? fromZ85(pathOrInlineDv) : Buffer.from(await storage.read(file, range));
@@ -31,7 +31,7 @@ export async function readDeletionVector(vector: DeletionVector, access: TableAc
 /** The length of a UUID in Z85. */
 const uuidLength = 20;
 
-function fileOf({ storageType, pathOrInlineDv: text }: DeletionVector, root: string): string {
+export function fileOfVector({ storageType, pathOrInlineDv: text }: DeletionVector, root: string): string {
   if (storageType === "p") return pathOfUri(root, text);
   const uuid = fromZ85(text.slice(-uuidLength))
     .toString("hex")

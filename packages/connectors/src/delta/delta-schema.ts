@@ -1,6 +1,7 @@
 import { DatasetError, type DataType, type Field, type Schema, type StoredName } from "@tutti/dataset";
 import { parseType, typeText } from "@tutti/dataset/tables";
 import type { Metadata } from "./actions.ts";
+import { findByName } from "../shared/find-by-name.ts";
 
 /** A type as `schemaString` has it. */
 export type DeltaType =
@@ -82,8 +83,44 @@ export function storedNameOf({ name, metadata = {} }: DeltaField, mode: string):
   return { name: physical, fieldId: mode === "id" ? Number(id) : undefined };
 }
 
+/** Returns `storedAs` for scans, or for writes, whose files need ids in both modes of column mapping. */
+export function storedAsOf(
+  metadata: Metadata,
+  mode: string = mappingModeOf(metadata),
+): (path: readonly string[]) => StoredName | undefined {
+  const fields = fieldsOf(metadata);
+  return (path) => {
+    const field = fieldAt(fields, path);
+    return field && storedNameOf(field, mode);
+  };
+}
+
+export function partitionFieldsOf(metadata: Metadata): readonly DeltaField[] {
+  const fields = fieldsOf(metadata);
+  return metadata.partitionColumns.flatMap((name) => findByName(fields, name) ?? []);
+}
+
+/** Changes all fields, including nested ones. */
+export function changeFields(
+  fields: readonly DeltaField[],
+  change: (field: DeltaField) => DeltaField,
+): readonly DeltaField[] {
+  const inType = (type: DeltaType): DeltaType => {
+    if (typeof type === "string") return type;
+    if (type.type === "array") return { ...type, elementType: inType(type.elementType) };
+    if (type.type === "map") return { ...type, keyType: inType(type.keyType), valueType: inType(type.valueType) };
+    return type.type === "struct" ? { ...type, fields: changeFields(type.fields, change) } : type;
+  };
+  return fields.map((field) => ({ ...change(field), type: inType(field.type) }));
+}
+
+/** Quotes a name for Spark SQL. */
+export function quoted(name: string): string {
+  return `\`${name.replaceAll("`", "``")}\``;
+}
+
 /** Finds a nested field by a path of `FileScan.storedAs`. */
-export function fieldAt(fields: readonly DeltaField[], path: readonly string[]): DeltaField | undefined {
+function fieldAt(fields: readonly DeltaField[], path: readonly string[]): DeltaField | undefined {
   let type: DeltaType | undefined = { type: "struct", fields };
   let field: DeltaField | undefined;
   for (const name of path) {

@@ -29,13 +29,17 @@ const indexedColumnsMax = 32;
 const boundLengthMax = 64;
 
 /** Returns the `stats` of a new file. */
-export function statisticsJson({ rowCount, statistics }: WrittenTableFile, columns: Schema): string {
+export function statisticsJson(
+  { rowCount, statistics }: WrittenTableFile,
+  columns: Schema,
+  storedName: (name: string) => string,
+): string {
   const indexed = columns.filter(({ name }) => Object.hasOwn(statistics, name)).slice(0, indexedColumnsMax);
   const objectOf = (key: "min" | "max" | "nullCount"): string => {
     const entries = indexed.flatMap(({ name, type }) => {
       const value = statistics[name]?.[key];
       const json = typeof value === "string" ? boundJson(value, type, key === "max") : value;
-      return json === undefined ? [] : [`${JSON.stringify(name)}:${json}`];
+      return json === undefined ? [] : [`${JSON.stringify(storedName(name))}:${json}`];
     });
     return `{${entries.join(",")}}`;
   };

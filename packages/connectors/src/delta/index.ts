@@ -3,4 +3,21 @@
  *
  * @module
  */
-export { deltaTable, type DeltaOptions, type DeltaTable } from "./delta-table.ts";
+export { deltaTable, type DeltaTable } from "./delta-table.ts";
+export type { DeltaOptions } from "./delta-options.ts";
+export type { DeltaOperations } from "./delta-operations.ts";
+export type {
+  DeltaAssignments,
+  DeltaCommit,
+  DeltaDeleteOptions,
+  DeltaExpression,
+  DeltaInsertClause,
+  DeltaMatchedClause,
+  DeltaMergeMetrics,
+  DeltaMergeOptions,
+  DeltaOptimizeMetrics,
+  DeltaOptimizeOptions,
+  DeltaUpdateOptions,
+  DeltaVacuumOptions,
+  DeltaValue,
+} from "./operation-options.ts";

@@ -28,6 +28,8 @@ export function pathOfUri(directory: string, uri: string): string {
 }
 
 export interface LogListing {
+  /** All files, sorted. */
+  readonly names: readonly string[];
   /** The versions that have a commit file, ascending. */
   readonly commits: readonly number[];
   /** The names of the files of one complete checkpoint, by version. */
@@ -37,8 +39,10 @@ export interface LogListing {
 /** A checkpoint is one file, several numbered parts, or a file with a UUID. */
 const checkpointName = /^(\d{20})\.checkpoint\.(?:parquet|\d{10}\.(\d{10})\.parquet|[\da-f-]{36}\.(?:parquet|json))$/;
 
-export async function listLog({ root, signal }: TableAccess): Promise<LogListing> {
-  const names = (await storage.list(storage.join(root, "_delta_log"), { signal })).map(({ name }) => name);
+/** Lists the versions from `first` on. */
+export async function listLog({ root, signal }: TableAccess, first: number = 0): Promise<LogListing> {
+  const entries = await storage.list(storage.join(root, "_delta_log"), { signal, after: versionName(first) });
+  const names = entries.map(({ name }) => name);
   const checkpoints = new Map<number, readonly string[]>();
   const parts = new Map<string, readonly string[]>();
   for (const name of names) {
@@ -50,9 +54,56 @@ export async function listLog({ root, signal }: TableAccess): Promise<LogListing
     if (found.length === Number(partCount ?? 1)) checkpoints.set(Number(version), found);
   }
   return {
+    names,
     commits: names.filter((name) => /^\d{20}\.json$/.test(name)).map((name) => Number.parseInt(name, 10)),
     checkpoints,
   };
+}
+
+/** Returns the content of `_last_checkpoint`. undefined: it is missing or damaged, which only makes readers list more. */
+export async function readCheckpointHint({
+  root,
+  signal,
+}: TableAccess): Promise<{ readonly version: number; readonly size: number } | undefined> {
+  try {
+    const text = new TextDecoder().decode(await storage.read(logPath(root, "_last_checkpoint"), { signal }));
+    const { version, size = 0 } = JSON.parse(text) as { readonly version: number; readonly size?: number };
+    return Number.isSafeInteger(version) && version >= 0 ? { version, size } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** undefined: the log has no such commit. */
+export async function readCommit(
+  version: number,
+  { root, signal }: TableAccess,
+): Promise<readonly Action[] | undefined> {
+  return await readActions(commitPath(root, version), signal).catch((thrown: unknown) => {
+    if ((thrown as DatasetError).code === "not-found") return undefined;
+    throw thrown;
+  });
+}
+
+/** Returns the time that a commit records, or else that of its file. undefined: the log has no such commit. */
+export async function commitTimeMs(version: number, access: TableAccess): Promise<number | undefined> {
+  const recorded = (await readCommit(version, access))?.[0]?.commitInfo?.inCommitTimestamp;
+  const timeMs =
+    recorded ?? (await storage.stat(commitPath(access.root, version), { signal: access.signal }))?.modifiedMs;
+  return timeMs && Math.floor(timeMs);
+}
+
+const requestsAtOnce = 16;
+
+/** Maps items with a bounded number of requests in flight. */
+export async function mapRequests<Item, Result>(
+  items: readonly Item[],
+  request: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let first = 0; first < items.length; first += requestsAtOnce)
+    results.push(...(await Promise.all(items.slice(first, first + requestsAtOnce).map(request))));
+  return results;
 }
 
 /** Reads a file with one action in JSON on each line. */

@@ -9,9 +9,12 @@ export interface SkippingColumn {
   readonly isPartition: boolean;
 }
 
+/** Returns false if a file has no row of interest. */
+export type FileTest = (file: Pick<AddFile, "partitionValues" | "stats">) => boolean;
+
 /** Returns false if partition values or statistics show that no row of a file meets all filters. */
 export function mayMatch(
-  file: AddFile,
+  file: Pick<AddFile, "partitionValues" | "stats">,
   filters: readonly TableFilter[],
   columns: ReadonlyMap<string, SkippingColumn>,
 ): boolean {

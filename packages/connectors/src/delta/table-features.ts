@@ -1,7 +1,7 @@
 import { DatasetError } from "@tutti/dataset";
 import type { Metadata, Protocol } from "./actions.ts";
-import type { Snapshot } from "./delta-log.ts";
-import { mappingModeOf } from "./delta-schema.ts";
+import type { Snapshot } from "./snapshot.ts";
+import { propertyOf } from "./table-properties.ts";
 
 const readerFeatures: readonly string[] = [
   "columnMapping",
@@ -15,7 +15,7 @@ const readerFeatures: readonly string[] = [
   "variantType-preview",
 ];
 
-/** A write of whole files complies with these features, unless {@link rulesOf} finds that the table uses one. */
+/** Writes comply with these features. Identity columns are allowed only while the table has none. */
 const writerFeatures: readonly string[] = [
   ...readerFeatures,
   "appendOnly",
@@ -25,6 +25,7 @@ const writerFeatures: readonly string[] = [
   "generatedColumns",
   "identityColumns",
   "domainMetadata",
+  "inCommitTimestamp",
 ];
 
 /** Throws unless this package knows all features that the table requires of readers. */
@@ -44,7 +45,7 @@ export function checkWritable(snapshot: Snapshot, table: string): void {
   const { protocol, metadata } = snapshot;
   const unknown = [
     ...(protocol.writerFeatures?.filter((name) => !writerFeatures.includes(name)) ?? []),
-    ...rulesOf(metadata),
+    ...(metadata.schemaString.includes('"delta.identity.') ? ["identity columns"] : []),
   ];
   if (protocol.minWriterVersion > 7) unknown.push(`writer version ${protocol.minWriterVersion}`);
   if (unknown.length === 0) return;
@@ -52,19 +53,6 @@ export function checkWritable(snapshot: Snapshot, table: string): void {
     "write-failed",
     `the Delta table ${table} requires ${unknown.join(", ")}; write it through connectSpark`,
   );
-}
-
-function rulesOf(metadata: Metadata): readonly string[] {
-  const { schemaString, configuration = {} } = metadata;
-  const rules = {
-    "column mapping": mappingModeOf(metadata) !== "none",
-    "CHECK constraints": Object.keys(configuration).some((name) => name.startsWith("delta.constraints.")),
-    invariants: schemaString.includes('"delta.invariants"'),
-    "generated columns": schemaString.includes('"delta.generationExpression"'),
-    "identity columns": schemaString.includes('"delta.identity.'),
-    "lengths of char and varchar": schemaString.includes('"__CHAR_VARCHAR_TYPE_STRING"'),
-  };
-  return Object.entries(rules).flatMap(([name, isUsed]) => (isUsed ? [name] : []));
 }
 
 /** The features that a writer version below 7 implies, by the version that has introduced them. */
@@ -96,4 +84,10 @@ export function protocolFor({ schemaString }: Metadata, present: Protocol | unde
       "timestampNtz",
     ],
   };
+}
+
+/** Throws if the table forbids removing or changing rows. */
+export function checkRemovable(metadata: Metadata, table: string): void {
+  if (propertyOf(metadata, "appendOnly") === true)
+    throw new DatasetError("write-failed", `the Delta table ${table} allows only appends (delta.appendOnly)`);
 }

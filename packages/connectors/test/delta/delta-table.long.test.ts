@@ -5,7 +5,8 @@ import { col, createContext, timestamp, type TableSink } from "@tutti/dataset";
 import { afterAll, expect, test } from "vitest";
 import { deltaTable } from "../../src/delta/index.ts";
 import { writeCheckpoint } from "../../src/delta/checkpoint.ts";
-import { commitPath, readActions } from "../../src/delta/log-files.ts";
+import { createDeltaLog } from "../../src/delta/delta-log.ts";
+import { commitPath } from "../../src/delta/log-files.ts";
 
 const root = mkdtempSync(path.join(tmpdir(), "tutti-delta-"));
 const tutti = createContext();
@@ -56,12 +57,7 @@ test("a slow write does not take the version of a commit that was cleaned up", a
         .rangeFrame(id, id + 1)
         .write.mode("append")
         .to(table);
-    const commits = await Promise.all([0, 1, 2].map((one) => readActions(commitPath(directory, one), undefined)));
-    await writeCheckpoint(
-      directory,
-      2,
-      commits.flat().filter(({ commitInfo }) => commitInfo === undefined),
-    );
+    await writeCheckpoint((await createDeltaLog(directory).latest(undefined))!, { root: directory, signal: undefined });
     for (const version of [0, 1]) rmSync(commitPath(directory, version));
   });
   await tutti.rangeFrame(3, 4).write.mode("append").to(slow);

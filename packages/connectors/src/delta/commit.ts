@@ -1,0 +1,128 @@
+import { DatasetError } from "@tutti/dataset";
+import { storage, throwIfAborted } from "@tutti/dataset/tables";
+import { createBackoff } from "@tutti/stdx";
+import { messageOf } from "../shared/with-retries.ts";
+import type { Action, Metadata } from "./actions.ts";
+import { checkConflicts, conflict, isBatchCommitted, ownReadsOf, tableExists } from "./conflicts.ts";
+import { commitOf } from "./delta-log.ts";
+import { commitPath } from "./log-files.ts";
+import type { Snapshot } from "./snapshot.ts";
+import { checkRemovable, checkWritable, protocolFor } from "./table-features.ts";
+import { propertyOf } from "./table-properties.ts";
+import { discardFiles, type Summary, type Transaction } from "./transaction.ts";
+
+/** Each lost race means that another writer has made progress. */
+const commitRetries = { attemptsMax: 200, firstDelayMs: 2, delayMsMax: 200 };
+
+export interface Outcome<Metrics> {
+  /** undefined: there was nothing to commit. */
+  readonly version: number | undefined;
+  readonly metrics: Metrics;
+}
+
+/**
+ * Fills a transaction by `plan`, and creates the next commit file. If another writer was faster, it continues after that commit, unless
+ * the two conflict. New files are removed unless they may be committed.
+ */
+export async function commit<Metrics extends object>(
+  transaction: Transaction,
+  plan: () => Promise<Summary<Metrics>>,
+): Promise<Outcome<Metrics>> {
+  const { log, job, base, added, removed, changeFiles } = transaction;
+  const [{ root }, { signal }] = [log, job];
+  const backoff = createBackoff(commitRetries, { signal });
+  let mayBeCommitted = false;
+  try {
+    const summary = await plan().finally(() => Promise.all(transaction.cached.map((frame) => frame.unpersist())));
+    const nothing = { version: undefined, metrics: summary.metrics };
+    const isEmpty = added.length + removed.length === 0 && transaction.metadata === base?.metadata;
+    if (isEmpty && summary.name !== "WRITE" && job.stream === undefined) return nothing;
+    do {
+      // A free name does not show that `base` is the latest version: the log may have been cleaned up, or the table replaced.
+      const latest = await log.latest(signal);
+      if (base !== undefined && latest?.metadata.id !== base.metadata.id)
+        throw conflict(root, "have removed the table");
+      if (latest !== undefined) {
+        if (job.mode === "ignore" || isBatchCommitted(latest, job)) return nothing;
+        if (job.mode === "errorIfExists") throw tableExists(root);
+        checkWritable(latest, root);
+      }
+      const metadata = latest === undefined ? transaction.metadata : await checkConflicts(transaction, latest);
+      const version = (latest?.version ?? -1) + 1;
+      const lines = (await actionsOf(transaction, { latest, metadata, summary })).map(
+        (action) => `${JSON.stringify(action)}\n`,
+      );
+      throwIfAborted(signal);
+      mayBeCommitted = true;
+      mayBeCommitted = await storage.create(commitPath(root, version), lines.join("")).catch((thrown: unknown) => {
+        const what = `version ${version} of ${root} may or may not have been committed: ${messageOf(thrown)}`;
+        throw new DatasetError("write-failed", what, { cause: thrown });
+      });
+      if (mayBeCommitted) return { version, metrics: summary.metrics };
+    } while (await backoff.wait());
+    throwIfAborted(signal);
+    throw conflict(root, `were faster ${commitRetries.attemptsMax} times`);
+  } finally {
+    if (!mayBeCommitted) await discardFiles(root, [...added, ...changeFiles]);
+  }
+}
+
+interface CommitParts {
+  readonly latest: Snapshot | undefined;
+  readonly metadata: Metadata;
+  readonly summary: Summary;
+}
+
+async function actionsOf(
+  transaction: Transaction,
+  { latest, metadata, summary }: CommitParts,
+): Promise<readonly Action[]> {
+  const {
+    log,
+    job: { id, stream, signal },
+    base,
+    reads,
+    replaces,
+    added,
+    changeFiles,
+  } = transaction;
+  const removed = replaces === undefined ? transaction.removed : (await log.filesOf(latest, signal)).filter(replaces);
+  const dataChange = summary.name !== "OPTIMIZE";
+  if (dataChange && removed.length > 0) checkRemovable(metadata, log.root);
+  const now = Date.now();
+  const protocol = protocolFor(metadata, latest?.protocol);
+  const hasTimestamps = latest !== undefined && propertyOf(metadata, "enableInCommitTimestamps") === true;
+  const previous = hasTimestamps ? await commitOf(latest, latest.version, { root: log.root, signal }) : undefined;
+  const commitInfo = {
+    ...(hasTimestamps && { inCommitTimestamp: Math.max(now, (previous?.[0]?.commitInfo?.inCommitTimestamp ?? 0) + 1) }),
+    timestamp: now,
+    operation: summary.name,
+    operationParameters: summary.parameters,
+    operationMetrics: Object.fromEntries(Object.entries(summary.metrics).map(([name, count]) => [name, String(count)])),
+    readVersion: base?.version,
+    isBlindAppend: reads.length + removed.length + (await ownReadsOf(transaction)).length === 0,
+    engineInfo: "Tutti",
+    txnId: id,
+  };
+  return [
+    { commitInfo },
+    ...(protocol === undefined ? [] : [{ protocol }]),
+    ...(metadata === latest?.metadata ? [] : [{ metaData: metadata }]),
+    ...(stream === undefined ? [] : [{ txn: { appId: stream.queryId, version: stream.batch, lastUpdated: now } }]),
+    ...removed.map(({ path, partitionValues, size, deletionVector }) => ({
+      remove: {
+        path,
+        deletionTimestamp: now,
+        dataChange,
+        extendedFileMetadata: true,
+        partitionValues,
+        size,
+        ...(deletionVector && { deletionVector }),
+      },
+    })),
+    ...added.map((add) => ({ add: { ...add, dataChange } })),
+    ...changeFiles.map(({ path, partitionValues, size }) => ({
+      cdc: { path, partitionValues, size, dataChange: false },
+    })),
+  ];
+}

@@ -1,0 +1,117 @@
+import { realpath } from "node:fs/promises";
+import { isDeepStrictEqual } from "node:util";
+import { DatasetError, type TableRead, type WriteJob } from "@tutti/dataset";
+import { isBatchWritten } from "../shared/is-batch-written.ts";
+import { reportStaleRead } from "../shared/stale-read.ts";
+import type { Action, Metadata } from "./actions.ts";
+import { commitOf } from "./delta-log.ts";
+import { fieldsOf, mappingModeOf } from "./delta-schema.ts";
+import type { FileTest } from "./skip-files.ts";
+import { keyOf, type Snapshot } from "./snapshot.ts";
+import { constraintsOf } from "./table-properties.ts";
+import type { Transaction } from "./transaction.ts";
+
+/** The `version` that a scan reports. */
+export interface ReadVersion {
+  /** The id in the metadata. */
+  readonly id: string;
+  readonly version: number;
+  readonly isRead: FileTest;
+}
+
+/** Returns the same string for all spellings of a directory. The id of a table does not do, because its copies share it. */
+export async function identityOf(root: string): Promise<string> {
+  const name = root.replace(/^file:(\/\/)?/i, "");
+  if (!/^[a-z][a-z\d+.-]+:\//i.test(name)) return await realpath(name).catch(() => name);
+  return name.replace(/^s3[an]?:\/\/([^/@]*@)?/i, "s3://").replace(/^(s?web)?hdfs:(\/\/[^/]*)?/i, "hdfs:");
+}
+
+/** Returns the reads of the transaction's table by the query whose rows it writes. */
+export async function ownReadsOf({ log, job }: Transaction): Promise<readonly TableRead[]> {
+  const reads = job.reads?.() ?? [];
+  const identity = reads.length === 0 ? "" : await identityOf(log.root);
+  return reads.filter(({ table }) => table === identity);
+}
+
+export function tableExists(root: string): DatasetError {
+  return new DatasetError(
+    "output-exists",
+    `the Delta table ${root} already exists; use write.mode("append") or write.mode("overwrite")`,
+  );
+}
+
+export function isBatchCommitted({ transactions }: Snapshot, { stream }: WriteJob): boolean {
+  return stream !== undefined && isBatchWritten(stream.batch, transactions.get(stream.queryId)?.version ?? -1);
+}
+
+const conflicts = new WeakSet<Error>();
+
+export function conflict(root: string, what: string): DatasetError {
+  const error = new DatasetError(
+    "write-failed",
+    `${root} was not written because of a conflict: concurrent writes ${what}; run the write again`,
+  );
+  conflicts.add(error);
+  return error;
+}
+
+/** True if a new transaction on the latest version may succeed. */
+export function isConflict(thrown: unknown): boolean {
+  return conflicts.has(thrown as Error);
+}
+
+/** Throws unless the transaction would have had the same result on `latest`. Returns the metadata of its commit. */
+export async function checkConflicts(transaction: Transaction, latest: Snapshot): Promise<Metadata> {
+  const {
+    log: { root },
+    job,
+    base,
+    metadata,
+    reads,
+    removed,
+    replaces,
+  } = transaction;
+  const someAfter = async (version: number, test: (action: Action) => boolean): Promise<boolean> => {
+    for (let next = version + 1; next <= latest.version; next += 1)
+      if ((await commitOf(latest, next, { root, signal: job.signal }))?.some(test) ?? true) return true;
+    return false;
+  };
+  const isAppend = reads.length === 0 && removed.length === 0;
+  for (const read of removed.length === 0 && replaces === undefined ? [] : await ownReadsOf(transaction)) {
+    const { id, version, isRead } = read.version as ReadVersion;
+    const isStale =
+      id !== latest.metadata.id || (await someAfter(version, (action) => changesRows(action, [isRead, ...reads])));
+    if (isStale) reportStaleRead(root, read);
+  }
+  const keys = new Set(removed.map(keyOf));
+  const collides = (action: Action): boolean =>
+    changesRows(action, reads) || (action.remove !== undefined && keys.has(keyOf(action.remove)));
+  if (!isAppend && (await someAfter(base?.version ?? -1, collides)))
+    throw conflict(root, "have changed the rows that it reads or replaces");
+  const rulesOf = (one: Metadata): unknown => [
+    fieldsOf(one),
+    one.partitionColumns,
+    mappingModeOf(one),
+    constraintsOf(one),
+  ];
+  const contentOf = (one: Metadata): unknown => [rulesOf(one), one.configuration ?? {}];
+  if (base !== undefined && isDeepStrictEqual(contentOf(latest.metadata), contentOf(base.metadata))) {
+    const { schemaString, partitionColumns, configuration = {} } = metadata;
+    return metadata === base.metadata
+      ? latest.metadata
+      : { ...latest.metadata, schemaString, partitionColumns, configuration };
+  }
+  const setsProperties = base !== undefined && metadata.configuration !== base.metadata.configuration;
+  if (isAppend && !setsProperties && isDeepStrictEqual(rulesOf(latest.metadata), rulesOf(metadata)))
+    return latest.metadata;
+  throw conflict(root, "have changed the columns or the properties of the table");
+}
+
+/** A compaction changes no rows. A removed file may lack its partition values, and then meets every test. */
+function changesRows({ add, remove }: Action, tests: readonly FileTest[]): boolean {
+  const file = add ?? remove;
+  if (file === undefined || !(file.dataChange ?? true)) return false;
+  const { partitionValues = {} } = file;
+  const isUnknown = add === undefined && Object.keys(partitionValues).length === 0;
+  return tests.some((test) => isUnknown || test({ ...file, partitionValues }));
+}

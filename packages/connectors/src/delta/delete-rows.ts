@@ -1,0 +1,41 @@
+import type { AddFile } from "./actions.ts";
+import { recordChange } from "./change-feed.ts";
+import { changeRows, readTarget } from "./change-rows.ts";
+import { parseStatistics } from "./file-statistics.ts";
+import type { DeltaExpression } from "./operation-options.ts";
+import { fileColumn } from "./scan-files.ts";
+import { columnOf, queryOptionsOf, readFiles, type Transaction } from "./transaction.ts";
+
+/** Removes the rows that meet a condition, and returns their number. A file without other rows is not rewritten. */
+export async function deleteRows(
+  transaction: Transaction,
+  where: DeltaExpression,
+  alias: string = "target",
+): Promise<number> {
+  const { log, job, base } = transaction;
+  const inserted = [...transaction.added];
+  const files = await log.filesOf(base, job.signal);
+  const matching = (only?: ReadonlySet<number>): ReturnType<typeof readTarget> =>
+    readTarget(transaction, files, only).alias(alias).filter(columnOf<boolean>(where));
+  const [whole, partial] = [[] as AddFile[], new Set<number>()];
+  for (const row of await matching().groupBy(fileColumn).count().collect(queryOptionsOf(transaction))) {
+    const index = Number(row[fileColumn]);
+    const file = files[index] as AddFile;
+    if (rowCountOf(file) === Number(row.count)) whole.push(file);
+    else partial.add(index);
+  }
+  for (const file of whole) transaction.removed.push(file);
+  const count = whole.reduce((sum, file) => sum + rowCountOf(file), 0);
+  if (partial.size === 0) return count;
+  const clauses = [{ action: "delete", condition: undefined, values: new Map() }] as const;
+  const changed = await changeRows(transaction, files, [{ rows: matching(partial), clauses }]);
+  // If a commit has any file of changes, readers of the feed ignore its other files.
+  await recordChange(transaction, "delete", () => readFiles(transaction, whole));
+  await recordChange(transaction, "insert", () => readFiles(transaction, inserted));
+  return count + changed.delete;
+}
+
+/** NaN: the file has no statistics. */
+function rowCountOf({ stats, deletionVector }: AddFile): number {
+  return Number(parseStatistics(stats).numRecords) - (deletionVector?.cardinality ?? 0);
+}

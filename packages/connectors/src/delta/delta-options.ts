@@ -1,0 +1,99 @@
+import { showValue, type OptionNames } from "@tutti/stdx";
+import {
+  checkColumnNames,
+  checkCounts,
+  checkFlags,
+  checkStoreOptions,
+  invalidArgument,
+} from "../shared/check-store-options.ts";
+
+/** Options for the reads, the writes and the streams of a table. */
+export interface DeltaOptions {
+  /** The version to read. Default: the latest one at the start of each query. Spark: `versionAsOf`. */
+  readonly version?: number;
+  /** Reads the latest version that was committed at or before this time. A string must have a zone. Spark: `timestampAsOf`. */
+  readonly timestamp?: Date | string;
+  /** True if a write or a merge adds the columns and nested fields that the table lacks. Default: they are an error. */
+  readonly mergeSchema?: boolean;
+  /** True if an overwrite replaces the columns and the partition columns by those of the write. Default: they stay. */
+  readonly overwriteSchema?: boolean;
+  /** A condition in Spark SQL. An overwrite replaces only the rows that meet it, and all written rows must meet it. */
+  readonly replaceWhere?: string;
+  /** `dynamic`: an overwrite replaces only the partitions for which it has rows. Default: `static`. */
+  readonly partitionOverwriteMode?: "static" | "dynamic";
+  /** The columns of a key. An appended row then replaces the values of the rows with the same key. NULL matches NULL. */
+  readonly upsertKey?: readonly string[];
+  /** The first commit that a new stream reads. `latest`: the next one. Default: the stream starts with all rows of the table. */
+  readonly startingVersion?: number | "latest";
+  /** True if a stream skips the commits that change or remove rows, including the rows that they add. Default: it fails there. */
+  readonly skipChangeCommits?: boolean;
+  /** Maximum number of files in a batch of a stream. Default: 1,000. Spark: `maxFilesPerTrigger`. */
+  readonly filesPerBatch?: number;
+}
+
+const names: OptionNames<DeltaOptions> = {
+  version: true,
+  timestamp: true,
+  mergeSchema: true,
+  overwriteSchema: true,
+  replaceWhere: true,
+  partitionOverwriteMode: true,
+  upsertKey: true,
+  startingVersion: true,
+  skipChangeCommits: true,
+  filesPerBatch: true,
+};
+const foreign = {
+  versionAsOf: { use: "version" },
+  timestampAsOf: { use: "timestamp" },
+  mode: { remedy: "call write.mode(…)" },
+  partitionBy: { remedy: "call write.partitionBy(…)" },
+  maxFilesPerTrigger: { use: "filesPerBatch" },
+  ignoreDeletes: { use: "skipChangeCommits" },
+  ignoreChanges: { use: "skipChangeCommits" },
+} as const;
+
+export function checkDeltaOptions(options: DeltaOptions): void {
+  checkStoreOptions("deltaTable", options, { names, foreign });
+  const { version, timestamp, mergeSchema, overwriteSchema, replaceWhere, partitionOverwriteMode = "static" } = options;
+  const { upsertKey, startingVersion, skipChangeCommits, filesPerBatch } = options;
+  const reject = (rule: string): Error => invalidArgument(`deltaTable: ${rule}`);
+  for (const [name, value] of Object.entries({
+    version,
+    startingVersion: startingVersion === "latest" ? 0 : startingVersion,
+  }))
+    if (value !== undefined && !(Number.isSafeInteger(value) && value >= 0))
+      throw reject(`${name} must be a non-negative integer, got ${showValue(value)}`);
+  if (version !== undefined && timestamp !== undefined) throw reject("version and timestamp cannot be used together");
+  checkFlags("deltaTable", { mergeSchema, overwriteSchema, skipChangeCommits });
+  checkCounts("deltaTable", { filesPerBatch });
+  checkColumnNames("deltaTable: upsertKey", upsertKey);
+  if (replaceWhere !== undefined && (typeof replaceWhere !== "string" || replaceWhere.trim() === ""))
+    throw reject(`replaceWhere must be a condition in Spark SQL, got ${showValue(replaceWhere)}`);
+  if (!["static", "dynamic"].includes(partitionOverwriteMode))
+    throw reject(`partitionOverwriteMode must be "static" or "dynamic", got ${showValue(partitionOverwriteMode)}`);
+  const ways = Object.entries({
+    overwriteSchema,
+    replaceWhere,
+    partitionOverwriteMode: partitionOverwriteMode === "dynamic",
+    upsertKey,
+  }).filter(([, isSet]) => isSet);
+  if (ways.length > 1) throw reject(`${ways.map(([name]) => name).join(" and ")} cannot be used together`);
+}
+
+/** Throws if the options name an earlier version. */
+export function checkLatest({ version, timestamp }: DeltaOptions): void {
+  if (version !== undefined || timestamp !== undefined)
+    throw invalidArgument(
+      "deltaTable: version and timestamp apply only to reads; write to a table without them, and give a stream startingVersion",
+    );
+}
+
+export function timeMsOf(timestamp: unknown): number {
+  const hasZone = typeof timestamp === "string" && /\d:\d\d.*(Z|[+-]\d\d:?\d\d)$/.test(timestamp);
+  const timeMs = timestamp instanceof Date ? timestamp.getTime() : hasZone ? Date.parse(timestamp) : NaN;
+  if (!Number.isNaN(timeMs)) return timeMs;
+  throw invalidArgument(
+    `deltaTable: timestamp must be a Date or a string such as 2024-02-29T12:00:00Z, got ${showValue(timestamp)}`,
+  );
+}

@@ -1,0 +1,92 @@
+import { DatasetError, type FileWrite, type RowCheck, type Schema, type WrittenTableFile } from "@tutti/dataset";
+import { findByName } from "../shared/find-by-name.ts";
+import type { AddFile, Metadata } from "./actions.ts";
+import {
+  changeFields,
+  fieldOf,
+  fieldsOf,
+  mappingModeOf,
+  partitionFieldsOf,
+  quoted,
+  storedAsOf,
+  type DeltaField,
+} from "./delta-schema.ts";
+import { statisticsJson } from "./file-statistics.ts";
+import { constraintsOf } from "./table-properties.ts";
+
+export type FileLayout = Omit<FileWrite, "commit" | "abort"> & { readonly schema: Schema };
+
+/** Describes the data files of a table. */
+export function layoutOf(metadata: Metadata, root: string): FileLayout {
+  return {
+    directory: root,
+    schema: fieldsOf(metadata).map((field) => fieldOf(field, root)),
+    partitionBy: partitionFieldsOf(metadata).map(({ name }) => name),
+    storedAs: mappingModeOf(metadata) === "none" ? undefined : storedAsOf(metadata, "id"),
+  };
+}
+
+/** undefined: the column is not generated. */
+export function generationOf({ metadata }: DeltaField): string | undefined {
+  return metadata?.["delta.generationExpression"] as string | undefined;
+}
+
+/** Returns the rules of a table for new rows that have the columns `given`. */
+export function rulesOf(metadata: Metadata, given: Schema): Required<Pick<FileWrite, "computed" | "checks">> {
+  const computed = new Map<string, string>();
+  const checks = Array.from(constraintsOf(metadata), ([name, condition]): RowCheck => ({
+    name: `the constraint ${name}`,
+    condition,
+  }));
+  const fields = fieldsOf(metadata);
+  for (const field of fields) {
+    const [sql, column, generation] = [quoted(field.name), `column ${JSON.stringify(field.name)}`, generationOf(field)];
+    const declared = field.metadata?.[declaredTypeKey] as string | undefined;
+    const [, kind, length] = /^(char|varchar)\((\d+)\)$/i.exec(declared ?? "") ?? [];
+    if (kind !== undefined)
+      checks.push({
+        name: `the type ${declared} of ${column}`,
+        condition: `${sql} is null or length(${sql}) <= ${length}`,
+      });
+    if (kind?.toLowerCase() === "char")
+      computed.set(field.name, `rpad(${sql}, greatest(length(${sql}), ${length}), ' ')`);
+    if (generation === undefined) continue;
+    if (findByName(given, field.name) === undefined) computed.set(field.name, generation);
+    else checks.push({ name: `the generated ${column}`, condition: `${sql} <=> (${generation})` });
+  }
+  changeFields(fields, (field) => {
+    const { "delta.invariants": invariant, [declaredTypeKey]: declared } = field.metadata ?? {};
+    if (declared !== undefined && (field.type !== "string" || !fields.includes(field)))
+      throw new DatasetError(
+        "write-failed",
+        `${JSON.stringify(field.name)} is a nested char or varchar; write the table through connectSpark`,
+      );
+    if (typeof invariant !== "string") return field;
+    const { expression } = (JSON.parse(invariant) as { readonly expression: { readonly expression: string } })
+      .expression;
+    checks.push({ name: `the invariant of ${JSON.stringify(field.name)}`, condition: expression });
+    return field;
+  });
+  return { computed: Object.fromEntries(computed), checks };
+}
+
+/** Spark stores `char(n)` and `varchar(n)` as strings with this note. */
+const declaredTypeKey = "__CHAR_VARCHAR_TYPE_STRING";
+
+/** Returns the action for a new file. */
+export function addFileOf(file: WrittenTableFile, { schema, storedAs }: FileLayout): AddFile {
+  const storedName = (name: string): string => storedAs?.([name])?.name ?? name;
+  const values = Object.entries(file.constants).map(([name, text]) => {
+    // A timestamp gets its zone, because Spark would read it in the zone of its session.
+    const hasZone = text !== null && findByName(schema, name)?.type.kind === "timestamp";
+    return [storedName(name), hasZone ? `${text.replace(" ", "T")}Z` : text] as const;
+  });
+  return {
+    path: file.path.split("/").map(encodeURIComponent).join("/").replaceAll("%3D", "="),
+    partitionValues: Object.fromEntries(values),
+    size: file.bytes,
+    modificationTime: Date.now(),
+    dataChange: true,
+    stats: statisticsJson(file, schema, storedName),
+  };
+}

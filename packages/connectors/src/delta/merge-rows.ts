@@ -1,0 +1,133 @@
+import { DatasetError, expr, lit, t, type Column, type DataFrame, type Row, type Schema } from "@tutti/dataset";
+import { findByName } from "../shared/find-by-name.ts";
+import { qualified, valuesOf } from "./assignments.ts";
+import { changeRows, readTarget, type Clause } from "./change-rows.ts";
+import { dataTypeOf, fieldsOf, quoted } from "./delta-schema.ts";
+import { generationOf } from "./file-write.ts";
+import type {
+  DeltaAssignments,
+  DeltaExpression,
+  DeltaInsertClause,
+  DeltaMatchedClause,
+  DeltaMergeMetrics,
+  DeltaMergeOptions,
+} from "./operation-options.ts";
+import { columnOf, predicateOf, queryOptionsOf, type Summary, type Transaction } from "./transaction.ts";
+import { mergedMetadata } from "./write-metadata.ts";
+
+export interface MergePlan extends DeltaMergeOptions {
+  readonly mergeSchema: boolean;
+  /** True if NULL in a key matches NULL, and the source may lack columns. */
+  readonly isUpsert?: boolean;
+}
+
+/** The source must return the same rows each time. */
+export async function mergeRows(
+  transaction: Transaction,
+  input: DataFrame,
+  plan: MergePlan,
+): Promise<Summary<DeltaMergeMetrics>> {
+  const {
+    on,
+    whenMatched = [],
+    whenNotMatched = [],
+    whenNotMatchedBySource = [],
+    sourceAlias = "source",
+    targetAlias = "target",
+  } = plan;
+  const { log, job, base } = transaction;
+  const schema = await input.schema(queryOptionsOf(transaction));
+  if (plan.mergeSchema) {
+    const all = [...whenMatched, ...whenNotMatched].map((clause) => assignmentsOf(clause) ?? {});
+    const isAssigned = (name: string): boolean => all.some((one) => one === "all" || Object.hasOwn(one, name));
+    transaction.metadata = mergedMetadata(
+      transaction.metadata,
+      schema.filter(({ name }) => isAssigned(name)),
+    );
+  }
+  const clauseOf = (clause: DeltaMatchedClause | DeltaInsertClause): Clause => {
+    const condition = clause.condition === undefined ? undefined : columnOf<boolean>(clause.condition);
+    const given = assignmentsOf(clause);
+    if (given === undefined) return { action: "delete", condition, values: new Map() };
+    const isUpdate = "update" in clause;
+    const assignments = given === "all" ? allColumns(transaction, schema, plan) : given;
+    return {
+      action: isUpdate ? "update" : "insert",
+      condition,
+      values: valuesOf(transaction, assignments, { alias: targetAlias, isUpdate }),
+    };
+  };
+  const files = await log.filesOf(base, job.signal);
+  const [source, target] = [input.alias(sourceAlias), readTarget(transaction, files).alias(targetAlias)];
+  const key: readonly string[] = Array.isArray(on) ? on : [];
+  const equalities = key.map(
+    (name) =>
+      `${quoted(targetAlias)}.${quoted(name)} ${plan.isUpsert === true ? "<=>" : "="} ${quoted(sourceAlias)}.${quoted(name)}`,
+  );
+  const predicate = key.length > 0 ? equalities.join(" and ") : (on as DeltaExpression);
+  const condition = columnOf<boolean>(predicate);
+  const candidates = (await keyRanges(transaction, input, key)).reduce((rows, range) => rows.filter(range), target);
+  const counts = await changeRows(transaction, files, [
+    { rows: candidates.join(source, condition) as DataFrame, clauses: whenMatched.map(clauseOf) },
+    { rows: source.join(candidates, condition, "anti"), clauses: whenNotMatched.map(clauseOf) },
+    { rows: target.join(source, condition, "anti"), clauses: whenNotMatchedBySource.map(clauseOf) },
+  ]);
+  const metrics = {
+    numTargetRowsInserted: counts.insert,
+    numTargetRowsUpdated: counts.update,
+    numTargetRowsDeleted: counts.delete,
+  };
+  return { name: "MERGE", parameters: predicateOf(predicate), metrics };
+}
+
+function assignmentsOf(clause: DeltaMatchedClause | DeltaInsertClause): DeltaAssignments | "all" | undefined {
+  return "update" in clause ? clause.update : "insert" in clause ? clause.insert : undefined;
+}
+
+/** As in Delta, columns that only the source has are not written. */
+function allColumns(
+  { log, metadata }: Transaction,
+  source: Schema,
+  { sourceAlias = "source", mergeSchema, isUpsert }: MergePlan,
+): DeltaAssignments {
+  const entries = fieldsOf(metadata).flatMap((field) => {
+    if (findByName(source, field.name) !== undefined)
+      return [[field.name, qualified(sourceAlias, field.name)] as const];
+    if (mergeSchema || isUpsert === true || generationOf(field) !== undefined) return [];
+    const what = `merge: "all" requires each column of ${log.root} in the source, which lacks ${JSON.stringify(field.name)}`;
+    throw new DatasetError("schema-mismatch", `${what}; list the columns to write`);
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Returns conditions with the bounds of the source's keys. They skip files, and keep writes to other keys from conflicting. */
+async function keyRanges(
+  transaction: Transaction,
+  source: DataFrame,
+  key: readonly string[],
+): Promise<readonly Column<boolean>[]> {
+  const [schema, fields] = [await source.schema(), fieldsOf(transaction.metadata)];
+  const bounded = key.flatMap((name) => {
+    const kinds = [
+      findByName(schema, name)?.type.kind,
+      dataTypeOf(findByName(fields, name)?.type ?? "void")?.kind,
+    ].join(" ");
+    const isExact = /^((int|long|short|byte|double) ?){2}$|^(string string|date date)$/.test(kinds);
+    return isExact ? [{ sql: quoted(name), type: kinds.split(" ")[0] ?? "" }] : [];
+  });
+  if (bounded.length === 0) return [];
+  const items = bounded.map(
+    ({ sql }, index) =>
+      [
+        `k${index}`,
+        expr(`if(count(${sql}) = count(*), array(string(min(${sql})), string(max(${sql}))), null)`),
+      ] as const,
+  );
+  const [row]: readonly Row[] = await source.agg(() => Object.fromEntries(items)).collect(queryOptionsOf(transaction));
+  return bounded.flatMap(({ sql, type }, index) => {
+    const [low, high] = ((row?.[`k${index}`] ?? []) as readonly string[]).map((text) =>
+      lit(text).cast(t[type as "string"]),
+    );
+    return low === undefined || high === undefined ? [] : [expr<string>(sql).between(low, high) as Column<boolean>];
+  });
+}

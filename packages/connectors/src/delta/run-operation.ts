@@ -1,0 +1,74 @@
+import type { DataFrame, QueryOptions, TableSink } from "@tutti/dataset";
+import { throwIfAborted } from "@tutti/dataset/tables";
+import { retry } from "@tutti/stdx";
+import { maintain } from "./maintain.ts";
+import { commit, type Outcome } from "./commit.ts";
+import { isConflict } from "./conflicts.ts";
+import { notATable, type DeltaLog } from "./delta-log.ts";
+import type { DeltaCommit } from "./operation-options.ts";
+import { checkWritable } from "./table-features.ts";
+import { createTransaction, type Operation, type Summary, type Transaction } from "./transaction.ts";
+
+/** Commits a transaction, and then does the maintenance that is due. */
+export async function runTransaction<Metrics extends object>(
+  transaction: Transaction,
+  plan: () => Promise<Summary<Metrics>>,
+): Promise<Outcome<Metrics>> {
+  const outcome = await commit(transaction, plan);
+  if (outcome.version !== undefined) await maintain(transaction, outcome.version);
+  return outcome;
+}
+
+const conflictRetries = { attemptsMax: 10, firstDelayMs: 20, delayMsMax: 2000, isRetryable: isConflict };
+
+/** Plans and commits a transaction, and starts again on the latest version after a conflict. `first` replaces the first transaction. */
+export async function repeatTransaction<Metrics extends object>(
+  operation: Operation,
+  plan: (transaction: Transaction) => Promise<Summary<Metrics>>,
+  first?: Transaction,
+): Promise<DeltaCommit & Metrics> {
+  const {
+    log,
+    job: { signal },
+  } = operation;
+  const prepared = first === undefined ? [] : [first];
+  const begin = async (): Promise<Transaction> => {
+    const base = await log.latest(signal);
+    if (base === undefined) throw notATable(log.root);
+    checkWritable(base, log.root);
+    return createTransaction(operation, { base, metadata: base.metadata });
+  };
+  const attempt = async (): Promise<DeltaCommit & Metrics> => {
+    const transaction = prepared.pop() ?? (await begin());
+    const { version = transaction.base?.version ?? 0, metrics } = await runTransaction(transaction, () =>
+      plan(transaction),
+    );
+    return { version, ...metrics };
+  };
+  return await retry(attempt, { ...conflictRetries, signal }).catch((thrown: unknown) => {
+    if (isConflict(thrown)) throwIfAborted(signal);
+    throw thrown;
+  });
+}
+
+/**
+ * Runs work as a write of a frame's context. So it has one timeout, ends with the context, and knows the versions from which the frame
+ * was computed, if that is cached.
+ */
+export async function runOperation<T>(
+  { log, input, options }: { readonly log: DeltaLog; readonly input: DataFrame; readonly options: QueryOptions },
+  work: (operation: Operation) => Promise<T>,
+): Promise<T> {
+  const { signal, timeoutMs, onProgress } = options;
+  let working: Promise<T> | undefined;
+  const sink: TableSink = {
+    name: log.root,
+    // An abort must not hide the result of the work, which may say that it has committed.
+    begin: async (job) => void (await Promise.allSettled([(working = work({ log, job, onProgress }))])),
+  };
+  await input
+    .limit(0)
+    .write.mode("append")
+    .to(sink, { ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) });
+  return await (working as Promise<T>);
+}

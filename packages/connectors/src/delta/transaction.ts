@@ -1,0 +1,116 @@
+import {
+  DatasetError,
+  expr,
+  lit,
+  type Column,
+  type DataFrame,
+  type QueryOptions,
+  type TableSink,
+  type WriteJob,
+} from "@tutti/dataset";
+import { storage } from "@tutti/dataset/tables";
+import type { AddFile, Metadata } from "./actions.ts";
+import type { DeltaLog } from "./delta-log.ts";
+import type { DeltaValue } from "./operation-options.ts";
+import { addFileOf, layoutOf, type FileLayout } from "./file-write.ts";
+import { mapRequests, pathOfUri } from "./log-files.ts";
+import { openFiles, type FileSet } from "./scan-files.ts";
+import type { FileTest } from "./skip-files.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+/** The table and the job of an operation. */
+export interface Operation {
+  readonly log: DeltaLog;
+  readonly job: WriteJob;
+  readonly onProgress?: QueryOptions["onProgress"];
+}
+
+/** One attempt to change a table: the files that it has read, removes and adds. */
+export interface Transaction extends Operation {
+  /** The version that it reads. undefined: it creates the table. */
+  readonly base: Snapshot | undefined;
+  /** The object of `base` unless the transaction changes it. */
+  metadata: Metadata;
+  /** The commit fails if another one has added or removed rows in a file that meets one of these tests. */
+  readonly reads: FileTest[];
+  /** The commit fails if another one has removed one of these files. */
+  readonly removed: AddFile[];
+  /** The commit also removes the files that meet this test by then, so that a compaction in between is no conflict. */
+  replaces?: FileTest;
+  readonly added: AddFile[];
+  /** Files of the change data feed. */
+  readonly changeFiles: AddFile[];
+  /** Frames that are cached until its end. */
+  readonly cached: DataFrame[];
+}
+
+/** Describes a transaction in the table's history. */
+export interface Summary<Metrics = object> {
+  readonly name: "WRITE" | "STREAMING UPDATE" | "MERGE" | "UPDATE" | "DELETE" | "OPTIMIZE" | "SET TBLPROPERTIES";
+  readonly parameters: Readonly<Record<string, string | undefined>>;
+  readonly metrics: Metrics;
+}
+
+export function createTransaction(
+  { log, job, onProgress }: Operation,
+  { base, metadata }: Pick<Transaction, "base" | "metadata">,
+): Transaction {
+  return { log, job, onProgress, base, metadata, reads: [], removed: [], added: [], changeFiles: [], cached: [] };
+}
+
+/** Returns the options for the queries of an operation. */
+export function queryOptionsOf({ job: { signal }, onProgress }: Operation): QueryOptions {
+  return { ...(signal && { signal }), ...(onProgress && { onProgress }) };
+}
+
+/** Parses a string as Spark SQL. */
+export function columnOf<V = never>(value: DeltaValue): Column<V> {
+  if (typeof value === "string") return expr(value);
+  return (
+    typeof value === "object" && value !== null && "eqNullSafe" in value ? value : lit(value as null)
+  ) as Column<V>;
+}
+
+/** Returns the rows of data files. */
+export function readFiles(
+  { log, job, base, metadata }: Transaction,
+  files: readonly AddFile[],
+  options: Partial<FileSet> = {},
+): DataFrame {
+  const { root } = log;
+  if (job.frames === undefined)
+    throw new DatasetError("invalid-argument", `${root}: this write requires WriteJob.frames`);
+  const set = { root, metadata, version: base?.version ?? -1, files: () => files, ...options };
+  return job.frames.read.from({ name: root, open: () => openFiles(set) });
+}
+
+/** Writes rows to new data files, and appends these to `into`. Returns them, too. */
+export async function writeFiles(
+  transaction: Transaction,
+  rows: DataFrame,
+  { into = transaction.added, ...options }: Partial<FileLayout> & { readonly into?: AddFile[] } = {},
+): Promise<readonly AddFile[]> {
+  const { root } = transaction.log;
+  const layout = { ...layoutOf(transaction.metadata, root), ...options };
+  const first = into.length;
+  const sink: TableSink = {
+    name: root,
+    begin: () => ({
+      ...layout,
+      commit: (files) => files.forEach((file) => into.push(addFileOf(file, layout))),
+      abort: () => undefined,
+    }),
+  };
+  await rows.write.mode("append").to(sink, queryOptionsOf(transaction));
+  return into.slice(first);
+}
+
+/** Removes files that no commit names. Those that cannot be removed are left to `vacuum`. */
+export async function discardFiles(root: string, files: readonly AddFile[]): Promise<void> {
+  await mapRequests(files, ({ path }) => storage.remove(pathOfUri(root, path))).catch(() => undefined);
+}
+
+/** Returns the parameters that describe a condition in the history. A column has no text. */
+export function predicateOf(condition: DeltaValue): Summary["parameters"] {
+  return typeof condition === "string" ? { predicate: condition } : {};
+}

@@ -1,0 +1,100 @@
+import path from "node:path";
+import { unescape } from "node:querystring";
+import { storage, throwIfAborted } from "@tutti/dataset/tables";
+import { invalidArgument } from "../shared/check-store-options.ts";
+import type { AddFile, RemoveFile } from "./actions.ts";
+import { readCheckpoint } from "./checkpoint.ts";
+import { fileOfVector } from "./deletion-vector.ts";
+import { commitOf, notATable } from "./delta-log.ts";
+import { commitTimeMs, mapRequests, type TableAccess } from "./log-files.ts";
+import type { DeltaVacuumOptions } from "./operation-options.ts";
+import type { Snapshot } from "./snapshot.ts";
+import { checkWritable } from "./table-features.ts";
+import { fileRetentionMsOf, hourMs } from "./table-properties.ts";
+import type { Operation } from "./transaction.ts";
+
+/** Removes the files that no version within the retention needs. Returns their names, relative to the table. */
+export async function vacuum(
+  { log, job: { signal }, onProgress }: Operation,
+  options: DeltaVacuumOptions,
+): Promise<readonly string[]> {
+  const { retentionHours, dryRun = false, enforceRetentionDuration = true } = options;
+  const { root } = log;
+  const [access, startMs] = [{ root, signal }, Date.now()];
+  const first = await log.snapshot({ signal });
+  if (first === undefined) throw notATable(root);
+  const safeMs = fileRetentionMsOf(first.metadata);
+  const retentionMs = retentionHours === undefined ? safeMs : retentionHours * hourMs;
+  if (retentionMs < safeMs && enforceRetentionDuration) {
+    const what = `vacuum: retentionHours must be at least ${safeMs / hourMs} (delta.deletedFileRetentionDuration), got ${retentionHours}`;
+    throw invalidArgument(
+      `${what}; if no reader or writer can run for that long, pass enforceRetentionDuration: false`,
+    );
+  }
+  const oldestMs = startMs - retentionMs;
+  const names = await listFiles("", access);
+  // The snapshot follows the listing, so that it has the files that were committed meanwhile.
+  const snapshot = await log.snapshot({ signal });
+  if (snapshot === undefined) throw notATable(root);
+  checkWritable(snapshot, root);
+  const removed = await removedSince(snapshot, { oldestMs, isInCheckpoint: retentionMs <= safeMs }, access);
+  const isNeeded = testOf([...(await log.filesOf(snapshot, signal)), ...removed], root);
+  const unused = names.filter((name) => !isNeeded(name));
+  let doneCount = 0;
+  const expired = await mapRequests(unused, async (name) => {
+    throwIfAborted(signal);
+    const file = storage.join(root, name);
+    const { kind, modifiedMs = 0 } = (await storage.stat(file, { signal })) ?? {};
+    const isExpired = kind === "file" && modifiedMs > 0 && Math.floor(modifiedMs) <= oldestMs;
+    if (isExpired && !dryRun) await storage.remove(file, { signal });
+    doneCount += 1;
+    if (doneCount % 100 === 0)
+      onProgress?.({ share: doneCount / unused.length, rowsDone: doneCount, rowsTotal: unused.length });
+    return isExpired ? [name] : [];
+  });
+  return expired.flat();
+}
+
+/** Skips hidden names, links, and other tables within the directory. */
+async function listFiles(prefix: string, access: TableAccess): Promise<readonly string[]> {
+  const { root, signal } = access;
+  throwIfAborted(signal);
+  const entries = await storage.list(storage.join(root, prefix), { signal });
+  if (prefix !== "" && entries.some(({ name }) => name === "_delta_log")) return [];
+  const found: (readonly string[])[] = [];
+  for (const { name, kind } of entries) {
+    if (/^[_.]/.test(name) && !(kind === "directory" && /^_(change_data$|.*=)/.test(name))) continue;
+    if (kind === "file") found.push([prefix + name]);
+    if (kind === "directory") found.push(await listFiles(`${prefix}${name}/`, access));
+  }
+  return found.flat();
+}
+
+/** A checkpoint has only the removals within the table's own retention. */
+async function removedSince(
+  snapshot: Snapshot,
+  { oldestMs, isInCheckpoint }: { readonly oldestMs: number; readonly isInCheckpoint: boolean },
+  access: TableAccess,
+): Promise<readonly RemoveFile[]> {
+  const commits = [await readCheckpoint(snapshot.checkpoint.names, ["remove"], access), ...snapshot.tail];
+  for (let version = isInCheckpoint ? -1 : snapshot.checkpoint.version; version >= 0; version -= 1) {
+    if (((await commitTimeMs(version, access)) ?? -Infinity) < oldestMs) break;
+    commits.push((await commitOf(snapshot, version, access)) ?? []);
+  }
+  return commits
+    .flat()
+    .flatMap(({ remove }) => (remove && (remove.deletionTimestamp ?? Infinity) > oldestMs ? [remove] : []));
+}
+
+/** An absolute path may spell the table's directory in another way, so it protects all files with its last part. */
+function testOf(files: readonly (AddFile | RemoveFile)[], root: string): (name: string) => boolean {
+  const [relative, lastParts] = [new Set<string>(), new Set<string>()];
+  for (const { path: uri, deletionVector } of files) {
+    if (/^([a-z][a-z\d+.-]*:)?\/|^\.\./i.test(uri)) lastParts.add(path.posix.basename(unescape(uri)));
+    else relative.add(path.posix.normalize(unescape(uri)).normalize().toLowerCase());
+    if (deletionVector !== undefined && deletionVector.storageType !== "i")
+      lastParts.add(path.basename(fileOfVector(deletionVector, root)));
+  }
+  // Some file systems ignore the case and the Unicode form of a directory's name.
+  return (name) => relative.has(name.normalize().toLowerCase()) || lastParts.has(path.posix.basename(name));
+}
