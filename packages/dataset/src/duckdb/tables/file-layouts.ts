@@ -8,6 +8,7 @@ import { fromEngineType } from "../values/engine-type.ts";
 import { truncateNanos } from "../values/truncate-nanos.ts";
 import type { ParquetSchema } from "./parquet-schemas.ts";
 import { storedField, type StoredPlace } from "./stored-value.ts";
+import { ignoresEmptyLines } from "./line-ends.ts";
 
 /** The way in which some files of a table store their columns. One table function reads them together. */
 export interface FileLayout {
@@ -70,6 +71,8 @@ export function delimitedLayout(format: DelimitedFormat): FileLayout {
     `delim = ${sqlText(separator)}, quote = ${sqlText(quote)}, escape = ${sqlText(escape)}`,
     `nullstr = ${sqlText(keepsEmptyLines ? "" : nullValue)}, skip = ${Number(skipRows)}`,
     "auto_detect = false, header = false, null_padding = true, strict_mode = false",
+    // Both CR and LF then end a line, whatever the first line has.
+    ...(ignoresEmptyLines(format) ? ["new_line = '\\n'"] : []),
     // The parallel reader cannot pad rows that may have line breaks in quotes.
     ...(quote === "" ? [] : ["parallel = false"]),
   ];

@@ -10,6 +10,7 @@ import { compressedSources, fetchSources, type FoundScan, type ScanFile } from "
 import { constantColumns } from "./constant-columns.ts";
 import { delimitedLayout, parquetLayout, type FileLayout } from "./file-layouts.ts";
 import { parquetSchemas } from "./parquet-schemas.ts";
+import { checkLineEnds } from "./line-ends.ts";
 
 export interface TableFileTools {
   /** The columns that the query reads. */
@@ -46,6 +47,7 @@ export async function findTableFiles(scan: FileScan, tools: TableFileTools): Pro
       `the table has the file ${repeated.path} more than once, which is not supported`,
     );
   const [parquet, text] = [files.filter(isParquetFile), files.filter((file) => !isParquetFile(file))];
+  const unchecked = new Set(text);
   const storedNames = (some: readonly OpenedFile[]): readonly string[] =>
     [...new Set(some.map(({ layout }) => layout))].flatMap((layout) =>
       columns.flatMap((one) => layout.storedNameOf(one) ?? []),
@@ -73,6 +75,10 @@ export async function findTableFiles(scan: FileScan, tools: TableFileTools): Pro
     async fetch(_, options) {
       await fetchColumns(parquet, storedNames(parquet), options);
       await fetchSources(text, options);
+      for (const file of unchecked) {
+        if (typeof file.format === "object") await checkLineEnds(file, file.format, options.signal);
+        unchecked.delete(file);
+      }
     },
   };
 }
