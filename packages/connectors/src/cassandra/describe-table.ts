@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { DatasetError, type Field } from "@tutti/dataset";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import type { CheckedOptions } from "./cassandra-options.ts";
@@ -14,7 +15,7 @@ export interface CqlColumn {
 }
 
 export interface CqlTable {
-  /** With its keyspace, in quotes. */
+  /** With its keyspace, in quotes. A comment identifies its types, because the driver caches those of a statement by its text. */
   readonly quotedName: string;
   readonly keyspace: string;
   readonly table: string;
@@ -50,7 +51,7 @@ export async function describeTable({ client, driver, retrying }: Session, optio
       if (missing !== undefined)
         throw invalidArgument(`jsonColumns: ${options.name} has no column ${JSON.stringify(missing)}`);
       return {
-        quotedName: `${quoted(keyspace)}.${quoted(table)}`,
+        quotedName: `${quoted(keyspace)}.${quoted(table)} /* ${hash("sha256", JSON.stringify(all)).slice(0, 16)} */`,
         keyspace,
         table,
         columns: [...byName.values()],

@@ -1,9 +1,10 @@
-import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { DatasetError, type TableTask } from "@tutti/dataset";
 import type { Client, QueryOptions, types } from "cassandra-driver";
 import { loadDriver } from "../shared/load-driver.ts";
 import { withRetries } from "../shared/with-retries.ts";
 import type { Cluster } from "./cassandra-options.ts";
+import { untilAborted } from "@tutti/dataset/tables";
+import { shareClient } from "./share-client.ts";
 
 export type Driver = typeof import("cassandra-driver");
 
@@ -23,9 +24,10 @@ export interface SessionAccess extends Pick<TableTask, "secret"> {
 
 /** Unavailable, overloaded, bootstrapping, and the timeouts of writes and reads. */
 const transientCodes: ReadonlySet<unknown> = new Set([0x1000, 0x1001, 0x1002, 0x1100, 0x1200]);
+const unauthorizedCode = 0x2100;
 
 export async function openSession(cluster: Cluster, { secret, signal }: SessionAccess): Promise<Session> {
-  const { contactPoints, localDataCenter, user, passwordVariable, tls, consistency, reconnectMs } = cluster;
+  const { contactPoints, user, passwordVariable, reconnectMs } = cluster;
   const driver = await loadDriver("cassandra-driver", async () => (await import("cassandra-driver")).default);
   const password = secret(passwordVariable);
   if (user !== undefined && password === undefined)
@@ -33,24 +35,19 @@ export async function openSession(cluster: Cluster, { secret, signal }: SessionA
       "invalid-argument",
       `the user ${user} needs a password; set ${passwordVariable}, also on workers`,
     );
-  const client = new driver.Client({
-    contactPoints: [...contactPoints],
-    localDataCenter,
-    ...(user !== undefined && { credentials: { username: user, password: password ?? "" } }),
-    ...(tls && {
-      sslOptions: { ca: tls.ca, rejectUnauthorized: true, checkServerIdentity: identityCheck(contactPoints) },
-    }),
-    encoding: { useBigIntAsLong: true, useBigIntAsVarint: true, map: Map },
-    isMetadataSyncEnabled: false,
-    policies: { reconnection: new driver.policies.reconnection.ConstantReconnectionPolicy(500) },
-    queryOptions: { prepare: true, consistency: driver.types.consistencies[consistency] },
-  });
-  // After losing all nodes, the driver replaces its hosts without ending the old ones, whose timers would keep the process alive.
-  client.hosts.on("remove", (host: { readonly shutdown?: () => Promise<void> }) => void host.shutdown?.());
+  const { client, release } = shareClient(driver, cluster, password);
   const server = `Cassandra at ${contactPoints.join(",")}`;
   const retrying: Session["retrying"] = (call) =>
-    withRetries(call, { server, reconnectMs, signal, isTransient: (thrown) => isTransient(thrown, driver) });
-  const close = (): Promise<void> => client.shutdown();
+    withRetries(() => untilAborted(call, signal), {
+      server,
+      reconnectMs,
+      signal,
+      isTransient: (thrown) => isTransient(thrown, driver),
+    }).catch((thrown: unknown) => {
+      if (!(thrown instanceof driver.errors.ResponseError && thrown.code === unauthorizedCode)) throw thrown;
+      throw new DatasetError("not-authorized", `${server}: ${thrown.message}`, { cause: thrown });
+    });
+  const close = async (): Promise<void> => release();
   await retrying(() => client.connect()).catch(async (thrown: unknown) => {
     await close();
     const cause = causesOf(thrown, driver).find((one) => isPermanent(one, driver));
@@ -65,15 +62,6 @@ export async function openSession(cluster: Cluster, { secret, signal }: SessionA
     close,
     execute: (query, parameters, options) => retrying(() => client.execute(query, [...parameters], options)),
   };
-}
-
-/** The driver connects to addresses, so Node.js alone would reject a certificate for the name of a contact point. */
-function identityCheck(contactPoints: readonly string[]): typeof checkServerIdentity {
-  const names = contactPoints.map((one) => one.replace(/:\d+$/, ""));
-  return (address: string, certificate: PeerCertificate) =>
-    names.some((name) => checkServerIdentity(name, certificate) === undefined)
-      ? undefined
-      : checkServerIdentity(address, certificate);
 }
 
 /** Returns the error of each node that the driver has tried. */

@@ -7,6 +7,7 @@ import type { CheckedOptions, Cluster } from "./cassandra-options.ts";
 import { isEmptyCollection, orNull } from "./column-types.ts";
 import { columnConversion, describeTable, fieldOf, jsonRemedy, type CqlColumn } from "./describe-table.ts";
 import { openSession, quoted, type Session } from "./session.ts";
+import { findByName } from "../shared/find-by-name.ts";
 
 /** The statement that tasks run for each row. */
 export interface CassandraInsert {
@@ -31,12 +32,7 @@ export async function beginWrite(
     if (table.columns.some(({ type }) => type.name === "counter"))
       throw new DatasetError("unsupported-type", `${name} has counters, which a repeated task would add twice`);
     const keys = new Set([...table.partitionKey, ...table.clusteringKey].map((column) => column.name));
-    const spelled = (given: string): string | undefined =>
-      (
-        table.columns.find((one) => one.name === given) ??
-        table.columns.find((one) => one.name.toLowerCase() === given.toLowerCase())
-      )?.name;
-    const written = new Set([...keys, ...job.schema.map((field) => spelled(field.name))]);
+    const written = new Set([...keys, ...job.schema.map((field) => findByName(table.columns, field.name)?.name)]);
     // Columns that the frame lacks keep their values.
     const columns = table.columns.filter((column) => written.has(column.name));
     for (const column of columns) columnConversion(column, session.driver);

@@ -15,7 +15,7 @@ export async function findMeta(
   { rpc, attempt }: { readonly rpc: RpcClient; readonly attempt: number },
 ): Promise<Address> {
   let serverName: Message | undefined;
-  if ("zookeeper" in registry) serverName = await serverInZnode(registry.zookeeper);
+  if ("zookeeper" in registry) serverName = await sharedLookup(registry.zookeeper);
   else {
     const server = registry.masters[attempt % registry.masters.length] as Address;
     const response = await rpc.call({
@@ -28,6 +28,16 @@ export async function findMeta(
   }
   if (serverName?.has(1) !== true) throw new DatasetError("connection-lost", "hbase:meta has no server");
   return { host: serverName.bytes(1).toString(), port: serverName.number(2) };
+}
+
+/** Lookups in flight. Concurrent queries share one, because ZooKeeper limits the connections of a host. */
+const lookups = new Map<string, Promise<Message>>();
+
+function sharedLookup(connectString: string): Promise<Message> {
+  const lookup =
+    lookups.get(connectString) ?? serverInZnode(connectString).finally(() => lookups.delete(connectString));
+  lookups.set(connectString, lookup);
+  return lookup;
 }
 
 async function serverInZnode(connectString: string): Promise<Message> {

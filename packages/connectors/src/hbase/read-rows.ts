@@ -18,7 +18,7 @@ export function openTable(table: MappedTable, schema: Schema): OpenTable<HBaseSp
     schema,
     async scan({ filters, signal }) {
       const client = createTableClient(table, signal);
-      const regions = await client.withRegions((all) => all).finally(client.close);
+      const regions = await client.withRegions((all) => all);
       const wanted = rangesOf({ kind: "and", filters }, table.key);
       const parts = regions
         .map((region) => ({ table, ranges: intersection(wanted, [region]) }))
@@ -47,12 +47,8 @@ export async function* readHBaseSplit(
   const isWanted = ({ name }: Field): boolean => columns.some((column) => column.name === name);
   const cells = table.columns.filter(isWanted);
   const rowOf = rowReader(isWanted(table.key) ? table.key : undefined, cells);
-  try {
-    for (const range of ranges)
-      for await (const rows of pagesOf(client, range, scanOf(table, cells))) yield rows.map(rowOf);
-  } finally {
-    client.close();
-  }
+  for (const range of ranges)
+    for await (const rows of pagesOf(client, range, scanOf(table, cells))) yield rows.map(rowOf);
 }
 
 export async function hasRows(client: TableClient, table: MappedTable): Promise<boolean> {

@@ -1,7 +1,7 @@
 // HBase's RPC without a codec, so that cells are part of the messages. The numbers are the fields of RPC.proto.
 import { DatasetError } from "@tutti/dataset";
 import { bytesOfInteger } from "../shared/exact-values.ts";
-import { openSocket, type Address, type RequestSocket } from "../shared/open-socket.ts";
+import { withSocket, type Address } from "../shared/open-socket.ts";
 import { decodeDelimited, encode, encodeDelimited, Message, type Fields } from "./protobuf.ts";
 
 export interface RpcCall {
@@ -11,10 +11,9 @@ export interface RpcCall {
   readonly request: Fields;
 }
 
-/** Keeps its connections for later calls. Calls may overlap. */
+/** Calls may overlap. */
 export interface RpcClient {
   readonly call: (call: RpcCall) => Promise<Message>;
-  readonly close: () => void;
 }
 
 /** The protocol's version 0, with simple authentication. */
@@ -22,35 +21,19 @@ const preamble = Buffer.from("HBas\u0000\u0050", "latin1");
 const responseBytesMax = 1024 ** 3;
 
 export function createRpcClient(user: string, signal: AbortSignal | undefined): RpcClient {
-  const idle = new Map<string, RequestSocket[]>();
   const framed = (bytes: Uint8Array): Buffer => Buffer.concat([bytesOfInteger(BigInt(bytes.length), 4), bytes]);
-  const open = ({ server, service }: RpcCall): RequestSocket => {
-    const socket = openSocket(server, signal);
-    socket.write(Buffer.concat([preamble, framed(encode({ 1: { 1: user }, 2: service }))]));
-    return socket;
-  };
   return {
-    async call(call) {
-      signal?.throwIfAborted();
-      const key = JSON.stringify([call.server, call.service]);
-      const socket = idle.get(key)?.pop() ?? open(call);
-      try {
+    call(call) {
+      const greeting = Buffer.concat([preamble, framed(encode({ 1: { 1: user }, 2: call.service }))]);
+      return withSocket(call.server, { greeting, signal }, async (socket) => {
         socket.write(framed(encodeDelimited({ 1: 1, 3: call.method, 4: true }, call.request)));
         const length = (await socket.take(4)).readUInt32BE();
         if (length > responseBytesMax)
           throw new DatasetError("unreadable", `${call.server.host}:${call.server.port} does not speak HBase's RPC`);
         const [header, response] = decodeDelimited(await socket.take(length));
         if (header?.has(2) === true) throw remoteError(header.message(2));
-        idle.set(key, [...(idle.get(key) ?? []), socket]);
         return response ?? new Message(new Uint8Array());
-      } catch (thrown) {
-        socket.close();
-        throw thrown;
-      }
-    },
-    close() {
-      for (const socket of [...idle.values()].flat()) socket.close();
-      idle.clear();
+      });
     },
   };
 }
@@ -64,6 +47,8 @@ export function remoteError(exception: Message): DatasetError {
   const name = exception.bytes(1).toString();
   const [what = ""] = (exception.bytes(2).toString() || name).split("\n");
   if (passing.test(name)) return new DatasetError("connection-lost", what);
+  if (name.endsWith("AccessDeniedException") && !/Authentication is required/.test(what))
+    return new DatasetError("not-authorized", what);
   const hint = /Authentication is required/.test(what) ? "; Kerberos is not supported, so use connectSpark" : "";
   return new DatasetError("query-failed", `HBase has rejected a call: ${what}${hint}`);
 }

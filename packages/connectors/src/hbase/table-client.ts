@@ -31,7 +31,6 @@ export interface TableClient {
   ) => Promise<Message>;
   /** Reads the first rows of a range. Its scanner closes with the call, so that no lease can expire. */
   readonly readPage: (region: Region, range: KeyRange, scan: Fields) => Promise<Page>;
-  readonly close: () => void;
 }
 
 const pageRowsMax = 5000;
@@ -105,7 +104,6 @@ export function createTableClient(mapped: MappedTable, signal: AbortSignal | und
     withRegions: (use) => withRetries(() => attemptWith(use), { server: tableName, reconnectMs, signal }),
     call,
     readPage,
-    close: rpc.close,
   };
 }
 

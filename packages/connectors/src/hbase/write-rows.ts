@@ -12,12 +12,8 @@ import { createTableClient, regionAt, type Region, type TableClient } from "./ta
 
 export async function beginWrite(table: MappedTable, job: WriteJob): Promise<RowWrite<MappedTable, null> | undefined> {
   const client = createTableClient(table, job.signal);
-  try {
-    if (!(await checkUpsertJob(table.name, job, () => hasRows(client, table)))) return undefined;
-    await client.withRegions(() => undefined);
-  } finally {
-    client.close();
-  }
+  if (!(await checkUpsertJob(table.name, job, () => hasRows(client, table)))) return undefined;
+  await client.withRegions(() => undefined);
   // Columns that the frame lacks keep their values.
   const columns = table.columns.filter(({ name }) =>
     job.schema.some((field) => field.name.toLowerCase() === name.toLowerCase()),
@@ -63,19 +59,15 @@ export async function writeHBaseRows(
     });
     bytes = 0;
   };
-  try {
-    for await (const rows of batches) {
-      for (const change of rows.map(changeOf)) {
-        changes.set(change.key, change);
-        bytes += change.bytes;
-        if (changes.size >= callRowsMax || bytes >= callBytesMax) await send();
-      }
+  for await (const rows of batches) {
+    for (const change of rows.map(changeOf)) {
+      changes.set(change.key, change);
+      bytes += change.bytes;
+      if (changes.size >= callRowsMax || bytes >= callBytesMax) await send();
     }
-    if (changes.size > 0) await send();
-    return null;
-  } finally {
-    client.close();
   }
+  if (changes.size > 0) await send();
+  return null;
 }
 
 async function mutate(client: TableClient, region: Region, changes: readonly RowChange[]): Promise<void> {

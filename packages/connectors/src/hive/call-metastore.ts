@@ -1,5 +1,5 @@
 import { DatasetError } from "@tutti/dataset";
-import { openSocket, type Address } from "../shared/open-socket.ts";
+import { withSocket, type Address } from "../shared/open-socket.ts";
 import { withRetries } from "../shared/with-retries.ts";
 import { encodeCall, readResponse, type ThriftArgument, type ThriftResponse, type ThriftStruct } from "./thrift.ts";
 
@@ -17,7 +17,7 @@ export interface MetastoreCall {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Makes a call that changes nothing, on a connection of its own. Field 0 of the result is its value, and others are exceptions. */
+/** Makes a call that changes nothing. Field 0 of the result is its value, and others are exceptions. */
 export async function callMetastore(
   { name, addresses, reconnectMs }: Metastore,
   call: MetastoreCall,
@@ -37,11 +37,10 @@ export async function callMetastore(
 }
 
 async function exchange(address: Address, { method, args, signal }: MetastoreCall): Promise<ThriftResponse> {
-  const socket = openSocket(address, signal);
-  try {
+  return await withSocket(address, { signal }, async (socket) => {
     socket.write(encodeCall(method, args));
-    return await readResponse(socket.take);
-  } finally {
-    socket.close();
-  }
+    const response = await readResponse(socket.take);
+    if (response.kind !== "result") socket.close();
+    return response;
+  });
 }

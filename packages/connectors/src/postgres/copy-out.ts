@@ -1,3 +1,4 @@
+import { on } from "node:events";
 import type { CsvBatch } from "@tutti/dataset";
 import type { Client } from "pg";
 
@@ -27,7 +28,8 @@ export async function* copyOut(client: Client, statement: string): AsyncGenerato
     end = keptRowBytes + buffer.copy(next, keptRowBytes, position, end);
     [buffer, rowBytes, position] = [next, keptRowBytes, keptRowBytes];
   };
-  for await (const chunk of socket.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+  const chunks = socket.destroyed ? [] : on(socket, "data", { close: ["close"], highWaterMark: 8 });
+  for await (const [chunk] of chunks as AsyncIterable<[Buffer]>) {
     if (end + chunk.length > buffer.length) move(2 * (rowBytes + end - position + chunk.length), rowBytes);
     end += chunk.copy(buffer, end);
     const parsed = takeRows(buffer, { rowBytes, position, end });
@@ -43,7 +45,8 @@ export async function* copyOut(client: Client, statement: string): AsyncGenerato
     if (isDone) break;
   }
   if (!isDone) throw new Error("Connection terminated during a read");
-  if (position < end) socket.unshift(buffer.subarray(position, end));
+  // `pg` cannot continue within a message. Here the server only sends one when it shuts down.
+  if (position < end) socket.destroy();
   for (const listener of listeners) socket.on("data", listener);
   socket.resume();
 }

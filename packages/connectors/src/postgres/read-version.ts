@@ -40,7 +40,7 @@ export interface PlannedRead {
 }
 
 /** A table of this size is always worth a checksum. */
-const cheapPagesMax = 1000;
+const cheapPagesMax = 100;
 
 /** undefined: no write can depend on the read. */
 export async function versionOfRead(session: Session, read: PlannedRead): Promise<TableVersion | undefined> {
@@ -61,18 +61,22 @@ async function checksumsOf(
   { relation, columns, rows, plan }: PlannedRead,
   write: ChangingWrite | undefined,
 ): Promise<readonly Checksum[]> {
+  const pagesMax = write === undefined ? cheapPagesMax + (plan[0]?.["Total Cost"] ?? 0) : Infinity;
   // Each insert and update gives a row another `xmin`, and neither `VACUUM` nor a row lock does.
   if (
     relation?.isReadable === true &&
     "rp".includes(relation.kind) &&
     plan.every((node) => node["Node Type"] !== "Foreign Scan")
   ) {
-    const sql = `SELECT xmin FROM ${write?.isOverwrite === true ? relation.sql : rows}`;
-    return [{ oids: await relationsBelow(session, [relation.oid]), sql }];
+    const oids = await relationsBelow(session, [relation.oid]);
+    const isCheapSql =
+      "SELECT FROM unnest($1::oid[]) AS id HAVING sum(pg_relation_size(id)) <= $2::float8 * current_setting('block_size')::int";
+    // If the rows that were read are unchanged, the write has the same result as if it had started after the other writers.
+    const isWhole = write?.isOverwrite ?? (await session.query(isCheapSql, [oids, pagesMax])).rowCount === 1;
+    return [{ oids, sql: `SELECT xmin FROM ${isWhole ? relation.sql : rows}` }];
   }
   // The result of a view or a query may depend on the clock, so its tables are preferred.
   const tables = await relationsIn(session, plan);
-  const pagesMax = write === undefined ? cheapPagesMax + (plan[0]?.["Total Cost"] ?? 0) : Infinity;
   const hidden = tables.filter(({ isReadable }) => !isReadable).map(({ oid }) => oid);
   return [
     ...tables

@@ -1,5 +1,6 @@
 import { connect } from "node:net";
 import { DatasetError } from "@tutti/dataset";
+import { createPools, type Poolable } from "./connection-pools.ts";
 
 export interface Address {
   readonly host: string;
@@ -10,18 +11,53 @@ export interface Address {
 export type TakeBytes = (count: number) => Promise<Buffer>;
 
 /** A connection for requests that each await their response. `take` throws its errors. */
-export interface RequestSocket {
+export interface RequestSocket extends Poolable {
   readonly write: (bytes: Uint8Array) => void;
   readonly take: TakeBytes;
-  readonly close: () => void;
 }
 
 const connectMsMax = 10_000;
 /** A server that sends nothing for so long counts as lost. */
 const silenceMsMax = 120_000;
 
-export function openSocket(address: Address, signal: AbortSignal | undefined): RequestSocket {
-  const socket = connect({ ...address, timeout: connectMsMax, noDelay: true, ...(signal && { signal }) });
+const lease = createPools<RequestSocket>();
+const socketsMax = 10;
+
+export interface SocketOptions {
+  /** The first bytes of a new connection. Only connections with the same ones share a pool. */
+  readonly greeting?: Buffer;
+  /** Ends the wait for a connection, and the request. */
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Runs a request on a pooled connection. `use` must read the whole response, or close the socket. */
+export async function withSocket<T>(
+  address: Address,
+  { greeting, signal }: SocketOptions,
+  use: (socket: RequestSocket) => Promise<T>,
+): Promise<T> {
+  const open = async (): Promise<RequestSocket> => {
+    const socket = openSocket(address);
+    if (greeting !== undefined) socket.write(greeting);
+    return socket;
+  };
+  const key = JSON.stringify([address.host, address.port, greeting?.toString("hex")]);
+  const { connection, release } = await lease(key, { connect: open, countMax: socketsMax, signal });
+  signal?.addEventListener("abort", connection.close);
+  try {
+    signal?.throwIfAborted();
+    return await use(connection);
+  } catch (thrown) {
+    connection.close();
+    throw thrown;
+  } finally {
+    signal?.removeEventListener("abort", connection.close);
+    release();
+  }
+}
+
+function openSocket(address: Address): RequestSocket {
+  const socket = connect({ ...address, timeout: connectMsMax, noDelay: true });
   socket.once("connect", () => socket.setTimeout(silenceMsMax));
   socket.once("timeout", () => socket.destroy(new DatasetError("connection-lost", "it does not respond")));
   socket.on("error", () => undefined);
@@ -44,6 +80,8 @@ export function openSocket(address: Address, signal: AbortSignal | undefined): R
       unread = bytes.subarray(count);
       return bytes.subarray(0, count);
     },
+    isUsable: () => !socket.destroyed,
+    setIdle: (isIdle) => void (isIdle ? socket.unref() : socket.ref()),
     close: () => void socket.destroy(),
   };
 }

@@ -48,6 +48,32 @@ try {
     },
   });
 
+  await tally.check(
+    "a role needs only the right of its statement, and concurrent queries share a connection",
+    async () => {
+      const { name } = await createTable("id int PRIMARY KEY, amount double");
+      for (const [role, right] of [
+        ["reader", "SELECT"],
+        ["writer", "MODIFY"],
+      ]) {
+        await client.execute(`CREATE ROLE ${role} WITH LOGIN = true AND PASSWORD = '${role}-password'`);
+        await client.execute(`GRANT ${right} ON ${options.keyspace}.${name} TO ${role}`);
+      }
+      const as = (user: string): CassandraTable =>
+        cassandraTable({ ...options, table: name, user, password: `${user}-password` });
+      const rows = [{ id: 1, amount: null }];
+      await tutti.createDataFrame(rows).write.mode("append").to(as("writer"));
+      await rejects(tutti.read.from(as("writer")).count(), /not-authorized/);
+      const opened = await Promise.all(
+        Array.from({ length: 20 }, async () => await as("reader").open({ signal: undefined })),
+      );
+      const clients = await client.execute("SELECT username FROM system_views.clients");
+      for (const one of opened) await one.close?.();
+      ok(clients.rows.filter((row) => row["username"] === "reader").length <= 2);
+      deepStrictEqual(await tutti.read.from(as("reader")).collect(), rows);
+    },
+  );
+
   await tally.check("every type keeps its value in a read and in a write", async () => {
     await client.execute("CREATE TYPE place (town text, since date)");
     const uuid = "5a0d1c2e-0000-11ee-8000-00000000000a";

@@ -34,6 +34,7 @@ export async function startCassandra(): Promise<TestCassandra> {
     num_tokens: 16,
     partitioner: "org.apache.cassandra.dht.Murmur3Partitioner",
     endpoint_snitch: "SimpleSnitch",
+    authorizer: "CassandraAuthorizer",
     authenticator: "PasswordAuthenticator",
     commitlog_sync: "batch",
     listen_address: "127.0.0.1",
