@@ -61,7 +61,12 @@ export const packageGuides = [
   },
   {
     text: "@tutti/connectors",
-    items: [page("Tables and databases", "tables"), page("From Kafka to PostgreSQL", "kafka-to-postgres")],
+    items: [
+      page("Tables and databases", "tables"),
+      page("Delta Lake", "delta"),
+      page("PostgreSQL", "postgres"),
+      page("From Kafka to PostgreSQL", "kafka-to-postgres"),
+    ],
   },
   {
     text: "@tutti/coord",

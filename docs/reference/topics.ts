@@ -159,7 +159,7 @@ const dataset: readonly TopicGroup[] = [
         title: "Sources and sinks",
         page: "table-sources",
         names:
-          /Table|Scan|Split|Write|Task|^Filter|Pushdown|CsvBatch|Delimited|StoredName|ColumnStatistics|ModuleFunction|Secrets/,
+          /Table|Scan|Split|Write|Task|^Filter|Pushdown|RowCheck|CsvBatch|Delimited|StoredName|ColumnStatistics|ModuleFunction|Secrets/,
       },
       { title: "Storage and contract tests", page: "tables", entry: "/tables" },
     ],

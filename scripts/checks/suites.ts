@@ -84,7 +84,7 @@ export const suites: readonly Suite[] = [
   {
     kind: "interop",
     name: "postgres",
-    about: "reads, writes and streams on a PostgreSQL server, while workers are killed and the server restarts",
+    about: "reads, writes and streams on PostgreSQL beside other clients, with kills and restarts",
     program: "packages/connectors/test/postgres/main.ts",
     tools: ["micromamba", "openssl"],
     nightly: "",

@@ -1,4 +1,4 @@
-// PostgreSQL beside psql's COPY, and a Delta table beside its Parquet files. The peak memory for two sizes follows the case of PostgreSQL.
+// PostgreSQL beside psql's COPY, and a Delta table beside its Parquet files and deltalake. The peak memory for two sizes follows the case of PostgreSQL.
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,6 +10,8 @@ import { deltaTable } from "../src/delta/index.ts";
 import { postgresTable } from "../src/postgres/index.ts";
 import { startPostgres, type TestPostgres } from "../test/postgres/start-postgres.ts";
 import { aggregate } from "./aggregate.ts";
+import { startJudge } from "../test/delta/start-judge.ts";
+import { commitCase, mergeCase } from "./delta-writes.ts";
 
 const run = promisify(execFile);
 const rowCount = 5_000_000;
@@ -22,12 +24,17 @@ export const benchmark: Benchmark = {
     const directory = mkdtempSync(path.join(tmpdir(), "tutti-tables-"));
     const tutti = createContext();
     const server = await startPostgres();
+    const judge = startJudge();
     return {
+      processIds: [judge.processId],
       cases: [
         postgresCase(tutti, server, directory),
         ...[[], ["town"]].map((names) => deltaCase(tutti, directory, names)),
+        mergeCase(tutti, judge.python, directory),
+        commitCase(tutti, directory),
       ],
       async close() {
+        judge.close();
         await tutti.close();
         await server.close();
         rmSync(directory, { recursive: true });

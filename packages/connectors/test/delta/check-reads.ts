@@ -124,7 +124,16 @@ async function checkFeatures({ tutti, check, python, newPath }: DeltaTrial): Pro
       const frame = tutti.read.from(deltaTable(path));
       deepStrictEqual(await frame.orderBy("b").collect(), wanted);
       match(await frame.filter(col("b").eq("y")).explain(), /1 of 2 files skipped/);
-      await rejects(frame.write.mode("append").to(deltaTable(path)), /requires column mapping.*connectSpark/);
+      const theirs = "result = query(path, 'select * from t order by b').to_pylist()";
+      const before = await python<object[]>(theirs, { path });
+      const wider = tutti.sparkSql`select *, array(named_struct('k', 1)) as more from ${frame}`;
+      await wider.write.mode("overwrite").to(deltaTable(path, { mergeSchema: true }));
+      await deltaTable(path).update(tutti, { where: "true", set: { more: "array(named_struct('k', 2))" } });
+      deepStrictEqual(
+        await python(theirs),
+        before.map((row) => ({ ...row, more: [{ k: 2 }] })),
+      );
+      deepStrictEqual(await frame.orderBy("b").collect(), wanted);
     });
   }
   await check("an unknown feature is rejected by name", async () => {

@@ -92,7 +92,7 @@ export async function checkWrites({ tutti, check, python, newPath }: DeltaTrial)
     await rejects(append("2 as id, array(1, null) as list"), /column "list".*NULL/);
     await append("2 as id, array(1) as list");
     await python('DeltaTable(path).alter.add_constraint({"positive": "id > 0"})');
-    await rejects(append("-1 as id"), /requires CHECK constraints/);
+    await rejects(append("-1 as id"), /violates the constraint positive/);
     deepStrictEqual(await ids(path), [1, 2]);
     await one(0).write.parquet(plain);
     await rejects(one(0).write.mode("append").to(deltaTable(plain)), /output-exists.*is not a Delta table/);

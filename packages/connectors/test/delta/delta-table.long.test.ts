@@ -84,6 +84,32 @@ test("a partition value of a timestamp has its zone, so that Spark reads it alik
   expect(await tutti.read.from(table).collect()).toEqual(rows);
 });
 
+test("an overwrite that has read its table conflicts with a merge, but not with a compaction", async () => {
+  const table = deltaTable(path.join(root, "conflicts"));
+  for (const id of [0, 1])
+    await tutti
+      .rangeFrame(id, id + 1)
+      .write.mode("append")
+      .to(table);
+  const rewrite = (meanwhile: () => Promise<unknown>) =>
+    tutti.read.from(table).write.mode("overwrite").to(interrupted(table.name, meanwhile));
+  await rewrite(() => table.optimize(tutti));
+  const clauses = { on: ["id"], whenMatched: [{ delete: true }], whenNotMatched: [{ insert: "all" }] } as const;
+  await expect(rewrite(() => table.merge(tutti.rangeFrame(1, 3), clauses))).rejects.toThrow(/write-failed/);
+  expect(await tutti.read.from(table).orderBy("id").collect()).toEqual([{ id: 0n }, { id: 2n }]);
+});
+
+test("a stream continues from a stored offset of format 1", async () => {
+  const table = deltaTable(path.join(root, "offsets"));
+  await tutti.sparkSql`select id, id as day from range(3)`.write.partitionBy("day").to(table);
+  const tableId = (await createDeltaLog(table.name).latest(undefined))?.metadata.id;
+  const stored = { format: 1, tableId, start: 0, hasSnapshot: true, version: 0, fileCount: 2 };
+  const source = table.stream!();
+  expect(await tutti.read.from(await source.read(stored, await source.latest(stored))).collect()).toEqual([
+    { id: 2n, day: 2n },
+  ]);
+});
+
 test.for([
   [{ versionAsOf: 1 }, /use version/],
   [{ version: "1" }, /version must be a non-negative integer/],

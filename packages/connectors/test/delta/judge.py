@@ -3,16 +3,33 @@ import datetime, decimal, glob, json, os, struct, sys, traceback, uuid, zlib
 import pyarrow as pa
 import pyarrow.parquet as pq
 from deltalake import DeltaTable, QueryBuilder, write_deltalake
+from deltalake.exceptions import CommitFailedError
 from pyroaring import BitMap64
 
 
-def query(path, sql="select * from t", version=None):
+def query(path, sql="select * from t", version=None, options=None):
     """Reads through deltalake's own engine, which applies deletion vectors and column mapping."""
-    return pa.table(QueryBuilder().register("t", DeltaTable(path, version=version)).execute(sql).read_all())
+    return pa.table(QueryBuilder().register("t", DeltaTable(path, version=version, storage_options=options)).execute(sql).read_all())
 
 
 def ids(path, where="true", version=None):
     return query(path, f"select id from t where {where} order by id", version)["id"].to_pylist()
+
+
+def change(table, kind, rows):
+    """Runs a change of concurrent-writes.ts."""
+    data = pa.table({name: pa.array([row[index] for row in rows], pa.int32()) for index, name in enumerate(["id", "amount"])})
+    try:
+        if kind == "compact":
+            table.optimize.compact()
+        elif kind == "add":
+            merge = table.merge(data, "t.id = s.id", source_alias="s", target_alias="t")
+            merge.when_matched_update({"amount": "t.amount + s.amount"}).when_not_matched_insert_all().execute()
+        else:
+            write_deltalake(table, data, mode=kind)
+        return "acknowledged"
+    except CommitFailedError:
+        return "failed"
 
 
 def actions(path, version):

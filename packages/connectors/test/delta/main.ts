@@ -1,6 +1,8 @@
 // Tests @tutti/connectors/delta against Python's deltalake: each reads what the other has written.
 //
-//   --only NAMES   some of: store, types, reads, writes, s3
+//   --only NAMES   some of: store, types, reads, writes, changes, upkeep, streams, concurrency, s3
+//   --seed N       of the random changes
+import { deepStrictEqual, ok } from "node:assert";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -15,12 +17,16 @@ import { checkReads } from "./check-reads.ts";
 import { checkTypes } from "./check-types.ts";
 import { checkWrites } from "./check-writes.ts";
 import { startJudge, type DeltaTrial } from "./start-judge.ts";
+import { checkChanges } from "./check-changes.ts";
+import { checkConcurrency } from "./check-concurrency.ts";
+import { checkUpkeep } from "./check-upkeep.ts";
+import { checkStreams } from "./check-streams.ts";
 
 // Neither the zone of the process nor that of the context may change a value.
 process.env["TZ"] = "Pacific/Kiritimati";
 const tutti = createContext({ timeZone: "America/St_Johns" });
 
-const { values } = parseArgs({ options: { only: { type: "string" } } });
+const { values } = parseArgs({ options: { only: { type: "string" }, seed: { type: "string", default: "1" } } });
 const tally = createTally();
 const root = mkdtempSync(path.join(tmpdir(), "tutti-delta-"));
 const { python, close } = startJudge();
@@ -29,6 +35,7 @@ const trial: DeltaTrial = {
   tutti,
   python,
   check: tally.check,
+  seed: Number(values.seed),
   newPath: () => path.join(root, `table${(tableCount += 1)}`),
 };
 
@@ -42,7 +49,7 @@ function checkStoreAt(newPath: () => string): Promise<void> {
     }
     return { source: table, sink: table };
   };
-  return checkStore(tally, { createTable });
+  return checkStore(tally, { createTable, hasVersions: true });
 }
 
 const parts: Readonly<Record<string, (trial: DeltaTrial) => Promise<void>>> = {
@@ -50,11 +57,33 @@ const parts: Readonly<Record<string, (trial: DeltaTrial) => Promise<void>>> = {
   types: checkTypes,
   reads: checkReads,
   writes: checkWrites,
+  changes: checkChanges,
+  upkeep: checkUpkeep,
+  streams: checkStreams,
+  concurrency: () => checkConcurrency(trial, trial.newPath()),
   async s3() {
     const s3 = await startS3("lake");
     Object.assign(process.env, s3.environment);
     try {
       await checkStoreAt(() => `s3://lake/table${(tableCount += 1)}`);
+      const { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION } = s3.environment;
+      const options = {
+        AWS_ACCESS_KEY_ID,
+        AWS_SECRET_ACCESS_KEY,
+        AWS_REGION,
+        AWS_ENDPOINT_URL: s3.address,
+        AWS_ALLOW_HTTP: "true",
+      };
+      await checkConcurrency(trial, "s3://lake/busy", options);
+      await tally.check("vacuum on S3 removes only unused files", async () => {
+        const table = deltaTable("s3://lake/busy");
+        const before = await tutti.read.from(table).orderBy("id").collect();
+        ok((await table.vacuum(tutti, { retentionHours: 0, enforceRetentionDuration: false })).length > 0);
+        deepStrictEqual(
+          await python("result = query(path, 'select * from t order by id', None, options).to_pylist()"),
+          before,
+        );
+      });
     } finally {
       await s3.stop();
     }

@@ -12,11 +12,12 @@ export interface DeltaTrial {
   readonly tutti: Context;
   readonly check: Tally["check"];
   readonly python: Judge;
+  readonly seed: number;
   /** Returns the path of a directory that does not exist yet. */
   readonly newPath: () => string;
 }
 
-export function startJudge(): { readonly python: Judge; readonly close: () => void } {
+export function startJudge(): { readonly python: Judge; readonly processId: number; readonly close: () => void } {
   const interpreter = fetchFromPypi("deltalake", ["deltalake==1.7.0", "pyarrow==27.0.0", "pyroaring==1.0.3"]);
   const child = spawn(interpreter, [path.join(import.meta.dirname, "judge.py")], {
     stdio: ["pipe", "pipe", "inherit"],
@@ -34,6 +35,7 @@ export function startJudge(): { readonly python: Judge; readonly close: () => vo
       if (error !== undefined) throw new Error(error);
       return result;
     },
+    processId: child.pid ?? 0,
     close: () => void child.stdin.end(),
   };
 }

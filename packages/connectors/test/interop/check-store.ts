@@ -1,4 +1,4 @@
-import { deepStrictEqual, ok, strictEqual } from "node:assert";
+import { deepStrictEqual, match, ok, strictEqual } from "node:assert";
 import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -48,7 +48,23 @@ export async function checkStore(tally: Tally, store: StoreUnderTest): Promise<v
       await assertAll(withFatalRow(tutti.read.from(withFatalSplit(source, marker)), marker));
     }),
   );
+  await tally.check("80 queries at once succeed, although some between them are canceled", async () => {
+    await using tutti = createContext();
+    const table = tutti.read.from((await store.createTable(rows.slice(0, 5))).source);
+    const canceled = Array.from({ length: 20 }, (_, index) =>
+      table.count({ timeoutMs: index }).catch((thrown: unknown) => match(String(thrown), /\[timeout\]/)),
+    );
+    const [counts] = await Promise.all([Promise.all(Array.from({ length: 80 }, () => table.count())), ...canceled]);
+    deepStrictEqual(new Set(counts), new Set([5]));
+  });
   if (store.isReadOnly === true) return;
+  await tally.check("a column that has only NULL is written", async () => {
+    await using tutti = createContext();
+    const { source, sink } = await store.createTable([]);
+    const written = [{ id: 1n, name: "a", amount: null }];
+    await tutti.createDataFrame(written).write.mode("append").to(sink!);
+    deepStrictEqual(await tutti.read.from(source).collect(), written);
+  });
   await tally.check("a write adds each row once although a worker is killed", () =>
     withWorkers(store, async (tutti, marker) => {
       const { source, sink } = await store.createTable([]);

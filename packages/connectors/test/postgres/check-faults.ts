@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo } from "node:net";
 import { inspect } from "node:util";
 import { eventually } from "@tutti/testkit";
 import type { PostgresTable } from "../../src/postgres/index.ts";
-import type { PostgresTrial } from "./postgres-trial.ts";
+import { forWorkers, type PostgresTrial } from "./postgres-trial.ts";
 
 export async function checkFaults({ tutti, check, table, psql, start, stop, url }: PostgresTrial): Promise<void> {
   psql("CREATE TABLE steady AS SELECT 1 AS id");
@@ -39,7 +39,7 @@ export async function checkFaults({ tutti, check, table, psql, start, stop, url 
     name: steady.name,
     secrets: steady.secrets ?? {},
     async begin(job) {
-      const write = await steady.begin(job);
+      const write = await (how === "crash" ? forWorkers(steady) : steady).begin(job);
       return (
         write && {
           ...write,

@@ -1,5 +1,5 @@
 import { deepStrictEqual, rejects } from "node:assert";
-import { col, decimal, interval, timestamp } from "@tutti/dataset";
+import { col, decimal, interval, struct, t, timestamp } from "@tutti/dataset";
 import type { PostgresTrial } from "./postgres-trial.ts";
 
 const day = (text: string): Date => new Date(`${text}T00:00:00Z`);
@@ -108,6 +108,23 @@ export async function checkTypes({ tutti, check, table, psql }: PostgresTrial): 
       tutti.sparkSql`select map('a', 1) as m`.write.to(table({ table: "maps" })),
       /unsupported-type.*column "m".*toJson/,
     );
+  });
+  await check("objects are written as JSON, and declared types make all columns readable", async () => {
+    psql("CREATE TABLE loosely (span int4range, share numeric, j jsonb, js jsonb[])");
+    const loosely = table({ table: "loosely" });
+    await tutti
+      .createDataFrame([
+        { span: "[1,3)", share: "0.33333333333333333333", j: { a: 2n ** 60n, b: "\t\\" }, js: [{ c: 1 }] },
+      ])
+      .write.mode("append")
+      .to(loosely);
+    deepStrictEqual(await tutti.read.from(loosely).count(), 1);
+    const declared = tutti.read
+      .schema(struct({ span: t.string, share: t.double, j: t.string, js: t.array(t.string) }))
+      .from(loosely);
+    deepStrictEqual(await declared.filter(col("share").eq(1 / 3)).collect(), [
+      { span: "[1,3)", share: 1 / 3, j: String.raw`{"a": 1152921504606846976, "b": "\t\\"}`, js: ['{"c": 1}'] },
+    ]);
   });
   const unfit = [
     "1 / 3.0",

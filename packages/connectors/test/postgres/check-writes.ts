@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { struct, t } from "@tutti/dataset";
 import { stream } from "@tutti/dataset/streaming";
-import type { PostgresTrial } from "./postgres-trial.ts";
+import { forWorkers, type PostgresTrial } from "./postgres-trial.ts";
+import { eventually } from "@tutti/testkit";
 
 export async function checkWrites({ tutti, check, table, psql }: PostgresTrial): Promise<void> {
   const rowsOf = (name: string): readonly string[] => psql(`SELECT * FROM ${name} ORDER BY 1`);
@@ -48,7 +49,7 @@ export async function checkWrites({ tutti, check, table, psql }: PostgresTrial):
   await check("a write that times out while its staging table is created drops that table", async () => {
     psql(`CREATE FUNCTION pause() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.8); END';
       CREATE EVENT TRIGGER slow ON ddl_command_end WHEN TAG IN ('CREATE TABLE') EXECUTE FUNCTION pause()`);
-    await rejects(first.write.to(table({ table: "late" }), { timeoutMs: 400 }), /timeout/);
+    await rejects(first.write.to(forWorkers(table({ table: "late" })), { timeoutMs: 400 }), /timeout/);
     // Waits for the transaction that runs the trigger.
     psql("SELECT pg_sleep(1); DROP EVENT TRIGGER slow");
     deepStrictEqual(psql("SELECT relname FROM pg_class WHERE relname ~ '^(tutti_staging|late$)'"), []);
@@ -60,7 +61,7 @@ export async function checkWrites({ tutti, check, table, psql }: PostgresTrial):
     const cases = [
       ["1.5d as id", /column "id".*would change a value/],
       ["0.25d as price", /column "price".*would change a value/],
-      ["'1' as id", /column "id".*cast\("int"\)/],
+      ["'1.5' as id", /invalid input syntax for type integer/],
       ["-1 as id", /write-failed.*check constraint/],
       ["'abc' as name", /column "name".*would change the value "abc"/],
       ["chr(0) as name", /column "name" has a NUL/],
@@ -87,6 +88,15 @@ export async function checkWrites({ tutti, check, table, psql }: PostgresTrial):
       ["varchar(3)", "'ab    '", "'ab '"],
       ["code[]", "array('ab    ')", "array('ab ', null)"],
       ["numeric(5,-2)", "1234", "1200"],
+      ["char(2)", "'abc'", "12"],
+      ["numeric(10,2)", "'19.999'", "'19.990'"],
+      ["numeric(78,0)", "'0.5'", "repeat('9', 78)"],
+      ["real", "'16777217'", "21.7d"],
+      ["real[]", "array(array('0.123456789'))", "array(array(21.7d, null), array(1, 2))"],
+      ["date", "'2024-02-29T10:00:00Z'", "'2024-02-29'"],
+      ["timestamp", "'2024-02-29T10:00:00+02:00'", "'2024-02-29T10:00:00+00:00'"],
+      ["timestamptz", "'2024-02-29T10:00:00.1234567Z'", "'2024-02-29T10:00:00.123456000+02:00'"],
+      ["bit(2)", "'101'", "'10'"],
       ["name", "repeat('x', 64)", "repeat('x', 63)"],
       ['"char"', "'abc'", "'a'"],
     ] as const;
@@ -170,8 +180,11 @@ export async function checkWrites({ tutti, check, table, psql }: PostgresTrial):
       }
     },
   );
-  await check("no staging table and no connection remains", () => {
+  await check("no staging table and no connection remains", async () => {
     deepStrictEqual(psql("SELECT relname FROM pg_class WHERE relname LIKE 'tutti_staging%'"), []);
-    deepStrictEqual(psql("SELECT query FROM pg_stat_activity WHERE application_name = 'tutti'"), []);
+    await eventually(
+      () => deepStrictEqual(psql("SELECT query FROM pg_stat_activity WHERE application_name = 'tutti'"), []),
+      20_000,
+    );
   });
 }

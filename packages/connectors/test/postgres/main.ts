@@ -1,6 +1,7 @@
 // Tests @tutti/connectors/postgres on a real server. `psql` is the judge.
 //
-//   --only NAMES   some of: store, types, reads, writes, faults, guide, example
+//   --only NAMES   some of: store, types, reads, writes, filters, rights, locks, concurrency, faults, guide, example
+//   --seed N       of the random changes
 import { ok } from "node:assert";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -18,11 +19,15 @@ import { checkTypes } from "./check-types.ts";
 import { checkWrites } from "./check-writes.ts";
 import type { PostgresTrial } from "./postgres-trial.ts";
 import { startPostgres } from "./start-postgres.ts";
+import { checkConcurrency } from "./check-concurrency.ts";
+import { checkFilters } from "./check-filters.ts";
+import { checkLocks } from "./check-locks.ts";
+import { checkRights } from "./check-rights.ts";
 
 // Far from UTC, so that a date in local time is another day.
 process.env["TZ"] = "Pacific/Kiritimati";
 
-const { values } = parseArgs({ options: { only: { type: "string" } } });
+const { values } = parseArgs({ options: { only: { type: "string" }, seed: { type: "string", default: "1" } } });
 const tally = createTally();
 const server = await startPostgres();
 const tutti = createContext();
@@ -31,6 +36,7 @@ const trial: PostgresTrial = {
   ...server,
   tutti,
   check: tally.check,
+  seed: Number(values.seed),
   table: (options) => postgresTable({ url, password, ...options }),
 };
 
@@ -38,6 +44,7 @@ let tableCount = 0;
 const parts: Readonly<Record<string, (trial: PostgresTrial) => Promise<void>>> = {
   store: () =>
     checkStore(tally, {
+      hasVersions: true,
       workerEnvironment: { PGPASSWORD: password },
       async createTable(rows) {
         const table = trial.table({ table: `contract${(tableCount += 1)}`, splitCount: 3 });
@@ -48,6 +55,10 @@ const parts: Readonly<Record<string, (trial: PostgresTrial) => Promise<void>>> =
   types: checkTypes,
   reads: checkReads,
   writes: checkWrites,
+  filters: checkFilters,
+  rights: checkRights,
+  locks: checkLocks,
+  concurrency: checkConcurrency,
   faults: checkFaults,
   guide: checkGuide,
   example: () =>
