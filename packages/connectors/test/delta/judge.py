@@ -26,7 +26,8 @@ def change(table, kind, rows):
             merge = table.merge(data, "t.id = s.id", source_alias="s", target_alias="t")
             merge.when_matched_update({"amount": "t.amount + s.amount"}).when_not_matched_insert_all().execute()
         else:
-            write_deltalake(table, data, mode=kind)
+            # Without a predicate, an overwrite of deltalake keeps the rows that any writer has appended meanwhile.
+            write_deltalake(table, data, mode=kind, predicate="id >= 0" if kind == "overwrite" else None)
         return "acknowledged"
     except CommitFailedError:
         return "failed"

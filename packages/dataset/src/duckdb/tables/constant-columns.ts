@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { TableFile } from "../../frame/tables/table-source.ts";
 import type { Field } from "../../plan/data-type.ts";
-import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
+import { sqlName, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import { valueOfString } from "./file-layouts.ts";
 
 type FileWithConstants = Pick<TableFile, "constants"> & { readonly source: string };
@@ -25,11 +25,14 @@ export function constantColumns(files: readonly FileWithConstants[], storedNames
     usesDirectories: inDirectories.length > 0,
     valueOf(field) {
       if (inDirectories.includes(field.name)) return valueOfString(`stored.${sqlName(field.name)}`, field, false);
-      const literals = textsOf(field.name).map((text) => (text === null ? "NULL::VARCHAR" : sqlText(text)));
-      if (new Set(literals).size === 1) return valueOfString(literals[0] ?? "", field, false);
-      // The engine computes the list once.
-      const list = `list_transform([${literals.join(", ")}], lambda tutti_text: ${valueOfString("tutti_text", field, false)})`;
-      return `${list}[file_index::BIGINT + 1]`;
+      const texts = textsOf(field.name);
+      const literals = texts.map((text) => (text === null ? "NULL::VARCHAR" : sqlText(text)));
+      // The engine would repeat Spark's cast of the whole list for each row. Plain integers need no such cast.
+      const isPlain =
+        ["int", "long"].includes(field.type.kind) && texts.every((text) => /^-?\d{1,9}$/.test(text ?? "0"));
+      const values = isPlain ? literals.map((one) => `${one}::${sqlType(field.type)}`) : literals;
+      const value = new Set(values).size === 1 ? (values[0] ?? "") : `([${values.join(", ")}][file_index::BIGINT + 1])`;
+      return isPlain ? value : valueOfString(value, field, false);
     },
   };
 }
