@@ -22,6 +22,10 @@ export async function recordChange(
   const column = { name: "_change_type", type: { kind: "string" }, nullable: true } as const;
   await storage.makeDirectory(directory, { signal });
   const schema = [...layoutOf(metadata, root).schema, column];
-  await writeFiles(transaction, rows().withColumn(column.name as string, lit(type) as never) as DataFrame, { directory, schema, into });
+  await writeFiles(transaction, rows().withColumn(column.name as string, lit(type) as never) as DataFrame, {
+    directory,
+    schema,
+    into,
+  });
   for (const file of into) changeFiles.push({ ...file, path: `_change_data/${file.path}` });
 }

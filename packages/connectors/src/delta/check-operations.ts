@@ -60,7 +60,8 @@ function checkClauses(list: string, clauses: unknown): void {
   if (!Array.isArray(clauses)) throw invalid(clauses);
   for (const [index, clause] of (clauses as readonly unknown[]).entries()) {
     const { condition, ...rest } = (clause ?? {}) as Readonly<Record<string, unknown>>;
-    const [[action = "", value] = [], other] = Object.entries(rest);
+    const [action = "", other] = Object.keys(rest);
+    const value = rest[action];
     if (other !== undefined || !actions.includes(action) || (action === "delete" && value !== true))
       throw invalid(clause);
     if (action !== "delete" && (value !== "all" || list === "whenNotMatchedBySource"))

@@ -68,7 +68,11 @@ export function classicName(version: number): string {
 
 async function withContext<T>(use: (tutti: Context) => Promise<T>): Promise<T> {
   const tutti = createContext();
-  return await use(tutti).finally(() => tutti.close());
+  try {
+    return await use(tutti);
+  } finally {
+    await tutti.close();
+  }
 }
 
 function frameOf(tutti: Context, paths: readonly string[]): DataFrame {

@@ -33,7 +33,7 @@ export async function commit<Metrics extends object>(
   const backoff = createBackoff(commitRetries, { signal });
   let mayBeCommitted = false;
   try {
-    const summary = await plan().finally(() => Promise.all(transaction.cached.map((frame) => frame.unpersist())));
+    const summary = await plan();
     const nothing = { version: undefined, metrics: summary.metrics };
     const isEmpty = added.length + removed.length === 0 && transaction.metadata === base?.metadata;
     if (isEmpty && summary.name !== "WRITE" && job.stream === undefined) return nothing;
@@ -63,6 +63,7 @@ export async function commit<Metrics extends object>(
     throwIfAborted(signal);
     throw conflict(root, `were faster ${commitRetries.attemptsMax} times`);
   } finally {
+    await Promise.allSettled(transaction.cached.map((frame) => frame.unpersist()));
     if (!mayBeCommitted) await discardFiles(root, [...added, ...changeFiles]);
   }
 }

@@ -70,9 +70,11 @@ export function createOperations(log: DeltaLog, table: DeltaOptions): DeltaOpera
       // The alias makes it another frame, so that a cache of the caller stays.
       const input = source.alias("source").cache() as unknown as DataFrame;
       const plan = { ...options, mergeSchema: table.mergeSchema === true };
-      return await run(input, options, (transaction) => mergeRows(transaction, input, plan)).finally(() =>
-        input.unpersist(),
-      );
+      try {
+        return await run(input, options, (transaction) => mergeRows(transaction, input, plan));
+      } finally {
+        await input.unpersist();
+      }
     },
     async update(tutti, options) {
       const input = inputOf("update", tutti);

@@ -62,11 +62,13 @@ export async function checkLocks(trial: PostgresTrial): Promise<void> {
       await peer.query("DROP TABLE IF EXISTS migrated; CREATE TABLE migrated AS SELECT generate_series(1, 5000) AS id");
       let migrating: Promise<unknown> | undefined;
       const hook = whenPlanned(context, () => ((migrating = peer.query(migration)), untilBlocked()));
-      return await context.read
+      const counting = context.read
         .from(table({ table: "migrated", splitCount: 3 }))
         .union(hook)
-        .count({ timeoutMs: 40_000 })
-        .finally(() => migrating);
+        .count({ timeoutMs: 40_000 });
+      await Promise.allSettled([counting]);
+      await migrating;
+      return await counting;
     };
     strictEqual(await count(tutti, "TRUNCATE migrated"), 5000);
     strictEqual(await count(threads, "ALTER TABLE migrated ADD note text"), 5000);
