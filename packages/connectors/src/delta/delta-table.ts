@@ -25,11 +25,10 @@ export interface DeltaTable extends TableSource, TableSink, DeltaOperations {}
  * await tutti.close();
  * ```
  */
-export function deltaTable(directory: string, given: DeltaOptions = {}): DeltaTable {
+export function deltaTable(directory: string, options: DeltaOptions = {}): DeltaTable {
   if (typeof directory !== "string" || directory === "")
     throw invalidArgument(`deltaTable: the directory must be a non-empty string, got ${showValue(directory)}`);
-  checkDeltaOptions(given);
-  const options = { ...given };
+  checkDeltaOptions(options);
   const { version, timestamp } = options;
   const timeMs = timestamp === undefined ? undefined : timeMsOf(timestamp);
   // Workers have other working directories.
