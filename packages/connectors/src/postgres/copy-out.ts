@@ -1,3 +1,4 @@
+import { on } from "node:events";
 import type { CsvBatch } from "@tutti/dataset";
 import type { Client } from "pg";
 
@@ -7,14 +8,16 @@ const headBytes = 5;
 const [copyData, errorResponse, readyForQuery] = Buffer.from("dEZ");
 
 /**
- * Runs `COPY … TO STDOUT`, and yields whole rows. The connection ends with it.
+ * Runs `COPY … TO STDOUT`, and yields whole rows. Unless it completes, the caller must end the connection.
  *
  * The server sends a message for each row, for which `pg` would create several objects. So this function takes the socket from `pg`, and
  * removes the heads of the messages in place.
  */
 export async function* copyOut(client: Client, statement: string): AsyncGenerator<CsvBatch> {
   const connection = client.connection as Client["connection"] & { readonly query: (text: string) => void };
+  const listeners = connection.stream.listeners("data") as ((chunk: Buffer) => void)[];
   const socket = connection.stream.removeAllListeners("data");
+  let isDone = false;
   connection.query(statement);
   let buffer = Buffer.allocUnsafe(2 * batchBytes);
   // The bytes [0, rowBytes) are rows, and [position, end) are messages that have not been parsed.
@@ -25,7 +28,8 @@ export async function* copyOut(client: Client, statement: string): AsyncGenerato
     end = keptRowBytes + buffer.copy(next, keptRowBytes, position, end);
     [buffer, rowBytes, position] = [next, keptRowBytes, keptRowBytes];
   };
-  for await (const chunk of socket.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+  const chunks = socket.destroyed ? [] : on(socket, "data", { close: ["close"], highWaterMark: 8 });
+  for await (const [chunk] of chunks as AsyncIterable<[Buffer]>) {
     if (end + chunk.length > buffer.length) move(2 * (rowBytes + end - position + chunk.length), rowBytes);
     end += chunk.copy(buffer, end);
     const parsed = takeRows(buffer, { rowBytes, position, end });
@@ -37,9 +41,14 @@ export async function* copyOut(client: Client, statement: string): AsyncGenerato
       move(Math.max(2 * batchBytes, end - position), 0);
       yield batch;
     }
-    if (parsed.isDone) return void socket.resume();
+    ({ isDone } = parsed);
+    if (isDone) break;
   }
-  throw new Error("Connection terminated during a read");
+  if (!isDone) throw new Error("Connection terminated during a read");
+  // `pg` cannot continue within a message. Here the server only sends one when it shuts down.
+  if (position < end) socket.destroy();
+  for (const listener of listeners) socket.on("data", listener);
+  socket.resume();
 }
 
 interface Cursor {

@@ -5,7 +5,8 @@ import { col, createContext, timestamp, type TableSink } from "@tutti/dataset";
 import { afterAll, expect, test } from "vitest";
 import { deltaTable } from "../../src/delta/index.ts";
 import { writeCheckpoint } from "../../src/delta/checkpoint.ts";
-import { commitPath, readActions } from "../../src/delta/log-files.ts";
+import { createDeltaLog } from "../../src/delta/delta-log.ts";
+import { commitPath } from "../../src/delta/log-files.ts";
 
 const root = mkdtempSync(path.join(tmpdir(), "tutti-delta-"));
 const tutti = createContext();
@@ -56,12 +57,7 @@ test("a slow write does not take the version of a commit that was cleaned up", a
         .rangeFrame(id, id + 1)
         .write.mode("append")
         .to(table);
-    const commits = await Promise.all([0, 1, 2].map((one) => readActions(commitPath(directory, one), undefined)));
-    await writeCheckpoint(
-      directory,
-      2,
-      commits.flat().filter(({ commitInfo }) => commitInfo === undefined),
-    );
+    await writeCheckpoint((await createDeltaLog(directory).latest(undefined))!, { root: directory, signal: undefined });
     for (const version of [0, 1]) rmSync(commitPath(directory, version));
   });
   await tutti.rangeFrame(3, 4).write.mode("append").to(slow);
@@ -86,6 +82,32 @@ test("a partition value of a timestamp has its zone, so that Spark reads it alik
   await tutti.createDataFrame(rows).write.partitionBy("at").to(table);
   expect(readFileSync(commitPath(table.name, 0), "utf8")).toContain('{"at":"2024-03-10T02:30:00.000001Z"}');
   expect(await tutti.read.from(table).collect()).toEqual(rows);
+});
+
+test("an overwrite that has read its table conflicts with a merge, but not with a compaction", async () => {
+  const table = deltaTable(path.join(root, "conflicts"));
+  for (const id of [0, 1])
+    await tutti
+      .rangeFrame(id, id + 1)
+      .write.mode("append")
+      .to(table);
+  const rewrite = (meanwhile: () => Promise<unknown>) =>
+    tutti.read.from(table).write.mode("overwrite").to(interrupted(table.name, meanwhile));
+  await rewrite(() => table.optimize(tutti));
+  const clauses = { on: ["id"], whenMatched: [{ delete: true }], whenNotMatched: [{ insert: "all" }] } as const;
+  await expect(rewrite(() => table.merge(tutti.rangeFrame(1, 3), clauses))).rejects.toThrow(/write-failed/);
+  expect(await tutti.read.from(table).orderBy("id").collect()).toEqual([{ id: 0n }, { id: 2n }]);
+});
+
+test("a stream continues from a stored offset of format 1", async () => {
+  const table = deltaTable(path.join(root, "offsets"));
+  await tutti.sparkSql`select id, id as day from range(3)`.write.partitionBy("day").to(table);
+  const tableId = (await createDeltaLog(table.name).latest(undefined))?.metadata.id;
+  const stored = { format: 1, tableId, start: 0, hasSnapshot: true, version: 0, fileCount: 2 };
+  const source = table.stream!();
+  expect(await tutti.read.from(await source.read(stored, await source.latest(stored))).collect()).toEqual([
+    { id: 2n, day: 2n },
+  ]);
 });
 
 test.for([

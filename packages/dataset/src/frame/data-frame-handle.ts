@@ -38,6 +38,7 @@ import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNa
 import { sparkReadings } from "./sql/default-dialect.ts";
 import { withClosedComment } from "./sql/engine-tokens.ts";
 import { sparkFilter, sparkSelect } from "./sql/spark-sql-clauses.ts";
+import { forwardReads } from "../base/table-reads.ts";
 
 const dayMs = 86_400_000;
 
@@ -368,6 +369,7 @@ class FrameHandle extends FrameActions implements Methods {
     const plan = this.session.later(schema, async (own) => {
       const linked = streamSignal && linkSignals([own, streamSignal]);
       const signal = linked?.signal ?? own;
+      forwardReads(signal, own);
       const results = runAsyncStep((ofInput) => this.iterate(step.method, { signal: ofInput }), step, signal);
       return await storeBatches(results, { host: this.session.host, schema, signal }).finally(linked?.[Symbol.dispose]);
     });

@@ -8,6 +8,7 @@ import { fromEngineType } from "../values/engine-type.ts";
 import { truncateNanos } from "../values/truncate-nanos.ts";
 import type { ParquetSchema } from "./parquet-schemas.ts";
 import { storedField, type StoredPlace } from "./stored-value.ts";
+import { ignoresEmptyLines } from "./line-ends.ts";
 
 /** The way in which some files of a table store their columns. One table function reads them together. */
 export interface FileLayout {
@@ -24,7 +25,11 @@ export interface FileLayout {
 /** `file`: a file with this schema, for errors. */
 export function parquetLayout(
   { columns, namesById }: ParquetSchema,
-  { storedAs, file }: { readonly storedAs: FileScan["storedAs"]; readonly file: string },
+  {
+    storedAs,
+    positionColumn,
+    file,
+  }: { readonly positionColumn: string | undefined; readonly storedAs: FileScan["storedAs"]; readonly file: string },
 ): FileLayout {
   const indexIn: StoredPlace["indexIn"] = (fields, path) => {
     const { name = path.at(-1), fieldId } = storedAs?.(path) ?? {};
@@ -45,7 +50,10 @@ export function parquetLayout(
   return {
     relationOf: (sources, options) =>
       `read_parquet(${fileList(sources)}, ${options}, can_have_nan = true) AS stored(${aliases})`,
-    valueOf: (field) => storedField(field, { stored, sqlOf }, { path: [], indexIn, file }),
+    valueOf: (field) =>
+      field.name === positionColumn
+        ? "file_row_number"
+        : storedField(field, { stored, sqlOf }, { path: [], indexIn, file }),
     storedNameOf: ({ name }) => stored[indexIn(stored, [name])]?.name,
     storedNames: stored.map(({ name }) => name),
     isParquet: true,
@@ -63,6 +71,8 @@ export function delimitedLayout(format: DelimitedFormat): FileLayout {
     `delim = ${sqlText(separator)}, quote = ${sqlText(quote)}, escape = ${sqlText(escape)}`,
     `nullstr = ${sqlText(keepsEmptyLines ? "" : nullValue)}, skip = ${Number(skipRows)}`,
     "auto_detect = false, header = false, null_padding = true, strict_mode = false",
+    // Both CR and LF then end a line, whatever the first line has.
+    ...(ignoresEmptyLines(format) ? ["new_line = '\\n'"] : []),
     // The parallel reader cannot pad rows that may have line breaks in quotes.
     ...(quote === "" ? [] : ["parallel = false"]),
   ];

@@ -21,6 +21,7 @@ import { planOfInput, type SqlAccess } from "../sql/spark-sql-inputs.ts";
 import { planOfStatement } from "../sql/spark-sql-statements.ts";
 import { parseSparkSql } from "../sql/spark-sql-text.ts";
 import { planOfSource } from "../tables/source-scan.ts";
+import { collectReads, retainReads } from "../../base/table-reads.ts";
 
 /** The views of a context. */
 export interface Catalog {
@@ -131,6 +132,7 @@ export function createFrameSource({ openEngine, sqlDialect, sqlAccess, ...parts 
     ...parts,
     engine,
     loadedEngine: () => loading,
+    frames: () => source,
     views,
     sqlDialect,
     planOfInput: (input, sql) => planOfInput(input, { sql, session, access: sqlAccess }),
@@ -153,7 +155,9 @@ export function createFrameSource({ openEngine, sqlDialect, sqlAccess, ...parts 
     read: (parts: StoreParts) => Promise<LocalRows>,
   ): Promise<F> =>
     session.queries.run({ name, options: {} }, async (query) => {
+      const reads = collectReads(query.signal, { isRetained: true });
       const rows = await read({ host: session.host, schema: struct?.schema, signal: query.signal });
+      retainReads(rows, reads);
       query.rowCount = rows.rowCount;
       return createFrame<F>(session, session.local(rows));
     });
