@@ -11,6 +11,7 @@ import {
   type SimProtocol,
 } from "../src/sim/index.ts";
 import { slowPlants } from "../src/sim/stack-plants.ts";
+import { simulateOperator } from "../src/sim/simulate-operator.ts";
 
 export interface SeedOptions {
   readonly level: "A" | "B";
@@ -20,6 +21,7 @@ export interface SeedOptions {
   readonly plant?: string;
   readonly reconfigures: boolean;
   readonly slow: boolean;
+  readonly operator: boolean;
   readonly trace: boolean;
   /** True to run each seed twice and compare the traces, which must be equal. */
   readonly twice: boolean;
@@ -55,7 +57,11 @@ export async function runSeed(seed: number, { twice, ...options }: SeedOptions):
   return { seed, violations, numbers, faults, marks, traceHash, trace, scenario: isWrong ? scenario : undefined };
 }
 
-async function runOnce(seed: number, { level, plant: name, slow, ...options }: Omit<SeedOptions, "twice">) {
+async function runOnce(seed: number, { level, plant: name, slow, operator, ...options }: Omit<SeedOptions, "twice">) {
+  if (operator) {
+    const { events, commits, ...report } = await simulateOperator({ ...options, seed, plant: name });
+    return { ...report, numbers: { events, commits }, marks: {}, scenario: undefined };
+  }
   const plant = plantOf({ level, ...(name === undefined ? {} : { plant: name }) });
   const given = { seed, ...options, ...(plant === undefined ? {} : { plant }) };
   if (level === "A") {

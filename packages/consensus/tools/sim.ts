@@ -13,6 +13,7 @@
  * | `--level B`      | runs complete replicas instead of cores only                                         |
  * | `--membership`   | also changes the members                                                             |
  * | `--slow`         | level B with slow links and disks, long pauses and large snapshots                   |
+ * | `--operator`     | complete replicas under the mistakes of an operator                                  |
  * | `--plant NAME`   | plants a mistake, which should be found                                              |
  * | `--duration MS`  | injects faults for this virtual time instead of 4 seconds                            |
  * | `--events COUNT` | continues the faults until this number of events has run, 20,000 by default          |
@@ -42,6 +43,7 @@ const { values } = parseArgs({
     plant: { type: "string" },
     membership: { type: "boolean", default: false },
     slow: { type: "boolean", default: false },
+    operator: { type: "boolean", default: false },
     trace: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
     shrink: { type: "string" },
@@ -96,8 +98,8 @@ console.log(values.json ? JSON.stringify(result) : result);
 process.exitCode = violations === 0 || options.plant !== undefined ? 0 : 1;
 
 function readOptions(): SeedOptions {
-  const { protocol, plant, slow } = values;
-  const level = slow ? "B" : values.level;
+  const { protocol, plant, slow, operator } = values;
+  const level = slow || operator ? "B" : values.level;
   if (protocol !== "zab" && protocol !== "paxos" && protocol !== "slot-paxos") {
     throw new RangeError(`--protocol is ${protocol}, but must be zab, paxos or slot-paxos`);
   }
@@ -110,10 +112,13 @@ function readOptions(): SeedOptions {
     ...(plant === undefined ? {} : { plant }),
     reconfigures: values.membership,
     slow,
+    operator,
     trace: values.trace,
     twice: values.twice,
   };
-  plantOf(read);
+  if (!operator) plantOf(read);
+  else if (slow || values.membership || values.duration !== undefined || values.shrink !== undefined)
+    throw new RangeError("--operator cannot be combined with --slow, --membership, --duration or --shrink");
   return read;
 }
 

@@ -64,3 +64,14 @@ export function changeTo(present: Configuration, { voters, observers }: Members)
   const isSame = voters.length === present.voters.length && voters.every((voter) => present.voters.includes(voter));
   return { voters, observers, outgoing: isSame ? undefined : present.voters };
 }
+
+/** True if both have the same voters and the same observers, in any order. */
+export function areSameMembers(left: Members, right: Members): boolean {
+  return formatMembers(left) === formatMembers(right);
+}
+
+/** Formats members as `voters 1, 2, 3 and observers 4`. */
+export function formatMembers({ voters, observers }: Members): string {
+  const list = (ids: readonly NodeId[]): string => ids.toSorted((left, right) => left - right).join(", ");
+  return `voters ${list(voters)}${observers.length === 0 ? "" : ` and observers ${list(observers)}`}`;
+}

@@ -23,7 +23,7 @@ export interface ProposalRequest {
  * One entry of the replicated log.
  * - `txn` is a transaction of the state machine. It may also change the members.
  * - `reject` is a refused request. It takes a position and changes nothing; its payload is the answer.
- * - `config` changes the members, and the state machine does not see it.
+ * - `config` changes the members or describes the history, and the state machine does not see it.
  * - `noop` fills a slot in per-slot Paxos, and the state machine does not see it.
  */
 export interface Entry extends Omit<ProposalRequest, "members"> {

@@ -163,5 +163,11 @@ export type ElectionMessage = Notification | Heartbeat;
  */
 export type ZabMessage = ElectionMessage | LearnerMessage | LeaderMessage;
 
+/** The history and the configured members of the sender. The driver handles it, so no core sees it. */
+interface GreetingMessage {
+  readonly kind: "greeting";
+  readonly bytes: Uint8Array;
+}
+
 /** All messages between replicas. */
-export type ReplicaMessage = ZabMessage | SlotMessage;
+export type ReplicaMessage = ZabMessage | SlotMessage | GreetingMessage;

@@ -1,5 +1,9 @@
 import { ChurningMap, copyBytes } from "@tutti/stdx";
 import type { Zxid } from "../core/zxid.ts";
+import { unnamedClient } from "../core/entry.ts";
+import type { History } from "../history/history.ts";
+import { decodeJson, encodeJson } from "../wire/json-bytes.ts";
+import { EvictedClients } from "./evicted-clients.ts";
 
 /** Result of a request: applied, or refused by the state machine. */
 export interface Answer {
@@ -22,6 +26,8 @@ interface Client {
 
 const answerHeaderBytes = 8 + 8 + 8 + 1 + 4;
 const marks = { applied: 0, rejected: 1, unknown: 2 } as const;
+/** The encoded table has two more rows, as answers to these sequences of the unnamed client. */
+const extraRows = { history: 1, evicted: 2 } as const;
 const nothing = new Uint8Array(0);
 
 /** Returns the bytes of an answer. A state machine without types may have returned another value. */
@@ -37,33 +43,54 @@ function markOf(known: Answer): number {
 /**
  * Answers to recent requests by client and sequence, so that a retry is answered instead of applied again.
  *
- * The table depends only on the applied log, so all replicas know the same requests, and every snapshot includes it. Both
+ * The table depends only on the applied log, so all replicas know the same requests, and every snapshot includes it. The
  * limits influence the content, so all replicas of an ensemble must use the same ones.
  */
 export class AnswerTable {
+  /** True from the start of the history on. All members then remember evicted clients, so all decide alike. */
+  remembersEvicted = false;
+  readonly #evicted: EvictedClients;
   readonly #clients: ChurningMap<bigint, Client> = new ChurningMap<bigint, Client>();
   readonly #perClientMax: number;
   readonly #clientsMax: number;
 
-  constructor(perClientMax: number = 4096, clientsMax: number = 4096) {
+  constructor(perClientMax: number = 4096, clientsMax: number = 4096, evictedMax: number = 2 ** 20) {
+    this.#evicted = new EvictedClients(evictedMax);
     this.#perClientMax = perClientMax;
     this.#clientsMax = clientsMax;
+  }
+
+  /** Returns a random id as it is, or moves it above the expired ids. */
+  unexpired(client: bigint): bigint {
+    const { floor } = this.#evicted;
+    const room = 2n ** 64n - 1n - floor;
+    return client > floor || room === 0n ? client : floor + 1n + (client % room);
   }
 
   /** Returns the answer to a request. "expired": the request is so old that its answer may have been dropped. */
   lookup(client: bigint, sequence: number): Answer | "expired" | undefined {
     const known = this.#clients.get(client);
-    if (known === undefined) return undefined;
-    const answer = known.answers.get(sequence);
+    const answer = known?.answers.get(sequence);
     if (answer !== undefined) return answer;
+    if (sequence <= (this.#evicted.sequenceOf(client) ?? 0)) return "expired";
+    if (known === undefined) return this.#isDropped(client) ? "expired" : undefined;
     return sequence <= known.newestSequence - this.#perClientMax ? "expired" : undefined;
   }
 
+  #isDropped(client: bigint): boolean {
+    return (
+      client <= this.#evicted.floor && !this.#clients.has(client) && this.#evicted.sequenceOf(client) === undefined
+    );
+  }
+
   record(client: bigint, sequence: number, answer: Answer): void {
+    // The client may have been dropped while this request was in flight.
+    const wasDropped = this.#isDropped(client);
     const known = this.#clients.get(client) ?? { newestSequence: 0, answers: new ChurningMap<number, Answer>() };
     // The least recently active client is dropped first.
     this.#clients.delete(client);
     this.#clients.set(client, known);
+    if (wasDropped) this.#evicted.add(client, sequence - 1, this.#clients);
     known.answers.set(sequence, answer);
     known.newestSequence = Math.max(known.newestSequence, sequence);
     for (const old of known.answers.keys()) {
@@ -71,21 +98,29 @@ export class AnswerTable {
       known.answers.delete(old);
     }
     if (this.#clients.size <= this.#clientsMax) return;
-    for (const oldest of this.#clients.keys()) {
+    for (const [oldest, { newestSequence }] of this.#clients) {
       this.#clients.delete(oldest);
+      if (this.remembersEvicted) this.#evicted.add(oldest, newestSequence, this.#clients);
       return;
     }
   }
 
-  encode(): Uint8Array {
+  /** Returns the first chunk of a snapshot: this table, and the history if the log has one. */
+  encode(history?: History): Uint8Array {
+    const extras = new Map<number, Answer>();
+    if (history !== undefined) {
+      extras.set(extraRows.history, { position: 0n, rejected: false, answer: encodeJson(history) });
+      extras.set(extraRows.evicted, { position: 0n, rejected: false, answer: this.#evicted.encode() });
+    }
+    const clients = [[unnamedClient, { answers: extras }] as const, ...this.#clients];
     let length = 0;
-    for (const { answers } of this.#clients.values()) {
+    for (const [, { answers }] of clients) {
       for (const known of answers.values()) length += answerHeaderBytes + bytesOf(known).length;
     }
     const bytes = new Uint8Array(length);
     const view = new DataView(bytes.buffer);
     let offset = 0;
-    for (const [client, { answers }] of this.#clients) {
+    for (const [client, { answers }] of clients) {
       for (const [sequence, known] of answers) {
         const answer = bytesOf(known);
         view.setBigUint64(offset, BigInt.asUintN(64, client), true);
@@ -100,8 +135,10 @@ export class AnswerTable {
     return bytes;
   }
 
-  /** Loads the encoded table. Keeps the order of clients and answers, because eviction depends on it. */
-  decode(bytes: Uint8Array): void {
+  /** Loads the encoded table, and returns its history. Keeps the order of clients and answers, because eviction depends on it. */
+  decode(bytes: Uint8Array): History | undefined {
+    const extras = new Map<number, Uint8Array>();
+    this.#evicted.decode(nothing);
     this.#clients.clear();
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     let offset = 0;
@@ -114,8 +151,14 @@ export class AnswerTable {
         ...(view.getUint8(offset + 24) === marks.unknown && { isUnknown: true }),
         answer: copyBytes(bytes, start, end),
       };
-      this.record(view.getBigUint64(offset, true), Number(view.getBigUint64(offset + 8, true)), answer);
+      const [client, sequence] = [view.getBigUint64(offset, true), Number(view.getBigUint64(offset + 8, true))];
+      if (client === unnamedClient) extras.set(sequence, answer.answer);
+      else this.record(client, sequence, answer);
       offset = end;
     }
+    this.#evicted.decode(extras.get(extraRows.evicted) ?? nothing);
+    const history = extras.get(extraRows.history);
+    this.remembersEvicted = history !== undefined;
+    return history && (decodeJson(history) as History);
   }
 }

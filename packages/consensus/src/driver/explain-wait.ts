@@ -7,18 +7,20 @@ export interface WaitFacts {
   readonly status: ReplicaStatus;
   readonly configuration: LoggedConfiguration;
   readonly linked: ReadonlySet<NodeId>;
-  /** Time for which the disk has not responded; 0 unless it is slow. */
-  readonly diskWaitMs: number;
+  /** Describes a slow disk or state machine; undefined if both respond. */
+  readonly delay: string | undefined;
 }
 
 /** Says for people why a replica cannot end a call, and what helps. undefined: there is no visible reason. */
-export function explainWait({ status, configuration, linked, diskWaitMs }: WaitFacts): string | undefined {
+export function explainWait({ status, configuration, linked, delay }: WaitFacts): string | undefined {
   const { id, role, leader, acceptedEpoch, voting, isRemoved } = status;
   const since = `the configuration at ${formatZxid(configuration.position)}`;
   if (isRemoved)
     return `member ${id} was removed from the ensemble by ${since}; add it again with reconfigure, or close it`;
-  if (diskWaitMs > 0) return `the disk has not responded for ${diskWaitMs} ms`;
+  if (delay !== undefined) return delay;
   if (leader !== undefined) return undefined;
+  const [rejection] = status.rejections;
+  if (rejection !== undefined && role === "looking") return `there is no leader, and ${rejection.reason}`;
   if (!membersOf(configuration).has(id)) return `member ${id} is not in ${since}: it was removed, or is not added yet`;
   if (role !== "looking")
     return role === "leading" ? "this member waits for a quorum to catch up" : "this member is joining a leader";

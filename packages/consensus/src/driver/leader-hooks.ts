@@ -6,14 +6,18 @@ import type { AnswerTable } from "./answer-table.ts";
 import { prepareOn } from "./call-machine.ts";
 import { changeOfMachine, prepareChange } from "./change-members.ts";
 import type { AsyncMachine } from "./machine.ts";
+import type { RecordWriter } from "../history/record-writer.ts";
 
 /** Connects a leading core to the state machine. */
 export function createLeaderHooks(
   machine: AsyncMachine,
-  { table, clock }: { table: AnswerTable; clock: Clock },
+  { table, clock, records }: { table: AnswerTable; clock: Clock; records: RecordWriter },
 ): LeaderHooks {
   return {
-    prepare: (request, position, membership, epoch = epochOf(position)): Prepared => {
+    prepare: (request, position, view, epoch = epochOf(position)): Prepared => {
+      const membership = records.correct(view);
+      const record = records.prepare(request.payload, membership, position);
+      if (record !== undefined) return record;
       const isNamed = request.client !== unnamedClient;
       if (isNamed && table.lookup(request.client, request.sequence) !== undefined) return { kind: "known" };
       if (request.members !== undefined) return prepareChange(request.members, membership, request.payload);
@@ -23,7 +27,10 @@ export function createLeaderHooks(
       if (members === undefined) return { kind: "txn", payload };
       return { kind: "txn", payload, configuration: changeOfMachine(members, membership) };
     },
-    leadershipLost: () => machine.leadershipLost?.(),
+    leadershipLost: () => {
+      records.endTerm();
+      machine.leadershipLost?.();
+    },
     reported: (from, bytes) => machine.reported?.(from, bytes),
   };
 }

@@ -3,6 +3,8 @@ import type { Wal } from "../log/wal.ts";
 
 /** Reports of a log writer to its replica. */
 export interface WriterListener {
+  /** Returns what the next group must wait for; undefined if it can start. */
+  beforeWrite(): Promise<void> | undefined;
   /** All writes up to `token` are durable. Runs before the next group starts. */
   durable(token: Token): void;
   /** The same, after the next group has started, so that the disk stays busy while the replica applies and answers. */
@@ -97,6 +99,8 @@ export class LogWriter {
   }
 
   async #persist(group: readonly PendingWrite[], last: Token): Promise<Token> {
+    const ready = this.#listener.beforeWrite();
+    if (ready !== undefined) await ready;
     await this.#wal.persist(group.map((pending) => pending.write));
     this.persists += 1;
     return last;

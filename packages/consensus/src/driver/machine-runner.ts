@@ -17,11 +17,14 @@ import { resetMachine } from "./reset-machine.ts";
 import { checkRestored, restoreFromStream } from "./restore-machine.ts";
 import { type SnapshotLimits, SnapshotSchedule } from "./snapshot-schedule.ts";
 import { writeSnapshot } from "./write-snapshot.ts";
+import { AppliedHistory } from "../history/applied-history.ts";
+import type { Addresses } from "../history/history.ts";
+import type { HistoryRecord } from "../history/history-record.ts";
 
 /** Reports of a runner to its replica. */
 export interface RunnerListener {
   /** `answer` is undefined for an unnamed request. */
-  applied(entry: Entry, answer: Answer | "expired" | undefined): void;
+  applied(entry: Entry, answer: Answer | "expired" | undefined, record: HistoryRecord | undefined): void;
   threw(position: Zxid, cause: unknown): void;
   restored(snapshot: Snapshot): void;
   snapshotTaken(snapshot: Snapshot, bytes: number): void;
@@ -36,6 +39,7 @@ export interface RunnerOptions {
   readonly limits: SnapshotLimits;
   /** True if the protocol guarantees that no request gets two positions. */
   readonly primaryOrder: boolean;
+  readonly addressesOfMachine?: (() => Addresses) | undefined;
 }
 
 const nothing = new Uint8Array(0);
@@ -43,6 +47,10 @@ const nothing = new Uint8Array(0);
 /** Calls the state machine: one of apply, restore and snapshot at a time, whether they are asynchronous or not. */
 export class MachineRunner {
   readonly table: AnswerTable = new AnswerTable();
+  readonly history: AppliedHistory;
+  /** The call of the machine that is in progress. Each progress replaces the object. */
+  pendingCall: { readonly name: string } | undefined;
+  #chunkCount = 0;
   /** Position of the last entry or snapshot that is completely applied. */
   applied: Zxid = 0n;
   /** Set before the first call of `run`. */
@@ -70,12 +78,18 @@ export class MachineRunner {
   constructor(options: RunnerOptions) {
     this.#options = options;
     this.#machine = options.machine;
+    this.history = new AppliedHistory(options.addressesOfMachine);
     this.#isAsynchronous = options.machine.apply?.constructor.name === "AsyncFunction";
     this.#schedule = new SnapshotSchedule(options.limits);
   }
 
   get isBusy(): boolean {
     return this.#busy !== undefined;
+  }
+
+  /** Changes with each chunk of the snapshot that is being written; undefined if there is none. */
+  get pendingView(): number | undefined {
+    return this.#writing === undefined ? undefined : this.#chunkCount;
   }
 
   get isStreamed(): boolean {
@@ -124,7 +138,7 @@ export class MachineRunner {
       this.listener?.restored(snapshot);
     };
     const loading = this.#load(snapshot);
-    if (isPromise(loading)) this.#hold(Promise.resolve(loading).then(restored));
+    if (isPromise(loading)) this.#hold("restore", Promise.resolve(loading).then(restored));
     else restored();
   }
 
@@ -139,7 +153,10 @@ export class MachineRunner {
     const result = query();
     if (!this.#isAsynchronous || !isPromise(result) || this.isBusy) return result;
     const settling = Promise.resolve(result);
-    this.#hold(settling.catch(() => undefined));
+    this.#hold(
+      "a query",
+      settling.catch(() => undefined),
+    );
     return settling as Result;
   }
 
@@ -150,7 +167,10 @@ export class MachineRunner {
       await this.#writing;
       return { position: this.applied, digest: await (this.#machine.stateDigest?.() ?? checksumOf(this.#machine)) };
     })();
-    this.#hold(digesting.catch(() => undefined));
+    this.#hold(
+      "its digest",
+      digesting.catch(() => undefined),
+    );
     return digesting;
   }
 
@@ -160,7 +180,7 @@ export class MachineRunner {
     this.#needsSnapshot = false;
     this.#schedule.begun();
     const machine = this.#machine;
-    const table = this.table.encode();
+    const table = this.table.encode(this.history.current);
     const head: SnapshotHead = { position: this.applied, ...members.ofSnapshot };
     const source = chunksOf(machine, true);
     const isView = machine.view !== undefined;
@@ -176,7 +196,16 @@ export class MachineRunner {
     const isCanceled = (): boolean => this.#isStopped || this.#loads !== loads;
     const { wal } = this.#options;
     const { isStreamed } = this;
-    this.#writing = writeSnapshot({ wal, head, table, chunks, first, isStreamed, isCanceled }).then(
+    this.#writing = writeSnapshot({
+      wal,
+      head,
+      table,
+      chunks,
+      first,
+      isStreamed,
+      isCanceled,
+      onChunk: () => this.#onChunk(),
+    }).then(
       (written) => {
         this.#writing = undefined;
         if (written === undefined || isCanceled()) return;
@@ -190,8 +219,8 @@ export class MachineRunner {
         if (!isSuperseded) this.listener?.failed(ConsensusError.from(thrown, "storage-failed"));
       },
     );
-    if (!isView) this.#hold(this.#writing);
-    else if (isStreamed || isPromise(source)) this.#hold(started);
+    if (!isView) this.#hold("snapshot", this.#writing);
+    else if (isStreamed || isPromise(source)) this.#hold("view", started);
   }
 
   /** Starts no further work. Resolves when the calls in progress have ended. */
@@ -208,9 +237,16 @@ export class MachineRunner {
     this.listener?.snapshotTaken(snapshot, bytes);
   }
 
-  #hold(work: Promise<unknown>): void {
+  #onChunk(): void {
+    this.#chunkCount += 1;
+    if (this.pendingCall?.name !== "apply") this.pendingCall &&= { ...this.pendingCall };
+  }
+
+  #hold(name: string, work: Promise<unknown>): void {
+    this.pendingCall = { name };
     const resume = (): void => {
       this.#busy = undefined;
+      this.pendingCall = undefined;
       while (!this.isBusy && !this.#isStopped && this.#between.length > 0) this.#between.shift()?.();
       this.listener?.continued();
     };
@@ -229,7 +265,11 @@ export class MachineRunner {
     if (entry.zxid <= this.#held) return this.#record(entry, undefined);
     const applied = applyOn(this.#machine, entry);
     this.#isAsynchronous ||= applied instanceof Promise;
-    if (applied instanceof Promise) this.#hold(applied.then((later) => this.#record(entry, later)));
+    if (applied instanceof Promise)
+      this.#hold(
+        "apply",
+        applied.then((later) => this.#record(entry, later)),
+      );
     else this.#record(entry, applied);
   }
 
@@ -248,8 +288,16 @@ export class MachineRunner {
 
   #finish(entry: Entry, answer: Answer | "expired" | undefined): void {
     this.applied = entry.zxid;
+    const record = this.history.apply(entry);
+    if (record?.kind === "start" || record?.kind === "recovery") this.table.remembersEvicted = true;
     this.#schedule.applied(entry);
-    this.listener?.applied(entry, answer);
+    this.listener?.applied(entry, answer, record);
+  }
+
+  #loadTable(bytes: Uint8Array, position: Zxid): void {
+    const history = this.table.decode(bytes);
+    // A release without histories copies the row into its own snapshots, where it is stale.
+    this.history.load(history?.end === String(position) ? history : undefined);
   }
 
   /** Loads a snapshot. Returns a promise if that takes time. A machine that holds a later state keeps it. */
@@ -261,7 +309,7 @@ export class MachineRunner {
     const isNeeded = snapshot.position > this.#held;
     if (this.isStreamed) return this.#loadStream(snapshot, isNeeded);
     const [table = nothing, ...chunks] = snapshot.chunks;
-    this.table.decode(table);
+    this.#loadTable(table, snapshot.position);
     if (!isNeeded) return undefined;
     if (this.#machine.restore === undefined) {
       throw new ConsensusError("machine-failed", "the machine must have restore or restoreStream to load a snapshot");
@@ -286,7 +334,7 @@ export class MachineRunner {
       await this.#writing;
       const chunks = this.#untilStopped(reader.chunks());
       const table = await chunks.next();
-      this.table.decode(table.done === true ? nothing : table.value);
+      this.#loadTable(table.done === true ? nothing : table.value, position);
       if (isNeeded) await restoreFromStream(this.#machine, chunks, position);
     } finally {
       await reader.close();
@@ -297,6 +345,7 @@ export class MachineRunner {
     try {
       for await (const chunk of chunks) {
         if (this.#isStopped) throw new ConsensusError("closed", "the replica was closed");
+        this.#onChunk();
         yield chunk;
       }
     } catch (thrown) {

@@ -98,6 +98,12 @@ export interface Machine {
    */
   stateDigest?(): string | Promise<string>;
   /**
+   * For a machine that continues to work after `apply` has returned: identifies its oldest unfinished operation, for
+   * example by a counter. If the result stays the same for `machineStallMs`, the machine counts as stuck. undefined:
+   * nothing is pending.
+   */
+  pendingWork?(): number | string | undefined;
+  /**
    * Handles a report that a member, this one included, sent with `toLeader`. Runs on the leader. Reports are not
    * replicated; those of one member keep their order.
    */

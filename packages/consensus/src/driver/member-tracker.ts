@@ -1,4 +1,4 @@
-import { membersOf, type LoggedConfiguration } from "../core/configuration.ts";
+import { areSameMembers, membersOf, type LoggedConfiguration } from "../core/configuration.ts";
 import type { NodeId, Snapshot } from "../core/entry.ts";
 import type { Zxid } from "../core/zxid.ts";
 
@@ -9,6 +9,8 @@ interface OpenChange {
 
 /** The members as the driver of one replica sees them, and the callers that wait for a change of members. */
 export class MemberTracker {
+  /** True if this replica has had a vote. Only members get one. */
+  wasMember = true;
   readonly #id: NodeId;
   readonly #initial: LoggedConfiguration;
   /** Configuration of the last applied entry. */
@@ -26,17 +28,18 @@ export class MemberTracker {
     this.#logged = initial;
   }
 
-  /** The configuration for a snapshot. Empty if the members have never changed. */
+  /** The configuration for a snapshot. Empty if no entry has named the members. */
   get ofSnapshot(): Pick<Snapshot, "configuration"> {
     return this.#applied.position === 0n ? {} : { configuration: this.#applied };
   }
 
   /**
    * Members to keep links to: those of the newest configuration in the log and of the last applied one, so that a
-   * removed member learns about it. Empty if this member was removed itself.
+   * removed member learns about it. Empty if this member was removed itself. One that waits to be added keeps its links.
    */
   get peers(): readonly NodeId[] {
     const all = new Set([...membersOf(this.#logged), ...membersOf(this.#applied)]);
+    if (!this.wasMember && !all.has(this.#id)) for (const listed of membersOf(this.#initial)) all.add(listed);
     return all.delete(this.#id) ? [...all] : [];
   }
 
@@ -59,9 +62,10 @@ export class MemberTracker {
     this.#endChanges();
   }
 
-  apply(configuration: LoggedConfiguration): void {
+  /** `isInitial`: true for the entry that stores the initial members. It is a change only if the options named others. */
+  apply(configuration: LoggedConfiguration, isInitial: boolean = false): void {
+    if (!isInitial || !areSameMembers(configuration, this.#applied)) this.#unreported.push(configuration);
     this.#applied = configuration;
-    this.#unreported.push(configuration);
     this.#endChanges();
   }
 

@@ -17,6 +17,9 @@ import type { Protocol } from "./protocol.ts";
 import type { Replica } from "./replica.ts";
 import { tickMsDefault } from "./ticks-of.ts";
 import { ReplicaDriver, type DriverSettings } from "./replica-driver.ts";
+import { formatToken } from "../history/history.ts";
+import { readIdentity } from "../history/identity-file.ts";
+import { IdentityStore } from "../history/identity-store.ts";
 
 const optionNames: OptionNames<ReplicaOptions> = {
   id: true,
@@ -32,6 +35,8 @@ const optionNames: OptionNames<ReplicaOptions> = {
   requestBytesMax: true,
   segmentBytes: true,
   slowDiskMs: true,
+  machineStallMs: true,
+  addresses: true,
   clock: true,
 };
 
@@ -39,7 +44,10 @@ const optionNames: OptionNames<ReplicaOptions> = {
 export interface ReplicaOptions<M extends AsyncMachine = Machine> {
   /** Number of this member: one of `members`. The data directory is bound to it. */
   readonly id: NodeId;
-  /** Voters, or voters and observers. Use the same list on all members. */
+  /**
+   * Voters, or voters and observers. Use the same list on all members. The first start stores it. Later, a different list
+   * causes a warning, and takes effect only if a majority has it and `reconfigure` was never called.
+   */
   readonly members: MemberList;
   /** The consensus protocol: `zab()`, `paxos()` or `slotPaxos()`. Use the same on all members. */
   readonly protocol: Protocol;
@@ -69,6 +77,19 @@ export interface ReplicaOptions<M extends AsyncMachine = Machine> {
   readonly segmentBytes?: number;
   /** Wait for the disk after which the replica emits `slowDisk`. Default 1000, like `fsync.warningthresholdms`. */
   readonly slowDiskMs?: number;
+  /**
+   * Time without progress after which the state machine counts as stuck. The replica then warns, reports `stall` in its
+   * status, and passes the leadership to a member whose machine works. Default 5000.
+   */
+  readonly machineStallMs?: number;
+  /**
+   * Addresses by member id, which are stored with the members. `ofMachine` returns those that a transaction has set.
+   * @internal
+   */
+  readonly addresses?: {
+    readonly listed: Readonly<Record<string, string>>;
+    readonly ofMachine?: () => Readonly<Record<string, string>>;
+  };
   /** For simulators. Default: {@link processClock}. */
   readonly clock?: Clock;
 }
@@ -142,9 +163,17 @@ async function openOn(
       wal,
       limits: settings,
       primaryOrder: protocol.capabilities.primaryOrder,
+      addressesOfMachine: options.addresses?.ofMachine,
     });
     await runner.start(recovered.log, { isDamaged: wal.report.damage !== undefined, mark: resetMarkOn(disk) });
-    return new ReplicaDriver(options, settings, { wal: { ...wal, recovered, close }, runner, activity });
+    const identity = new IdentityStore(disk, await readIdentity(disk, node, recovered), runner.history);
+    const { history, tokens, isUpgrade } = identity.current;
+    if (history === undefined && tokens.length === 0) {
+      identity.change({ tokens: [formatToken(settings.clock.drawName())] });
+      // The others recognize data without an id only by this token, so it must be durable before they see it.
+      if (isUpgrade) await identity.save();
+    }
+    return new ReplicaDriver(options, settings, { wal: { ...wal, recovered, close }, runner, activity, identity });
   } catch (thrown) {
     await wal.close();
     throw thrown;
@@ -174,7 +203,7 @@ function parseOptions(options: ReplicaOptions<AsyncMachine>): DriverSettings {
     snapshotEntries = 10_000,
     requestBytesMax = 1024 * 1024,
   } = options;
-  const { snapshotBytes = snapshotBytesDefault, slowDiskMs = 1000 } = options;
+  const { snapshotBytes = snapshotBytesDefault, slowDiskMs = 1000, machineStallMs = 5000 } = options;
   const members = parseMembers(given);
   const problems: string[] = [];
   const all = [...members.voters, ...members.observers];
@@ -182,6 +211,7 @@ function parseOptions(options: ReplicaOptions<AsyncMachine>): DriverSettings {
   if (!all.includes(id)) problems.push(`id must be one of the members ${all.join(", ")}, got ${showValue(id)}`);
   if (!(tickMs > 0)) problems.push(`tickMs must be positive, got ${showValue(tickMs)}`);
   if (!(slowDiskMs > 0)) problems.push(`slowDiskMs must be positive, got ${showValue(slowDiskMs)}`);
+  if (!(machineStallMs > 0)) problems.push(`machineStallMs must be positive, got ${showValue(machineStallMs)}`);
   if (!(snapshotEntries >= 1)) problems.push(`snapshotEntries must be at least 1, got ${showValue(snapshotEntries)}`);
   if (!(snapshotBytes >= 1)) problems.push(`snapshotBytes must be at least 1, got ${showValue(snapshotBytes)}`);
   if (!(requestBytesMax >= 0)) problems.push(`requestBytesMax must be non-negative, got ${showValue(requestBytesMax)}`);
@@ -196,6 +226,7 @@ function parseOptions(options: ReplicaOptions<AsyncMachine>): DriverSettings {
     snapshotBytes,
     requestBytesMax,
     slowDiskMs,
+    machineStallMs,
     clock: options.clock ?? processClock,
   };
 }

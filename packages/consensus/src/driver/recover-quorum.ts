@@ -12,6 +12,10 @@ import { openWal } from "../log/wal.ts";
 import type { Disk } from "../ports/disk.ts";
 import { holdDisk } from "./hold-disk.ts";
 import type { Protocol } from "./protocol.ts";
+import { formatToken } from "../history/history.ts";
+import type { HistoryRecord } from "../history/history-record.ts";
+import { encodeJson } from "../wire/json-bytes.ts";
+import { processClock } from "./process-clock.ts";
 
 const optionNames: OptionNames<RecoverQuorumOptions> = { id: true, storage: true, protocol: true };
 
@@ -32,8 +36,9 @@ const epochGap = 65_536;
  * Makes a closed replica the only member of its ensemble, after a quorum is lost for good. Everything in its log counts as
  * committed. **Writes that it has not received are lost, even acknowledged ones.** etcd: `--force-new-cluster`.
  *
- * Stop all members, and recover only the one with the highest `status().logged`. Open it, then add members with empty
- * disks by `reconfigure`. Never start the others with their old data: they could form a second ensemble.
+ * Stop all members, and recover only the one with the highest `status().logged`. It gets a new history id, so it rejects
+ * the old directories. Open it, and the others with empty disks: they join if all have the same `members`. Never start the
+ * others with their old data: they could form a second ensemble.
  *
  * Returns the position of the new configuration. Rejects with `storage-in-use` if the replica is open, with
  * `storage-damaged` if its data cannot be read, and with `storage-foreign` if it has none or that of another protocol.
@@ -99,7 +104,13 @@ function emptyEntry(zxid: Zxid, kind: "config" | "noop"): Entry {
 }
 
 function aloneFrom(zxid: Zxid, id: NodeId): Entry {
-  return { ...emptyEntry(zxid, "config"), configuration: { voters: [id], observers: [], outgoing: undefined } };
+  // One entry has both the id and the members, so that no crash can separate them.
+  const record: HistoryRecord = { kind: "recovery", id: formatToken(processClock.drawName()) };
+  return {
+    ...emptyEntry(zxid, "config"),
+    payload: encodeJson(record),
+    configuration: { voters: [id], observers: [], outgoing: undefined },
+  };
 }
 
 function appendChange(id: NodeId, epoch: number): { position: Zxid; write: Write } {

@@ -16,7 +16,6 @@ import type { Answer } from "./answer-table.ts";
 import { type MemberList, parseMembers, problemsOfMembers, strictChange } from "./change-members.ts";
 import { ownBytes } from "./call-machine.ts";
 import { chooseSuccessor } from "./choose-successor.ts";
-import { DiskTimer } from "./disk-timer.ts";
 import { explainWait } from "./explain-wait.ts";
 import type { DiskActivity } from "./hold-disk.ts";
 import { createLeaderHooks } from "./leader-hooks.ts";
@@ -42,12 +41,16 @@ import { transferLeadership } from "./transfer-leadership.ts";
 import { type CallContext, waitForAnswer, type Waiting, type WaitingOptions } from "./wait-for-answer.ts";
 import { checkCallOptions, checkProposeOptions, checkReconfigureOptions, checkRequest } from "./call-options.ts";
 import { resultOf } from "./result-of.ts";
+import { formatToken } from "../history/history.ts";
+import { HistoryKeeper } from "../history/history-keeper.ts";
+import type { IdentityStore } from "../history/identity-store.ts";
+import { type ProgressLimits, ProgressWatch } from "./progress-watch.ts";
+import { ReplicaControls } from "./replica-controls.ts";
+import { restatesMembers } from "../history/history-record.ts";
 
-export interface DriverSettings extends SnapshotLimits {
+export interface DriverSettings extends SnapshotLimits, ProgressLimits {
   readonly members: Members;
-  readonly tickMs: number;
   readonly requestBytesMax: number;
-  readonly slowDiskMs: number;
   readonly clock: Clock;
 }
 
@@ -56,6 +59,7 @@ export interface DriverParts {
   /** Has loaded the recovered snapshot. */
   readonly runner: MachineRunner;
   readonly activity: DiskActivity;
+  readonly identity: IdentityStore;
 }
 
 interface OpenCall {
@@ -85,7 +89,10 @@ export class ReplicaDriver implements Replica {
   readonly #runner: MachineRunner;
   readonly #wal: Omit<Wal, "recovered">;
   readonly #writer: LogWriter;
-  readonly #diskTimer: DiskTimer;
+  readonly #progress: ProgressWatch;
+  readonly #identity: IdentityStore;
+  readonly #keeper: HistoryKeeper;
+  readonly #controls: ReplicaControls;
   readonly #core: ReplicaCore<ReplicaMessage>;
   readonly #links: ReplicaLinks;
   readonly #emitter: EventEmitter<ReplicaEvents> = createReplicaEmitter();
@@ -113,17 +120,19 @@ export class ReplicaDriver implements Replica {
   readonly #reported: { core: Zxid; listeners: Zxid };
   /** Events that are emitted at the end of the loop. */
   readonly #reports: (() => void)[] = [];
-  /** True if this replica has had a vote. Only members get one. */
-  #wasMember: boolean;
+  /** True if the applied history has changed since it was last stored and announced. */
+  #isHistoryChanged = false;
   #isRemovalReported = false;
   #isPerformDue = false;
   #performing = false;
   #error: ConsensusError | undefined;
   #closed: Promise<void> | undefined;
 
-  constructor(options: ReplicaOptions<AsyncMachine>, settings: DriverSettings, { wal, runner, activity }: DriverParts) {
+  constructor(options: ReplicaOptions<AsyncMachine>, settings: DriverSettings, parts: DriverParts) {
+    const { wal, runner, activity, identity } = parts;
     const { id, machine, protocol, transport } = options;
-    const { members, clock } = settings;
+    const { clock } = settings;
+    this.#identity = identity;
     this.#settings = settings;
     this.#machine = machine;
     this.#runner = runner;
@@ -133,14 +142,26 @@ export class ReplicaDriver implements Replica {
     this.#wal = log;
     const failed = (thrown: unknown): void => this.#stop(ConsensusError.from(thrown, "storage-failed"));
     const persisted = (token: number): void => this.#step({ kind: "persisted", token });
-    this.#writer = new LogWriter(log, { durable: () => this.#release(), persisted, failed });
-    this.#diskTimer = new DiskTimer(activity, settings);
+    const keeper = new HistoryKeeper({
+      ...{ id, transport, identity, failed, applied: runner.history },
+      ...{ listed: settings.members, addresses: options.addresses?.listed ?? {} },
+      core: () => this.#core,
+      isSlow: () => this.#progress.isMachineSlow,
+      drawToken: () => formatToken(clock.drawName()),
+      submit: (payload) => this.#step({ kind: "submit", payload }),
+      warn: (message) => this.#warn(message),
+    });
+    this.#keeper = keeper;
+    const { initialMembers: members, records } = keeper;
+    const beforeWrite = (): Promise<void> | undefined => keeper.beforeWrite();
+    this.#writer = new LogWriter(log, { beforeWrite, durable: () => this.#release(), persisted, failed });
+    this.#progress = this.#watchProgress(activity);
     this.stopped = new Promise((resolve) => {
       this.#resolveStopped = resolve;
     });
     this.#reported = { core: runner.applied, listeners: runner.applied };
-    this.#wasMember = recovered.epochs.voting;
     this.#members = new MemberTracker(id, { ...members, outgoing: undefined, position: 0n });
+    this.#members.wasMember = recovered.epochs.voting;
     this.#members.load(recovered.log.snapshot);
     this.#memberMax = protocol.capabilities.memberMax;
     this.#clock = clock;
@@ -151,17 +172,36 @@ export class ReplicaDriver implements Replica {
       explain: () => this.#explain(),
     };
     this.#client = clock.drawName();
-    const hooks = createLeaderHooks(machine, { table: runner.table, clock });
+    const hooks = createLeaderHooks(machine, { table: runner.table, clock, records });
     this.#core = protocol.create({ id, members, recovered, hooks });
     this.#members.log(this.#core.configuration);
     this.#links = new ReplicaLinks({
-      ...{ id, transport, failed, peers: this.#members.peers, wal: runner.isStreamed ? log : undefined },
+      ...{ id, transport: keeper.gate, failed, peers: this.#members.peers, wal: runner.isStreamed ? log : undefined },
       step: (input) => this.#step(input),
       stepSoon: (input) => this.#stepSoon(input),
       written: () => this.#writer.written(),
     });
+    this.#controls = new ReplicaControls({ replica: this, keeper, identity, runner, context: this.#context });
     this.#stopTicks = clock.every(settings.tickMs, () => this.#tick());
     this.#perform();
+  }
+
+  #watchProgress(activity: DiskActivity): ProgressWatch {
+    const parts = {
+      ...{ activity, runner: this.#runner, machine: this.#machine },
+      onDiskActive: () => void (this.#writer.isWriting && this.#feed({ kind: "diskActive" })),
+      onSlowDisk: (waitedMs: number) => void this.#reports.push(() => this.#emitter.emit("slowDisk", { waitedMs })),
+      onPaceChange: () => this.#keeper.gate.announce(),
+      warn: (message: string) => this.#warn(message),
+    };
+    return new ProgressWatch(parts, this.#settings);
+  }
+
+  #warn(message: string): void {
+    this.#reports.push(() => {
+      if (this.#emitter.listenerCount("warning") > 0) this.#emitter.emit("warning", { message });
+      else warnOnce(`replica ${this.#core.status().id}: ${message}`);
+    });
   }
 
   get events(): EventSource<ReplicaEvents> {
@@ -177,22 +217,32 @@ export class ReplicaDriver implements Replica {
       applied: this.#runner.applied,
       followers,
       isRemoved: this.#isRemoved,
+      historyId: this.#identity.current.history?.id,
+      rejections: Array.from(this.#keeper.gate.rejections, ([id, reason]) => ({ id, reason })),
+      stall: this.#progress.stall,
       recovery,
       counts,
     };
   }
 
   get #isRemoved(): boolean {
-    return this.#wasMember && this.#members.isOutside;
+    return this.#members.wasMember && this.#members.isOutside;
   }
 
   #explain(): string | undefined {
-    const diskWaitMs = this.#diskTimer.isSlow ? this.#diskTimer.waitedMs : 0;
-    return explainWait({ status: this.status(), configuration: this.config(), linked: this.#links.linked, diskWaitMs });
+    const { delay } = this.#progress;
+    return explainWait({
+      status: this.status(),
+      configuration: this.#core.configuration,
+      linked: this.#links.linked,
+      delay,
+    });
   }
 
   config(): LoggedConfiguration {
-    return this.#core.configuration;
+    const { configuration } = this.#core;
+    const isInitial = this.#identity.current.history?.initialAt === String(configuration.position);
+    return isInitial ? { ...configuration, position: 0n } : configuration;
   }
 
   async reconfigure(given: MemberList, options: ReconfigureOptions = {}): Promise<{ readonly position: Zxid }> {
@@ -243,7 +293,10 @@ export class ReplicaDriver implements Replica {
 
   async #propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
     if (members === undefined) checkRequest(request, this.#settings.requestBytesMax);
-    const given = options.request ?? { client: this.#client, sequence: (this.#sequence += 1) };
+    const given = options.request ?? {
+      client: this.#runner.table.unexpired(this.#client),
+      sequence: (this.#sequence += 1),
+    };
     // The log stores an unsigned 64-bit client. Convert it first, so that it stays the same.
     const name = { client: BigInt.asUintN(64, given.client), sequence: given.sequence };
     if (name.client === unnamedClient)
@@ -337,13 +390,22 @@ export class ReplicaDriver implements Replica {
   }
 
   #tick(): void {
-    const disk = this.#diskTimer.tick();
-    if (disk === "active" && this.#writer.isWriting) this.#feed({ kind: "diskActive" });
-    const { waitedMs } = this.#diskTimer;
-    if (disk === "slow") this.#reports.push(() => this.#emitter.emit("slowDisk", { waitedMs }));
+    try {
+      this.#progress.tick();
+    } catch (thrown) {
+      return this.#stop(ConsensusError.from(thrown, "machine-failed"));
+    }
+    const successor = this.#progress.isMachineStuck ? this.#chooseSuccessor() : undefined;
+    if (successor !== undefined) this.#feed({ kind: "handOver", to: successor });
+    this.#keeper.tick();
     this.#tickRemoval();
     this.#step({ kind: "tick" });
     this.#writer.tick();
+  }
+
+  #chooseSuccessor(): NodeId | undefined {
+    const { greetings } = this.#keeper.gate;
+    return chooseSuccessor(this.#core.followers?.().filter(({ id }) => greetings.get(id)?.isSlow !== true) ?? []);
   }
 
   #tickRemoval(): void {
@@ -396,6 +458,9 @@ export class ReplicaDriver implements Replica {
       this.#performing = false;
     }
     this.#emitEvents(coreEvents);
+    if (!this.#isHistoryChanged || this.#error !== undefined) return;
+    this.#isHistoryChanged = false;
+    this.#keeper.publish();
   }
 
   /** Starts one batch of effects. Returns false if it was empty or stopped the replica. */
@@ -407,7 +472,7 @@ export class ReplicaDriver implements Replica {
     const { writes, sends, applies, reads, outcomes, events } = effects;
     if (this.#members.log(this.#core.configuration)) this.#links.setPeers(this.#members.peers);
     for (const { write } of writes) {
-      if (write.kind === "epochs") this.#wasMember ||= write.epochs.voting;
+      if (write.kind === "epochs") this.#members.wasMember ||= write.epochs.voting;
       else if (write.kind === "replace" || write.kind === "install") this.#links.installed(write.snapshot);
     }
     this.#writer.add(writes);
@@ -418,6 +483,7 @@ export class ReplicaDriver implements Replica {
     for (const apply of applies) this.#runner.expect(apply);
     const restCount = applies.length + reads.length + outcomes.length + events.length;
     if (restCount > 0) this.#backlog.push(effects);
+    if (events.some(({ kind }) => kind === "leader")) this.#keeper.onLeader();
     return writes.length + sends.length + restCount > 0;
   }
 
@@ -462,17 +528,22 @@ export class ReplicaDriver implements Replica {
 
   #runnerListener(): RunnerListener {
     return {
-      applied: (entry, answer) => {
-        this.#counts.applied += 1;
+      applied: (entry, answer, record) => {
+        if (record === undefined) this.#counts.applied += 1;
+        if (record?.kind === "comparison") this.#controls.onComparison(record.nonce);
+        else if (record !== undefined || entry.configuration !== undefined) this.#isHistoryChanged = true;
         if (entry.configuration !== undefined) {
-          this.#members.apply({ ...entry.configuration, position: entry.zxid });
+          this.#members.apply({ ...entry.configuration, position: entry.zxid }, restatesMembers(record));
           this.#links.setPeers(this.#members.peers);
         }
         const open = answer === undefined || this.#byKey.size === 0 ? undefined : this.#byKey.get(requestKey(entry));
         if (open !== undefined) open.answer = answer;
       },
       threw: (position, cause) => this.#reports.push(() => this.#emitter.emit("applyThrew", { position, cause })),
-      restored: (snapshot) => this.#members.load(snapshot),
+      restored: (snapshot) => {
+        this.#members.load(snapshot);
+        this.#isHistoryChanged = true;
+      },
       snapshotTaken: (snapshot, bytes) => {
         this.#counts.snapshots += 1;
         this.#feed({ kind: "snapshot", snapshot });
@@ -538,6 +609,7 @@ export class ReplicaDriver implements Replica {
     if (this.#error !== undefined) return;
     this.#error = error;
     this.#stopTicks();
+    this.#keeper.endProbation();
     this.#held = [];
     this.#closing.abort(error);
     void this.#writer.stop();
@@ -562,12 +634,13 @@ export class ReplicaDriver implements Replica {
     await this.#links.close();
     await this.#writer.stop();
     await this.#runner.stop();
+    await this.#keeper.close(this.#error?.code === "closed");
     await this.#wal.close();
   }
 
   /** Sends the last messages of a leader that closes. Returns false if it has no successor. */
   #nameSuccessor(): boolean {
-    const to = this.#error === undefined ? chooseSuccessor(this.#core.followers?.() ?? []) : undefined;
+    const to = this.#error === undefined ? this.#chooseSuccessor() : undefined;
     if (to === undefined || this.#performing) return false;
     this.#feed({ kind: "handOver", to });
     const { sends } = this.#core.effects();

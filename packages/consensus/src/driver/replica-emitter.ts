@@ -12,6 +12,7 @@ const eventNames: EventNames<ReplicaEvents> = {
     snapshot: true,
     applyThrew: true,
     slowDisk: true,
+    warning: true,
     removed: true,
     stopped: true,
   },

@@ -65,6 +65,8 @@ export class ReplicaLinks {
   }
 
   setPeers(peers: readonly NodeId[]): void {
+    // The transport would close the links of members that wait to be added.
+    if (peers.join() === this.#peers.join()) return;
     this.#peers = peers;
     this.#port.setPeers(peers);
   }

@@ -20,6 +20,7 @@ export interface ProposeOptions extends CallOptions {
   /**
    * Identifies the request, so that you can retry it after an unknown outcome: a request with the same client and
    * sequence is applied only once. Sequences of a client are positive and increase. Default: a new name for each call.
+   * A retry whose result was evicted ends with `proposal-expired`.
    */
   readonly request?: { readonly client: bigint; readonly sequence: number };
 }
@@ -60,6 +61,11 @@ export interface ReplicaEvents {
   applyThrew: [failure: { readonly position: Zxid; readonly cause: unknown }];
   /** The disk has finished no operation for `slowDiskMs`. Emitted again each time that the wait has doubled. */
   slowDisk: [wait: { readonly waitedMs: number }];
+  /**
+   * An operator should act: a member with another history was rejected, the option `members` differs from the log, or the
+   * state machine is stuck. Without a listener, the message becomes a process warning.
+   */
+  warning: [warning: { readonly message: string }];
   /** This member learned that it was removed. It serves no calls unless it is added again. */
   removed: [configuration: LoggedConfiguration];
   /** An error stopped the replica. */
@@ -77,6 +83,12 @@ export interface ReplicaStatus extends CoreStatus {
   readonly followers: readonly FollowerStatus[];
   /** True if this replica was a member, and has applied a configuration without it. */
   readonly isRemoved: boolean;
+  /** Id of the history in the directory, like etcd's cluster ID. undefined: the ensemble has not stored one yet. */
+  readonly historyId: string | undefined;
+  /** The connected members that this one ignores, because their history differs or cannot be checked. */
+  readonly rejections: readonly { readonly id: NodeId; readonly reason: string }[];
+  /** Describes a state machine or disk that has made no progress for `machineStallMs`, for health checks; else undefined. */
+  readonly stall: string | undefined;
   /** Describes the data on the disk at the start of the replica. */
   readonly recovery: RecoveryReport;
   /** Counts since the replica opened. */

@@ -6,8 +6,14 @@ import { openWal } from "../log/wal.ts";
 import type { Disk } from "../ports/disk.ts";
 import { AnswerTable } from "./answer-table.ts";
 import { holdDisk } from "./hold-disk.ts";
+import type { Members } from "../core/configuration.ts";
+import { beginHistory, formatToken } from "../history/history.ts";
+import { writeIdentity } from "../history/identity-file.ts";
+import { crc32 } from "../log/crc32.ts";
+import { encodeJson } from "../wire/json-bytes.ts";
+import { type MemberList, parseMembers, problemsOfMembers } from "./change-members.ts";
 
-const optionNames: OptionNames<SeedOptions> = { id: true, storage: true, chunks: true };
+const optionNames: OptionNames<SeedOptions> = { id: true, storage: true, chunks: true, members: true };
 
 /** Options of {@link seedStorage}. */
 export interface SeedOptions {
@@ -17,6 +23,8 @@ export interface SeedOptions {
   readonly storage: Disk;
   /** Chunks for the machine's `restore`. */
   readonly chunks: Iterable<Uint8Array>;
+  /** The members to store. Default: those of the first start. With only this member, others can join with empty disks. */
+  readonly members?: MemberList;
 }
 
 const firstEpoch = 1;
@@ -25,7 +33,8 @@ const firstEpoch = 1;
  * Writes an initial state to an empty disk, for example for an import. A replica then starts as if it had applied
  * everything up to that state.
  *
- * Seed all members of an ensemble with the same state. Rejects with `storage-foreign` if the disk is not empty, and
+ * Seed all members of an ensemble with the same bytes. The history id is derived from them, so members with other bytes
+ * reject each other. Rejects with `storage-foreign` if the disk is not empty, and
  * with `storage-in-use` if a replica uses it.
  *
  * ```ts
@@ -53,25 +62,48 @@ export async function seedStorage({ id, storage, chunks }: SeedOptions): Promise
 export async function seedStorage(options: SeedOptions): Promise<void> {
   checkOptions("seedStorage", options, optionNames);
   const { id, storage, chunks } = options;
+  const members = options.members === undefined ? undefined : parseMembers(options.members);
+  const problems = members === undefined ? [] : problemsOfMembers(members, Number.MAX_SAFE_INTEGER);
+  if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
   const { disk, release } = await holdDisk(storage);
   try {
-    await seed(disk, id, chunks);
+    await seed(disk, { id, chunks, members });
   } finally {
     await release();
   }
 }
 
-async function seed(disk: Disk, id: NodeId, chunks: Iterable<Uint8Array>): Promise<void> {
+/** Returns CRC-32 and FNV-1a of the bytes. */
+function fingerprintOf(chunks: readonly Uint8Array[]): string {
+  let [crc, fnv] = [0, 0x811c_9dc5];
+  for (const chunk of chunks) {
+    if (chunk.length > 0) crc = crc32(chunk, crc);
+    for (const byte of chunk) fnv = Math.imul(fnv ^ byte, 0x0100_0193);
+  }
+  return formatToken((BigInt(crc) << 32n) | BigInt(fnv >>> 0));
+}
+
+async function seed(
+  disk: Disk,
+  { id, chunks, members }: Pick<SeedOptions, "id" | "chunks"> & { readonly members: Members | undefined },
+): Promise<void> {
   if ((await disk.list()).length > 0) {
     throw new ConsensusError("storage-foreign", "cannot seed the storage: the directory is not empty");
   }
   const wal = await openWal({ disk, node: id });
   try {
-    const snapshot = { position: zxidOf(firstEpoch, 1), chunks: [new AnswerTable().encode(), ...chunks] };
+    const [position, state] = [zxidOf(firstEpoch, 1), [...chunks]];
+    // Two members that are each the only voter start two histories, even from one state.
+    const onlyVoter = members?.voters.length === 1 ? [encodeJson(members.voters)] : [];
+    const history = beginHistory(fingerprintOf([...state, ...onlyVoter]), position);
+    await writeIdentity(disk, { history, members, tokens: [], isUpgrade: false });
+    const snapshot = { position, chunks: [new AnswerTable().encode(history), ...state] };
     const epochs = { accepted: firstEpoch, current: firstEpoch, voting: true };
     await wal.persist([
-      { kind: "epochs", epochs },
+      // The vote comes last, so that an interrupted import leaves no voter without the state.
+      { kind: "epochs", epochs: { ...epochs, voting: false } },
       { kind: "replace", snapshot, entries: [] },
+      { kind: "epochs", epochs },
     ]);
     await wal.seal();
   } catch (thrown) {

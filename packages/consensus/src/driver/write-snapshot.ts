@@ -14,6 +14,7 @@ export interface SnapshotSource {
   readonly isStreamed: boolean;
   /** True if the snapshot is not needed any more. */
   readonly isCanceled: () => boolean;
+  readonly onChunk: () => void;
 }
 
 /**
@@ -33,6 +34,7 @@ export async function writeSnapshot(
       if (!isStreamed) kept.push(next.value);
       bytes += next.value.length;
       await staged.append(next.value);
+      source.onChunk();
       if (isCanceled()) break;
     }
     if (isCanceled()) {

@@ -1,9 +1,9 @@
 import { ConsensusError } from "../consensus-error.ts";
 import type { Disk } from "../ports/disk.ts";
+import { replaceFile } from "./replace-file.ts";
 
 /** File with the name of the ensemble that the directory belongs to. Missing if the ensemble has no name. */
 const fileName = "cluster";
-const temporaryName = "cluster.tmp";
 
 /**
  * Refuses a directory of another ensemble before anything in it changes. Otherwise a disk mounted in the wrong place
@@ -24,12 +24,6 @@ export async function checkCluster(disk: Disk, cluster: string | undefined): Pro
     );
   }
   return async () => {
-    if (known === cluster) return;
-    const file = await disk.open(temporaryName);
-    await file.write(new TextEncoder().encode(cluster), 0);
-    await file.sync();
-    await file.close();
-    await disk.rename(temporaryName, fileName);
-    await disk.syncDirectory();
+    if (known !== cluster) await replaceFile(disk, fileName, new TextEncoder().encode(cluster));
   };
 }

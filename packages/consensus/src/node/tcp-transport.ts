@@ -308,8 +308,8 @@ class LinkHub implements Transport, TransportPort {
     const current = this.#links.get(peer);
     if (current === undefined || (wanted !== undefined && wanted !== current.id)) return;
     if (current.version < wireVersion && current.version < oldestVersionFor(message)) {
-      // Without this message, the members elect the next leader.
-      if (message.kind === "handOver") return;
+      // Without `handOver`, the members elect the next leader. Without greetings, the ensemble stores no history id.
+      if (message.kind === "handOver" || message.kind === "greeting") return;
       // The peer would misunderstand the message. The others continue without it, and it can join again once it is
       // upgraded.
       const reason = new LinkError(

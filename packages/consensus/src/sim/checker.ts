@@ -52,6 +52,8 @@ export interface CheckerSight {
  */
 export class Checker {
   readonly chain: Entry[] = [];
+  /** Positions of entries that only the replicas see. */
+  readonly unseen: Set<Zxid> = new Set<Zxid>();
   readonly #indexOf: Map<Zxid, number> = new Map<Zxid, number>();
   readonly #keys: Set<string> = new Set<string>();
   readonly #followers: Map<NodeId, Follower> = new Map<NodeId, Follower>();
@@ -115,7 +117,9 @@ export class Checker {
     // Local and global primary order: the positions of one leader have no gaps, and no later epoch was applied before.
     assert(end === undefined || entry.zxid > end.zxid, `${at} is applied after everything smaller`);
     const mayMiss = this.#sight.hasRefusals === true;
-    const gapless = mayMiss || counterOf(entry.zxid) === 1 || (end !== undefined && entry.zxid === end.zxid + 1n);
+    let previous = entry.zxid - 1n;
+    while (this.unseen.has(previous)) previous -= 1n;
+    const gapless = mayMiss || counterOf(previous) === 0 || previous === end?.zxid;
     assert(gapless, `${at} is applied only behind what its leader proposed before`);
     this.#enterConfiguration(entry);
     this.#checkMajority(node, entry.zxid);

@@ -5,6 +5,6 @@ import { formatZxid } from "../core/zxid.ts";
 export function explainMessage(message: ReplicaMessage): string {
   return JSON.stringify(message, (key, value: unknown) => {
     if (typeof value === "bigint") return formatZxid(value);
-    return key === "payload" || key === "chunk" ? undefined : value;
+    return key === "payload" || key === "chunk" || key === "bytes" ? undefined : value;
   });
 }

@@ -4,7 +4,6 @@ import { requestKey, type NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import { zabDefaults, type ZabOptions } from "../core/zab/zab-options.ts";
 import type { Machine } from "../driver/machine.ts";
-import { paxos, slotPaxos, zab, type Protocol } from "../driver/protocol.ts";
 import { Checker } from "./checker.ts";
 import { createElectorates, type Electorates } from "./electorates.ts";
 import { explainMessage } from "./explain-message.ts";
@@ -36,6 +35,7 @@ import { membersOfSpare } from "./reconfiguring.ts";
 import { streamOf } from "./stream-of.ts";
 import { createTrace, type Trace } from "./trace.ts";
 import { Digests, simulatedClient } from "./witness.ts";
+import { simProtocols } from "./sim-protocols.ts";
 
 const optionNames: OptionNames<StackOptions<Machine>> = {
   seed: true,
@@ -283,7 +283,7 @@ function createStack<M extends Machine>(
     ...options.zab,
     ...(quorum === undefined ? {} : { quorum }),
   };
-  const protocol = protocols[options.protocol ?? "zab"](given);
+  const protocol = simProtocols[options.protocol ?? "zab"](given);
   const settings: StackShape = {
     members: { voters: ids.slice(0, voters), observers: ids.slice(voters, voters + observers) },
     protocol: plant === undefined ? protocol : plantedProtocol(protocol, plant),
@@ -340,11 +340,6 @@ function createStack<M extends Machine>(
   return { world, nodes, clients, checker, electorates, trace, workload, recorder, isSlow: slow };
 }
 
-const protocols: Readonly<Record<SimProtocol, (options: Partial<ZabOptions>) => Protocol>> = {
-  zab,
-  paxos,
-  "slot-paxos": slotPaxos,
-};
 /**
  * Fraction of the messages to check against the durable state of the sender's disk, by kind. Reading a disk takes time.
  */

@@ -19,6 +19,7 @@ import type { StackWorkload } from "./stack-workload.ts";
 import type { Trace } from "./trace.ts";
 import { type Ballast, withBallast } from "./with-ballast.ts";
 import { createWitness, type Digests, type Witness } from "./witness.ts";
+import { reportingRecords } from "./sim-protocols.ts";
 
 /** Settings that all replicas of a run share. */
 export interface StackShape {
@@ -112,6 +113,7 @@ export class StackNode<M extends Machine> extends SimVictim {
         transport,
         clock,
         ...settings,
+        protocol: reportingRecords(shape.protocol, checker),
       };
       const replica = await openReplica({ ...given, storage: plant?.disk?.(storage) ?? storage });
       if (!process.isAlive) return;
@@ -129,6 +131,7 @@ export class StackNode<M extends Machine> extends SimVictim {
     const { damage, tornBytes } = recovery;
     const found = damage ?? `${tornBytes} torn bytes`;
     replica.events.on("members", (configuration) => this.#options.checker.configurationApplied(configuration));
+    replica.events.on("warning", ({ message }) => this.#trace("warning", () => message, 0));
     this.#trace("open", () => `${replica.toString()}, ${found}`, found.length);
     if (damage === undefined) {
       // A replica without a vote may have found damage in an earlier run that ended before it could report it.

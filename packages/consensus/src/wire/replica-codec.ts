@@ -30,18 +30,30 @@ export function oldestVersionFor(message: ReplicaMessage): number {
       return message.members === undefined ? 1 : 2;
     case "handOver":
       return 3;
+    case "greeting":
+      return 4;
     default:
       return 1;
   }
 }
 
+const greetingKind = 41;
+
 /** Encodes a message. `prefix` is an optional byte before it, for use by the transport. */
 export function encodeMessage(message: ReplicaMessage, prefix?: number): Uint8Array {
+  if (message.kind === "greeting") {
+    const head = prefix === undefined ? [greetingKind] : [prefix, greetingKind];
+    const bytes = new Uint8Array(head.length + message.bytes.length);
+    bytes.set(head);
+    bytes.set(message.bytes, head.length);
+    return bytes;
+  }
   return isSlotMessage(message) ? encodeSlotMessage(message, prefix) : encodeZabMessage(message, prefix);
 }
 
 /** Decodes a message. Throws `malformed-message` if the bytes are invalid. */
 export function decodeMessage(bytes: Uint8Array): ReplicaMessage {
   const [number = 0] = bytes;
+  if (number === greetingKind) return { kind: "greeting", bytes: bytes.subarray(1) };
   return number >= slotKindMin ? decodeSlotMessage(bytes) : decodeZabMessage(bytes);
 }

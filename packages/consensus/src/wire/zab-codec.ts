@@ -13,9 +13,9 @@ import { ByteReader, ByteWriter, malformed } from "./byte-cursor.ts";
 /**
  * Version of this encoding. The ends of a link compare it in the handshake. In version 2 messages contain the members
  * once these have changed. Before the first change, the bytes are those of version 1. Version 3 adds
- * `handOver`.
+ * `handOver`, and version 4 `greeting`.
  */
-export const zabWireVersion = 3;
+export const zabWireVersion = 4;
 
 // These numbers are part of the format. Never reuse one.
 const kinds = {
@@ -48,6 +48,7 @@ const kinds = {
   pull: 29,
   handOver: 30,
   heartbeat: 40,
+  // 41 is a greeting.
 } as const satisfies Record<ZabMessage["kind"], number>;
 
 const kindOf: ReadonlyMap<number, ZabMessage["kind"]> = new Map(

@@ -328,7 +328,7 @@ function onMessage(state: ZabState, { from, link, message }: Incoming): void {
       if (state.role.kind === "leading") return onLearnerMessage(state, state.role, { from, link, message });
       return;
     default: {
-      if (isSlotMessage(message)) return;
+      if (isSlotMessage(message) || message.kind === "greeting") return;
       const role = state.role;
       if (role.kind === "learning" && role.link === link) {
         if (role.session === message.session) onLeaderMessage(state, role, message);

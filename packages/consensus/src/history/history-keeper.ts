@@ -1,0 +1,164 @@
+import { ConsensusError } from "../consensus-error.ts";
+import { areSameMembers, formatMembers, type Members } from "../core/configuration.ts";
+import type { NodeId } from "../core/entry.ts";
+import type { ReplicaMessage } from "../core/messages.ts";
+import { majority } from "../core/quorum.ts";
+import type { ReplicaCore } from "../core/replica-core.ts";
+import type { Transport } from "../ports/transport.ts";
+import type { Greeting } from "./greeting.ts";
+import type { Addresses } from "./history.ts";
+import { HistoryGate } from "./history-gate.ts";
+import type { Listings } from "./listed-members.ts";
+import { RecordWriter, type RecordWriterParts } from "./record-writer.ts";
+
+export interface KeeperParts extends Omit<RecordWriterParts, "listings"> {
+  readonly id: NodeId;
+  /** The members and addresses in the options. */
+  readonly listed: Members;
+  readonly addresses: Addresses;
+  readonly transport: Transport;
+  readonly core: () => ReplicaCore<ReplicaMessage>;
+  readonly isSlow: () => boolean;
+  readonly warn: (message: string) => void;
+  readonly failed: (thrown: unknown) => void;
+}
+
+const reviewTicks = 10;
+/** Interval at which the end of the committed prefix is stored and announced. */
+const saveTicks = 200;
+/** Longer than the pause between two attempts of another member to connect. */
+const probationTicks = 80;
+
+/** Ties a replica to its history and its stored members. See docs/design/0010-histories.md. */
+export class HistoryKeeper {
+  readonly gate: HistoryGate;
+  readonly records: RecordWriter;
+  /** The members until the log names others. */
+  readonly initialMembers: Members;
+  readonly #parts: KeeperParts;
+  #ticks = 0;
+  #hasWritten = false;
+  #isListChecked = false;
+  /** The members when this run first had a leader. A later change is no mistake in the options. */
+  #joinedWith: Members | undefined;
+  /** Set while the first write of a growing member waits for the listed members. */
+  #probation: PromiseWithResolvers<void> | undefined;
+
+  constructor(parts: KeeperParts) {
+    this.#parts = parts;
+    this.initialMembers = parts.identity.current.members ?? parts.listed;
+    this.gate = new HistoryGate({ ...parts, greet: () => this.#greet() });
+    this.records = new RecordWriter({ ...parts, listings: () => this.#listings() });
+  }
+
+  /** Returns what the next write of the log must wait for; undefined if it can start. */
+  beforeWrite(): Promise<void> | undefined {
+    const { identity } = this.#parts;
+    if (!this.#hasWritten) {
+      this.#hasWritten = true;
+      // Not earlier, so that a wrong list can be corrected as long as it has had no effect.
+      if (identity.current.members === undefined) identity.change({ members: this.initialMembers });
+      if (this.#isGrowing()) this.#probation = Promise.withResolvers<void>();
+    }
+    if (this.#probation !== undefined) return this.#probation.promise.then(() => identity.save());
+    return identity.hasChanges ? identity.save() : undefined;
+  }
+
+  /** Stores and announces the applied history. */
+  publish(): void {
+    const { identity, failed } = this.#parts;
+    if (this.#hasWritten || this.#joinedWith !== undefined) identity.save().catch(failed);
+    this.gate.announce();
+  }
+
+  tick(): void {
+    this.#ticks += 1;
+    this.gate.tick();
+    if (this.#isGrowing()) this.#watchGrowth();
+    else this.endProbation();
+    if (this.#ticks % saveTicks === 0) this.publish();
+    if (this.#ticks % reviewTicks !== 0) return;
+    this.#checkList();
+    if (this.#parts.core().status().leader === this.#parts.id) this.records.review();
+  }
+
+  /** Handles a change of the leader. */
+  onLeader(): void {
+    const { id, core } = this.#parts;
+    if (!core().isInStep) return;
+    this.#joinedWith ??= core().configuration;
+    if (core().status().leader === id) this.records.beginTerm();
+  }
+
+  /** `saves`: true to store the end of the committed prefix. The log is valid without that, so a failure is ignored. */
+  async close(saves: boolean): Promise<void> {
+    const { identity } = this.#parts;
+    if (saves && this.#joinedWith !== undefined) void identity.save();
+    await identity.settled();
+  }
+
+  endProbation(): void {
+    this.#probation?.resolve();
+    this.#probation = undefined;
+  }
+
+  /** True if this member is the only voter, and its options request more. */
+  #isGrowing(): boolean {
+    const { id, listed, core, identity } = this.#parts;
+    const { voters } = core().configuration;
+    if (voters.length > 1 || voters[0] !== id || listed.voters.length === 1) return false;
+    return identity.current.history?.isReconfigured !== true;
+  }
+
+  /** An only voter needs nobody to serve. So it must find out itself that the listed members are another ensemble. */
+  #watchGrowth(): void {
+    const { listed, failed } = this.#parts;
+    const quorum = majority(listed.voters);
+    const { rejections } = this.gate;
+    if (quorum.isQuorum(new Set(rejections.keys()))) {
+      const reason = "this member is the only voter of its history, and most of the configured voters have another one";
+      failed(new ConsensusError("history-mismatch", `${reason}: ${[...rejections.values()][0]}`));
+    } else if (this.#ticks >= probationTicks || quorum.isQuorum(new Set(this.#listings().keys()))) this.endProbation();
+  }
+
+  /** Warns once if the options differ from the log, as soon as the log is current or no leader is in sight. */
+  #checkList(): void {
+    const { core, listed, addresses, identity, warn } = this.#parts;
+    const { configuration, isInStep } = core();
+    if (this.#isListChecked || (!isInStep && this.#ticks < probationTicks)) return;
+    this.#isListChecked = isInStep || configuration.position > 0n;
+    const { isReconfigured = false, addresses: stored = {} } = identity.current.history ?? {};
+    for (const [id, address] of Object.entries(isReconfigured ? addresses : {})) {
+      if ((stored[id] ?? address) === address) continue;
+      warn(`member ${id} has the configured address ${address} and the stored address ${stored[id]}; both are tried`);
+    }
+    // A member that waits to be added must list itself.
+    const { voters, observers } = this.#joinedWith ?? configuration;
+    const isJoining = ![...voters, ...observers].includes(this.#parts.id) && (isInStep || !core().status().voting);
+    if (isJoining || areSameMembers(listed, configuration) || areSameMembers(listed, { voters, observers })) return;
+    this.#isListChecked = true;
+    const effect = isReconfigured
+      ? "The stored members apply, because they were reconfigured; correct the list"
+      : "The stored members apply until a majority of the stored voters and of the new voters has this list";
+    warn(
+      `the configured members (${formatMembers(listed)}) differ from the stored ones (${formatMembers(configuration)}). ${effect}`,
+    );
+  }
+
+  #listings(): Listings {
+    const { id, listed, addresses } = this.#parts;
+    return new Map<NodeId, Pick<Greeting, "listed" | "addresses">>([
+      [id, { listed, addresses }],
+      ...this.gate.greetings,
+    ]);
+  }
+
+  #greet(): Greeting {
+    const { identity, core, listed, addresses, isSlow } = this.#parts;
+    const { history, tokens, isUpgrade } = identity.current;
+    const { logged, voting } = core().status();
+    // A voter that has met all others belongs to their history, even before it has any entry.
+    const isBlank = logged === 0n && (!voting || tokens.length < this.initialMembers.voters.length);
+    return { history, tokens, isUpgrade, isBlank, listed, addresses, isSlow: isSlow() };
+  }
+}
