@@ -25,13 +25,12 @@ export {
 export { paxos, type Protocol, type ProtocolContext, slotPaxos, zab } from "./driver/protocol.ts";
 export { createFileDisk } from "./node/file-disk.ts";
 export {
-  createTcpTransport,
   type LinkProblem,
   type MemberAddress,
-  type TcpTransport,
   type TcpTransportOptions,
   type TransportTls,
-} from "./node/tcp-transport.ts";
+} from "./node/tcp-options.ts";
+export { createTcpTransport, type TcpTransport } from "./node/tcp-transport.ts";
 export { createMemoryDisk } from "./memory/memory-disk.ts";
 export { createMemoryNetwork, type MemoryNetwork } from "./memory/memory-network.ts";
 export { processClock } from "./driver/process-clock.ts";
@@ -98,3 +97,7 @@ export {
 export { createZabCore } from "./driver/checked-cores.ts";
 export { type ZabCoreOptions } from "./core/zab/zab-core.ts";
 export { type ZabLimits, type ZabTiming } from "./core/zab/zab-options.ts";
+export { type EnsembleProgram } from "./operator/command-context.ts";
+export { type EnsembleTarget } from "./operator/ensemble-client.ts";
+export { runEnsembleCommand } from "./operator/run-ensemble-command.ts";
+export { type AddressFormat, createServerRoster, type ServerRoster } from "./operator/server-roster.ts";

@@ -116,8 +116,8 @@ export async function shakeHands(
   // Ignore errors between two messages. The socket closes after them, which ends the next `receive`.
   socket.on("error", ignore);
   try {
-    const { peer, transcript } = await (side === "dialer" ? greet(channel, options) : answer(channel, options, admit));
-    return establish(socket, { side, peer, transcript, reader: channel.reader, options });
+    const agreement = await (side === "dialer" ? greet(channel, options) : answer(channel, options, admit));
+    return establish(socket, { ...agreement, side, reader: channel.reader, options });
   } catch (thrown) {
     const error = LinkError.from(thrown, "broken");
     if (side === "acceptor" && isRefusal(error))
@@ -133,6 +133,8 @@ export async function shakeHands(
 interface Agreement {
   readonly peer: Identity;
   readonly transcript: Transcript;
+  /** The secret that both sides have proved. */
+  readonly secret: Uint8Array | undefined;
 }
 
 function isRefusal({ code }: LinkError): boolean {
@@ -152,19 +154,21 @@ function peerOf(received: ReceivedHello, { identity }: ResolvedLinkOptions): Ide
   return message.identity;
 }
 
+/** Returns the one of `secrets` that the peer has proved. undefined stands for a link without a secret. */
 function checkProof(
   { message }: ReceivedHello,
   side: Side,
-  options: ResolvedLinkOptions,
+  secrets: readonly (Uint8Array | undefined)[],
   transcript: Transcript,
-): void {
-  const { secret } = options;
-  const isProved =
-    secret === undefined
-      ? message.kind === "welcome"
-      : message.kind === "proof" && sameProof(message.proof, proofOf(secret, side, transcript));
-  if (!isProved)
-    throw new LinkError("wrong-secret", "authentication failed: the secrets differ, or only one side has a secret");
+): Uint8Array | undefined {
+  for (const secret of secrets) {
+    const isProved =
+      secret === undefined
+        ? message.kind === "welcome"
+        : message.kind === "proof" && sameProof(message.proof, proofOf(secret, side, transcript));
+    if (isProved) return secret;
+  }
+  throw new LinkError("wrong-secret", "authentication failed: the secrets differ, or only one side has a secret");
 }
 
 async function greet(channel: HelloChannel, options: ResolvedLinkOptions): Promise<Agreement> {
@@ -176,23 +180,23 @@ async function greet(channel: HelloChannel, options: ResolvedLinkOptions): Promi
   channel.send(
     secret === undefined ? { kind: "welcome" } : { kind: "proof", proof: proofOf(secret, "dialer", transcript) },
   );
-  checkProof(await channel.receive(), "acceptor", options, transcript);
-  return { peer, transcript };
+  checkProof(await channel.receive(), "acceptor", [secret], transcript);
+  return { peer, transcript, secret };
 }
 
 async function answer(channel: HelloChannel, options: ResolvedLinkOptions, admit: Admit): Promise<Agreement> {
-  const { secret } = options;
+  const secrets = [options.secret, ...(options.acceptedSecret === undefined ? [] : [options.acceptedSecret])];
   const received = await channel.receive();
   const peer = peerOf(received, options);
   const accepted = channel.send(helloOf(options));
   const transcript: Transcript = { dialed: received.bytes, accepted };
-  checkProof(await channel.receive(), "dialer", options, transcript);
+  const secret = checkProof(await channel.receive(), "dialer", secrets, transcript);
   const refusal = admit(peer);
   if (refusal !== undefined) throw new LinkError("refused", refusal);
   channel.send(
     secret === undefined ? { kind: "welcome" } : { kind: "proof", proof: proofOf(secret, "acceptor", transcript) },
   );
-  return { peer, transcript };
+  return { peer, transcript, secret };
 }
 
 interface Established extends Agreement {
@@ -201,8 +205,8 @@ interface Established extends Agreement {
   readonly options: ResolvedLinkOptions;
 }
 
-function establish(socket: LinkSocket, { side, peer, transcript, reader, options }: Established): Link {
-  const { secret, tls, frameBytesMax } = options;
+function establish(socket: LinkSocket, { side, peer, transcript, secret, reader, options }: Established): Link {
+  const { tls, frameBytesMax } = options;
   const sealOf = (of: Side): RecordSeal =>
     secret === undefined || tls !== undefined ? createChecksumSeal() : createKeyedSeal(keyOf(secret, of, transcript));
   const otherSide: Side = side === "dialer" ? "acceptor" : "dialer";

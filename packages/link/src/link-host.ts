@@ -37,6 +37,8 @@ export interface LinkSocket {
 /** A server that accepts connections. */
 export interface SocketServer {
   readonly address: LinkAddress;
+  /** Uses other certificates for new connections. Throws and keeps the old ones if they are not usable. */
+  reloadTls?(tls: LinkTls): void;
   close(): Promise<void>;
 }
 

@@ -4,12 +4,17 @@ import type { LinkHost } from "./link-host.ts";
 import { nodeHost } from "./node-host.ts";
 
 /** Certificate and key of this process, and the authorities that it trusts, as PEM. Both sides of a link use TLS. */
-export interface LinkTls {
+export interface LinkTls extends Pick<
+  SecureContextOptions,
+  "passphrase" | "crl" | "minVersion" | "maxVersion" | "ciphers"
+> {
   readonly cert: NonNullable<SecureContextOptions["cert"]>;
   readonly key: NonNullable<SecureContextOptions["key"]>;
   readonly ca: NonNullable<SecureContextOptions["ca"]>;
   /** Name that the certificate of the other side must have. Default: the host of its address. */
   readonly servername?: string;
+  /** False accepts a certificate with any name. Default true. */
+  readonly checksHost?: boolean;
 }
 
 export interface LinkOptions {
@@ -19,6 +24,8 @@ export interface LinkOptions {
    * cannot forge.
    */
   readonly secret?: Uint8Array | undefined;
+  /** A second secret that a connecting peer may use, while `secret` is rotated. */
+  readonly acceptedSecret?: Uint8Array | undefined;
   readonly tls?: LinkTls | undefined;
   /** Largest frame, sent or received. Default 4 MiB. */
   readonly frameBytesMax?: number;
@@ -34,7 +41,8 @@ export interface LinkOptions {
   readonly host?: LinkHost;
 }
 
-export type ResolvedLinkOptions = Required<Omit<LinkOptions, "secret" | "tls">> & Pick<LinkOptions, "secret" | "tls">;
+export type ResolvedLinkOptions = Required<Omit<LinkOptions, "secret" | "acceptedSecret" | "tls">> &
+  Pick<LinkOptions, "secret" | "acceptedSecret" | "tls">;
 
 export function resolveLinkOptions(options: LinkOptions): ResolvedLinkOptions {
   return {

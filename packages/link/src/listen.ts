@@ -15,7 +15,7 @@ export interface ListenOptions extends LinkOptions {
   readonly pendingMax?: number;
 }
 
-export interface LinkServer {
+export interface LinkServer extends Pick<SocketServer, "reloadTls"> {
   readonly address: LinkAddress;
   /** Stops listening and ends handshakes in progress. Established links stay open. */
   close(): Promise<void>;
@@ -44,6 +44,7 @@ export async function listenForLinks(address: LinkAddress, options: ListenOption
   });
   return {
     address: server.address,
+    reloadTls: (tls) => server.reloadTls?.(tls),
     close: () => {
       const closed = server.close();
       for (const socket of pending) socket.destroy();

@@ -3,10 +3,17 @@ import { isIP, connect as connectTcp, createServer as createTcpServer, type Addr
 import type * as Tls from "node:tls";
 import { processClock } from "@tutti/stdx";
 import type { SocketServerOptions, LinkAddress, SocketServer, LinkHost } from "./link-host.ts";
+import type { LinkTls } from "./link-options.ts";
 
 /** Returns the module for TLS. It takes 6 MB of memory, which links without TLS do not need. */
 function loadTls(): typeof Tls {
   return process.getBuiltinModule("node:tls");
+}
+
+function contextOf(tls: LinkTls): Tls.SecureContextOptions {
+  const { cert, key, ca, passphrase, crl, minVersion = "TLSv1.2", maxVersion, ciphers } = tls;
+  const options = { cert, key, ca, passphrase, crl, minVersion, maxVersion, ciphers };
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 }
 
 /** Sockets, time and random numbers of this process. */
@@ -17,8 +24,8 @@ export const nodeHost: LinkHost = {
       : loadTls().connect({
           host,
           port,
-          minVersion: "TLSv1.2",
-          ...tls,
+          ...contextOf(tls),
+          ...(tls.checksHost === false && { checkServerIdentity: () => undefined }),
           servername: tls.servername ?? (isIP(host) === 0 ? host : undefined),
         }),
   listen,
@@ -35,6 +42,11 @@ async function listen({ host, port }: LinkAddress, options: SocketServerOptions)
   });
   return {
     address: { host: bound.address, port: bound.port },
+    reloadTls: (tls) => {
+      // Throws before the server has changed.
+      loadTls().createSecureContext(contextOf(tls));
+      (server as Tls.Server).setSecureContext(contextOf(tls));
+    },
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
@@ -44,9 +56,8 @@ async function listen({ host, port }: LinkAddress, options: SocketServerOptions)
 
 function createServer({ tls, helloTimeoutMs, onSocket, onFailure }: SocketServerOptions): Server {
   if (tls === undefined) return createTcpServer(onSocket);
-  const { cert, key, ca } = tls;
-  const options = { cert, key, ca, requestCert: true, rejectUnauthorized: true, handshakeTimeout: helloTimeoutMs };
-  const server = loadTls().createServer({ ...options, minVersion: "TLSv1.2" }, onSocket);
+  const options = { requestCert: true, rejectUnauthorized: true, handshakeTimeout: helloTimeoutMs };
+  const server = loadTls().createServer({ ...options, ...contextOf(tls) }, onSocket);
   server.on("tlsClientError", (cause, socket) => onFailure(cause, `${socket.remoteAddress}:${socket.remotePort}`));
   return server;
 }

@@ -1,6 +1,7 @@
-import { createCipheriv, timingSafeEqual, type CipherGCM } from "node:crypto";
+import { timingSafeEqual } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { LinkError } from "./link-error.ts";
+import { openGmac, type Tagger } from "./gmac.ts";
 
 /**
  * Creates and checks the tags of the records in one direction of a link.
@@ -59,15 +60,10 @@ export function createChecksumSeal(): RecordSeal {
   };
 }
 
-interface Checksum {
-  readonly take: (part: Uint8Array) => void;
-  readonly end: () => Buffer;
-}
-
-function openChecksum(length: number): Checksum {
+function openChecksum(length: number): Tagger {
   if (length >= longRecordBytes) {
-    const cipher = createCipheriv("aes-256-gcm", knownKey, knownNonce);
-    return { take: (part) => void cipher.setAAD(part), end: () => tagOf(cipher).subarray(0, checksumBytes) };
+    const { take, end } = openGmac(knownKey, knownNonce);
+    return { take, end: () => end().subarray(0, checksumBytes) };
   }
   let checksum = 0;
   return {
@@ -81,33 +77,28 @@ function openChecksum(length: number): Checksum {
   };
 }
 
-function tagOf(cipher: CipherGCM): Buffer {
-  cipher.final();
-  return cipher.getAuthTag();
-}
-
 export function createKeyedSeal(key: Uint8Array): RecordSeal {
   const nonce = Buffer.alloc(12);
   let count = 0n;
-  const next = (): CipherGCM => {
+  const next = (): Tagger => {
     count += 1n;
     nonce.writeBigUInt64BE(count, 4);
-    return createCipheriv("aes-256-gcm", key, nonce);
+    return openGmac(key, nonce);
   };
   return {
     tagBytes: 16,
     tag(parts) {
-      const cipher = next();
-      for (const part of parts) cipher.setAAD(part);
-      return tagOf(cipher);
+      const gmac = next();
+      for (const part of parts) gmac.take(part);
+      return gmac.end();
     },
     open(given) {
       const tag = Uint8Array.from(given);
-      const cipher = next();
+      const gmac = next();
       return {
-        take: (part) => void cipher.setAAD(part),
+        take: gmac.take,
         end() {
-          if (timingSafeEqual(tagOf(cipher), tag)) return;
+          if (timingSafeEqual(gmac.end(), tag)) return;
           throw new LinkError("malformed", "invalid authentication tag of a record");
         },
       };

@@ -5,7 +5,7 @@ import type { NodeId } from "../core/entry.ts";
 import type { Addresses } from "../history/history.ts";
 import type { HistoryKeeper } from "../history/history-keeper.ts";
 import type { IdentityStore } from "../history/identity-store.ts";
-import { prepareChange, strictChange } from "./change-members.ts";
+import { prepareChange, problemsOfMembers, strictChange } from "./change-members.ts";
 import type { MachineRunner } from "./machine-runner.ts";
 import type { Replica } from "./replica.ts";
 import { type CallContext, waitForAnswer } from "./wait-for-answer.ts";
@@ -55,14 +55,12 @@ export class ReplicaControls {
     return this.#parts.keeper.gate.admitted;
   }
 
-  explainWait(): string | undefined {
-    return this.#parts.context.explain();
-  }
-
   /** Logs a change of members and addresses, if the members are still `from`. Does not wait for its commit. */
   changeMembers(change: { from: Members; members: Members; addresses: Addresses }, timeoutMs: number): Promise<void> {
     const { keeper, context, runner } = this.#parts;
     const { from, members } = change;
+    const problems = problemsOfMembers(members, Number.MAX_SAFE_INTEGER);
+    if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
     this.#checkLeads();
     if (runner.history.current === undefined)
       throw new ConsensusError(

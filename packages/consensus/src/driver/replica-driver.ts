@@ -143,7 +143,7 @@ export class ReplicaDriver implements Replica {
     const failed = (thrown: unknown): void => this.#stop(ConsensusError.from(thrown, "storage-failed"));
     const persisted = (token: number): void => this.#step({ kind: "persisted", token });
     const keeper = new HistoryKeeper({
-      ...{ id, transport, identity, failed, applied: runner.history },
+      ...{ id, transport, identity, failed, applied: runner.history, hadVote: recovered.epochs.voting },
       ...{ listed: settings.members, addresses: options.addresses?.listed ?? {} },
       core: () => this.#core,
       isSlow: () => this.#progress.isMachineSlow,

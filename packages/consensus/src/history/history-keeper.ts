@@ -13,6 +13,8 @@ import { RecordWriter, type RecordWriterParts } from "./record-writer.ts";
 
 export interface KeeperParts extends Omit<RecordWriterParts, "listings"> {
   readonly id: NodeId;
+  /** True if the directory had a vote at the start. */
+  readonly hadVote: boolean;
   /** The members and addresses in the options. */
   readonly listed: Members;
   readonly addresses: Addresses;
@@ -134,7 +136,8 @@ export class HistoryKeeper {
     }
     // A member that waits to be added must list itself.
     const { voters, observers } = this.#joinedWith ?? configuration;
-    const isJoining = ![...voters, ...observers].includes(this.#parts.id) && (isInStep || !core().status().voting);
+    const { id: ownId, hadVote } = this.#parts;
+    const isJoining = !hadVote && !voters.includes(ownId);
     if (isJoining || areSameMembers(listed, configuration) || areSameMembers(listed, { voters, observers })) return;
     this.#isListChecked = true;
     const effect = isReconfigured
@@ -155,10 +158,10 @@ export class HistoryKeeper {
 
   #greet(): Greeting {
     const { identity, core, listed, addresses, isSlow } = this.#parts;
-    const { history, tokens, isUpgrade } = identity.current;
+    const { history, tokens, isUpgrade, isOrphan = false } = identity.current;
     const { logged, voting } = core().status();
     // A voter that has met all others belongs to their history, even before it has any entry.
-    const isBlank = logged === 0n && (!voting || tokens.length < this.initialMembers.voters.length);
+    const isBlank = isOrphan || (logged === 0n && (!voting || tokens.length < this.initialMembers.voters.length));
     return { history, tokens, isUpgrade, isBlank, listed, addresses, isSlow: isSlow() };
   }
 }

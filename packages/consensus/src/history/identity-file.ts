@@ -22,6 +22,8 @@ export interface Identity {
   readonly isUpgrade: boolean;
   /** True if such a release has marked the directory as that of a server which never finished joining an ensemble. */
   readonly wasStandalone?: boolean;
+  /** True if damage has destroyed all evidence of the history. The directory then joins that of its next leader. */
+  readonly isOrphan?: boolean;
 }
 
 /** The file has a CRC-32 as eight hexadecimal digits, and then JSON. */
@@ -43,8 +45,7 @@ export function writeIdentity(disk: Disk, identity: Identity): Promise<void> {
 }
 
 /** undefined if the file is missing or damaged. */
-async function readFile(disk: Disk): Promise<Identity | undefined> {
-  const bytes = await disk.read(fileName);
+function decode(bytes: Uint8Array | undefined): Identity | undefined {
   if (bytes === undefined || bytes.length <= checksumBytes) return undefined;
   const json = bytes.subarray(checksumBytes);
   if (new TextDecoder().decode(bytes.subarray(0, checksumBytes)) !== checksumOf(json)) return undefined;
@@ -64,15 +65,16 @@ export async function readIdentity(disk: Disk, id: NodeId, { log, epochs }: Reco
   const entries = entriesOf(log);
   const isEmpty = entries.length === 0 && log.snapshot.position === 0n;
   const isUnused = isEmpty && epochs.accepted === 0;
-  const stored = await readFile(disk);
+  const bytes = await disk.read(fileName);
+  const stored = decode(bytes);
   // The file may have outlived a log that was deleted.
   if (isUnused && (!epochs.voting || stored?.history !== undefined)) return { tokens: [], isUpgrade: false };
-  const wasStandalone = stored === undefined && !isUnused && (await disk.read(standaloneMark)) !== undefined;
-  let identity: Identity = stored ?? { tokens: [], isUpgrade: !isUnused };
+  const wasStandalone = bytes === undefined && !isUnused && (await disk.read(standaloneMark)) !== undefined;
+  let identity: Identity = stored ?? { tokens: [], isUpgrade: !isUnused, isOrphan: bytes !== undefined };
   if (wasStandalone) identity = { ...identity, wasStandalone, members: { voters: [id], observers: [] } };
   for (const entry of entries) {
     const record = recordOf(entry);
-    if (record?.kind === "start" && stored === undefined) identity = { ...identity, tokens: record.founders };
+    if (record?.kind === "start" && stored === undefined) identity = { ...identity, tokens: record.founders, isOrphan: false };
     if (record?.kind !== "recovery") continue;
     const recovered = { ...beginHistory(record.id, entry.zxid), addresses: identity.history?.addresses ?? {} };
     identity = { ...identity, history: longerOf(identity.history, recovered) };

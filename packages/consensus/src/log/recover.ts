@@ -52,7 +52,7 @@ export function segmentName(number: number): string {
   return `log-${number.toString().padStart(10, "0")}`;
 }
 
-function parseSegmentName(name: string): number | undefined {
+export function parseSegmentName(name: string): number | undefined {
   const match = /^log-(\d{10})$/.exec(name);
   return match?.[1] === undefined ? undefined : Number(match[1]);
 }

@@ -4,82 +4,32 @@ import {
   keepDialing,
   LinkError,
   listenForLinks,
+  type Identity,
   type Link,
   type LinkOptions,
   type LinkServer,
 } from "@tutti/link";
-import { checkOptions, isLoopback, type OptionNames, runGuarded, showValue, withValidCallback } from "@tutti/stdx";
+import { checkOptions, runGuarded, withValidCallback } from "@tutti/stdx";
 import type { LinkId } from "../core/effects.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Transport, TransportListener, TransportPort } from "../ports/transport.ts";
-import { decodeMessage, oldestVersionFor, oldestWireVersion, wireVersion } from "../wire/replica-codec.ts";
+import { decodeMessage, oldestVersionFor, wireVersion } from "../wire/replica-codec.ts";
 import { FragmentJoiner } from "./fragments.ts";
 import { LinkOutbox } from "./link-outbox.ts";
 import { streamOver } from "./link-stream.ts";
-
-/** Address on which a member listens for links from the others. */
-export interface MemberAddress {
-  /** Host name or IP address. */
-  readonly host: string;
-  /** TCP port. */
-  readonly port: number;
-}
-
-/** PEM texts: certificate and key of this member, and the authorities that signed the certificates of the others. */
-export interface TransportTls {
-  /** The own certificate, as PEM. */
-  readonly cert: string | Uint8Array;
-  /** The private key of `cert`, as PEM. */
-  readonly key: string | Uint8Array;
-  /** The authority that signs the certificates of the peers, as PEM. */
-  readonly ca: string | Uint8Array;
-}
-
-/** A refused or broken link, for logs and metrics. The transport keeps trying. */
-export interface LinkProblem {
-  /** The member, if it is known. */
-  readonly peer: NodeId | undefined;
-  /** `wrong-secret`, `wrong-cluster`, `connect-failed`, `silent`, `overflow` … */
-  readonly code: string;
-  /** Describes the problem, for logs. */
-  readonly message: string;
-}
-
-/** Options of {@link createTcpTransport}. */
-export interface TcpTransportOptions {
-  /** Number of this member. */
-  readonly id: NodeId;
-  /** Address to listen on. Port 0 selects a free port. Any address but loopback needs a secret or TLS. */
-  readonly listen: MemberAddress;
-  /** Returns the address of another member. Called again before every attempt to connect. */
-  readonly addressOf: (member: NodeId) => MemberAddress | undefined;
-  /**
-   * Name of the ensemble. Members and data directories of other ensembles are refused. Default: no name, which matches
-   * every member.
-   */
-  readonly cluster?: string;
-  /** Shared secret of all members. At least 16 bytes. */
-  readonly secret?: Uint8Array;
-  /** Certificates for mutual TLS between the members. Default: no encryption. */
-  readonly tls?: TransportTls;
-  /** Allows listening beyond loopback without secret and TLS. Default false. */
-  readonly isNetworkTrusted?: boolean;
-  /**
-   * Maximum bytes that wait for one member, besides a snapshot and log that it is catching up on. Above it the link is
-   * closed, and the member synchronizes again. Default 64 MiB.
-   */
-  readonly unsentBytesMax?: number;
-  /** Maximum size of a message, which may be a chunk of a snapshot. Default 256 MiB. */
-  readonly messageBytesMax?: number;
-  /** Time without traffic after which a link counts as dead. Default 4 000. Raise it with `silenceTicks`. */
-  readonly silenceMs?: number;
-  /** Called when a link has a problem, for logs. */
-  readonly onProblem?: (problem: LinkProblem) => void;
-  /** Receives the streams that other members open with `openChannel`. Default: they are refused. */
-  readonly onChannel?: (peer: NodeId, stream: Duplex) => void;
-}
+import {
+  checkValues,
+  linkOptionsOf,
+  type LinkProblem,
+  linkTlsOf,
+  type MemberAddress,
+  operatorNode,
+  optionNames,
+  type TcpTransportOptions,
+  type TransportTls,
+} from "./tcp-options.ts";
 
 /** Links over TCP or TLS, one for each pair of members. Normally the member with the larger number connects. */
 export interface TcpTransport extends Transport, AsyncDisposable {
@@ -90,14 +40,14 @@ export interface TcpTransport extends Transport, AsyncDisposable {
    * undefined: the member accepts no channels. Rejects if it cannot be reached.
    */
   openChannel(peer: NodeId, signal?: AbortSignal): Promise<Duplex | undefined>;
+  /** Uses other certificates for new links. Throws `invalid-options` and keeps the old ones if they are not usable. */
+  reloadTls(tls: TransportTls): void;
   /** Closes all links. The replica that uses the transport also does this when it is closed. */
   close(): Promise<void>;
 }
 
-const protocolName = "tutti-zab";
 /** Follows the id of a member that opens a channel. Earlier releases refuse such an id. */
 const channelSuffix = "/channel";
-const secretBytesMin = 16;
 /** Maximum links to members that this one does not know. They joined while it was away, or it has left the ensemble. */
 const guestsMax = 64;
 /** Time that the member with the smaller number waits before it connects itself. */
@@ -139,6 +89,7 @@ export async function openTcpTransport(options: TcpTransportOptions, version: nu
     address: hub.address,
     attach: (id, peers, listener) => hub.attach(id, peers, listener),
     openChannel: (peer, signal) => hub.openChannel(peer, signal),
+    reloadTls: (tls) => hub.reloadTls(tls),
     close,
     [Symbol.asyncDispose]: close,
   };
@@ -158,33 +109,6 @@ export function createHubTransport(
   return { transport: hub, listening: hub.listen() };
 }
 
-const optionNames: OptionNames<TcpTransportOptions> = {
-  id: true,
-  listen: true,
-  addressOf: true,
-  cluster: true,
-  secret: true,
-  tls: true,
-  isNetworkTrusted: true,
-  silenceMs: true,
-  messageBytesMax: true,
-  unsentBytesMax: true,
-  onProblem: true,
-  onChannel: true,
-};
-
-function checkValues({ id, listen, secret, tls, isNetworkTrusted = false }: TcpTransportOptions): void {
-  const problems: string[] = [];
-  if (!Number.isSafeInteger(id) || id < 1) problems.push(`id must be a positive integer, got ${showValue(id)}`);
-  if (secret !== undefined && secret.length < secretBytesMin) {
-    problems.push(`secret must be at least ${secretBytesMin} bytes, got ${secret.length}`);
-  }
-  if (secret === undefined && tls === undefined && !isNetworkTrusted && !isLoopback(listen.host)) {
-    problems.push(`listening on the non-loopback address ${listen.host} requires secret, tls or isNetworkTrusted`);
-  }
-  if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
-}
-
 interface OpenLink {
   readonly link: Link;
   readonly id: LinkId;
@@ -195,13 +119,14 @@ interface OpenLink {
 
 class LinkHub implements Transport, TransportPort {
   readonly #options: TcpTransportOptions;
+  /** Changed in place, because each attempt to connect reads it again. */
   readonly #linkOptions: LinkOptions;
   readonly #unsentBytesMax: number;
   readonly #messageBytesMax: number;
   readonly #links: Map<NodeId, OpenLink> = new Map<NodeId, OpenLink>();
   /** Controllers that stop connecting, by member. */
   readonly #dialing: Map<NodeId, AbortController> = new Map<NodeId, AbortController>();
-  readonly #channels: Set<Duplex> = new Set<Duplex>();
+  readonly #channels: Set<Duplex | Link> = new Set<Duplex | Link>();
   #server: LinkServer | undefined;
   #peers: ReadonlySet<NodeId> = new Set();
   #listener: TransportListener | undefined;
@@ -209,17 +134,27 @@ class LinkHub implements Transport, TransportPort {
 
   constructor(options: TcpTransportOptions, link: Partial<LinkOptions> = {}, version: number = wireVersion) {
     this.#options = options;
-    const { id, cluster = "", secret, tls, silenceMs } = options;
     this.#unsentBytesMax = options.unsentBytesMax ?? 64 * 1024 * 1024;
     this.#messageBytesMax = options.messageBytesMax ?? 256 * 1024 * 1024;
-    this.#linkOptions = {
-      identity: { protocol: protocolName, version, oldestVersion: oldestWireVersion, cluster, node: String(id) },
-      secret,
-      tls: tls === undefined ? undefined : { cert: pem(tls.cert), key: pem(tls.key), ca: pem(tls.ca) },
-      unsentBytesMax: Number.MAX_SAFE_INTEGER,
-      ...(silenceMs === undefined ? {} : { silenceMs }),
-      ...link,
-    };
+    this.#linkOptions = { ...linkOptionsOf(options, String(options.id), version), ...link };
+  }
+
+  reloadTls(given: TransportTls): void {
+    if (this.#options.tls === undefined)
+      throw new ConsensusError("invalid-options", "the links were opened without tls");
+    try {
+      const tls = linkTlsOf({ ...this.#options.tls, ...given });
+      this.#server?.reloadTls?.(tls);
+      Object.assign(this.#linkOptions, { tls });
+    } catch (cause) {
+      throw new ConsensusError("invalid-options", `invalid tls certificate or key: ${(cause as Error).message}`, {
+        cause,
+      });
+    }
+  }
+
+  setHistory(history: string): void {
+    Object.assign(this.#linkOptions.identity, { about: { history } });
   }
 
   get address(): MemberAddress {
@@ -229,17 +164,20 @@ class LinkHub implements Transport, TransportPort {
   async listen(): Promise<void> {
     this.#server = await listenForLinks(this.#options.listen, {
       ...this.#linkOptions,
-      admit: ({ node }) => {
+      admit: (identity) => {
+        const { node } = identity;
         const peer = Number(node);
         if (this.#listener === undefined) return "not ready yet";
+        if (node === operatorNode && this.#options.onOperator !== undefined) return undefined;
         if (node.endsWith(channelSuffix))
           return this.#options.onChannel === undefined ? "channels are not accepted" : undefined;
         if (!Number.isSafeInteger(peer) || peer < 1 || peer === this.#options.id)
           return `${node} is not a valid peer id`;
-        return this.#refusalOf(peer);
+        return this.#intrusionOf(identity) ?? this.#refusalOf(peer);
       },
       onLink: (link) => {
         const { node } = link.peer;
+        if (node === operatorNode) return this.#serveOperator(link);
         if (!node.endsWith(channelSuffix)) return void this.#add(Number(node), link);
         runGuarded(() => this.#options.onChannel?.(Number.parseInt(node, 10), this.#channelOver(link)));
       },
@@ -247,16 +185,48 @@ class LinkHub implements Transport, TransportPort {
     });
   }
 
+  #serveOperator(link: Link): void {
+    if (this.#listener === undefined) return link.destroy();
+    this.#channels.add(link);
+    link.listen({
+      frame: (request) =>
+        void this.#options
+          .onOperator?.(request)
+          .then((response) => link.send(response))
+          .catch(() => link.destroy()),
+      down: () => void this.#channels.delete(link),
+    });
+  }
+
   async openChannel(peer: NodeId, signal: AbortSignal | undefined): Promise<Duplex | undefined> {
     const address = this.#options.addressOf(peer);
     if (address === undefined) throw new ConsensusError("invalid-options", `member ${peer} has no address`);
     const identity = { ...this.#linkOptions.identity, node: `${this.#options.id}${channelSuffix}` };
+    const open = async (at: MemberAddress): Promise<Duplex> => {
+      const link = await dial(at, { ...this.#linkOptions, identity }, signal);
+      if (link.peer.node === String(peer) && !this.#isForeign(link.peer)) return this.#channelOver(link);
+      link.destroy();
+      throw new LinkError("wrong-cluster", `${at.host}:${at.port} is not member ${peer} of this history`);
+    };
+    const fallback = this.#options.fallbackAddressOf?.(peer);
     try {
-      return this.#channelOver(await dial(address, { ...this.#linkOptions, identity }, signal));
+      return await (fallback === undefined ? open(address) : open(fallback).catch(() => open(address)));
     } catch (thrown) {
       if (thrown instanceof LinkError && thrown.code === "refused") return undefined;
       throw thrown;
     }
+  }
+
+  #isForeign({ about }: Identity): boolean {
+    const [own, other] = [this.#linkOptions.identity.about?.["history"], about?.["history"]];
+    return own !== undefined && other !== undefined && own !== other;
+  }
+
+  /** Returns why a server with another history must not replace the link of the member with its id; undefined if it may. */
+  #intrusionOf(peer: Identity): string | undefined {
+    if (!this.#isForeign(peer) || !this.#links.has(Number(peer.node))) return undefined;
+    const histories = `${this.#linkOptions.identity.about?.["history"]}, not ${peer.about?.["history"]}`;
+    return `another member ${peer.node} is connected, and the history is ${histories}; stop the server with the wrong data`;
   }
 
   #channelOver(link: Link): Duplex {
@@ -351,8 +321,15 @@ class LinkHub implements Transport, TransportPort {
     const dialing = new AbortController();
     const { signal } = dialing;
     this.#dialing.set(peer, dialing);
-    const { addressOf } = this.#options;
-    const address = (): MemberAddress => addressOf(peer) ?? { host: "127.0.0.1", port: 0 };
+    const { addressOf, fallbackAddressOf } = this.#options;
+    let attempts = 0;
+    const address = (): MemberAddress => {
+      attempts += 1;
+      return (
+        (attempts % 2 === 0 ? fallbackAddressOf?.(peer) : undefined) ??
+        addressOf(peer) ?? { host: "127.0.0.1", port: 0 }
+      );
+    };
     const isLarger = peer > this.#options.id;
     await keepDialing(
       address,
@@ -372,7 +349,7 @@ class LinkHub implements Transport, TransportPort {
    */
   async #add(peer: NodeId, link: Link): Promise<void> {
     const listener = this.#listener;
-    if (listener === undefined || Number(link.peer.node) !== peer) {
+    if (listener === undefined || Number(link.peer.node) !== peer || this.#intrusionOf(link.peer) !== undefined) {
       link.destroy();
       return;
     }
@@ -408,8 +385,4 @@ class LinkHub implements Transport, TransportPort {
   #report(problem: LinkProblem): void {
     if (this.#listener !== undefined) runGuarded(() => this.#options.onProblem?.(problem));
   }
-}
-
-function pem(value: string | Uint8Array): Buffer | string {
-  return typeof value === "string" ? value : Buffer.from(value);
 }

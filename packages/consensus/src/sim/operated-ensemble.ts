@@ -189,7 +189,7 @@ export class OperatedEnsemble {
     const place = server.isStandalone
       ? { members: [id], bootstrap: true, transport: createMemoryNetwork().transport }
       : { members: server.list, transport: process.transport };
-    const limits = { tickMs: 5, segmentBytes: 4096, snapshotEntries: this.#snapshotEntries };
+    const limits = { tickMs: 5, segmentBytes: 2048, snapshotEntries: this.#snapshotEntries };
     server.running = undefined;
     const replica = await openReplica(plant({ id, storage, clock, machine, protocol, ...place, ...limits }));
     if (!process.isAlive) return;

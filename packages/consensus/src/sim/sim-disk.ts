@@ -120,9 +120,14 @@ class Content {
     const { length } = this;
     const writtenFrom = this.#writtenFrom;
     this.#writtenFrom = Number.POSITIVE_INFINITY;
-    const sectors = [...this.#dirty].map((sector): Sector => {
+    const dirty = [...this.#dirty];
+    // One copy for all sectors, because allocations take much of the time of a simulation.
+    const from = dirty.reduce((least, sector) => Math.min(least, sector * sectorBytes), length);
+    const to = dirty.reduce((most, sector) => Math.max(most, (sector + 1) * sectorBytes), 0);
+    const copy = this.current.slice(from, Math.min(to, length));
+    const sectors = dirty.map((sector): Sector => {
       const start = sector * sectorBytes;
-      return { sector, start, bytes: this.current.slice(start, Math.min(start + sectorBytes, length)) };
+      return { sector, start, bytes: copy.subarray(start - from, start - from + sectorBytes) };
     });
     for (const sector of this.#dirty) this.#syncing.add(sector);
     for (const sector of sectors) this.#inSync.add(sector);
@@ -224,6 +229,7 @@ export function createSimDisk(options: SimDiskOptions = {}): SimDisk {
   const { during = () => undefined } = options;
   let names = new Map<string, Content>();
   let durableNames = new Map<string, Content>();
+  let lastSynced = 0;
   let operationCount = 0;
   let crashAt = Number.POSITIVE_INFINITY;
   let life = 0;
@@ -336,9 +342,10 @@ export function createSimDisk(options: SimDiskOptions = {}): SimDisk {
     },
     syncDirectory: async () => {
       begin();
-      const synced = new Map(names);
+      const [synced, number] = [new Map(names), operationCount];
       await during("syncDirectory", "");
-      durableNames = synced;
+      // A sync that began earlier and ends later undoes nothing.
+      if (number > lastSynced) [durableNames, lastSynced] = [synced, number];
     },
   };
 }

@@ -243,10 +243,14 @@ export class SimHost {
       attach: (id, wanted, listener) => {
         let wants: ReadonlySet<NodeId> = new Set(wanted);
         const links = new Map<NodeId, LinkId>();
-        const peer = peerOf({ turns, listener, links, wants: (other) => wants.has(other) });
+        const greetings = { isExpected: false };
+        const peer = peerOf({ turns, listener, links, greetings, wants: (other) => wants.has(other) });
         if (turns.isAlive) peers.set(id, peer);
         return {
-          send: (to, link, message) => network.send(id, to, link, encodeMessage(message)),
+          send: (to, link, message) => {
+greetings.isExpected ||= message.kind === "greeting";
+network.send(id, to, link, encodeMessage(message));
+},
           setPeers: (others) => {
             wants = new Set(others);
             if (turns.isAlive) for (const other of links.keys()) if (!wants.has(other)) network.breakLink(id, other);
@@ -263,6 +267,8 @@ export class SimHost {
 }
 
 interface PeerOptions {
+  /** `isExpected`: true if the process runs a replica, whose links begin with a greeting. */
+  readonly greetings: { readonly isExpected: boolean };
   readonly turns: ProcessTurns;
   readonly listener: TransportListener;
   readonly links: Map<NodeId, LinkId>;
@@ -270,7 +276,8 @@ interface PeerOptions {
 }
 
 /** Creates the view that a process has of its links: one per peer. The old link ends before a new one starts. */
-function peerOf({ turns, listener, links, wants }: PeerOptions): NetworkPeer<Uint8Array> {
+function peerOf({ turns, listener, links, wants, greetings }: PeerOptions): NetworkPeer<Uint8Array> {
+  const greeted = new Map<NodeId, LinkId>();
   const down = (peer: NodeId): void => {
     const link = links.get(peer);
     if (link === undefined) return;
@@ -296,7 +303,11 @@ function peerOf({ turns, listener, links, wants }: PeerOptions): NetworkPeer<Uin
     },
     receive: (peer, link, bytes) => {
       turns.turn("input", () => {
-        if (links.get(peer) === link) listener.message(peer, link, decodeMessage(bytes));
+        if (links.get(peer) !== link) return;
+        const message = decodeMessage(bytes);
+        if (message.kind === "greeting") greeted.set(peer, link);
+        // This network reorders messages that need no order, but no transport delivers one before the first of its link.
+        if (greeted.get(peer) === link || !greetings.isExpected) listener.message(peer, link, message);
       });
     },
   };

@@ -1,8 +1,11 @@
 #!/usr/bin/env node
 import { once } from "node:events";
 import { parseArgs } from "node:util";
+import { runEnsembleCommand } from "@tutti/consensus";
 import { runProgram, shutdownSignal } from "@tutti/stdx/server";
-import { runBackup, runImport } from "./data-commands.ts";
+import { ensembleProgram } from "./ensemble-program.ts";
+import { runBackup } from "./run-backup.ts";
+import { runImport } from "./run-import.ts";
 import { exitCodes } from "./exit-codes.ts";
 import { createLineLogger } from "./line-logger.ts";
 import { runTreeCommand, treeCommands } from "./run-tree-command.ts";
@@ -16,8 +19,15 @@ function help(): string {
   serve --config FILE     runs a server
   import SOURCE           imports the data of Apache ZooKeeper, or a backup
   backup DIRECTORY        writes a backup of a running server
+  status                  shows the health of all servers of an ensemble
+  members [add|remove]    lists or changes the members
+  move-leader [N]         passes the leadership on
+  compare                 compares the data of all servers
+  inspect [DIRECTORY]     verifies a data directory or a backup
+  recover                 continues with one server after a quorum is lost
+
 ${lines.join("")}
-Except for these three, all commands work with any ZooKeeper server: --server host:port,host:port/chroot.
+The commands of the second group work with any ZooKeeper server: --server host:port,host:port/chroot.
 For the options of a command, use COMMAND --help. tutti-coord --version prints the version.
 Exit status: 0 success, 1 the server returned an error, 2 wrong command line, 3 no server responded.
 `;
@@ -66,6 +76,12 @@ function run(command: string | undefined, rest: readonly string[]): Promise<numb
   if (command === "serve") return runServe(rest);
   if (command === "import") return runImport(rest, print);
   if (command === "backup") return runBackup(rest, print);
+  if (command !== undefined && /^(status|members|move-leader|compare|inspect|recover)$/.test(command)) {
+    const running = runEnsembleCommand(ensembleProgram, [command, ...rest], (line) =>
+      process.stdout.write(`${line}\n`),
+    );
+    return running.then((isOk) => (isOk ? exitCodes.ok : exitCodes.failed));
+  }
   return command !== undefined && treeCommands.has(command) ? runTreeCommand(command, rest, processIo()) : undefined;
 }
 

@@ -1,5 +1,6 @@
 import { access, readFile } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
+import type { EnsembleTarget, TransportTls } from "@tutti/consensus";
 import { readTextSecret } from "@tutti/stdx/server";
 import { parseJaasUsers } from "./jaas.ts";
 import { CoordError } from "../coord-error.ts";
@@ -25,11 +26,11 @@ interface ConfiguredBase {
   readonly zooDataDir: string;
   /** ZooKeeper's `dataLogDir`; undefined: the same as `dataDir`. */
   readonly dataLogDir: string | undefined;
-  /** The certificate files; undefined: no TLS. */
-  readonly certificates: CertificateFiles | undefined;
+  /** The certificate files of each port; undefined: it has no TLS. */
+  readonly certificates: Readonly<Record<"clients" | "admin" | "links", CertificateFiles | undefined>>;
 }
 
-export interface CertificateFiles {
+interface CertificateFiles {
   readonly paths: readonly string[];
   read(): Promise<ServerCertificates>;
 }
@@ -42,11 +43,11 @@ async function read(path: string, what: string): Promise<string> {
   }
 }
 
-function readSecret(path: string): Uint8Array {
+function readSecret(path: string, key: string): Uint8Array {
   try {
     return readTextSecret(path);
   } catch (cause) {
-    throw new CoordError("invalid-options", `tutti.secretFile ${path} is not readable`, { cause });
+    throw new CoordError("invalid-options", `${key} ${path} is not readable`, { cause });
   }
 }
 
@@ -71,11 +72,10 @@ function propertiesOf(environment: NodeJS.ProcessEnv): Record<string, string> {
   return properties;
 }
 
-/**
- * Reads a `zoo.cfg` and the files that it refers to: the dynamic configuration, the secret, the certificates, and
- * `myid` in the data directory. `ZK_JAAS_CONFIG` names a file with SASL users.
- */
-export async function readConfig(path: string, environment: NodeJS.ProcessEnv): Promise<Configured> {
+async function readZooCfg(
+  path: string,
+  environment: NodeJS.ProcessEnv,
+): Promise<{ config: ZooCfg; resolvePath: (file: string) => string }> {
   const properties = propertiesOf(environment);
   const text = await read(path, "the configuration");
   const first = parseZooCfg(text, properties);
@@ -85,17 +85,56 @@ export async function readConfig(path: string, environment: NodeJS.ProcessEnv): 
     dynamicFile === undefined
       ? first
       : parseZooCfg(`${text}\n${await read(resolvePath(dynamicFile), "dynamicConfigFile")}`, properties);
+  return { config, resolvePath };
+}
+
+/** Reads what the commands for ensembles need. They also run on a machine without `dataDir`. */
+export async function readEnsembleTarget(path: string, environment: NodeJS.ProcessEnv): Promise<EnsembleTarget> {
+  const { config, resolvePath } = await readZooCfg(path, environment);
+  const { secret, linkTls } = await linkSecurityOf(config, resolvePath);
+  const { servers, options, dataLogDir } = config;
+  const id = await readFile(join(options.dataDir, "myid"), "utf8").then(Number, () => undefined);
+  return { servers, secret, id, tls: linkTls, directory: await locateConfiguredData(options.dataDir, dataLogDir) };
+}
+
+async function linkSecurityOf(
+  { secretFile, acceptedSecretFile, linkSecure }: ZooCfg,
+  resolvePath: (file: string) => string,
+): Promise<Pick<MemberOptions, "secret" | "acceptedSecret" | "linkTls">> {
+  const secretIn = (file: string | undefined, key: string): Uint8Array | undefined =>
+    file === undefined ? undefined : readSecret(resolvePath(file), key);
+  const files = linkSecure && ((await certificateFiles(linkSecure, resolvePath).read()) as TransportTls);
+  return {
+    secret: secretIn(secretFile, "tutti.secretFile"),
+    acceptedSecret: secretIn(acceptedSecretFile, "tutti.acceptedSecretFile"),
+    linkTls: files && linkSecure && { ...files, ...linkSecure.policy, checksHost: linkSecure.checksHost },
+  };
+}
+
+/**
+ * Reads a `zoo.cfg` and the files that it refers to: the dynamic configuration, the secret, the certificates, and
+ * `myid` in the data directory. `ZK_JAAS_CONFIG` names a file with SASL users.
+ */
+export async function readConfig(path: string, environment: NodeJS.ProcessEnv): Promise<Configured> {
+  const { config, resolvePath } = await readZooCfg(path, environment);
   const { dataLogDir } = config;
   const dataDir = await locateConfiguredData(config.options.dataDir, dataLogDir);
   const { ignored, unused, secure } = config;
   const saslUsers = await saslUsersOf(environment["ZK_JAAS_CONFIG"]);
-  const certificates = secure === undefined ? undefined : certificateFiles(secure, resolvePath);
+  const isOfEnsemble = await isMember(config);
+  const filesOf = (part: TlsFiles | undefined): CertificateFiles | undefined =>
+    part && certificateFiles(part, resolvePath);
+  const certificates = {
+    clients: filesOf(secure),
+    admin: config.options.admin && filesOf(config.adminSecure),
+    links: isOfEnsemble ? filesOf(config.linkSecure) : undefined,
+  };
   const tls = {
-    ...(secure !== undefined && { tls: { ...portOf(secure), ...(await certificates?.read()) } }),
+    ...(secure !== undefined && { tls: { ...portOf(secure), ...(await certificates.clients?.read()) } }),
     ...(await adminTlsOf(config, resolvePath)),
   };
   const base = { ignored, unused, certificates, dataLogDir, zooDataDir: config.options.dataDir };
-  if (await isMember(config)) {
+  if (isOfEnsemble) {
     const options = { ...(await memberOptionsOf(config, dataDir, resolvePath)), saslUsers, ...tls };
     return { ...base, kind: "member", options, servers: config.servers };
   }
@@ -175,13 +214,12 @@ async function memberOptionsOf(
   dataDir: string,
   resolvePath: (file: string) => string,
 ): Promise<MemberOptions> {
-  const { servers, secretFile, options, listensOnAll } = config;
+  const { servers, options, listensOnAll } = config;
   const text = (await read(join(options.dataDir, "myid"), "the server id file")).trim();
   const id = Number(text);
   const own = servers.get(id);
   if (own === undefined)
     throw new CoordError("invalid-options", `myid is "${text}", but the configuration has no server.${text}`);
-  const secret = secretFile === undefined ? undefined : readSecret(resolvePath(secretFile));
   return {
     ...options,
     ...(own.clientPort === undefined ? {} : { port: own.clientPort }),
@@ -192,6 +230,6 @@ async function memberOptionsOf(
     // ZooKeeper does not authenticate its links either. `serve` prints a warning.
     isNetworkTrusted: true,
     ...(listensOnAll && { listenHost: "0.0.0.0" }),
-    ...(secret === undefined ? {} : { secret }),
+    ...(await linkSecurityOf(config, resolvePath)),
   };
 }

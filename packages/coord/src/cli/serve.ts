@@ -1,4 +1,3 @@
-import { unwatchFile, watchFile } from "node:fs";
 import { formatAddress } from "@tutti/stdx";
 import type { AuditEntry } from "../ports/server-event.ts";
 import type { Logger } from "../ports/logger.ts";
@@ -8,9 +7,9 @@ import { hexOf } from "../server/server-context.ts";
 import { startMember } from "../server/start-member.ts";
 import type { CoordServer } from "../server/start-node.ts";
 import { startServer } from "../server/start-server.ts";
-import { boundYoungGeneration, shutdownSignal } from "@tutti/stdx/server";
+import { boundYoungGeneration, followCertificates, shutdownSignal } from "@tutti/stdx/server";
 import { exitCodes } from "./exit-codes.ts";
-import { type CertificateFiles, type Configured, readConfig } from "./read-config.ts";
+import { type Configured, readConfig } from "./read-config.ts";
 
 export const serveHelp = `usage: tutti-coord serve --config zoo.cfg [--log-level LEVEL] [--log-format FORMAT]
 
@@ -25,7 +24,7 @@ function start(configured: Configured, logger: Logger): Promise<CoordServer> {
   if (configured.ignored.length > 0) logger.warn(`ignored settings: ${configured.ignored.join(", ")}`);
   if (configured.unused.length > 0) logger.warn(`settings without effect: ${configured.unused.join("; ")}`);
   if (configured.kind === "alone") return startServer({ ...configured.options, logger });
-  if (configured.options.secret === undefined && configured.servers.size > 1) {
+  if ((configured.options.secret ?? configured.options.linkTls) === undefined && configured.servers.size > 1) {
     logger.warn("links between servers are not authenticated: set tutti.secretFile, or block access to their ports");
   }
   const onLinkProblem = ({
@@ -44,26 +43,6 @@ function start(configured: Configured, logger: Logger): Promise<CoordServer> {
   return startMember({ ...configured.options, logger, onLinkProblem });
 }
 
-/** Poll the files, because an exchanged mounted secret causes no file system event. */
-const certificatesPollMs = 1000;
-
-/** Reloads certificates when their files change. If they are not usable, it prints the error and keeps the old ones. */
-function followCertificates(server: CoordServer, files: CertificateFiles, logger: Logger): () => void {
-  const onChange = (): void => {
-    files
-      .read()
-      .then((certificates) => {
-        server.reloadTls(certificates);
-        logger.info("certificates reloaded");
-      })
-      .catch((thrown: unknown) => logger.error(thrown instanceof Error ? thrown.message : String(thrown)));
-  };
-  for (const path of files.paths) watchFile(path, { interval: certificatesPollMs, persistent: false }, onChange);
-  return () => {
-    for (const path of files.paths) unwatchFile(path, onChange);
-  };
-}
-
 /** Formats an entry like ZooKeeper's audit log. */
 function auditLine({ sessionId, user, address, operation, path, nodeType, result }: AuditEntry): string {
   const type = nodeType === undefined ? "" : `\tznode_type=${nodeType}`;
@@ -77,8 +56,10 @@ export async function serve(config: string, logger: Logger): Promise<number> {
   const configured = await readConfig(config, process.env);
   await warnAboutApacheData(configured, logger);
   const server = await start(configured, logger);
-  const { certificates } = configured;
-  const unfollow = certificates === undefined ? undefined : followCertificates(server, certificates, logger);
+  const unfollows = (["clients", "admin", "links"] as const).map((port) => {
+    const files = configured.certificates[port];
+    return files && followCertificates(files.paths, async () => server.reloadTls(await files.read(), port), logger);
+  });
   shutdownSignal().addEventListener("abort", () => void server.close());
   if (configured.options.audit === true) {
     server.events.on("audit", (entry) => void process.stdout.write(`${auditLine(entry)}\n`));
@@ -89,7 +70,7 @@ export async function serve(config: string, logger: Logger): Promise<number> {
   if (metricsAddress !== undefined) logger.info(`metrics on http://${formatAddress(metricsAddress)}/metrics`);
   if (secureAddress !== undefined) logger.info(`serving TLS on ${formatAddress(secureAddress)}`);
   const error = await server.stopped;
-  unfollow?.();
+  for (const unfollow of unfollows) unfollow?.();
   return error === undefined ? exitCodes.ok : exitCodes.failed;
 }
 

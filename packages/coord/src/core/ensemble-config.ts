@@ -1,4 +1,6 @@
 import { formatAddress, isLoopback, withoutBrackets } from "@tutti/stdx";
+import type { DataTree } from "./data-tree.ts";
+import { specialPaths } from "./zookeeper-path.ts";
 
 /** One server, as in a `server.N` line. */
 export interface ServerSpec {
@@ -66,10 +68,20 @@ export function parseConfig(text: string): { readonly servers: EnsembleConfig; r
   return { servers: new Map(servers.map((spec) => [spec.id, spec])), version: BigInt(`0x${version}`) };
 }
 
-function formatServer(spec: ServerSpec): string {
-  const { id, host, port, electionPort, isObserver, clientHost = "0.0.0.0", clientPort } = spec;
+/** Parses `/zookeeper/config` of a tree. */
+export function readConfigNode(tree: DataTree): ReturnType<typeof parseConfig> {
+  return parseConfig(new TextDecoder().decode(tree.get(specialPaths.config)?.data ?? new Uint8Array(0)));
+}
+
+/** Formats the value of a `server.N` line. `role` follows the ports for links. */
+export function formatAddresses(spec: ServerSpec, role: string = ""): string {
+  const { host, port, electionPort, clientHost = "0.0.0.0", clientPort } = spec;
   const client = clientPort === undefined ? "" : `;${formatAddress({ host: clientHost, port: clientPort })}`;
-  return `server.${id}=${formatAddress({ host, port })}:${electionPort}:${isObserver ? "observer" : "participant"}${client}`;
+  return `${formatAddress({ host, port })}:${electionPort}${role}${client}`;
+}
+
+function formatServer(spec: ServerSpec): string {
+  return `server.${spec.id}=${formatAddresses(spec, spec.isObserver ? ":observer" : ":participant")}`;
 }
 
 export function formatConfig(servers: EnsembleConfig, version: bigint): string {

@@ -19,6 +19,8 @@ export interface TreeRules {
 
 /** State of the ensemble at the moment of a reconfiguration request. */
 export interface MembershipMoment {
+  /** The newest members in the log. */
+  readonly configuration?: { readonly voters: readonly number[]; readonly observers: readonly number[] };
   /** True if another change of members is in progress. */
   readonly isChanging: boolean;
   /** True if a quorum of these voters is in sync with the leader. */

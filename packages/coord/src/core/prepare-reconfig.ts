@@ -1,7 +1,14 @@
 import { errorCodes } from "../protocol/error-codes.ts";
 import { permissions } from "../protocol/opcodes.ts";
 import type { ReconfigRequest } from "../protocol/requests.ts";
-import { changeConfig, formatConfig, parseConfig, votersOf } from "./ensemble-config.ts";
+import {
+  changeConfig,
+  type EnsembleConfig,
+  formatConfig,
+  parseConfig,
+  readConfigNode,
+  votersOf,
+} from "./ensemble-config.ts";
 import { may, nextVersion, type PrepareContext, reject } from "./prepare-context.ts";
 import type { ErrorTxn, SetDataTxn } from "./txn.ts";
 import { specialPaths } from "./zookeeper-path.ts";
@@ -20,11 +27,12 @@ export function prepareReconfig(request: ReconfigRequest, context: PrepareContex
   const path = specialPaths.config;
   const applied = tree.get(path);
   const view = outstanding.get(path);
-  const { servers, version: current } = parseConfig(new TextDecoder().decode(applied?.data ?? new Uint8Array(0)));
+  const { servers, version: current } = readConfigNode(tree);
   if (servers.size === 0 || applied === undefined || view === undefined || membership === undefined) {
     return reject(errorCodes.unimplemented);
   }
-  if (view.version !== applied.version || membership.isChanging) return reject(errorCodes.reconfigInProgress);
+  if (view.version !== applied.version || membership.isChanging || !matchesLog(servers, context))
+    return reject(errorCodes.reconfigInProgress);
   if (request.curConfigId !== anyConfig && request.curConfigId !== current) return reject(errorCodes.badVersion);
   const next = changeConfig(servers, request);
   if (next === undefined || votersOf(next).length === 0) return reject(errorCodes.badArguments);
@@ -44,21 +52,21 @@ function configTxn(text: string, { outstanding, zxid, timeMs }: PrepareContext):
   return { type: "setData", path, data, version };
 }
 
-/** Prepares a change by the server itself. A standalone server becomes an ensemble by it, whatever clients may do. */
-export function prepareAdoptServers(text: string, context: PrepareContext): SetDataTxn | ErrorTxn {
-  const { membership } = context;
-  const { servers } = parseConfig(text);
-  if (membership === undefined || servers.size === 0) return reject(errorCodes.unimplemented);
-  if (membership.isChanging) return reject(errorCodes.reconfigInProgress);
-  if (!membership.hasQuorumInStep(votersOf(servers))) return reject(errorCodes.newConfigNoQuorum);
-  return configTxn(formatConfig(servers, context.zxid), context);
+/** False from a change of members that is no `reconfig` until the node shows it. */
+function matchesLog(servers: EnsembleConfig, { membership }: PrepareContext): boolean {
+  if (membership?.configuration === undefined) return true;
+  const { voters, observers } = membership.configuration;
+  if (servers.size !== voters.length + observers.length) return false;
+  return [...servers.values()].every(({ id, isObserver }) => (isObserver ? observers : voters).includes(id));
 }
 
-/**
- * Prepares the first content of the configuration node. Until then, each server has that of its own file. They differ if a
- * server calls itself `0.0.0.0`.
- */
+/** Prepares the content that the leader has derived from the log. The first content has the version 0. */
 export function preparePublishServers(text: string, context: PrepareContext): SetDataTxn | ErrorTxn {
-  const isPublished = context.outstanding.get(specialPaths.config)?.mtimeMs !== 0n;
-  return isPublished ? reject(errorCodes.nodeExists) : configTxn(text, context);
+  const { tree, outstanding, zxid } = context;
+  const { servers } = parseConfig(text);
+  const view = outstanding.get(specialPaths.config);
+  if (view?.version !== tree.get(specialPaths.config)?.version || !matchesLog(servers, context))
+    return reject(errorCodes.reconfigInProgress);
+  const isFirst = view?.mtimeMs === 0n || readConfigNode(tree).servers.size === 0;
+  return configTxn(formatConfig(servers, isFirst ? 0n : zxid), context);
 }

@@ -3,7 +3,7 @@ import type { MultiOp } from "../protocol/multi-request.ts";
 import { prepareCheck, prepareDelete, prepareReap, prepareRemoval } from "./prepare-change.ts";
 import { prepareSetAcl, prepareSetData } from "./prepare-change.ts";
 import { type PrepareContext, reject } from "./prepare-context.ts";
-import { prepareAdoptServers, preparePublishServers, prepareReconfig } from "./prepare-reconfig.ts";
+import { preparePublishServers, prepareReconfig } from "./prepare-reconfig.ts";
 import { prepareCreate } from "./prepare-create.ts";
 import { sameBytes } from "./same-bytes.ts";
 import type { CloseSessionTxn, ErrorTxn, MultiTxn, OpTxn, TxnBody } from "./txn.ts";
@@ -106,8 +106,6 @@ export function prepareBody(op: WriteOp, context: PrepareContext): TxnBody {
       return reject(errorCodes.marshalling);
     case "reap":
       return prepareReap(op.path, context);
-    case "adoptServers":
-      return prepareAdoptServers(op.servers, context);
     case "publishServers":
       return preparePublishServers(op.servers, context);
     case "reconfig":

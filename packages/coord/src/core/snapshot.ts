@@ -29,11 +29,12 @@ const chunkBytesDefault = 1 << 20;
 const magic = 0x54_43_53_4e;
 const formatVersion = 1;
 
+const sessionCodec = record<SavedSession>({ sessionId: long, timeoutMs: int, password: bytes, serverId: int });
 const headCodec: Codec<SavedHead> = record<SavedHead>({
   magic: int,
   version: int,
   lastZxid: long,
-  sessions: vector(record<SavedSession>({ sessionId: long, timeoutMs: int, password: bytes, serverId: int })),
+  sessions: vector(sessionCodec),
 });
 
 /**
@@ -74,6 +75,17 @@ export function encodeSnapshot(state: SnapshotState, chunkBytes: number = chunkB
   const sessions = [...state.sessions.all].map(([sessionId, session]) => ({ sessionId, ...session }));
   headCodec.write(writer, { magic, version: formatVersion, lastZxid: state.lastZxid, sessions });
   return chunksOf(writer, state.tree.view(state.lastZxid), chunkBytes);
+}
+
+/** Encodes each session and each node by itself. */
+export function* encodeEachRecord({ tree, sessions, lastZxid }: SnapshotState): Generator<Uint8Array> {
+  const nodes = tree.view(lastZxid);
+  for (const [sessionId, session] of sessions.all) {
+    const writer = new JuteWriter();
+    sessionCodec.write(writer, { sessionId, ...session });
+    yield writer.finish();
+  }
+  yield* chunksOf(new JuteWriter(), nodes, 1);
 }
 
 function* chunksOf(

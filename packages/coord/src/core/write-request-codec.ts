@@ -33,7 +33,7 @@ const ownOpcodes = {
   malformedMulti: -1003,
   reap: -1004,
   expireSession: -1005,
-  adoptServers: -1006,
+  // -1006 is reserved.
   publishServers: -1007,
 } as const;
 
@@ -48,7 +48,6 @@ const ownOps: { readonly [K in OwnOp["type"]]: Codec<Omit<Extract<OwnOp, { type:
   attachSession: session,
   malformedMulti: record<object>({}),
   reap: record<{ path: string }>({ path: text }),
-  adoptServers: record<{ servers: string }>({ servers: text }),
   publishServers: record<{ servers: string }>({ servers: text }),
   expireSession: record<{ openedZxid: bigint }>({ openedZxid: long }),
 };

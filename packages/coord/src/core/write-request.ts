@@ -11,9 +11,7 @@ export type WriteOp =
   | { readonly type: "attachSession"; readonly timeoutMs: number; readonly password: Uint8Array }
   /** From the leader: ends a silent session, unless it was attached again in the meantime. */
   | { readonly type: "expireSession"; readonly openedZxid: bigint }
-  /** From a standalone server that becomes an ensemble: `server.N` lines as in `/zookeeper/config`. */
-  | { readonly type: "adoptServers"; readonly servers: string }
-  /** From the first leader: the text of `/zookeeper/config` for all servers. Changes no members. */
+  /** From the leader: the text of `/zookeeper/config` for all servers. Changes no members. */
   | { readonly type: "publishServers"; readonly servers: string }
   /** A multi that could not be decoded. It fails, but it takes a zxid. */
   | { readonly type: "malformedMulti" }

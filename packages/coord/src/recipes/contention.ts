@@ -11,6 +11,8 @@ import { createMarkedWithParents, deleteOwnNode, retry, Waiter } from "./steps.t
 export interface Contention {
   readonly session: Session;
   readonly parent: string;
+  /** Path of the recipe that `parent` is a part of. Default: `parent`. */
+  readonly root?: string;
   /** Name for errors, such as "lock" or "election". */
   readonly what: string;
   readonly names: NodeNames;
@@ -75,11 +77,16 @@ async function leaveLine(session: Session, path: string): Promise<void> {
 }
 
 async function joinLine(contention: Contention, signal: AbortSignal): Promise<{ path: string; czxid: bigint }> {
-  const { session, parent, names, kind, data } = contention;
+  const { session, parent, root, names, kind, data } = contention;
   const mark = markOf(names);
   const options = { mode: "ephemeralSequential" } as const;
   // Do not pass the signal, because an aborted create may leave its node.
-  const { path, stat } = await createMarkedWithParents(session, { parent, mark, name: kind[names] }, data, options);
+  const { path, stat } = await createMarkedWithParents(
+    session,
+    { parent, root, mark, name: kind[names] },
+    data,
+    options,
+  );
   if (!signal.aborted) return { path, czxid: stat.czxid };
   await leaveLine(session, path);
   throwIfAborted(signal, contention.what);

@@ -80,13 +80,14 @@ export function createLock(session: Session, path: string, options: LockOptions 
   const { id = "", names = "curator" } = options;
   const problem = problemOfNames(names);
   if (problem !== undefined) warnOnce(`createLock: ${problem}; Curator and kazoo will not recognize this lock`);
+  return createExclusiveLock({ session, parent: path, names, data: id });
+}
+
+export function createExclusiveLock(place: Pick<Contention, "session" | "parent" | "root" | "names" | "data">): Lock {
   return lockOf({
-    session,
-    parent: path,
+    ...place,
     what: "lock",
-    names,
     kind: { curator: "lock-", kazoo: "__lock__" },
-    data: id,
     // Each contender watches only the one before it, so that a release wakes one client and not all of them.
     blockedBy: (line) => line.at(-1),
   });

@@ -4,7 +4,7 @@ import { newMark } from "../client/protected-create.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath, nameOf } from "../core/zookeeper-path.ts";
 import { createLease, type Lease } from "./lease.ts";
-import { createLock } from "./lock.ts";
+import { createExclusiveLock } from "./lock.ts";
 import { checkSession, throwIfAborted, withLimits } from "./recipe-options.ts";
 import { childrenOf, createMarkedWithParents, deleteOwnNode, Waiter } from "./steps.ts";
 import { checked } from "../client/call-options.ts";
@@ -62,9 +62,15 @@ export function createSemaphore(
     });
   }
   const leases = childPath(path, "leases");
-  const lock = createLock(session, childPath(path, "locks"));
+  const lock = createExclusiveLock({
+    session,
+    parent: childPath(path, "locks"),
+    root: path,
+    names: "curator",
+    data: "",
+  });
   const takePermit = async (signal: AbortSignal): Promise<Lease> => {
-    const node = { parent: leases, mark: newMark(), name: "lease-" };
+    const node = { parent: leases, root: path, mark: newMark(), name: "lease-" };
     const { path: own, stat } = await createMarkedWithParents(session, node, id, { mode: "ephemeralSequential" });
     try {
       for (;;) {

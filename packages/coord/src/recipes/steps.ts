@@ -69,12 +69,18 @@ function limitsOf({ signal, timeoutMs }: CallOptions): CallOptions {
 
 /**
  * Creates a container, which the server removes when its last child is gone. That may happen at any time, so the caller
- * must be ready for `no-node` afterwards. Missing ancestors become persistent, because the program may keep data in them.
+ * must be ready for `no-node` afterwards. Missing nodes from the recipe's `root` down become containers, too. Those
+ * above it become persistent, because the program may keep data in them.
  */
-async function createContainer(session: Session, path: string, limits: CallOptions): Promise<void> {
+async function createContainer(
+  session: Session,
+  { path, root }: { readonly path: string; readonly root: string },
+  limits: CallOptions,
+): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      if (attempt > 1) await retry(() => session.ensurePath(parentOf(path), limits));
+      if (attempt > 1 && path !== root) await createContainer(session, { path: parentOf(path), root }, limits);
+      else if (attempt > 1) await retry(() => session.ensurePath(parentOf(path), limits));
       await retry(() => session.create(path, null, { ...limits, mode: "container" }));
       return;
     } catch (thrown) {
@@ -89,7 +95,7 @@ async function createContainer(session: Session, path: string, limits: CallOptio
 /** Creates a marked node, and its parent as a container if it is missing. */
 export async function createMarkedWithParents(
   session: Session,
-  node: { readonly parent: string; readonly mark: string; readonly name: string },
+  node: { readonly parent: string; readonly root?: string | undefined; readonly mark: string; readonly name: string },
   data: Data,
   options: CreateOptions,
 ): Promise<Created> {
@@ -98,7 +104,7 @@ export async function createMarkedWithParents(
       return await createMarked(session, node, data, options);
     } catch (thrown) {
       if (!hasCode(thrown, "no-node") || attempt === attemptsMax) throw thrown;
-      await createContainer(session, node.parent, limitsOf(options));
+      await createContainer(session, { path: node.parent, root: node.root ?? node.parent }, limitsOf(options));
     }
   }
 }

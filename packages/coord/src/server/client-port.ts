@@ -29,7 +29,7 @@ export interface SecureClientPort extends ClientPort {
   /**
    * Uses new certificates for new connections. Throws `invalid-options` and keeps the old ones if they are not valid.
    */
-  reload(certificates: ServerCertificates): void;
+  readonly reload: (certificates: ServerCertificates) => void;
 }
 
 /** Decides about a new connection: returns the reason to refuse it, or undefined. All ports of a server share one. */

@@ -2,17 +2,16 @@ import { createFileDisk, seedStorage } from "@tutti/consensus";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { checkOptions, type OptionNames, showValue, warnOnce } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { decodeApacheLog } from "../core/apache/log-file.ts";
 import { mergeApacheLogs, type NamedLog } from "../core/apache/merge.ts";
 import { decodeApacheSnapshotFile, type SnapshotFile } from "../core/apache/snapshot-file.ts";
-import { type EnsembleConfig, formatConfig } from "../core/ensemble-config.ts";
+import { type EnsembleConfig, membersOf } from "../core/ensemble-config.ts";
 import { DataTree } from "../core/data-tree.ts";
 import { SessionTable } from "../core/session-table.ts";
 import { encodeSnapshot, type SnapshotState } from "../core/snapshot.ts";
 import { specialPaths } from "../core/zookeeper-path.ts";
-import { markAsLone } from "./lone-data.ts";
 import { coordErrorOf } from "./open-pipeline.ts";
 
 const optionNames: OptionNames<ImportOptions> = {
@@ -22,6 +21,7 @@ const optionNames: OptionNames<ImportOptions> = {
   dataDir: true,
   id: true,
   servers: true,
+  raiseEpoch: true,
 };
 
 /** True if the directory has snapshots or logs of ZooKeeper in its usual folder. */
@@ -34,6 +34,11 @@ export async function hasApacheData(directory: string): Promise<boolean> {
 export async function hasApacheLogs(directory: string): Promise<boolean> {
   const files = await filesIn(directory).catch((): Files => []);
   return files.some(({ kind }) => kind === "log");
+}
+
+/** Returns the path of a snapshot or log that begins after a zxid; undefined if there is none. */
+export async function findLaterFile(directory: string, zxid: bigint): Promise<string | undefined> {
+  return (await filesIn(directory)).findLast((file) => file.zxid > zxid)?.path;
 }
 
 /** Source and target of an import. */
@@ -51,8 +56,14 @@ export interface ImportOptions {
   readonly dataDir: string;
   /** Id of the new server, default 1. */
   readonly id?: number;
-  /** The servers of the new ensemble. */
+  /** The servers of the new ensemble. Default: only this one; others can join it with empty directories. */
   readonly servers?: EnsembleConfig;
+  /**
+   * Number to add to the epoch of the last zxid, so that new zxids and fencing tokens exceed those that were issued after
+   * the backup. It must exceed the number of elections since then, and be the same for all servers. A recovery of the
+   * quorum counts as 65 536 elections. Default 0. etcd: `--bump-revision`.
+   */
+  readonly raiseEpoch?: number;
 }
 
 /** Summary of an import. */
@@ -89,6 +100,7 @@ async function filesIn(
     .toSorted((left, right) => (left.zxid < right.zxid ? -1 : 1));
 }
 
+type Source = Pick<ImportOptions, "source" | "logSource" | "snapshotOnly">;
 type Files = Awaited<ReturnType<typeof filesIn>>;
 
 /** Returns the newest complete snapshot. ZooKeeper leaves an incomplete one if it is killed while it writes. */
@@ -105,18 +117,24 @@ async function newestSnapshot(files: Files): Promise<SnapshotFile> {
     }
   }
   if (problems.length > 0) throw new CoordError("malformed-record", `no snapshot is readable: ${problems.join("; ")}`);
-  return { state: { tree: new DataTree(), sessions: new SessionTable(), lastZxid: 0n }, hasDigest: false };
+  return {
+    state: { tree: new DataTree(), sessions: new SessionTable(), lastZxid: 0n },
+    hasDigest: false,
+    isBackup: false,
+  };
 }
 
 /**
  * Rejects the data of a server without any log, because the log has everything since the last snapshot. Only a backup needs
- * none. It is a single file without a digest.
+ * none. A file without a mark and without a digest may be the backup of an earlier release, so it causes only a warning.
  */
-function checkThatLogsExist(files: Files, hasDigest: boolean, { source, logSource = source }: ImportOptions): void {
-  const snapshots = files.filter(({ kind }) => kind === "snapshot");
-  const isBackup = snapshots.length === 1 && !hasDigest;
+function checkThatLogsExist({ isBackup, hasDigest }: SnapshotFile, { source, logSource = source }: Source): void {
   if (isBackup) return;
   const places = source === logSource ? source : `${source} and ${logSource}`;
+  if (!hasDigest) {
+    const doubt = "If it is no backup but the dataDir of ZooKeeper, all changes since the snapshot are missing";
+    return warnOnce(`no transaction log in ${places}. ${doubt}; pass its dataLogDir as --log-source`);
+  }
   const advice = "pass ZooKeeper's dataLogDir as --log-source, or accept the loss with --snapshot-only";
   throw new CoordError(
     "invalid-options",
@@ -124,15 +142,19 @@ function checkThatLogsExist(files: Files, hasDigest: boolean, { source, logSourc
   );
 }
 
-async function readState(options: ImportOptions): Promise<SnapshotState> {
+async function readState(options: Source): Promise<SnapshotState> {
   const { source, logSource = source, snapshotOnly = false } = options;
   const files = await filesIn(source);
   const logFiles = (logSource === source ? files : await filesIn(logSource)).filter(({ kind }) => kind === "log");
   if (files.length + logFiles.length === 0) {
     throw new CoordError("invalid-options", `${source} contains no ZooKeeper snapshots or logs`);
   }
-  const { state: snapshot, hasDigest } = await newestSnapshot(files);
-  if (logFiles.length === 0 && !snapshotOnly) checkThatLogsExist(files, hasDigest, options);
+  // Without logs, an older snapshot would silently lack the changes of a damaged newer one.
+  const file = await newestSnapshot(
+    logFiles.length === 0 && !snapshotOnly ? files.filter(({ kind }) => kind === "snapshot").slice(-1) : files,
+  );
+  const { state: snapshot } = file;
+  if (logFiles.length === 0 && !snapshotOnly) checkThatLogsExist(file, options);
   // A log is named after its first transaction. So start with the last log that begins at or before the end of the
   // snapshot.
   const first = Math.max(
@@ -144,6 +166,25 @@ async function readState(options: ImportOptions): Promise<SnapshotState> {
   return mergeApacheLogs(snapshot, logs);
 }
 
+function summaryOf({ tree, sessions, lastZxid }: SnapshotState): Imported {
+  return { lastZxid, nodeCount: tree.nodeCount, sessionCount: sessions.all.size };
+}
+
+/** Reads a backup or the files of ZooKeeper as an import does, and writes nothing. */
+export async function describeSource(source: string): Promise<Imported> {
+  return summaryOf(await readState({ source }));
+}
+
+function raised(zxid: bigint, epochs: number): bigint {
+  // Zxids are signed, and the last epoch must stay free for the counter to carry into.
+  const epochsMax = Math.max(0, 2 ** 31 - 2 - Number(zxid >> 32n));
+  if (Number.isInteger(epochs) && epochs >= 0 && epochs <= epochsMax) return zxid + (BigInt(epochs) << 32n);
+  throw new CoordError(
+    "invalid-options",
+    `raiseEpoch must be an integer from 0 to ${epochsMax}, got ${showValue(epochs)}`,
+  );
+}
+
 /**
  * Imports the files of Apache ZooKeeper, or a backup, into the empty data directory of a server that is not running.
  * Keeps all nodes with their versions, times and owners, and the sessions, so that clients can resume them.
@@ -153,23 +194,26 @@ async function readState(options: ImportOptions): Promise<SnapshotState> {
  */
 export async function importDataDirectory(options: ImportOptions): Promise<Imported> {
   checkOptions("importDataDirectory", options, optionNames, { flags: ["snapshotOnly"] });
-  const { dataDir, id = 1, servers } = options;
+  const { dataDir, id = 1, servers, raiseEpoch = 0 } = options;
   const state = await readState(options).catch((thrown: unknown) => {
     throw CoordError.from(thrown, "storage-failed");
   });
-  const { tree, sessions, lastZxid } = state;
-  // Replace ZooKeeper's list of servers by that of the new ensemble.
+  const { tree } = state;
+  const lastZxid = raised(state.lastZxid, raiseEpoch);
+  // The first leader fills the node. The servers' own lists may differ, and equal imports must have equal bytes.
   const config = tree.get(specialPaths.config);
-  const text = servers === undefined || servers.size === 0 ? "" : formatConfig(servers, 0n);
-  if (config !== undefined)
-    tree.restoreNode(specialPaths.config, { ...config.state(), data: new TextEncoder().encode(text) });
+  if (config !== undefined) tree.restoreNode(specialPaths.config, { ...config.state(), data: new Uint8Array(0) });
+  const members = servers === undefined || servers.size <= 1 ? [id] : membersOf(servers);
   try {
     // The imported state becomes the snapshot at which the log of the new server starts.
-    await seedStorage({ id, storage: createFileDisk(dataDir), chunks: encodeSnapshot(state) });
-    // An only server can become one of several.
-    if (servers === undefined || servers.size <= 1) await markAsLone(dataDir);
+    await seedStorage({
+      id,
+      members,
+      storage: createFileDisk(dataDir),
+      chunks: encodeSnapshot({ ...state, lastZxid }),
+    });
   } catch (thrown) {
     throw coordErrorOf(thrown);
   }
-  return { lastZxid, nodeCount: tree.nodeCount, sessionCount: sessions.all.size };
+  return summaryOf(state);
 }

@@ -1,5 +1,6 @@
 import {
   ConsensusError,
+  majority,
   openReplica,
   ticksOf,
   zab,
@@ -7,19 +8,20 @@ import {
   type Members,
   type Replica,
   type ReplicaOptions,
-  type ReplicaStatus,
+  type ServerRoster,
   type Transport,
+  type TransportTls,
 } from "@tutti/consensus";
 import { createHash } from "node:crypto";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import { CoordMachine } from "../core/coord-machine.ts";
-import { type EnsembleConfig, formatConfig, parseConfig } from "../core/ensemble-config.ts";
+import { type EnsembleConfig, formatConfig, readConfigNode, type ServerSpec } from "../core/ensemble-config.ts";
 import { Pipeline } from "../pipeline/pipeline.ts";
 import { SoloReplication } from "../pipeline/solo-replication.ts";
 import type { PipelineEnvironment } from "../ports/pipeline-environment.ts";
 import { beginDigestMd5 } from "./digest-md5.ts";
-import { growEnsemble } from "./grow-ensemble.ts";
-import { publishServers } from "./publish-servers.ts";
+import { deriveConfigNode } from "./config-node.ts";
+import { healthProblemOf } from "./server-context.ts";
 import { ReplicatedMachine } from "./replicated-machine.ts";
 import { processClock, type ServerClock } from "./server-clock.ts";
 import type { ResolvedOptions } from "./server-options.ts";
@@ -33,14 +35,11 @@ export interface Membership {
   readonly bootstrap: boolean;
   /** Initial configuration of the ensemble. undefined if its members are fixed. */
   readonly servers?: EnsembleConfig;
-  /** The ensemble that this standalone server becomes. undefined if its log decides about the members. */
-  readonly growsTo?: EnsembleConfig;
-  /** Called when the server and all others of `growsTo` are members. */
-  readonly onGrown?: () => void;
+  /** undefined if the server has no links outside its process. */
+  readonly roster?: ServerRoster<ServerSpec>;
+  readonly reloadLinkTls?: (tls: Partial<TransportTls>) => void;
   /** Says for whom this server waits while it has no leader. */
-  readonly waitsFor?: (status: ReplicaStatus) => string;
-  /** Called with the configuration at the start and after each change. */
-  readonly onServers?: (servers: EnsembleConfig) => void;
+  readonly waitsFor?: (replica: Replica) => string;
 }
 
 /** A pipeline that is connected to its log. */
@@ -48,8 +47,8 @@ export interface OpenPipeline {
   readonly pipeline: Pipeline;
   /** undefined for a server in memory. */
   readonly replica: Replica | undefined;
-  /** Stops the work of turning a standalone server into an ensemble. */
-  readonly stopGrowing?: () => void;
+  /** Stops the updates of `/zookeeper/config`. */
+  readonly stopDeriving?: () => void;
 }
 
 /** Id of a standalone server. */
@@ -131,17 +130,12 @@ export function createReplicatedParts(
   membership: Membership,
   { hooks, clock, viewChunkBytes }: ReplicatedEnvironment,
 ): ReplicatedParts {
-  const { id, members, storage, transport, bootstrap, servers, onServers } = membership;
+  const { id, members, storage, transport, bootstrap, servers, roster } = membership;
   const context = { id, members, storage, transport, bootstrap };
   const machine = new CoordMachine(options, servers === undefined ? undefined : formatConfig(servers, 0n));
-  const onConfig = (text: string): void => {
-    const config = parseConfig(text);
-    // Before the first change, each server has the addresses of its own file. They may have been edited.
-    if (config.version > 0n && config.servers.size > 0) onServers?.(config.servers);
-  };
   // The leader must hold the requests that all servers admit. It cuts off a server that sends more than this.
   const memberCount = membership.members.voters.length + membership.members.observers.length;
-  const replication = new ReplicatedMachine(machine, { onConfig, clock, viewChunkBytes });
+  const replication = new ReplicatedMachine(machine, { clock, viewChunkBytes });
   const environment = environmentOf(options, hooks, clock);
   const pipeline = new Pipeline({ ...options, serverId: membership.id }, { machine, replication, environment });
   const replicaOptions: ReplicaOptions = {
@@ -156,6 +150,13 @@ export function createReplicatedParts(
       waitingRequestsMax: Math.max(options.outstandingMax, outstandingMaxOfOthers) * memberCount,
     }),
     slowDiskMs: options.slowDiskMs,
+    machineStallMs: options.diskStallMs,
+    ...(roster && {
+      addresses: {
+        listed: roster.format(roster.listed),
+        ofMachine: () => roster.format(readConfigNode(machine.tree).servers),
+      },
+    }),
     snapshotEntries: options.snapshotTxns,
     snapshotBytes: options.snapshotBytes,
     // The largest client request, and what the server adds to it.
@@ -171,17 +172,30 @@ export async function openReplicatedPipeline(
   hooks: PipelineHooks,
 ): Promise<OpenPipeline> {
   const parts = createReplicatedParts(options, membership, { hooks, clock: processClock });
-  const { pipeline, replication, replicaOptions } = parts;
+  const { machine, pipeline, replication, replicaOptions } = parts;
   try {
     const replica = await openReplica(replicaOptions);
+    const { roster, waitsFor } = membership;
+    if (roster === undefined) await checkReachable(replica, membership);
     replication.connect(pipeline, replica);
-    const { id, servers: fixed, growsTo, onGrown = () => undefined } = membership;
-    const shared = { id, replica, replication, machine: parts.machine };
-    if (fixed !== undefined && fixed.size > 1) publishServers({ ...shared, servers: fixed });
-    if (growsTo === undefined) return { pipeline, replica };
-    const growing = { ...shared, servers: growsTo, onGrown, clock: processClock };
-    return { pipeline, replica, stopGrowing: growEnsemble(growing) };
+    if (roster === undefined) return { pipeline, replica };
+    roster.attach(replica, {
+      problem: () => healthProblemOf({ pipeline, replica, waitsFor: waitsFor && (() => waitsFor(replica)) }),
+      ofMachine: () => readConfigNode(machine.tree).servers,
+    });
+    return { pipeline, replica, stopDeriving: deriveConfigNode({ roster, machine, replica, replication }) };
   } catch (thrown) {
     throw coordErrorOf(thrown);
   }
+}
+
+/** Closes a replica and throws if the servers of this process are no quorum of its stored voters. It would wait forever. */
+async function checkReachable(replica: Replica, { id, members }: Membership): Promise<void> {
+  const { voters, outgoing = voters } = replica.config();
+  const started = new Set([...members.voters, ...members.observers]);
+  if ([voters, outgoing].every((ids) => majority(ids).isQuorum(started))) return;
+  await replica.close();
+  const problem = `the directory belongs to server ${id} of an ensemble with the voters ${voters.join(", ")}`;
+  const remedy = "start it with those servers, or run tutti-coord recover if they are lost for good";
+  throw new CoordError("storage-foreign", `${problem}; ${remedy}`);
 }

@@ -7,12 +7,12 @@ import type { Txn } from "../core/txn.ts";
 import { readTxn, writeTxn } from "../core/txn-codec.ts";
 import type { WriteRequest } from "../core/write-request.ts";
 import { readWriteRequest, writeWriteRequest } from "../core/write-request-codec.ts";
-import { specialPaths } from "../core/zookeeper-path.ts";
 import type { CommitListener, ProposalToken, Replication } from "../ports/replication.ts";
 import { JuteReader } from "../protocol/jute-reader.ts";
 import { packedChunks, unpackedChunks } from "./packed-chunks.ts";
 import type { ServerClock } from "./server-clock.ts";
 import { JuteWriter } from "../protocol/jute-writer.ts";
+import { stateDigestOf } from "./state-digest.ts";
 
 /** Identifies the proposal behind a log entry: the server's incarnation and its token. */
 interface Mark {
@@ -59,8 +59,6 @@ function decodeSerial(bytes: Uint8Array): number {
 
 export interface ReplicatedMachineOptions {
   readonly clock: Pick<ServerClock, "drawName">;
-  /** Called with the configuration when the replica is opened and after each change. */
-  readonly onConfig: (text: string) => void;
   /**
    * Size of the chunks in which a view is encoded, default 1 MiB. Each takes a few milliseconds, and one is
    * written for each batch of requests. With smaller ones, snapshots fall behind a busy log, which a restart must apply.
@@ -107,7 +105,6 @@ export class ReplicatedMachine implements Machine, Replication {
       listener.leaderChanged(leader === undefined ? "none" : leader === id ? "self" : "other");
     };
     replica.events.on("leader", reportLeader);
-    this.#reportConfig();
     reportLeader(replica.status());
   }
 
@@ -150,8 +147,7 @@ export class ReplicatedMachine implements Machine, Replication {
     writeMark(writer, mark);
     writeTxn(writer, txn);
     const { type } = request.op;
-    const change =
-      (type === "reconfig" || type === "adoptServers") && txn.body.type === "setData" ? membersIn(txn.body.data) : {};
+    const change = type === "reconfig" && txn.body.type === "setData" ? membersIn(txn.body.data) : {};
     return { txn: writer.finish(), ...change };
   }
 
@@ -183,7 +179,6 @@ export class ReplicatedMachine implements Machine, Replication {
     const { incarnation, token } = readMark(reader);
     const txn = this.#takePrepared(position) ?? readTxn(reader);
     const result = this.#machine.apply(position, txn);
-    if (result.changes.some(({ path }) => path === specialPaths.config)) this.#reportConfig();
     this.#listener?.committed({ token: incarnation === this.#incarnation ? token : 0, txn, result });
     return nothing;
   }
@@ -200,17 +195,12 @@ export class ReplicatedMachine implements Machine, Replication {
     // A start without a snapshot. The tree is new, and has the configuration of this server.
     if (chunks.length === 0) return;
     this.#machine.restore(unpackedChunks(chunks));
-    this.#reportConfig();
     this.#prepared.clear();
     this.#listener?.restored();
   }
 
-  #reportConfig(): void {
-    // The replica is still being opened. `connect` reports the configuration later.
-    if (this.#replica === undefined) return;
-    this.#options.onConfig(
-      new TextDecoder().decode(this.#machine.tree.get(specialPaths.config)?.data ?? new Uint8Array(0)),
-    );
+  stateDigest(): Promise<string> {
+    return stateDigestOf(this.#machine);
   }
 
   leadershipLost(): void {

@@ -26,6 +26,12 @@ export interface ServerCounts {
   sessionExpired: number;
 }
 
+/** Returns why the server cannot serve writes; undefined if it is healthy. */
+export function healthProblemOf(context: Pick<ServerContext, "pipeline" | "replica" | "waitsFor">): string | undefined {
+  const { pipeline, replica, waitsFor } = context;
+  return replica?.status().stall ?? (pipeline.leader === "none" ? (waitsFor?.() ?? "no leader") : undefined);
+}
+
 export function hexOf(id: bigint): string {
   return `0x${BigInt.asUintN(64, id).toString(16)}`;
 }

@@ -1,19 +1,20 @@
 import {
   createFileDisk,
+  createServerRoster,
   createTcpTransport,
   type LinkProblem,
   type MemberAddress,
-  type ReplicaStatus,
+  type TransportTls,
 } from "@tutti/consensus";
-import { guardLogger, checkOptions, type OptionNames, showValue, withValidCallback } from "@tutti/stdx";
+import { checkOptions, type OptionNames, showValue, withValidCallback } from "@tutti/stdx";
 import { type EnsembleConfig, membersOf, type ServerSpec } from "../core/ensemble-config.ts";
 import { CoordError } from "../coord-error.ts";
-import { hasData, locateData } from "./locate-data.ts";
-import { isLone, markAsLone, unmarkAsLone } from "./lone-data.ts";
-import { coordErrorOf } from "./open-pipeline.ts";
+import { locateData } from "./locate-data.ts";
+import { addressFormat } from "./config-node.ts";
+import { coordErrorOf, type Membership } from "./open-pipeline.ts";
 import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "./server-options.ts";
 import { type CoordServer, startNode } from "./start-node.ts";
-import { closeOnAbort, failMark } from "./start-server.ts";
+import { closeOnAbort } from "./start-server.ts";
 import { WaitReport } from "./wait-report.ts";
 
 /** The address of a server for links from other servers, and its properties in `/zookeeper/config`. */
@@ -34,7 +35,7 @@ export interface MemberOptions extends ServerOptions {
   readonly id: number;
   /**
    * Addresses at which the servers, including this one, accept links from each other. They must be the same on all
-   * servers.
+   * servers. The first start stores the members; an edited list takes effect once a majority has it.
    */
   readonly servers: ReadonlyMap<number, MemberServer>;
   readonly dataDir: string;
@@ -44,7 +45,11 @@ export interface MemberOptions extends ServerOptions {
    */
   readonly listenHost?: string;
   /** A secret that all servers share, at least 16 bytes. */
-  readonly secret?: Uint8Array;
+  readonly secret?: Uint8Array | undefined;
+  /** A second secret that other servers may connect with, while `secret` is rotated. */
+  readonly acceptedSecret?: Uint8Array | undefined;
+  /** Encrypts and authenticates the links between the servers. ZooKeeper's `sslQuorum`. Default: none. */
+  readonly linkTls?: TransportTls | undefined;
   /** Allows links beyond loopback without a secret. Default false. */
   readonly isNetworkTrusted?: boolean;
   /**
@@ -56,7 +61,7 @@ export interface MemberOptions extends ServerOptions {
   readonly onLinkProblem?: (problem: LinkProblem) => void;
 }
 
-const idMax = 254;
+export const idMax = 254;
 /** Links that carry only heartbeats need this time, even if the leader is dropped sooner. */
 const linkSilenceMsMin = 4000;
 
@@ -65,6 +70,8 @@ const memberNames: OptionNames<Omit<MemberOptions, keyof ServerOptions>> = {
   servers: true,
   listenHost: true,
   secret: true,
+  acceptedSecret: true,
+  linkTls: true,
   isNetworkTrusted: true,
   bootstrap: true,
   onLinkProblem: true,
@@ -112,7 +119,7 @@ function listenErrorOf(thrown: unknown): CoordError {
 export async function startMember(options: MemberOptions): Promise<CoordServer> {
   warnOfUnknownServerOptions("startMember", options, memberNames);
   const resolved = resolveServerOptions(options);
-  const { id, servers, secret, isNetworkTrusted = false, bootstrap = false, signal } = options;
+  const { id, servers, secret, acceptedSecret, linkTls, isNetworkTrusted = false, bootstrap = false, signal } = options;
   const { onLinkProblem } = withValidCallback("startMember", options, "onLinkProblem");
   checkServers(servers);
   const own = servers.get(id);
@@ -127,15 +134,16 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
       "invalid-options",
       `dataDir must be the path of a directory, got ${showValue(options.dataDir)}`,
     );
-  let config: EnsembleConfig = new Map([...servers].map(([member, server]) => [member, specOf(member, server)]));
-  const wait = new WaitReport(id, () => config);
+  const config: EnsembleConfig = new Map([...servers].map(([member, server]) => [member, specOf(member, server)]));
+  const roster = createServerRoster(config, addressFormat);
+  const wait = new WaitReport(roster);
   const transport = await createTcpTransport({
     id,
     listen: { host: options.listenHost ?? own.host, port: own.port },
-    addressOf: (member) => config.get(member),
+    ...roster.transportOptions,
     isNetworkTrusted,
     silenceMs: Math.max(resolved.silenceMs, linkSilenceMsMin),
-    ...(secret === undefined ? {} : { secret }),
+    ...{ secret, acceptedSecret, tls: linkTls },
     onProblem: (problem) => {
       wait.failed(problem);
       onLinkProblem?.(problem);
@@ -145,25 +153,13 @@ export async function startMember(options: MemberOptions): Promise<CoordServer> 
   });
   try {
     const directory = await locateData(options.dataDir);
-    const waitsFor = (status: ReplicaStatus): string => wait.explain(status);
-    const shared = { id, storage: createFileDisk(directory), transport: wait.watch(transport), bootstrap, waitsFor };
-    const onServers = (next: EnsembleConfig): void => void (config = next);
-    // A standalone server with data first leads alone. The others have no data, so they must not outvote it.
-    const grows = config.size > 1 && (await isLone(directory));
-    // A new ensemble of one is a standalone server, too. ZooKeeper's Docker image configures one like this.
-    const isNewAndAlone = config.size === 1 && !(await hasData(directory));
-    const logger = resolved.logger === undefined ? undefined : guardLogger(resolved.logger);
-    if (grows) logger?.info("this server was alone until now: it serves its data, and adds the other servers to it");
-    const onGrown = (): void => {
-      logger?.info(`the ensemble has all of its servers: ${[...config.keys()].join(", ")}`);
-      // If it fails, the next start grows the ensemble again, which changes nothing.
-      unmarkAsLone(directory).catch(() => undefined);
+    const membership: Membership = {
+      ...{ id, transport, bootstrap, roster, members: membersOf(config), servers: config },
+      storage: createFileDisk(directory),
+      waitsFor: (replica) => wait.explain(replica),
+      ...(linkTls && { reloadLinkTls: (tls) => transport.reloadTls({ ...linkTls, ...tls }) }),
     };
-    const membership = grows
-      ? { members: { voters: [id], observers: [] }, growsTo: config, onGrown }
-      : { members: membersOf(config), servers: config };
-    const server = await startNode({ ...resolved, dataDir: directory }, { ...shared, ...membership, onServers });
-    if (isNewAndAlone) await markAsLone(directory).catch((thrown: unknown) => failMark(server, thrown));
+    const server = await startNode({ ...resolved, dataDir: directory }, membership);
     closeOnAbort(server, signal);
     return server;
   } catch (thrown) {

@@ -24,7 +24,7 @@ import { openPorts, type ServerPorts } from "./open-ports.ts";
 import type { ResolvedOptions } from "./server-options.ts";
 import { processClock } from "./server-clock.ts";
 import type { ServerContext } from "./server-context.ts";
-import type { ServerCertificates } from "./server-tls.ts";
+import { checkCertificates, type ServerCertificates } from "./server-tls.ts";
 
 /** A running server. `connect` accepts it in place of an address. */
 export interface CoordServer extends AsyncDisposable, Dialable {
@@ -38,15 +38,15 @@ export interface CoordServer extends AsyncDisposable, Dialable {
   readonly events: EventSource<CoordServerEvents>;
   /** Address of the AdminServer; undefined: none. */
   readonly adminAddress: ServerAddress | undefined;
-  /** Address of `/metrics`; undefined: none. */
+  /** Address of `/metrics` and `/health`; undefined: none. */
   readonly metricsAddress: ServerAddress | undefined;
   /** Address of the TLS port; undefined: none. */
   readonly secureAddress: ServerAddress | undefined;
   /**
    * Uses new certificates for new TLS connections. Throws `invalid-options` and keeps the old ones if they are not
-   * usable, or if the server has no TLS port.
+   * usable, or if the server has no such port with TLS. `port` has the default `clients`.
    */
-  reloadTls(certificates: ServerCertificates): void;
+  reloadTls(certificates: ServerCertificates, port?: "clients" | "admin" | "metrics" | "links"): void;
   /** Resolves when the server first has a leader and serves clients, or when it has stopped. */
   readonly serving: Promise<void>;
   /** Resolves when the server has stopped: with the error that stopped it, or undefined after `close`. */
@@ -69,7 +69,7 @@ export async function startNode(options: ResolvedOptions, membership: Membership
   const counts = { connectionRefused: 0, authFailed: 0, sessionExpired: 0 };
   const emit = createEmit(events);
   const explain = membership?.waitsFor;
-  const waitsFor = explain && ((): string => (replica === undefined ? "" : explain(replica.status())));
+  const waitsFor = explain && ((): string => (replica === undefined ? "" : explain(replica)));
   const context = (): ServerContext => ({
     pipeline,
     replica,
@@ -87,10 +87,11 @@ export async function startNode(options: ResolvedOptions, membership: Membership
       emit(type, event);
     },
   };
-  const { pipeline, replica, stopGrowing } =
+  const { pipeline, replica, stopDeriving } =
     membership === undefined
       ? openSoloPipeline(options, hooks)
       : await openReplicatedPipeline(options, membership, hooks);
+  if (logger !== undefined) replica?.events.on("warning", ({ message }) => logger.warn(message));
   try {
     const ports = await openPorts(pipeline, options, context);
     opened.ports = ports;
@@ -99,16 +100,16 @@ export async function startNode(options: ResolvedOptions, membership: Membership
     const stopWaiting = replica === undefined ? undefined : logLeader(replica, { logger, waitsFor });
     const stop = (): void => {
       stopTime();
-      stopGrowing?.();
+      stopDeriving?.();
       stopWaiting?.();
     };
     for (const change of ["leader", "role", "members"] as const) replica?.events.on(change, reportMode);
     reportMode();
-    const server = createServer({ pipeline, replica, ports, events, logger, stop, waitsFor });
+    const server = createServer({ pipeline, replica, ports, events, logger, stop, waitsFor, membership });
     logger?.info(`serving clients on ${server.connectString}`);
     return server;
   } catch (thrown) {
-    stopGrowing?.();
+    stopDeriving?.();
     await replica?.close();
     throw thrown;
   }
@@ -133,6 +134,7 @@ function firstLeader(replica: Replica | undefined): Promise<void> {
 }
 
 interface ServerParts {
+  readonly membership: Membership | undefined;
   readonly pipeline: Pipeline;
   readonly replica: Replica | undefined;
   readonly ports: ServerPorts;
@@ -142,7 +144,16 @@ interface ServerParts {
   readonly waitsFor: (() => string) | undefined;
 }
 
-function createServer({ pipeline, replica, ports, events, logger, stop, waitsFor }: ServerParts): CoordServer {
+function createServer({
+  pipeline,
+  replica,
+  ports,
+  events,
+  logger,
+  stop,
+  waitsFor,
+  membership,
+}: ServerParts): CoordServer {
   const { secure } = ports;
   const address = (ports.plain ?? secure)?.address;
   assert(address !== undefined, "a server has a port");
@@ -165,9 +176,15 @@ function createServer({ pipeline, replica, ports, events, logger, stop, waitsFor
   return {
     address,
     secureAddress: secure?.address,
-    reloadTls: (certificates) => {
-      if (secure === undefined) throw new CoordError("invalid-options", "the server was started without tls");
-      secure.reload(certificates);
+    reloadTls: (certificates, port = "clients") => {
+      const links = membership?.reloadLinkTls as ((next: ServerCertificates) => void) | undefined;
+      const reload = { clients: secure?.reload, admin: ports.admin?.reload, metrics: ports.metrics?.reload, links }[
+        port
+      ];
+      if (reload === undefined)
+        throw new CoordError("invalid-options", `the server was started without tls for ${port}`);
+      checkCertificates(certificates);
+      reload(certificates);
     },
     adminAddress: ports.admin?.address,
     metricsAddress: ports.metrics?.address,

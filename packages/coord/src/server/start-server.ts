@@ -1,9 +1,6 @@
 import { createFileDisk, createMemoryNetwork } from "@tutti/consensus";
-import { access } from "node:fs/promises";
-import { dirname, join } from "node:path";
 import { CoordError } from "../coord-error.ts";
-import { hasData, locateData } from "./locate-data.ts";
-import { markAsLone } from "./lone-data.ts";
+import { locateData } from "./locate-data.ts";
 import type { Membership } from "./open-pipeline.ts";
 import { resolveServerOptions, type ServerOptions, warnOfUnknownServerOptions } from "./server-options.ts";
 import { type CoordServer, startNode } from "./start-node.ts";
@@ -38,41 +35,13 @@ export async function startCheckedServer(options: ServerOptions): Promise<CoordS
   }
   if (dataDir === undefined) return serveAlone(await startNode(resolved, undefined), signal);
   const directory = await locateData(dataDir);
-  const mayGrow = await wasAlwaysAlone(directory);
-  const server = await serveAlone(
-    await startNode({ ...resolved, dataDir: directory }, standaloneMembership(directory)),
-    signal,
-  );
-  if (mayGrow) await markAsLone(directory).catch((thrown: unknown) => failMark(server, thrown));
-  return server;
+  return serveAlone(await startNode({ ...resolved, dataDir: directory }, standaloneMembership(directory)), signal);
 }
 
 async function serveAlone(server: CoordServer, signal: AbortSignal | undefined): Promise<CoordServer> {
   closeOnAbort(server, signal);
   await server.serving;
   return server;
-}
-
-/** Closes a server whose data could not be marked as that of a standalone server. */
-export async function failMark(server: CoordServer, thrown: unknown): Promise<never> {
-  await server.close();
-  throw CoordError.from(thrown, "storage-failed");
-}
-
-/**
- * True for a new directory, and for data without a `myid`, which every member of an ensemble has. A member that is started
- * alone for once must not become the start of another ensemble.
- */
-async function wasAlwaysAlone(directory: string): Promise<boolean> {
-  if (!(await hasData(directory))) return true;
-  for (const place of [directory, dirname(directory)]) {
-    const hasNumber = await access(join(place, "myid")).then(
-      () => true,
-      () => false,
-    );
-    if (hasNumber) return false;
-  }
-  return true;
 }
 
 /** Describes an ensemble of one, so that the log is durable. */

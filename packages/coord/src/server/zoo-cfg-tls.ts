@@ -29,6 +29,12 @@ export interface AdminSecurePart extends TlsFiles {
   readonly policy: TlsPolicy;
 }
 
+/** TLS settings for the links between servers. */
+export interface LinkSecurePart extends TlsFiles {
+  readonly checksHost: boolean;
+  readonly policy: TlsPolicy;
+}
+
 /** Keys of `zoo.cfg` for TLS. */
 export const secureKeys: ReadonlySet<string> = new Set([
   "secureClientPort",
@@ -36,6 +42,8 @@ export const secureKeys: ReadonlySet<string> = new Set([
   "admin.forceHttps",
   "admin.needClientAuth",
   "tutti.crlFile",
+  "sslQuorum",
+  "ssl.quorum.hostnameVerification",
   ...["ssl", "ssl.quorum"].flatMap((prefix) =>
     [
       "keyStore.location",
@@ -148,4 +156,16 @@ export function adminSecureOf(given: ReadonlyMap<string, string>, problems: stri
   }
   const needClientAuth = isOn(given.get("admin.needClientAuth"));
   return { ...files, needClientAuth, policy: policyOf(given, prefix, problems) };
+}
+
+/** Returns the TLS settings for links; undefined without `sslQuorum`. Both ends always need a certificate. */
+export function linkSecureOf(given: ReadonlyMap<string, string>, problems: string[]): LinkSecurePart | undefined {
+  if (!isOn(given.get("sslQuorum"))) return undefined;
+  const files = filesOf(given, "ssl.quorum", problems);
+  if (files.keyStore === "" || files.trustStore === undefined)
+    problems.push(
+      "sslQuorum=true requires ssl.quorum.keyStore.location and ssl.quorum.trustStore.location, both PEM files",
+    );
+  const checksHost = given.get("ssl.quorum.hostnameVerification")?.toLowerCase() !== "false";
+  return { ...files, checksHost, policy: policyOf(given, "ssl.quorum", problems) };
 }

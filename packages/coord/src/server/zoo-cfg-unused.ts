@@ -32,6 +32,8 @@ export const ensembleKeys: ReadonlySet<string> = new Set([
   "syncLimit",
   "tutti.diskStallMs",
   "tutti.secretFile",
+  "tutti.acceptedSecretFile",
+  "sslQuorum",
   "quorumListenOnAllIPs",
   "reconfigEnabled",
 ]);

@@ -6,7 +6,15 @@ import { operationsKeys, operationsOf } from "./zoo-cfg-operations.ts";
 import { parseProperties } from "./java-properties.ts";
 import { ensembleKeys, GivenSettings, unusedKeys } from "./zoo-cfg-unused.ts";
 import { authKeys, authOf } from "./zoo-cfg-auth.ts";
-import { type AdminSecurePart, adminSecureOf, type SecurePart, secureKeys, secureOf } from "./zoo-cfg-tls.ts";
+import {
+  type AdminSecurePart,
+  adminSecureOf,
+  linkSecureOf,
+  type LinkSecurePart,
+  type SecurePart,
+  secureKeys,
+  secureOf,
+} from "./zoo-cfg-tls.ts";
 
 /** The content of a `zoo.cfg`. */
 export interface ZooCfg {
@@ -19,10 +27,14 @@ export interface ZooCfg {
   readonly secure: SecurePart | undefined;
   /** TLS settings of the AdminServer; undefined: no TLS. */
   readonly adminSecure: AdminSecurePart | undefined;
+  /** TLS settings for links; undefined: no TLS. */
+  readonly linkSecure: LinkSecurePart | undefined;
   /** True if links from other servers are accepted on all addresses, not only on that of the `server.N` line. */
   readonly listensOnAll: boolean;
   /** File with the secret that the servers share. Tutti's own key `tutti.secretFile`. */
   readonly secretFile: string | undefined;
+  /** File with a second secret that other servers may use. `tutti.acceptedSecretFile`. */
+  readonly acceptedSecretFile: string | undefined;
   /** Directory for the log; undefined: `dataDir`. */
   readonly dataLogDir: string | undefined;
   /** Unknown keys, which have no effect. */
@@ -44,7 +56,6 @@ function unsupported(key: string, value: string): string | undefined {
   if (/^ssl\.(quorum\.)?(keyStore|trustStore)\.type$/i.test(key) && value.toUpperCase() !== "PEM") {
     return `${key}=${value}: only PEM is supported; convert the keys with keytool and openssl`;
   }
-  if (key === "sslQuorum" && isOn) return "sslQuorum: use tutti.secretFile between servers";
   return undefined;
 }
 
@@ -101,6 +112,14 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["znode.container.checkIntervalMs", number("reapIntervalMs")],
   ["X509AuthenticationProvider.superUser", (value, options) => (options["superSubject"] = value)],
   ["DigestAuthenticationProvider.superDigest", (value, options) => (options["superDigest"] = value)],
+]);
+
+const pathKeys: ReadonlySet<string> = new Set([
+  "dataDir",
+  "dataLogDir",
+  "dynamicConfigFile",
+  "tutti.secretFile",
+  "tutti.acceptedSecretFile",
 ]);
 
 /** All addresses of both versions, as Java binds without an address. */
@@ -167,10 +186,6 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
   const problems: string[] = [];
   const [secureGiven, operationsGiven, authGiven] = [new GivenSettings(), new GivenSettings(), new GivenSettings()];
   const ignored: string[] = [];
-  let dataDir: string | undefined;
-  let dataLogDir: string | undefined;
-  let dynamicConfigFile: string | undefined;
-  let secretFile: string | undefined;
   let listensOnAll = false;
   const given = Object.entries(properties).map(([key, value]) => [key.replace(/^zookeeper\./, ""), value] as const);
   const all = new Map([...parseProperties(text), ...given]);
@@ -183,10 +198,7 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
       const parsed = parseServerSpec(Number(server[1]), value);
       if (parsed === undefined) problems.push(`${key} must be host:port:port[:type][;clientPort], got ${value}`);
       else servers.set(Number(server[1]), parsed);
-    } else if (key === "dataDir") dataDir = value;
-    else if (key === "dataLogDir") dataLogDir = value;
-    else if (key === "dynamicConfigFile") dynamicConfigFile = value;
-    else if (key === "tutti.secretFile") secretFile = value;
+    } else if (pathKeys.has(key)) continue;
     else if (secureKeys.has(key)) secureGiven.set(key, value);
     else if (operationsKeys.has(key)) operationsGiven.set(key, value);
     else if (authKeys.has(key)) authGiven.set(key, value);
@@ -197,8 +209,9 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
   for (const name of ["sessionTimeoutMsMin", "sessionTimeoutMsMax"]) if (unset(options[name])) delete options[name];
   const secure = secureOf(secureGiven, "port" in options || hasClientPort(servers), problems);
   const adminSecure = adminSecureOf(secureGiven, problems);
+  const linkSecure = linkSecureOf(secureGiven, problems);
   const auth = authOf(authGiven, problems);
-  if (secure === undefined && adminSecure === undefined) {
+  if (secure === undefined && adminSecure === undefined && linkSecure === undefined) {
     // Somebody expects protection from them.
     ignored.push(...[...secureGiven.keys()].filter((key) => /crl|ocsp|rotocol|ciphersuites|needClientAuth/.test(key)));
   }
@@ -206,17 +219,20 @@ export function parseZooCfg(text: string, properties: Readonly<Record<string, st
   const limits = limitsOf(all, Number(options["tickTimeMs"]));
   const unread = [secureGiven, operationsGiven, authGiven].flatMap((one) => one.unread);
   if (adminSecure !== undefined && operations.admin === undefined) unread.push("admin.forceHttps");
+  const dataDir = all.get("dataDir");
   if (dataDir === undefined) problems.push("dataDir is required");
   if (problems.length > 0) throw new CoordError("invalid-options", problems.join("; "));
   return {
     options: { ...(options as ServerOptions), ...operations, ...limits, ...auth, dataDir: dataDir ?? "" },
     servers,
-    dynamicConfigFile,
-    dataLogDir,
+    dynamicConfigFile: all.get("dynamicConfigFile"),
+    dataLogDir: all.get("dataLogDir"),
     secure,
     adminSecure,
     listensOnAll,
-    secretFile,
+    linkSecure,
+    secretFile: all.get("tutti.secretFile"),
+    acceptedSecretFile: all.get("tutti.acceptedSecretFile"),
     ignored,
     unused: unusedOf(all, { unread: unread.filter((key) => !ignored.includes(key)), isAlone: servers.size === 0 }),
   };

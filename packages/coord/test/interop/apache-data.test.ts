@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { runBackup } from "../../src/cli/data-commands.ts";
+import { runBackup } from "../../src/cli/run-backup.ts";
 import { connect, type Session } from "../../src/index.ts";
 import { importDataDirectory, startServer } from "../../src/server/index.ts";
 import { fillTree, pictureOf } from "../apache/tree-picture.ts";

@@ -9,7 +9,7 @@ const rules = { extendedTypesEnabled: true, enforceQuota: false, reconfigEnabled
 test("the tree rejects a protocol without primary order, because its transactions depend on earlier ones", async () => {
   const open = (protocol: ReturnType<typeof zab>) => {
     const { transport } = createMemoryNetwork();
-    const machine = new ReplicatedMachine(new CoordMachine(rules), { onConfig: () => undefined, clock: processClock });
+    const machine = new ReplicatedMachine(new CoordMachine(rules), { clock: processClock });
     return openReplica({ id: 1, members: [1], machine, protocol, storage: createMemoryDisk(), transport });
   };
   await expect(open(slotPaxos())).rejects.toThrow(

@@ -1,3 +1,4 @@
 // Parts that need Node.js. The main entry runs anywhere.
 export { boundYoungGeneration } from "./bound-young-generation.ts";
 export { exitCodes, readPrivateSecret, readTextSecret, runProgram, shutdownSignal } from "./command-frame.ts";
+export { followCertificates } from "./follow-certificates.ts";

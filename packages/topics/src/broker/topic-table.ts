@@ -15,7 +15,7 @@ export interface TopicTableOptions {
   /** True: an ensemble orders all changes. */
   readonly isReplica?: boolean;
   /** Servers that have a copy of each topic. Default 1. */
-  readonly serverCount?: number;
+  readonly serverCount?: () => number;
   readonly warn: (message: string) => void;
 }
 
@@ -67,8 +67,8 @@ export class TopicTable {
     if (stored === null) return;
     const { id, uuid = deriveUuid(this.#clusterId(), id), partitionCount, settings } = stored;
     const changed: Topic = topic ?? { name, id, uuid, settings, partitions: [] };
-    const reported = describeProblems(topic?.settings ?? {}, this.#options.serverCount);
-    for (const line of describeProblems(settings, this.#options.serverCount))
+    const reported = describeProblems(topic?.settings ?? {}, this.#options.serverCount?.());
+    for (const line of describeProblems(settings, this.#options.serverCount?.()))
       if (!reported.includes(line)) this.#options.warn(`topic ${name}: ${line}`);
     changed.settings = settings;
     for (const partition of changed.partitions) partition.settings = logSettingsOf(settings);

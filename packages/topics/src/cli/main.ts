@@ -2,14 +2,16 @@
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { parseArgs } from "node:util";
-import { boundYoungGeneration, exitCodes, runProgram, shutdownSignal } from "@tutti/stdx/server";
-import { type KafkaMemberOptions, startKafkaMember } from "../server/start-kafka-member.ts";
-import { type KafkaServerOptions, startKafkaServer } from "../server/start-kafka-server.ts";
+import { boundYoungGeneration, exitCodes, followCertificates, runProgram, shutdownSignal } from "@tutti/stdx/server";
+import { type KafkaMember, type KafkaMemberOptions, startKafkaMember } from "../server/start-kafka-member.ts";
+import { type KafkaServer, type KafkaServerOptions, startKafkaServer } from "../server/start-kafka-server.ts";
 import { TopicsError } from "../topics-error.ts";
-import { parseServeOptions } from "./serve-options.ts";
+import { type CertificateFiles, parseServeOptions } from "./serve-options.ts";
+import { resolveLogger } from "../client/resolve-logger.ts";
 
 const help = `usage: tutti-topics serve [--directory DIR] [options]
        tutti-topics check|repair --directory DIR
+       tutti-topics status|members|move-leader|compare|inspect|recover ...
        tutti-topics user NAME < PASSWORD >> USERS
        tutti-topics --version
 
@@ -39,10 +41,14 @@ A server of an ensemble, which replicates all topics, always syncs them. It need
   --server N=HOST:CLIENTPORT:LINKPORT
                          addresses of a server for clients and for links from the others. Give one for each server
   --secret-file FILE     a secret that all servers share. Required for links beyond loopback, and if clients are authenticated
+  --accepted-secret-file FILE
+                         a second secret that other servers may use, while the secret is rotated
   --link-tls-ca FILE     encrypts links with --tls-cert and --tls-key. This authority has signed those of all servers
   --silence-ms MS        silence after which servers drop each other, default 4000
   --join-timeout-ms MS   time without progress after which a server starts to join again, default 20000
   --disk-stall-ms MS     wait for the disk after which a server stops leading or following, default 5000
+
+Certificates are reloaded when their files change. For the commands that operate an ensemble, see tutti-topics status --help.
 
 check reads all records of a stopped server and reports damage. repair removes damaged batches and keeps a copy of each file
 that it changes.
@@ -57,17 +63,32 @@ async function untilSignal(): Promise<undefined> {
   await once(shutdownSignal(), "abort");
 }
 
-async function serveAlone(options: KafkaServerOptions): Promise<number> {
+function reloadOnChange(
+  server: KafkaServer | KafkaMember,
+  { paths, read }: CertificateFiles,
+  options: KafkaServerOptions | KafkaMemberOptions,
+): void {
+  const reload = async (): Promise<void> => {
+    const { tls, linkTls } = read();
+    if (tls !== undefined) server.reloadTls(tls);
+    if (linkTls !== undefined && "id" in server) server.reloadTls(linkTls, "links");
+  };
+  followCertificates(paths, reload, resolveLogger(options));
+}
+
+async function serveAlone(options: KafkaServerOptions, certificates: CertificateFiles): Promise<number> {
   // Records are outside the heap, so it needs little.
   boundYoungGeneration(4 * 1024 * 1024);
   const server = await startKafkaServer(options);
+  reloadOnChange(server, certificates, options);
   await untilSignal();
   await server.close();
   return exitCodes.ok;
 }
 
-async function serveInEnsemble(options: KafkaMemberOptions): Promise<number> {
+async function serveInEnsemble(options: KafkaMemberOptions, certificates: CertificateFiles): Promise<number> {
   const member = await startKafkaMember(options);
+  reloadOnChange(member, certificates, options);
   const error = await Promise.race([member.stopped, untilSignal()]);
   await member.close();
   return error === undefined ? exitCodes.ok : exitCodes.failed;
@@ -75,8 +96,8 @@ async function serveInEnsemble(options: KafkaMemberOptions): Promise<number> {
 
 async function serve(args: readonly string[]): Promise<number> {
   const parsed = parseServeOptions(args);
-  if (parsed.kind === "server") return serveAlone(parsed.options);
-  if (parsed.kind === "member") return serveInEnsemble(parsed.options);
+  if (parsed.kind === "server") return serveAlone(parsed.options, parsed.certificates);
+  if (parsed.kind === "member") return serveInEnsemble(parsed.options, parsed.certificates);
   process.stdout.write(help);
   return exitCodes.ok;
 }
@@ -96,6 +117,14 @@ async function check(args: readonly string[], { repairs }: { readonly repairs: b
   else if (repairs) report(`repaired files: ${damagedCount}`);
   else report(`damaged files: ${damagedCount}; restore them, or run tutti-topics repair to remove the damaged batches`);
   return damagedCount === 0 || repairs ? exitCodes.ok : exitCodes.failed;
+}
+
+async function operate(args: readonly string[]): Promise<number> {
+  // Loaded only if needed, because a single server must start quickly.
+  const { runEnsembleCommand } = await import("@tutti/consensus");
+  const { ensembleProgram } = await import("./ensemble-program.ts");
+  const isOk = await runEnsembleCommand(ensembleProgram, args, (line) => process.stdout.write(`${line}\n`));
+  return isOk ? exitCodes.ok : exitCodes.failed;
 }
 
 async function printUser([name = "", ...rest]: readonly string[]): Promise<number> {
@@ -121,6 +150,8 @@ await runProgram({
   run: (command, args) => {
     if (command === "serve") return serve(args);
     if (command === "user") return printUser(args);
+    if (command !== undefined && /^(status|members|move-leader|compare|inspect|recover)$/.test(command))
+      return operate([command, ...args]);
     return command === "check" || command === "repair" ? check(args, { repairs: command === "repair" }) : undefined;
   },
   // `parseArgs` throws a TypeError.

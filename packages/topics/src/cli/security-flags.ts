@@ -49,7 +49,7 @@ function parseUsers(content: string): ServerSasl["users"] {
   return Object.fromEntries(users);
 }
 
-function tlsOf(values: Values): ServerTls | undefined {
+export function tlsOf(values: Values): ServerTls | undefined {
   const read = (flag: SecurityFlag): string | undefined =>
     values[flag] === undefined ? undefined : readFlagFile(flag, values[flag]);
   const passphrase = read("tls-passphrase-file")?.replace(/\r?\n$/, "");

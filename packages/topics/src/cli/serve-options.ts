@@ -1,16 +1,23 @@
 import { parseArgs } from "node:util";
-import { lineLogger, parseAddress, withoutBrackets } from "@tutti/stdx";
+import type { EnsembleProgram, EnsembleTarget } from "@tutti/consensus";
+import { lineLogger, withoutBrackets } from "@tutti/stdx";
 import { readTextSecret } from "@tutti/stdx/server";
 import { invalidOptions } from "../client/option-checks.ts";
 import type { KafkaMemberOptions, KafkaMemberServer } from "../server/start-kafka-member.ts";
 import type { KafkaServerOptions } from "../server/start-kafka-server.ts";
-import { readFlagFile, securityFlags, securityOptionsOf } from "./security-flags.ts";
+import { readFlagFile, securityFlags, securityOptionsOf, tlsOf } from "./security-flags.ts";
+import { addressFormat } from "../server/address-format.ts";
+
+export interface CertificateFiles {
+  readonly paths: readonly string[];
+  readonly read: () => Pick<KafkaMemberOptions, "tls" | "linkTls">;
+}
 
 /** Options of `serve`: for a single server, or for one of an ensemble. */
 export type ServeOptions =
   | { readonly kind: "help" }
-  | { readonly kind: "server"; readonly options: KafkaServerOptions }
-  | { readonly kind: "member"; readonly options: KafkaMemberOptions };
+  | { readonly kind: "server"; readonly options: KafkaServerOptions; readonly certificates: CertificateFiles }
+  | { readonly kind: "member"; readonly options: KafkaMemberOptions; readonly certificates: CertificateFiles };
 
 type Values = ReturnType<typeof parseValues>;
 
@@ -24,31 +31,33 @@ function refuse(message: string): never {
   throw invalidOptions(message);
 }
 
+const flags = {
+  directory: { type: "string" },
+  port: { type: "string" },
+  host: { type: "string" },
+  advertised: { type: "string" },
+  partitions: { type: "string" },
+  sync: { type: "boolean" },
+  id: { type: "string" },
+  server: { type: "string", multiple: true },
+  "secret-file": { type: "string" },
+  "accepted-secret-file": { type: "string" },
+  "silence-ms": { type: "string" },
+  "join-timeout-ms": { type: "string" },
+  "disk-stall-ms": { type: "string" },
+  ...securityFlags,
+  "link-tls-ca": { type: "string" },
+  "metrics-port": { type: "string" },
+  "metrics-host": { type: "string" },
+  "log-level": { type: "string" },
+  "log-format": { type: "string" },
+  help: { type: "boolean" },
+} as const;
+
+export const serveFlags: EnsembleProgram["flags"] = flags;
+
 function parseValues(args: readonly string[]) {
-  return parseArgs({
-    args: [...args],
-    options: {
-      directory: { type: "string" },
-      port: { type: "string" },
-      host: { type: "string" },
-      advertised: { type: "string" },
-      partitions: { type: "string" },
-      sync: { type: "boolean" },
-      id: { type: "string" },
-      server: { type: "string", multiple: true },
-      "secret-file": { type: "string" },
-      "silence-ms": { type: "string" },
-      "join-timeout-ms": { type: "string" },
-      "disk-stall-ms": { type: "string" },
-      ...securityFlags,
-      "link-tls-ca": { type: "string" },
-      "metrics-port": { type: "string" },
-      "metrics-host": { type: "string" },
-      "log-level": { type: "string" },
-      "log-format": { type: "string" },
-      help: { type: "boolean" },
-    },
-  }).values;
+  return parseArgs({ args: [...args], options: flags }).values;
 }
 
 function numberOf(name: string, value: string): number {
@@ -56,10 +65,9 @@ function numberOf(name: string, value: string): number {
 }
 
 function parseServer(text: string): readonly [id: number, server: KafkaMemberServer] {
-  const [, id, clientAddress = "", port] = /^(\d+)=(.+):(\d+)$/.exec(text) ?? [];
-  const client = parseAddress(clientAddress);
-  if (client === undefined) return refuse(`--server must be N=HOST:CLIENTPORT:LINKPORT, got ${text}`);
-  return [Number(id), { host: client.host, clientPort: client.port, port: Number(port) }];
+  const [, id, addresses = ""] = /^(\d+)=(.+)$/.exec(text) ?? [];
+  const server = addressFormat.parse(Number(id), addresses);
+  return [Number(id), server ?? refuse(`--server must be N=HOST:CLIENTPORT:LINKPORT, got ${text}`)];
 }
 
 /** Returns the options that both kinds of servers have. */
@@ -92,6 +100,26 @@ function linkTlsOf({
   };
 }
 
+function secretIn(file: string | undefined): Uint8Array | undefined {
+  return file === undefined ? undefined : readTextSecret(file);
+}
+
+/** Returns the ensemble that the parsed flags of `serve` name. */
+export function ensembleTargetOf(parsed: Readonly<Record<string, unknown>>): EnsembleTarget {
+  const values = parsed as Values;
+  const { id, server = [], directory, "secret-file": secretFile } = values;
+  const links = { servers: new Map(server.map(parseServer)), secret: secretIn(secretFile), tls: linkTlsOf(values) };
+  return { ...links, directory, id: id === undefined ? undefined : numberOf("id", id) };
+}
+
+function certificateFilesOf(values: Values): CertificateFiles {
+  const names = ["tls-cert", "tls-key", "tls-ca", "tls-crl", "tls-passphrase-file", "link-tls-ca"] as const;
+  return {
+    paths: names.flatMap((name) => values[name] ?? []),
+    read: () => ({ tls: tlsOf(values), linkTls: linkTlsOf(values) }),
+  };
+}
+
 function memberOptions(values: Values): KafkaMemberOptions {
   const { id, server: servers = [], directory, host, partitions = "1", "secret-file": secretFile } = values;
   for (const name of ["port", "advertised"] as const) {
@@ -99,7 +127,7 @@ function memberOptions(values: Values): KafkaMemberOptions {
   }
   if (id === undefined) return refuse("--id is required for a server of an ensemble");
   if (directory === undefined) return refuse("--directory is required for a server of an ensemble");
-  const secret = secretFile === undefined ? undefined : readTextSecret(secretFile);
+  const secret = secretIn(secretFile);
   return {
     id: numberOf("id", id),
     servers: new Map(servers.map(parseServer)),
@@ -107,6 +135,7 @@ function memberOptions(values: Values): KafkaMemberOptions {
     partitionsOfNewTopics: numberOf("partitions", partitions),
     ...sharedOptions(values),
     linkTls: linkTlsOf(values),
+    acceptedSecret: secretIn(values["accepted-secret-file"]),
     ...(host === undefined ? {} : { listenHost: withoutBrackets(host) }),
     ...(secret === undefined ? {} : { secret }),
     ...Object.fromEntries(
@@ -117,7 +146,7 @@ function memberOptions(values: Values): KafkaMemberOptions {
 
 function serverOptions(values: Values): KafkaServerOptions {
   const { directory, host, advertised, port = "9092", partitions = "1", sync = false } = values;
-  for (const flag of [...timingFlags.map(([one]) => one), "link-tls-ca" as const])
+  for (const flag of [...timingFlags.map(([one]) => one), "link-tls-ca" as const, "accepted-secret-file" as const])
     if (values[flag] !== undefined) refuse(`--${flag} can only be used in an ensemble`);
   return {
     ...(directory === undefined ? {} : { directory }),
@@ -135,7 +164,7 @@ export function parseServeOptions(args: readonly string[]): ServeOptions {
   const values = parseValues(args);
   if (values.help === true) return { kind: "help" };
   if (values.server === undefined && values.id === undefined) {
-    return { kind: "server", options: serverOptions(values) };
+    return { kind: "server", options: serverOptions(values), certificates: certificateFilesOf(values) };
   }
-  return { kind: "member", options: memberOptions(values) };
+  return { kind: "member", options: memberOptions(values), certificates: certificateFilesOf(values) };
 }

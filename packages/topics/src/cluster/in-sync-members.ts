@@ -20,14 +20,22 @@ interface Waiter extends Pick<PromiseWithResolvers<void>, "resolve" | "reject"> 
 
 /** The leader's view of its followers' progress in one term, for topics whose `min.insync.replicas` is more than a quorum. */
 export class InSyncMembers {
-  readonly #followers: ReadonlyMap<number, Follower>;
+  #followers: ReadonlyMap<number, Follower> = new Map();
   readonly #waiters = new Set<Waiter>();
   readonly #stopTimer: () => void;
 
   /** All followers count as in sync at first, so that a change of leader rejects no records. */
   constructor(followerIds: readonly number[], clock: Pick<Clock, "every">) {
-    this.#followers = new Map(followerIds.map((id) => [id, { serial: 0, silentIntervals: 0 }]));
+    this.setFollowers(followerIds);
     this.#stopTimer = clock.every(reportEveryMs, () => this.#tick());
+  }
+
+  get serverCount(): number {
+    return 1 + this.#followers.size;
+  }
+
+  setFollowers(ids: readonly number[]): void {
+    this.#followers = new Map(ids.map((id) => [id, this.#followers.get(id) ?? { serial: 0, silentIntervals: 0 }]));
   }
 
   /** Notes that a follower has all changes up to `serial`. */
@@ -68,7 +76,7 @@ export class InSyncMembers {
   }
 
   #capped(copyCount: number): number {
-    return Math.min(copyCount, 1 + this.#followers.size);
+    return Math.min(copyCount, this.serverCount);
   }
 
   #isCopied({ serial, copyCount }: Waiter): boolean {

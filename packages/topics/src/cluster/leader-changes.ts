@@ -25,7 +25,6 @@ interface LeaderChangesOptions {
 export class LeaderChanges implements Changes {
   readonly term: number;
   readonly inSync: InSyncMembers;
-  readonly #serverCount: number;
   readonly #submit: (bytes: Uint8Array) => boolean;
   readonly #notLeader: () => TopicsError;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
@@ -36,7 +35,6 @@ export class LeaderChanges implements Changes {
     this.term = term;
     this.#submit = given.submit;
     this.#notLeader = given.notLeader;
-    this.#serverCount = 1 + given.followerIds.length;
     this.inSync = new InSyncMembers(given.followerIds, given.clock);
   }
 
@@ -71,7 +69,7 @@ export class LeaderChanges implements Changes {
   }
 
   append(partition: Partition, batch: Uint8Array, nowMs: number, copyCount: number): Promise<Appended> {
-    const waitsForReports = exceedsQuorum(copyCount, this.#serverCount) && !this.#hasEnded;
+    const waitsForReports = exceedsQuorum(copyCount, this.inSync.serverCount) && !this.#hasEnded;
     const refusal = waitsForReports ? this.inSync.check(copyCount) : undefined;
     if (refusal !== undefined) return Promise.reject(refusal);
     const stored = this.#send({ kind: "append", place: placeOf(partition), nowMs }, batch) as Promise<Appended>;

@@ -10,7 +10,8 @@ const roundRetries: RetryPolicy = { firstDelayMs: 100, delayMsMax: 1000 };
 
 export interface CopyParts {
   readonly id: number;
-  readonly others: readonly number[];
+  /** Returns the connected members with the same history. */
+  readonly others: () => readonly number[];
   readonly dial: DialMember;
   readonly warn: (message: string) => void;
 }
@@ -20,7 +21,7 @@ export function readFromMembers({ id, others, dial, warn }: CopyParts): ReadFrom
   return async ({ topic, partition }, offset, signal) => {
     const backoff = createBackoff(roundRetries, { signal });
     for (let round = 0; !signal.aborted; round += 1) {
-      for (const other of others) {
+      for (const other of others()) {
         const found = await readFrom(dial, { other, id, topic, partition, offset, signal }).catch(() => undefined);
         if (found !== undefined && (found.startOffset > offset || found.endOffset > offset)) return found;
       }

@@ -11,12 +11,13 @@ import { TopicsError } from "../topics-error.ts";
 import { copyRecords, type ReadFromOthers } from "./copy-records.ts";
 import { MemberJournal } from "./member-journal.ts";
 import { decodeSnapshot, encodeSnapshot, type TopicsSnapshot } from "./snapshot-chunks.ts";
+import { digestOfTopics } from "./topics-digest.ts";
 
 export interface ReplicatedTopicsOptions {
   readonly store: LogStore;
   readonly warn: (message: string) => void;
   readonly read: ReadFromOthers;
-  readonly serverCount: number;
+  readonly serverCount: () => number;
   /** Receives the reports of other members, while this one leads. */
   readonly onReport: (from: number, bytes: Uint8Array) => void;
   /** Receives the outcome of each change, which the leader waits for. */
@@ -58,6 +59,10 @@ export class ReplicatedTopics implements Machine {
   #copying: { readonly topic: string; readonly cancel: AbortController } | undefined;
   /** Number of snapshots that were loaded. Each one makes all earlier changes superfluous. */
   #loads = 0;
+  /** Numbers of the changes that are being carried out, oldest first. */
+  readonly #pending = new Set<number>();
+  #changeCount = 0;
+  #cleaning: Promise<unknown> | undefined;
 
   constructor(options: ReplicatedTopicsOptions) {
     const { store, warn, serverCount } = options;
@@ -84,10 +89,29 @@ export class ReplicatedTopics implements Machine {
       const outcome = this.#carryOut(sent);
       this.#options.onChange(sent, outcome);
       const stored = outcome.catch((thrown: unknown) => this.#judge(thrown));
+      // Compaction may take long, and delays no other change.
+      if (sent.change.kind === "clean") this.#cleaning = stored;
+      else this.#watch(stored);
       // Later changes may concern a topic that this one creates. Everything else has its effect on the state at once.
       return sent.change.kind === "put" ? stored : undefined;
     });
     return nothing;
+  }
+
+  #watch(change: Promise<unknown>): void {
+    const number = (this.#changeCount += 1);
+    this.#pending.add(number);
+    void change.then(() => this.#pending.delete(number));
+  }
+
+  pendingWork(): number | undefined {
+    return this.#pending.values().next().value;
+  }
+
+  async stateDigest(): Promise<string> {
+    await this.settled();
+    await this.#cleaning;
+    return digestOfTopics(this.journal.store(), this.table.partitions());
   }
 
   /** Counts the topics that a change deletes: up when it is applied, and down when it is carried out. */

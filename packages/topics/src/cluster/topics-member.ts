@@ -25,6 +25,9 @@ import { ReplicatedTopics } from "./replicated-topics.ts";
 export interface TopicsMemberOptions {
   readonly id: number;
   readonly members: Members;
+  /** The configured addresses, which the log stores with the members. */
+  readonly addresses?: Readonly<Record<string, string>>;
+  readonly onReplica?: (replica: Replica) => void;
   /** Disk for the log of the ensemble. */
   readonly storage: Disk;
   readonly transport: Transport;
@@ -60,9 +63,13 @@ interface OwnTerm {
 const requestBytesMax = 105_906_176;
 /** Size of the changes that the log keeps in memory between two snapshots. */
 const snapshotBytes = 16_777_216;
+const stallMsDefault = 5000;
 
 /** A member of an ensemble that replicates topics. It has a broker while it leads. */
 export class TopicsMember {
+  /** The members in the log. The array is replaced whenever they or their addresses may have changed. */
+  memberIds: readonly number[] = [];
+  #voters: readonly number[];
   readonly #options: TopicsMemberOptions;
   readonly #machine: ReplicatedTopics;
   #replica: Replica | undefined;
@@ -80,10 +87,11 @@ export class TopicsMember {
 
   private constructor(options: TopicsMemberOptions) {
     this.#options = options;
+    this.#voters = options.members.voters;
     const { store, warn, read } = options;
     this.#machine = new ReplicatedTopics({
       ...{ store, warn, read },
-      serverCount: options.members.voters.length,
+      serverCount: () => this.#voters.length,
       onChange: (sent, outcome) => this.#onChange(sent, outcome),
       onReport: (from, bytes) => {
         const { term, serial } = decodeProgress(bytes);
@@ -105,10 +113,15 @@ export class TopicsMember {
     const replica = await openReplica({
       ...{ id, members, storage, transport, clock, bootstrap, snapshotBytes, requestBytesMax },
       protocol: zab(ticksOf(timing)),
+      machineStallMs: diskStallMs ?? Math.max(stallMsDefault, silenceMs ?? 0),
+      addresses: { listed: options.addresses ?? {} },
       ...tuning,
       machine: member.#machine,
     });
     member.#replica = replica;
+    options.onReplica?.(replica);
+    replica.events.on("members", () => member.#readMembers());
+    replica.events.on("warning", ({ message }) => options.warn(message));
     // The files failed before the replica was open.
     if (member.#closing !== undefined) await replica.close();
     const { leader, epoch } = replica.status();
@@ -169,10 +182,27 @@ export class TopicsMember {
     return new TopicsError("not-leader", `this member is not the leader: ${leader}`);
   };
 
+  /** Returns why this member cannot serve; undefined if it can. */
+  findProblem(): string | undefined {
+    const { stall, isRemoved, rejections = [] } = this.status ?? {};
+    if (stall !== undefined || this.leader !== undefined) return stall;
+    if (isRemoved === true) return "this server was removed from the ensemble";
+    return ["this server has no leader, or is catching up", ...rejections.slice(0, 1).map(({ reason }) => reason)].join(
+      ": ",
+    );
+  }
+
+  #readMembers(): void {
+    const { voters, observers } = this.#replica?.config() ?? this.#options.members;
+    this.#voters = voters;
+    this.memberIds = [...voters, ...observers];
+    this.#term?.changes.inSync.setFollowers(voters.filter((other) => other !== this.#options.id));
+  }
+
   #onChange(sent: SentChange, outcome: Promise<unknown>): void {
     this.#term?.changes.settle(sent, outcome);
     this.#progress = { term: sent.term, serial: sent.serial };
-    if (isAwaited(sent, this.table, this.#options.members.voters.length)) this.#report();
+    if (isAwaited(sent, this.table, this.#voters.length)) this.#report();
   }
 
   #report(): void {
@@ -180,6 +210,7 @@ export class TopicsMember {
   }
 
   #follow(id: number | undefined, term: number): void {
+    this.#readMembers();
     if (id !== undefined) this.#options.inform?.(`server ${id} leads in term ${term}`);
     else if (this.#leader !== undefined) this.#options.inform?.("the leader is lost");
     this.#endTerm();
@@ -199,6 +230,7 @@ export class TopicsMember {
     await this.#machine.settled();
     if (this.#leader === leader && leader.id === this.#options.id) await this.#lead(leader);
     if (this.#leader !== leader) return;
+    this.#readMembers();
     this.#isCurrent = true;
     this.#report();
     if (this.#closing === undefined) this.#stopReports = this.#options.clock.every(reportEveryMs, () => this.#report());
@@ -206,9 +238,9 @@ export class TopicsMember {
   }
 
   async #lead({ term }: Leader): Promise<void> {
-    const { id, members, clock, cleanEveryMs } = this.#options;
+    const { id, clock, cleanEveryMs } = this.#options;
     const submit = (bytes: Uint8Array): boolean => this.#replica?.submit(bytes) ?? false;
-    const followerIds = members.voters.filter((other) => other !== id);
+    const followerIds = this.#voters.filter((other) => other !== id);
     const changes = new LeaderChanges(term, { submit, notLeader: this.#notLeader, followerIds, clock });
     const own: OwnTerm = { changes, broker: undefined };
     this.#term = own;

@@ -4,7 +4,7 @@ import { TopicsError } from "../topics-error.ts";
 import { Connection, type ConnectionOptions } from "./connection.ts";
 import { PendingConnections } from "./security/pending-connections.ts";
 import type { Security } from "./security/resolve-security.ts";
-import type { SecurityOptions } from "./security/security-options.ts";
+import type { SecurityOptions, ServerTls } from "./security/security-options.ts";
 
 export interface ListenOptions extends Pick<ConnectionOptions, "node" | "logger" | "intercept"> {
   readonly host: string;
@@ -19,6 +19,7 @@ export interface ClientListener {
   readonly connectionCount: number;
   /** Connections that were closed because of a certificate, a login, or a limit before those. */
   readonly rejectedCount: number;
+  readonly reloadTls: (tls: ServerTls) => void;
   /** Ends all connections. */
   close(): Promise<void>;
 }
@@ -121,6 +122,11 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   warnOfExposure(options, port);
   return {
     port,
+    reloadTls: (tls) => {
+      if (security?.reloadTls === undefined)
+        throw new TopicsError("invalid-options", "the server was started without tls");
+      security.reloadTls(tls);
+    },
     get connectionCount() {
       return sockets.size;
     },

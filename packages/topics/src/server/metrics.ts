@@ -43,11 +43,9 @@ function freeBytesOf(directory: string | undefined): readonly MetricSample[] {
   }
 }
 
-export function healthOf({ node }: WatchedServer): ServerHealth {
+export function healthOf({ node }: Pick<WatchedServer, "node">): ServerHealth {
   const failure = node.table.partitions().find(({ log }) => log.failure !== undefined)?.log.failure;
-  const problem =
-    (node.broker?.isClosed === true ? "the topics are closed" : failure?.message) ??
-    (node.identityFor(anyAddress).leader === undefined ? "this server has no leader, or is catching up" : undefined);
+  const problem = (node.broker?.isClosed === true ? "the topics are closed" : failure?.message) ?? node.findProblem?.();
   return { isHealthy: problem === undefined, problem };
 }
 

@@ -1,6 +1,14 @@
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
-import { createFileDisk, createTcpTransport, type MemberAddress, type TcpTransport } from "@tutti/consensus";
+import {
+  createFileDisk,
+  createServerRoster,
+  createTcpTransport,
+  type MemberAddress,
+  type ServerRoster,
+  type TcpTransport,
+  type TransportTls,
+} from "@tutti/consensus";
 import { formatAddress, withValidCallback } from "@tutti/stdx";
 import { checkKind, ensembleDirectory, openMemberIdentity } from "../broker/store-identity.ts";
 import { invalidOptions } from "../client/option-checks.ts";
@@ -21,6 +29,11 @@ import { type ChannelParts, memberDialer } from "./member-channels.ts";
 import { openMonitoring } from "./monitoring.ts";
 import type { ServedNode } from "./served-node.ts";
 import type { KafkaMember, KafkaMemberOptions, KafkaMemberServer } from "./start-kafka-member.ts";
+import { addressFormat } from "./address-format.ts";
+import { healthOf } from "./metrics.ts";
+import type { ServerTls } from "./security/security-options.ts";
+
+type Roster = ServerRoster<KafkaMemberServer>;
 
 const linkSilenceMsMin = 4000;
 const creationMsMax = 10_000;
@@ -37,47 +50,51 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
       "an ensemble that authenticates clients requires secret (--secret-file), so that none can pose as a member",
     );
   const host = options.listenHost ?? own.host;
-  const others = [...servers.keys()].filter((other) => other !== id);
+  const roster = createServerRoster(servers, addressFormat);
   const store = await openFileStore(directory);
   let member: TopicsMember | undefined;
   let node: ServedNode | undefined;
   const serve = (peer: number, stream: Duplex): void => {
     if (node === undefined) return void stream.destroy();
-    const clientHost = servers.get(peer)?.host ?? "";
+    const clientHost = roster.current(peer)?.host ?? "";
     new Connection(stream, { node, logger, clientHost, local: clientAddressOf(own), mayCopy: true }).start();
   };
   try {
     await checkKind(store, "ensemble");
     await openMemberIdentity(store);
-    const transport = await openTransport(options, { listen: { host, port: own.port }, serve, logger });
+    const transport = await openTransport(options, { listen: { host, port: own.port }, serve, logger, roster });
     const plainAddressOf = (other: number): MemberAddress | undefined =>
-      security === undefined ? clientAddressOf(servers.get(other) ?? own) : undefined;
+      security === undefined ? clientAddressOf(roster.current(other) ?? own) : undefined;
     const dial = memberDialer({ ownId: id, transport, serve, plainAddressOf });
     member = await TopicsMember.open({
-      ...{
-        id,
-        transport,
-        store,
-        warn: logger.warn,
-        inform: logger.info,
-        cleanEveryMs,
-        bootstrap,
-        clock: idleClock,
-        timing: options,
-      },
+      ...{ id, transport, store, cleanEveryMs, bootstrap, clock: idleClock, timing: options },
+      ...{ warn: logger.warn, inform: logger.info, addresses: roster.format(servers) },
+      onReplica: (replica) =>
+        roster.attach(replica, { problem: () => (node ? healthOf({ node }).problem : "it is starting") }),
       members: { voters: [...servers.keys()], observers: [] },
       storage: createFileDisk(join(directory, ensembleDirectory)),
-      read: readFromMembers({ id, others, dial, warn: logger.warn }),
+      read: readFromMembers({ id, others: () => roster.admitted(), dial, warn: logger.warn }),
     }).catch(async (thrown: unknown) => {
       await transport.close();
       throw thrown;
     });
-    node = memberNode(member, options, dial);
+    node = memberNode(member, options, { dial, roster });
     const listener = await listenForClients({ host, port: own.clientPort, node, logger, security });
     const ports = await openMonitoring({ node, listener, directory }, options.metrics);
     const address = formatAddress({ host: clientAddressOf(own).host, port: listener.port });
     logger.info(`server ${id} serves Kafka's clients on ${address}, topics in ${directory}`);
-    return handleOf({ id, address, member, ports, dial, logger, seeds: nodesOf(options) });
+    const reloadTls = (tls: ServerTls | TransportTls, port?: "links"): void =>
+      port === "links" ? reloadLinks(transport, tls as TransportTls) : listener.reloadTls(tls as ServerTls);
+    return handleOf({
+      id,
+      address,
+      member,
+      ports,
+      dial,
+      logger,
+      reloadTls,
+      seeds: nodesOf([...servers.keys()], roster),
+    });
   } catch (thrown) {
     if (member === undefined) await store.release();
     else await member.close();
@@ -87,22 +104,26 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
 
 function openTransport(
   options: KafkaMemberOptions,
-  { listen, serve, logger }: Pick<ChannelParts, "serve"> & { readonly listen: MemberAddress; readonly logger: Logger },
+  {
+    listen,
+    serve,
+    logger,
+    roster,
+  }: Pick<ChannelParts, "serve"> & { readonly listen: MemberAddress; readonly logger: Logger; readonly roster: Roster },
 ): Promise<TcpTransport> {
   const {
     id,
-    servers,
     secret,
+    acceptedSecret,
     linkTls,
     isNetworkTrusted = false,
     onLinkProblem,
   } = withValidCallback("startKafkaMember", options, "onLinkProblem");
   return createTcpTransport({
     ...{ id, listen, isNetworkTrusted, onChannel: serve },
-    addressOf: (other) => servers.get(other),
+    ...roster.transportOptions,
     silenceMs: Math.max(options.silenceMs ?? 0, linkSilenceMsMin),
-    ...(secret === undefined ? {} : { secret }),
-    ...(linkTls === undefined ? {} : { tls: linkTls }),
+    ...{ secret, acceptedSecret, tls: linkTls },
     onProblem: (problem) => {
       // Links fail in each start and stop, so this is no warning.
       logger.info(`link to server ${problem.peer ?? "?"}: ${problem.message}`);
@@ -115,14 +136,35 @@ function clientAddressOf({ host, clientHost = host, clientPort }: KafkaMemberSer
   return { host: clientHost, port: clientPort };
 }
 
-function nodesOf({ servers }: KafkaMemberOptions): readonly Node[] {
-  return [...servers].map(([nodeId, server]) => ({ nodeId, rack: null, ...clientAddressOf(server) }));
+function reloadLinks(transport: TcpTransport, tls: TransportTls): void {
+  try {
+    transport.reloadTls(tls);
+  } catch (thrown) {
+    throw TopicsError.from(thrown, "invalid-options");
+  }
 }
 
-function memberNode(member: TopicsMember, options: KafkaMemberOptions, dial: DialMember): ServedNode {
+function nodesOf(ids: readonly number[], roster: Roster): readonly Node[] {
+  return ids.flatMap((nodeId) => {
+    const server = roster.current(nodeId);
+    return server === undefined ? [] : [{ nodeId, rack: null, ...clientAddressOf(server) }];
+  });
+}
+
+function memberNode(
+  member: TopicsMember,
+  options: KafkaMemberOptions,
+  { dial, roster }: { readonly dial: DialMember; readonly roster: Roster },
+): ServedNode {
   const { id, partitionsOfNewTopics = 1 } = options;
-  const nodes = nodesOf(options);
-  const findLeader = (): Node | undefined => nodes.find(({ nodeId }) => nodeId === member.leader?.id);
+  let cached: { readonly ids: readonly number[]; readonly nodes: readonly Node[] } | undefined;
+  // Every request needs them.
+  const currentNodes = (): readonly Node[] => {
+    const { memberIds: ids } = member;
+    if (cached?.ids !== ids) cached = { ids, nodes: nodesOf(ids, roster) };
+    return cached.nodes;
+  };
+  const findLeader = (): Node | undefined => currentNodes().find(({ nodeId }) => nodeId === member.leader?.id);
   const createElsewhere = async (name: string, { nodeId }: Node): Promise<void> => {
     const topic = { name, partitionCount: partitionsOfNewTopics, replicaCount: -1, assignments: [], settings: [] };
     const request = { topics: [topic], timeoutMs: creationMsMax, isDryRun: false };
@@ -130,12 +172,13 @@ function memberNode(member: TopicsMember, options: KafkaMemberOptions, dial: Dia
   };
   return {
     table: member.table,
+    findProblem: () => member.findProblem(),
     untilLed: () => member.untilLed(leaderMsMax),
     get broker() {
       return member.broker;
     },
     identityFor: () => ({
-      ...{ clusterId: member.clusterId ?? null, nodeId: id, nodes, partitionsOfNewTopics },
+      ...{ clusterId: member.clusterId ?? null, nodeId: id, nodes: currentNodes(), partitionsOfNewTopics },
       ...{ leader: findLeader(), term: member.leader?.term ?? 0 },
     }),
     createTopic: async (name) => {
@@ -150,7 +193,7 @@ function memberNode(member: TopicsMember, options: KafkaMemberOptions, dial: Dia
   };
 }
 
-interface MemberParts extends Pick<KafkaMember, "id" | "address"> {
+interface MemberParts extends Pick<KafkaMember, "id" | "address" | "reloadTls"> {
   readonly member: TopicsMember;
   readonly ports: Awaited<ReturnType<typeof openMonitoring>>;
   readonly dial: DialMember;
@@ -158,7 +201,7 @@ interface MemberParts extends Pick<KafkaMember, "id" | "address"> {
   readonly logger: Logger;
 }
 
-function handleOf({ id, address, member, ports, dial, seeds, logger }: MemberParts): KafkaMember {
+function handleOf({ id, address, member, ports, dial, seeds, logger, reloadTls }: MemberParts): KafkaMember {
   const cluster = new Cluster({ dial: ({ nodeId }) => dial(nodeId), seeds });
   const topics = remoteTopics(cluster);
   let closing: Promise<void> | undefined;
@@ -176,7 +219,7 @@ function handleOf({ id, address, member, ports, dial, seeds, logger }: MemberPar
     return error;
   });
   return {
-    ...{ id, address, topics, stopped, close, ...ports.monitoring },
+    ...{ id, address, topics, stopped, close, reloadTls, ...ports.monitoring },
     get leaderId() {
       return member.leader?.id;
     },

@@ -22,6 +22,8 @@ export interface ServedNode {
   readonly table: TopicTable;
   /** undefined: another node leads. */
   readonly broker: Broker | undefined;
+  /** Returns why a member cannot serve; undefined if it can. */
+  findProblem?(): string | undefined;
   /** Resolves when there is a leader, or after some time. */
   untilLed(): Promise<void>;
   /** `local`: address that the client has connected to. */

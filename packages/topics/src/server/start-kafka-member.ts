@@ -6,7 +6,7 @@ import type { PortableTopics } from "../client/topics.ts";
 import type { Logger } from "../ports/logger.ts";
 import { securityOptionNames } from "./listen-for-clients.ts";
 import { checkMetricsOptions, type MetricsOptions, type Monitoring } from "./monitoring.ts";
-import type { SecurityOptions } from "./security/security-options.ts";
+import type { SecurityOptions, ServerTls } from "./security/security-options.ts";
 
 /** Addresses of a server of an ensemble. */
 export interface KafkaMemberServer extends MemberAddress {
@@ -28,6 +28,8 @@ export interface KafkaMemberOptions extends EnsembleTiming, SecurityOptions {
   readonly listenHost?: string;
   /** A secret that all servers share, at least 16 bytes. It authenticates their links. Required if clients are authenticated. */
   readonly secret?: Uint8Array;
+  /** A second secret that other servers may connect with, while `secret` is rotated. */
+  readonly acceptedSecret?: Uint8Array | undefined;
   /** Encrypts the links between the servers, which carry all records. Default: none. */
   readonly linkTls?: TransportTls | undefined;
   /** Allows links without a secret beyond loopback, or beside authenticated clients. Default false. */
@@ -63,6 +65,10 @@ export interface KafkaMember extends Monitoring, AsyncDisposable {
   readonly leaderId: number | undefined;
   /** Resolves when the server has stopped: with the error that stopped it, or with undefined after `close`. */
   readonly stopped: Promise<TopicsError | undefined>;
+  /** Uses new certificates for new connections of clients. Throws `invalid-options` and keeps the old ones if they are not usable. */
+  reloadTls(tls: ServerTls): void;
+  /** Does the same for the links between the servers. */
+  reloadTls(tls: TransportTls, port: "links"): void;
   /** Closes `topics`, and stops the server. */
   close(): Promise<void>;
 }
@@ -73,6 +79,7 @@ const optionNames: OptionNames<KafkaMemberOptions> = {
   directory: true,
   listenHost: true,
   secret: true,
+  acceptedSecret: true,
   isNetworkTrusted: true,
   bootstrap: true,
   silenceMs: true,

@@ -15,7 +15,7 @@ import { TopicsError } from "../topics-error.ts";
 import type { ConnectionOptions } from "./connection.ts";
 import { listenForClients, loadSecurity, securityOptionNames } from "./listen-for-clients.ts";
 import { checkMetricsOptions, type MetricsOptions, type Monitoring, openMonitoring } from "./monitoring.ts";
-import type { SecurityOptions } from "./security/security-options.ts";
+import type { SecurityOptions, ServerTls } from "./security/security-options.ts";
 import type { ServedNode } from "./served-node.ts";
 import { checkLogger, invalidOptions, orNone, topicsOptionNames } from "../client/option-checks.ts";
 
@@ -46,6 +46,8 @@ export interface KafkaServer extends Monitoring, AsyncDisposable {
   readonly port: number;
   /** The same topics, in this process. */
   readonly topics: Topics;
+  /** Uses new certificates for new connections. Throws `invalid-options` and keeps the old ones if they are not usable. */
+  reloadTls(tls: ServerTls): void;
   /** Ends all connections. Closes the topics if the server has opened them. */
   close(): Promise<void>;
 }
@@ -135,7 +137,15 @@ export async function startInterceptedServer(
     logger.info(`serving Kafka's clients on ${address}, topics ${place}`);
     let closing: Promise<void> | undefined;
     const close = (): Promise<void> => (closing ??= ports.close().then(closeTopics));
-    return { address, port: listener.port, topics, ...ports.monitoring, close, [Symbol.asyncDispose]: close };
+    return {
+      address,
+      port: listener.port,
+      topics,
+      reloadTls: listener.reloadTls,
+      ...ports.monitoring,
+      close,
+      [Symbol.asyncDispose]: close,
+    };
   } catch (thrown) {
     await closeTopics();
     throw thrown;

@@ -15,7 +15,8 @@ import { apachePasswordOf } from "./session-password.ts";
 
 const magic = 0x5a_4b_53_4e; // "ZKSN"
 const formatVersion = 2;
-const dbId = -1n;
+/** Marks a backup, which needs no log: "TUTTIBAK". ZooKeeper does not read the field. */
+const backupDbId = 0x54_55_54_54_49_42_41_4bn;
 /** Id of the open ACL, which is not in the file's table of ACLs. */
 const openAclId = -1n;
 const end = "/";
@@ -86,6 +87,8 @@ export interface SnapshotFile {
    * Backups of Tutti have none.
    */
   readonly hasDigest: boolean;
+  /** True if the file is marked as a backup. */
+  readonly isBackup: boolean;
 }
 
 /** `decodeApacheSnapshot`, with the origin of the file. */
@@ -113,7 +116,11 @@ export function decodeApacheSnapshotFile(bytes: Uint8Array, lastZxid: bigint): S
     tree.restoreNode(nodePath, { ...saved, acl });
   }
   checkSeal(bytes, reader);
-  return { state: { tree, sessions, lastZxid }, hasDigest: reader.remaining > endBytes };
+  return {
+    state: { tree, sessions, lastZxid },
+    hasDigest: reader.remaining > endBytes,
+    isBackup: head.dbId === backupDbId,
+  };
 }
 
 /**
@@ -126,7 +133,7 @@ export function encodeApacheSnapshot(
 ): Iterable<Uint8Array> {
   const { tree, sessions, lastZxid } = state;
   const writer = new JuteWriter();
-  headCodec.write(writer, { magic, version: formatVersion, dbId });
+  headCodec.write(writer, { magic, version: formatVersion, dbId: backupDbId });
   sessionsCodec.write(
     writer,
     [...sessions.all].map(([id, { timeoutMs }]) => ({ id, timeoutMs })),

@@ -1,12 +1,12 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { createServer as createSecureServer } from "node:https";
+import { createServer as createSecureServer, Server as SecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { CoordError } from "../../coord-error.ts";
 import type { ServerAddress } from "../client-port.ts";
 import { prometheusText } from "../metrics.ts";
 import type { HttpPortOptions } from "../server-options.ts";
-import type { ServerContext } from "../server-context.ts";
-import { contextOptionsOf } from "../server-tls.ts";
+import { healthProblemOf, type ServerContext } from "../server-context.ts";
+import { contextOptionsOf, type ServerCertificates } from "../server-tls.ts";
 import { adminCommands } from "./commands.ts";
 import { snapshotPage } from "./snapshot-page.ts";
 
@@ -19,6 +19,7 @@ export interface HttpPage {
 
 export interface PageRequest {
   readonly path: string;
+  readonly query: URLSearchParams;
   readonly authorization: string | undefined;
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
@@ -29,6 +30,8 @@ export type HttpPages = (request: PageRequest) => HttpPage | undefined | Promise
 
 export interface HttpPort {
   readonly address: ServerAddress;
+  /** Uses checked certificates for new connections. undefined: the port has no TLS. */
+  readonly reload: ((certificates: ServerCertificates) => void) | undefined;
   close(): Promise<void>;
 }
 
@@ -50,6 +53,7 @@ export function adminPages(context: () => ServerContext): HttpPages {
   const byName = new Map(adminCommands.flatMap((command) => command.names.map((name) => [name, command] as const)));
   return (request) => {
     const { path } = request;
+    if (path === "/health") return healthPage(context());
     if (path === "/commands/snapshot" || path === "/commands/snap") return snapshotPage(context(), request);
     if (path === "/commands" || path === "/commands/") {
       const links = adminCommands.map(({ names: [name = ""] }) => `<a href="/commands/${name}">${name}</a><br/>\n`);
@@ -66,11 +70,17 @@ export function adminPages(context: () => ServerContext): HttpPages {
   };
 }
 
+function healthPage(context: ServerContext): HttpPage {
+  const problem = healthProblemOf(context);
+  return { status: problem === undefined ? 200 : 503, type: "text/plain", body: `${problem ?? "ok"}\n` };
+}
+
 export function metricsPages(context: () => ServerContext): HttpPages {
-  return ({ path }) =>
-    path === "/metrics"
-      ? { type: "text/plain; version=0.0.4; charset=utf-8", body: prometheusText(context()) }
-      : undefined;
+  return ({ path }) => {
+    if (path === "/health") return healthPage(context());
+    if (path !== "/metrics") return undefined;
+    return { type: "text/plain; version=0.0.4; charset=utf-8", body: prometheusText(context()) };
+  };
 }
 
 async function respond(request: IncomingMessage, response: ServerResponse, pages: HttpPages): Promise<void> {
@@ -82,7 +92,8 @@ async function respond(request: IncomingMessage, response: ServerResponse, pages
   const closed = new AbortController();
   response.once("close", () => closed.abort());
   const { authorization } = request.headers;
-  const page = await pages({ path: url.split("?")[0] ?? "/", authorization, signal: closed.signal });
+  const [path = "/", search] = url.split("?");
+  const page = await pages({ path, query: new URLSearchParams(search), authorization, signal: closed.signal });
   if (page === undefined) {
     response.writeHead(404).end();
     return;
@@ -117,6 +128,10 @@ export async function openHttpPort(
   const bound = server.address() as AddressInfo;
   return {
     address: { host: bound.address, port: bound.port },
+    reload:
+      server instanceof SecureServer
+        ? (next) => server.setSecureContext(contextOptionsOf({ ...tls, ...next }))
+        : undefined,
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());

@@ -1,6 +1,6 @@
 import { snapshotFileName } from "../../core/apache/snapshot-file.ts";
 import { authenticate } from "../../pipeline/authenticate.ts";
-import type { ServerContext } from "../server-context.ts";
+import { healthProblemOf, type ServerContext } from "../server-context.ts";
 import { createBackup } from "./create-backup.ts";
 import type { HttpPage, PageRequest } from "./http-port.ts";
 
@@ -15,18 +15,41 @@ function isSuper({ options, pipeline }: ServerContext, authorization: string): b
   return ids?.some((id) => id.scheme === "super") === true;
 }
 
+const confirmMsMax = 10_000;
+
+/** Waits for a linearizable read. Returns why the state may lack acknowledged writes; undefined if it has them all. */
+async function findStaleness(context: ServerContext, signal: AbortSignal): Promise<string | undefined> {
+  const limits = { signal, timeoutMs: confirmMsMax };
+  return (
+    healthProblemOf(context) ?? context.replica?.read(() => undefined, limits).catch(({ message }: Error) => message)
+  );
+}
+
+/** Returns why no backup can be made; undefined if one can. */
+async function findObstacle(context: ServerContext, { query, signal }: PageRequest): Promise<string | undefined> {
+  if (query.get("stale") !== "true") {
+    const reason = await findStaleness(context, signal);
+    return reason && `the data may be stale: ${reason}. Use a server with a leader, or accept that with --allow-stale`;
+  }
+  const status = context.replica?.status();
+  // After a start, only a leader can say which entries of the log to apply.
+  if (status === undefined || status.leader !== undefined || status.counts.applied > 0) return undefined;
+  if (status.applied > 0n && status.applied === status.logged) return undefined;
+  return "this server has not applied its log; if the quorum is lost, keep its directory and see tutti-coord recover --help";
+}
+
 /**
  * Returns a backup as a snapshot file, which ZooKeeper and `tutti-coord import` can read. The request is the same as in
- * ZooKeeper 3.9. Only the superuser may do this.
+ * ZooKeeper 3.9. Only the superuser may do this. The backup has all acknowledged writes, unless `stale=true` is set.
  */
-export async function snapshotPage(
-  context: ServerContext,
-  { authorization, signal }: PageRequest,
-): Promise<HttpPage | undefined> {
+export async function snapshotPage(context: ServerContext, request: PageRequest): Promise<HttpPage | undefined> {
+  const { authorization, signal } = request;
   if (authorization === undefined)
     return { status: 401, type: "text/plain", body: "superuser authentication required\n" };
   if (!isSuper(context, authorization))
     return { status: 403, type: "text/plain", body: "superuser authentication required\n" };
+  const obstacle = await findObstacle(context, request);
+  if (obstacle !== undefined) return { status: 503, type: "text/plain", body: `${obstacle}\n` };
   const backup = await createBackup(context.pipeline.machine, signal);
   if (backup === undefined) return undefined;
   const { lastZxid, chunks } = backup;

@@ -10,6 +10,8 @@ import type { SaslMechanism, SecurityOptions, ServerSasl, ServerTls } from "./se
 export interface Security extends PendingLimits {
   /** undefined: connections are not encrypted. The server does not listen; it gets its connections as events. */
   readonly tlsServer: Server | undefined;
+  /** Replaces certificates for new connections. undefined: there is no TLS. */
+  readonly reloadTls: ((tls: ServerTls) => void) | undefined;
   /** undefined: clients do not log in. */
   readonly beginLogin: ((listener: LoginListener) => ClientLogin) | undefined;
   /** True if clients need a password or a certificate. */
@@ -85,9 +87,17 @@ export async function resolveSecurity(options: SecurityOptions): Promise<Securit
   }
   const tlsOptions = tls ? tlsOptionsOf(tls) : undefined;
   const rules = sasl ? await loginRulesOf(sasl) : undefined;
+  const tlsServer = tlsOptions && createServer(tlsOptions);
+  const reloadTls = (next: ServerTls): void => {
+    const context = tlsOptionsOf({ ...tls, ...next });
+    if (context.requestCert !== tlsOptions?.requestCert)
+      throw invalidOptions("reloadTls cannot change whether clients need a certificate; restart the server");
+    tlsServer?.setSecureContext(context);
+  };
   return {
     ...{ loginTimeoutMs, pendingLoginsMax },
-    tlsServer: tlsOptions && createServer(tlsOptions),
+    tlsServer,
+    reloadTls: tlsServer && reloadTls,
     beginLogin: rules && ((listener) => new ClientLogin(rules, listener)),
     isAuthenticated: rules !== undefined || tlsOptions?.requestCert === true,
     hasClearPasswords: tlsOptions === undefined && rules?.mechanisms.includes("PLAIN") === true,

@@ -1,0 +1,157 @@
+import type { Duplex } from "node:stream";
+import type { SecureContextOptions } from "node:tls";
+import type { LinkOptions, LinkTls } from "@tutti/link";
+import { isLoopback, type OptionNames, showValue } from "@tutti/stdx";
+import { ConsensusError } from "../consensus-error.ts";
+import type { NodeId } from "../core/entry.ts";
+import { oldestWireVersion, wireVersion } from "../wire/replica-codec.ts";
+
+/** Address on which a member listens for links from the others. */
+export interface MemberAddress {
+  /** Host name or IP address. */
+  readonly host: string;
+  /** TCP port. */
+  readonly port: number;
+}
+
+/** PEM texts: certificate and key of this member, and the authorities that signed the certificates of the others. */
+export interface TransportTls extends Pick<
+  SecureContextOptions,
+  "passphrase" | "crl" | "minVersion" | "maxVersion" | "ciphers"
+> {
+  /** The own certificate, as PEM. */
+  readonly cert: string | Uint8Array;
+  /** The private key of `cert`, as PEM. */
+  readonly key: string | Uint8Array;
+  /** The authority that signs the certificates of the peers, as PEM. */
+  readonly ca: string | Uint8Array;
+  /** False accepts certificates that do not name the host of their member. Default true. */
+  readonly checksHost?: boolean;
+}
+
+/** A refused or broken link, for logs and metrics. The transport keeps trying. */
+export interface LinkProblem {
+  /** The member, if it is known. */
+  readonly peer: NodeId | undefined;
+  /** `wrong-secret`, `wrong-cluster`, `connect-failed`, `silent`, `overflow` … */
+  readonly code: string;
+  /** Describes the problem, for logs. */
+  readonly message: string;
+}
+
+/** Options of {@link createTcpTransport}. */
+export interface TcpTransportOptions {
+  /** Number of this member. */
+  readonly id: NodeId;
+  /** Address to listen on. Port 0 selects a free port. Any address but loopback needs a secret or TLS. */
+  readonly listen: MemberAddress;
+  /** Returns the address of another member. Called again before every attempt to connect. */
+  readonly addressOf: (member: NodeId) => MemberAddress | undefined;
+  /**
+   * Name of the ensemble. Members and data directories of other ensembles are refused. Default: no name, which matches
+   * every member.
+   */
+  readonly cluster?: string;
+  /** Shared secret of all members. At least 16 bytes. */
+  readonly secret?: Uint8Array | undefined;
+  /**
+   * A second secret that others may connect with. To rotate the secret, restart the members in three rounds: accept the new
+   * one, exchange the two, and drop the old one.
+   */
+  readonly acceptedSecret?: Uint8Array | undefined;
+  /** Certificates for mutual TLS between the members. Default: no encryption. */
+  readonly tls?: TransportTls | undefined;
+  /** Allows listening beyond loopback without secret and TLS. Default false. */
+  readonly isNetworkTrusted?: boolean;
+  /**
+   * Maximum bytes that wait for one member, besides a snapshot and log that it is catching up on. Above it the link is
+   * closed, and the member synchronizes again. Default 64 MiB.
+   */
+  readonly unsentBytesMax?: number;
+  /** Maximum size of a message, which may be a chunk of a snapshot. Default 256 MiB. */
+  readonly messageBytesMax?: number;
+  /** Time without traffic after which a link counts as dead. Default 4 000. Raise it with `silenceTicks`. */
+  readonly silenceMs?: number;
+  /** Called when a link has a problem, for logs. */
+  readonly onProblem?: (problem: LinkProblem) => void;
+  /** Receives the streams that other members open with `openChannel`. Default: they are refused. */
+  readonly onChannel?: (peer: NodeId, stream: Duplex) => void;
+  /**
+   * Returns another address of a member, which every second attempt uses.
+   * @internal
+   */
+  readonly fallbackAddressOf?: (member: NodeId) => MemberAddress | undefined;
+  /**
+   * Responds to a request of a command. Default: commands are rejected.
+   * @internal
+   */
+  readonly onOperator?: (request: Uint8Array) => Promise<Uint8Array>;
+}
+
+const protocolName = "tutti-zab";
+/** The name with which a command connects, in place of a member's id. */
+export const operatorNode = "operator";
+const secretBytesMin = 16;
+
+export const optionNames: OptionNames<TcpTransportOptions> = {
+  id: true,
+  listen: true,
+  addressOf: true,
+  cluster: true,
+  secret: true,
+  tls: true,
+  isNetworkTrusted: true,
+  silenceMs: true,
+  messageBytesMax: true,
+  unsentBytesMax: true,
+  onProblem: true,
+  onChannel: true,
+  acceptedSecret: true,
+  fallbackAddressOf: true,
+  onOperator: true,
+};
+
+export function checkValues({
+  id,
+  listen,
+  secret,
+  acceptedSecret,
+  tls,
+  isNetworkTrusted = false,
+}: TcpTransportOptions): void {
+  const problems: string[] = [];
+  if (!Number.isSafeInteger(id) || id < 1) problems.push(`id must be a positive integer, got ${showValue(id)}`);
+  for (const [name, bytes] of Object.entries({ secret, acceptedSecret })) {
+    if (bytes !== undefined && bytes.length < secretBytesMin)
+      problems.push(`${name} must be at least ${secretBytesMin} bytes, got ${bytes.length}`);
+  }
+  if (acceptedSecret !== undefined && secret === undefined) problems.push("acceptedSecret requires secret");
+  if (secret === undefined && tls === undefined && !isNetworkTrusted && !isLoopback(listen.host)) {
+    problems.push(`listening on the non-loopback address ${listen.host} requires secret, tls or isNetworkTrusted`);
+  }
+  if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
+}
+
+function pem(value: string | Uint8Array): Buffer | string {
+  return typeof value === "string" ? value : Buffer.from(value);
+}
+
+export function linkTlsOf(tls: TransportTls): LinkTls {
+  return { ...tls, cert: pem(tls.cert), key: pem(tls.key), ca: pem(tls.ca) };
+}
+
+export function linkOptionsOf(
+  options: Pick<TcpTransportOptions, "cluster" | "secret" | "acceptedSecret" | "tls" | "silenceMs">,
+  node: string,
+  version: number = wireVersion,
+): LinkOptions {
+  const { cluster = "", secret, acceptedSecret, tls, silenceMs } = options;
+  return {
+    identity: { protocol: protocolName, version, oldestVersion: oldestWireVersion, cluster, node },
+    secret,
+    acceptedSecret,
+    tls: tls === undefined ? undefined : linkTlsOf(tls),
+    unsentBytesMax: Number.MAX_SAFE_INTEGER,
+    ...(silenceMs === undefined ? {} : { silenceMs }),
+  };
+}

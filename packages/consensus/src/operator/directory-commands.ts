@@ -1,0 +1,135 @@
+import { existsSync } from "node:fs";
+import { copyFile, mkdir, readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { formatAddress } from "@tutti/stdx";
+import { formatMembers } from "../core/configuration.ts";
+import { majority } from "../core/quorum.ts";
+import { formatZxid } from "../core/zxid.ts";
+import { zab } from "../driver/protocol.ts";
+import { recoverQuorum } from "../driver/recover-quorum.ts";
+import { createFileDisk } from "../node/file-disk.ts";
+import { type CommandContext, isConfirmed } from "./command-context.ts";
+import { type Contact, type EnsembleClient, hasReport } from "./ensemble-client.ts";
+import { inspectStorage, type StorageFacts } from "./inspect-storage.ts";
+
+function describe(facts: StorageFacts): Readonly<Record<string, string | number>> {
+  const { id, history, members, epochs, snapshot, logged, damage } = facts;
+  return {
+    server: id,
+    history: history?.id ?? "none yet",
+    members: members === undefined ? "not stored yet" : formatMembers(members),
+    ...Object.fromEntries(Object.entries(history?.addresses ?? {}).map(([member, text]) => [`server.${member}`, text])),
+    reconfigured: history?.isReconfigured === true ? "yes" : "no",
+    vote: epochs.voting ? "yes" : "no",
+    epoch: epochs.current,
+    snapshot: formatZxid(snapshot),
+    logged: formatZxid(logged),
+    damage: damage ?? "none",
+  };
+}
+
+export async function inspectDirectory({ program, argument, flags, connect, print }: CommandContext): Promise<boolean> {
+  const directory = argument ?? (await connect()).target.directory;
+  if (directory === undefined) throw new TypeError("inspect requires a directory");
+  if (!existsSync(directory)) throw new Error(`${directory} does not exist`);
+  const folder = await program.logDirectoryOf(directory);
+  const facts = existsSync(folder) ? await inspectStorage(createFileDisk(folder)) : undefined;
+  const fields = facts === undefined ? await program.inspectOther(directory) : describe(facts);
+  if (flags.json) print(JSON.stringify(fields));
+  else for (const [name, value] of Object.entries(fields)) print(`${name.padEnd(14)}${value}`);
+  return facts?.damage === undefined;
+}
+
+/** Returns why a recovery would be wrong, given the other servers; undefined if it may run. */
+function objectionTo(own: StorageFacts, voters: readonly number[], others: readonly Contact[]): string | undefined {
+  const led = others.filter(hasReport).find(({ report }) => report.leader !== undefined);
+  if (led !== undefined)
+    return `server ${led.id} has a leader, so the quorum is not lost; start this server, with an empty directory if it is rejected`;
+  const isRelated = ({ report }: Contact): boolean =>
+    report?.historyId === undefined || own.history === undefined || report.historyId === own.history.id;
+  // A server that gives no report may be paused, or run another release.
+  const alive = others.filter((other) => other.isListening && isRelated(other) && other.report?.voting !== false);
+  if (
+    alive.length > 0 &&
+    majority(voters).isQuorum(new Set([...alive, ...(own.epochs.voting ? [own] : [])].map(({ id }) => id)))
+  ) {
+    const which = alive.map(({ id, failure }) => `server ${id}${failure === undefined ? "" : ` (${failure})`}`);
+    return `an old majority is reachable, with ${which.join(", ")}; start this server instead, or stop them if their data is lost`;
+  }
+  const ahead = alive
+    .filter(hasReport)
+    .find(({ report: { epoch, logged } }) =>
+      epoch === own.epochs.current ? BigInt(logged) > own.logged : epoch > own.epochs.current,
+    );
+  return (
+    ahead && `server ${ahead.id} has a newer log, up to ${formatZxid(BigInt(ahead.report.logged))}; recover that server`
+  );
+}
+
+/** Copies the files of a folder durably into a new folder inside it, which is on the same volume. */
+async function keepCopy(folder: string, copy: string): Promise<void> {
+  await mkdir(copy);
+  const disk = createFileDisk(copy);
+  for (const entry of await readdir(folder, { withFileTypes: true })) {
+    if (!entry.isFile() || /^owner-|\.tmp$/.test(entry.name)) continue;
+    await copyFile(join(folder, entry.name), join(copy, entry.name));
+    const file = await disk.open(entry.name);
+    await file.sync().finally(() => file.close());
+  }
+  await disk.syncDirectory();
+}
+
+/** Checks the survivor and the other servers, and prints the consequences. */
+async function planRecovery(
+  client: EnsembleClient,
+  facts: StorageFacts,
+  print: CommandContext["print"],
+): Promise<void> {
+  const { id, damage, logged, members, history, epochs } = facts;
+  const { servers, id: named = id } = client.target;
+  if (named !== id) throw new Error(`the directory belongs to server ${id}, not to server ${named}`);
+  if (damage !== undefined)
+    throw new Error(`the directory is damaged: ${damage}; recover another server, or restore a backup`);
+  const voters = members?.voters ?? [...new Set([id, ...servers.keys()])];
+  const others = (await client.survey(history?.addresses)).filter((other) => other.id !== id);
+  const objection = objectionTo(facts, voters, others);
+  if (objection !== undefined) throw new Error(`recover is rejected: ${objection}`);
+  for (const { id: other, address, failure = "it runs without a leader" } of others)
+    print(`server ${other} at ${formatAddress(address)}: ${failure}`);
+  for (const voter of voters)
+    if (voter !== id && !others.some((other) => other.id === voter)) print(`server ${voter}: not checked, no address`);
+  print(`Server ${id} will replace the voters ${voters.join(", ")} as the only member of a new history.`);
+  print(`Its log ends at ${formatZxid(logged)}. All later writes will be lost, even acknowledged ones.`);
+  if (!epochs.voting) print("It had not caught up with the others, so it may lack much of the data.");
+  print(
+    "This command cannot stop the old servers. If a majority of them starts with its old data, there are two ensembles.",
+  );
+}
+
+export async function recoverDirectory(context: CommandContext): Promise<boolean> {
+  const { program, connect, print } = context;
+  const client = await connect();
+  const { directory } = client.target;
+  if (directory === undefined) throw new TypeError("recover requires the directory of the surviving server");
+  const folder = await program.logDirectoryOf(directory);
+  const empty = new Error(`${directory} has no log of an ensemble; run recover on a server that has the data`);
+  if (!existsSync(folder)) throw empty;
+  const disk = createFileDisk(folder);
+  const lock = await disk.lock?.();
+  try {
+    const facts = await inspectStorage(disk);
+    if (facts === undefined || facts.logged === 0n) throw empty;
+    await planRecovery(client, facts, print);
+    if (!isConfirmed(context)) return false;
+    const copy = join(folder, `before-recovery-${new Date().toISOString().replaceAll(/[-:.]/g, "")}`);
+    print(`keeping the present log and snapshots in ${copy}`);
+    await keepCopy(folder, copy);
+    // This command holds the lock already.
+    const storage = { ...disk, lock: async () => ({ release: async () => undefined }) };
+    await recoverQuorum({ id: facts.id, storage, protocol: zab() });
+    print(`Recovered. Start server ${facts.id}, and then the others with empty directories. They join by themselves.`);
+    return true;
+  } finally {
+    await lock?.release();
+  }
+}

@@ -1,0 +1,73 @@
+import { randomUUID } from "node:crypto";
+import { formatAddress } from "@tutti/stdx";
+import { formatZxid } from "../core/zxid.ts";
+import { messageOf } from "../driver/call-machine.ts";
+import { type CommandContext, parseId, printRows } from "./command-context.ts";
+import { type Contact, leaderOf, type Responder } from "./ensemble-client.ts";
+
+function memberIdsOf({ report: { members } }: Responder): readonly number[] {
+  return [...members.voters, ...members.observers].toSorted((left, right) => left - right);
+}
+
+export async function showStatus(context: CommandContext): Promise<boolean> {
+  const contacts = await (await context.connect()).survey();
+  const hasLeader = contacts.some(({ id, report }) => report?.leader === id);
+  const rows = contacts.map(({ id, address, report, failure }) => ({
+    server: id,
+    address: formatAddress(address),
+    role: report?.role,
+    logged: report && formatZxid(BigInt(report.logged)),
+    applied: report && formatZxid(BigInt(report.applied)),
+    history: report?.historyId,
+    health: failure ?? report?.problem ?? "ok",
+  }));
+  try {
+    if (!hasLeader) return false;
+    const members = memberIdsOf(leaderOf(contacts));
+    for (const row of rows) if (!members.includes(row.server)) row.health = `not a member (${row.health})`;
+    return members.every((id) => rows.some(({ server, health }) => server === id && health === "ok"));
+  } finally {
+    printRows(context, rows);
+  }
+}
+
+export async function moveLeader({ program, argument, connect, print }: CommandContext): Promise<boolean> {
+  const to = argument === undefined ? undefined : parseId(program, argument);
+  const client = await connect();
+  const { leader } = await client.call(leaderOf(await client.survey()), "moveLeader", { to });
+  print(`server ${leader} leads`);
+  return true;
+}
+
+/** Lets all members compute a digest at one position of the log, so that writes may continue. */
+export async function compareReplicas(context: CommandContext): Promise<boolean> {
+  const client = await context.connect();
+  const contacts = await client.survey();
+  const leader = leaderOf(contacts);
+  const request = { nonce: randomUUID() };
+  const problemOf = ({ failure, report }: Contact): string | undefined => failure ?? report?.problem;
+  for (const one of contacts) if (problemOf(one) === undefined) await client.call(one, "expectComparison", request);
+  await client.call(leader, "logComparison", request);
+  const rowOf = async (server: number): Promise<Record<string, string | number | undefined>> => {
+    const contact = contacts.find(({ id }) => id === server);
+    const row = {
+      server,
+      position: undefined,
+      digest: undefined,
+      problem: contact ? problemOf(contact) : "no address",
+    };
+    if (contact === undefined || row.problem !== undefined) return row;
+    return client.call(contact, "digest", request).then(
+      ({ position, digest }) => ({ ...row, position: formatZxid(BigInt(position)), digest }),
+      (thrown: unknown) => ({ ...row, problem: messageOf(thrown) }),
+    );
+  };
+  const rows = await Promise.all(memberIdsOf(leader).map(rowOf));
+  printRows(context, rows);
+  const digests = rows.flatMap((row) => row["digest"] ?? []);
+  if (new Set(digests).size > 1)
+    throw new Error("the replicas differ: keep a copy of each directory, and start the minority with empty ones");
+  if (digests.length < rows.length) throw new Error(`only ${digests.length} of ${rows.length} replicas were compared`);
+  if (!context.flags.json) context.print(`all ${rows.length} replicas are equal`);
+  return true;
+}

@@ -1,0 +1,110 @@
+import { createFileDisk } from "@tutti/consensus";
+import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { CoordError } from "../coord-error.ts";
+import {
+  decodeApacheSnapshot,
+  decodeApacheSnapshotFile,
+  encodeApacheSnapshot,
+  snapshotFileName,
+} from "../core/apache/snapshot-file.ts";
+import type { SnapshotState } from "../core/snapshot.ts";
+import { findLaterFile } from "../server/import-data.ts";
+import { hexOf } from "../server/server-context.ts";
+import { exitCodes } from "./exit-codes.ts";
+
+const backupHelp = `usage: tutti-coord backup DIRECTORY --admin http://host:port --auth digest:super:password [--allow-stale]
+
+Writes all nodes and sessions of a running server into DIRECTORY. Use DIRECTORY as the SOURCE of \`import\`, or as the
+data directory of Apache ZooKeeper. The server needs admin.serverPort and a superuser.
+
+The backup has every write that was acknowledged before the command, and is verified before it gets its name.
+--allow-stale accepts the data of a server that has lost its leader.
+`;
+
+async function request(url: URL, authorization: string): Promise<Response> {
+  const response = await fetch(url, { headers: { authorization } }).catch((cause: unknown) => {
+    throw new CoordError("connection-lost", `no response from ${url.origin}`, { cause });
+  });
+  if (response.ok) return response;
+  const { status } = response;
+  const why = status === 403 || status === 401 ? "auth-failed" : status === 503 ? "connection-lost" : "unimplemented";
+  throw new CoordError(
+    why,
+    `${url.origin} responded with status ${status}: ${(await response.text()).trim().slice(0, 2000)}`,
+  );
+}
+
+/** Throws if a server that does not confirm its snapshots has no leader. Earlier releases send one nevertheless. */
+async function checkServing(admin: string, authorization: string): Promise<void> {
+  const response = await request(new URL("/commands/isro", admin), authorization);
+  const { error, read_only: isReadOnly } = (await response.json()) as { error?: string | null; read_only?: boolean };
+  if (!error && isReadOnly !== true) return;
+  throw new CoordError("connection-lost", `${admin} has no leader, so its data may be stale; use another server`);
+}
+
+async function fetchState(admin: string, authorization: string, allowsStale: boolean): Promise<SnapshotState> {
+  const response = await request(
+    new URL(`/commands/snapshot${allowsStale ? "?stale=true" : ""}`, admin),
+    authorization,
+  );
+  const bytes = new Uint8Array(await response.arrayBuffer());
+  const zxid = response.headers.get("last_zxid") ?? "";
+  if (!/^(0x[\da-f]+|\d+)$/i.test(zxid)) {
+    const start = JSON.stringify(new TextDecoder().decode(bytes.subarray(0, 200)));
+    throw new CoordError("malformed-record", `${admin} must be an AdminServer that sends a snapshot, got ${start}`);
+  }
+  const { state, isBackup } = decodeApacheSnapshotFile(bytes, BigInt(zxid));
+  if (!isBackup && !allowsStale) await checkServing(admin, authorization);
+  return state;
+}
+
+/** Writes a backup and reads it back, so that a file with the final name is complete. Returns its path. */
+async function store(directory: string, state: SnapshotState): Promise<string> {
+  const folder = join(directory, "version-2");
+  await mkdir(folder, { recursive: true });
+  const later = await findLaterFile(directory, state.lastZxid);
+  if (later !== undefined)
+    throw new CoordError(
+      "invalid-options",
+      `an import would read ${later} in place of this backup; use another directory`,
+    );
+  const file = join(folder, snapshotFileName(state.lastZxid));
+  const temporary = `${file}.${process.pid}.tmp`;
+  try {
+    await writeFile(temporary, encodeApacheSnapshot(state), { flush: true });
+    decodeApacheSnapshot(await readFile(temporary), state.lastZxid);
+    await rename(temporary, file);
+  } finally {
+    await rm(temporary, { force: true });
+  }
+  await createFileDisk(folder).syncDirectory();
+  return file;
+}
+
+export async function runBackup(given: readonly string[], print: (text: string) => void): Promise<number> {
+  const { values, positionals } = parseArgs({
+    args: [...given],
+    options: {
+      admin: { type: "string" },
+      auth: { type: "string" },
+      "allow-stale": { type: "boolean" },
+      help: { type: "boolean" },
+    },
+    allowPositionals: true,
+  });
+  const [directory] = positionals;
+  const { admin, auth } = values;
+  if (values.help === true || directory === undefined || admin === undefined || auth === undefined) {
+    print(backupHelp);
+    return values.help === true ? exitCodes.ok : exitCodes.usage;
+  }
+  if (!/^https?:\/\//i.test(admin)) throw new TypeError(`--admin must be a URL such as http://host:8080, got ${admin}`);
+  const state = await fetchState(admin, auth.replace(":", " "), values["allow-stale"] === true);
+  const { tree, sessions, lastZxid } = state;
+  print(`${await store(directory, state)}\n`);
+  // Scripts read the path from standard error.
+  process.stdout.write(`${tree.nodeCount} nodes and ${sessions.all.size} sessions up to zxid ${hexOf(lastZxid)}\n`);
+  return exitCodes.ok;
+}

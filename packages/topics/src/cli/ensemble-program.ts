@@ -1,0 +1,28 @@
+import { join } from "node:path";
+import type { EnsembleProgram } from "@tutti/consensus";
+import { ensembleDirectory } from "../broker/store-identity.ts";
+import { addressFormat } from "../server/address-format.ts";
+import { TopicsError } from "../topics-error.ts";
+import { ensembleTargetOf, serveFlags } from "./serve-options.ts";
+
+/** Adapts the commands for ensembles to the flags of `serve`. */
+export const ensembleProgram: EnsembleProgram = {
+  name: "tutti-topics",
+  flagsHelp: `  --server N=HOST:CLIENTPORT:LINKPORT   one or more servers
+  --secret-file, --tls-cert, --tls-key, --link-tls-ca   as for serve
+  --directory DIR                       for inspect and recover
+
+You can pass all flags of serve, so that one variable serves both. The others have no effect here.`,
+  flags: serveFlags,
+  serverSyntax: "N=HOST:CLIENTPORT:LINKPORT",
+  idMax: 2 ** 31 - 1,
+  form: addressFormat,
+  locate: async (values) => ensembleTargetOf(values),
+  logDirectoryOf: async (directory) => join(directory, ensembleDirectory),
+  inspectOther: async (directory) => {
+    throw new TopicsError(
+      "storage-foreign",
+      `${directory} has no log of an ensemble; for a single server, use tutti-topics check`,
+    );
+  },
+};
