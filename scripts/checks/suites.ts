@@ -254,6 +254,22 @@ export const suites: readonly Suite[] = [
     short: "--only 812b837",
   },
   {
+    kind: "interop",
+    name: "upgrade",
+    about: "rolling upgrades of ensembles of the last release, under load",
+    program: "scripts/ensembles/check-upgrade.ts",
+    tools: ["openssl"],
+    nightly: "",
+  },
+  {
+    kind: "stress",
+    name: "runbooks",
+    about: "the commands of the operating guide, on ensembles of both servers",
+    program: "scripts/ensembles/check-runbooks.ts",
+    tools: ["openssl"],
+    nightly: "",
+  },
+  {
     kind: "stress",
     name: "kills",
     about: "kills, pauses and disconnects the processes of a cluster in each phase of a job",
@@ -399,6 +415,14 @@ export const suites: readonly Suite[] = [
     nightly: "--slow --seeds 500 --events 0 --membership",
     short: "--slow --seeds 20 --events 0",
   },
+  ...["zab", "paxos", "slot-paxos"].map((protocol): Suite => ({
+    kind: "sim",
+    name: `operator-${protocol}`,
+    about: `the nightly run of --operator --protocol ${protocol}: consensus under the mistakes of an operator`,
+    program: "packages/consensus/tools/sim.ts",
+    nightly: `--operator --protocol ${protocol} --seeds 2000`,
+    short: `--operator --protocol ${protocol} --seeds 30`,
+  })),
   {
     kind: "sim",
     name: "coord",

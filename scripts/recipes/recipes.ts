@@ -106,14 +106,20 @@ for (const amounts of [[1, 2], [3]]) console.log(await handler({ amounts }));`;
 
   bun(project) {
     project.write("everywhere.mjs", readFileSync(path.join(import.meta.dirname, "everywhere.mjs"), "utf8"));
-    assert.equal(project.run(["npx", "bun", "everywhere.mjs"]), "coord 1\nrdd 12\nframe 3\ntopics a\nconsensus 1\n");
+    assert.equal(
+      project.run(["npx", "bun", "everywhere.mjs"]),
+      "coord 1\nrdd 12\nframe 3\ntopics a\nconsensus 200000\nconsensus 200000\n",
+    );
     assert.throws(() => project.run(["npx", "bun", "main.mjs"]), /set threads: 0/);
   },
 
   deno(project) {
     project.write("everywhere.mjs", readFileSync(path.join(import.meta.dirname, "everywhere.mjs"), "utf8"));
     const run = ["npx", "deno", "run", "--allow-all"];
-    assert.equal(project.run([...run, "everywhere.mjs"]), "coord 1\nrdd 12\nframe 3\ntopics a\nconsensus 1\n");
+    assert.equal(
+      project.run([...run, "everywhere.mjs"]),
+      "coord 1\nrdd 12\nframe 3\ntopics a\nconsensus 200000\nconsensus 200000\n",
+    );
     assert.throws(() => project.run([...run, "main.mjs"]), /variable "(?:triple|factor)".*withBindings/);
     const named = program
       .replace("import { triple", 'import { withBindings } from "@tutti/runtime";\nimport { triple')

@@ -185,3 +185,21 @@ test("garbage, an incomplete hello and silence end the handshake and are reporte
   expect(failures.map(({ code }) => code).toSorted()).toEqual(["frame-too-large", "silent", "silent"]);
   await server.close();
 });
+
+test("a listener also accepts its second secret, and no third one", async () => {
+  const [current, next, other] = [1, 2, 3].map((byte) => new Uint8Array(16).fill(byte));
+  const listening = { secret: current, acceptedSecret: next };
+  for (const used of [current, next]) {
+    const { server, dialed, accepted } = await attempt({ secret: used }, listening);
+    const recorder = new FrameRecorder(await accepted);
+    (await dialed).send(Uint8Array.of(7));
+    expect((await recorder.received(1))[0]?.[0]).toBe(7);
+    (await dialed).destroy();
+    await server.close();
+  }
+  for (const used of [other, undefined]) {
+    const { server, dialed } = await attempt({ secret: used }, listening);
+    await expect(dialed).rejects.toMatchObject({ code: "wrong-secret" });
+    await server.close();
+  }
+});

@@ -117,8 +117,9 @@ export class HistoryKeeper {
     const { listed, failed } = this.#parts;
     const quorum = majority(listed.voters);
     const { rejections } = this.gate;
-    if (quorum.isQuorum(new Set(rejections.keys()))) {
-      const reason = "this member is the only voter of its history, and most of the configured voters have another one";
+    if (!quorum.isQuorum(new Set(listed.voters.filter((id) => !rejections.has(id))))) {
+      const reason =
+        "this member is the only voter of its history, and too many of the configured voters have another one";
       failed(new ConsensusError("history-mismatch", `${reason}: ${[...rejections.values()][0]}`));
     } else if (this.#ticks >= probationTicks || quorum.isQuorum(new Set(this.#listings().keys()))) this.endProbation();
   }

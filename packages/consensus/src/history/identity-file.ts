@@ -74,7 +74,8 @@ export async function readIdentity(disk: Disk, id: NodeId, { log, epochs }: Reco
   if (wasStandalone) identity = { ...identity, wasStandalone, members: { voters: [id], observers: [] } };
   for (const entry of entries) {
     const record = recordOf(entry);
-    if (record?.kind === "start" && stored === undefined) identity = { ...identity, tokens: record.founders, isOrphan: false };
+    if (record?.kind === "start" && stored === undefined)
+      identity = { ...identity, tokens: record.founders, isOrphan: false };
     if (record?.kind !== "recovery") continue;
     const recovered = { ...beginHistory(record.id, entry.zxid), addresses: identity.history?.addresses ?? {} };
     identity = { ...identity, history: longerOf(identity.history, recovered) };

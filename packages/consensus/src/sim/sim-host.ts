@@ -248,9 +248,9 @@ export class SimHost {
         if (turns.isAlive) peers.set(id, peer);
         return {
           send: (to, link, message) => {
-greetings.isExpected ||= message.kind === "greeting";
-network.send(id, to, link, encodeMessage(message));
-},
+            greetings.isExpected ||= message.kind === "greeting";
+            network.send(id, to, link, encodeMessage(message));
+          },
           setPeers: (others) => {
             wants = new Set(others);
             if (turns.isAlive) for (const other of links.keys()) if (!wants.has(other)) network.breakLink(id, other);

@@ -21,7 +21,10 @@ export async function digestOfTopics(
   for (const { topic, index, log, settings } of partitions) {
     const { startOffset, endOffset } = log;
     const hash = createHash("sha256");
-    let offset = settings.isCompacted || settings.retentionBytes >= 0 ? endOffset : Math.max(startOffset, endOffset - comparedOffsets);
+    let offset =
+      settings.isCompacted || settings.retentionBytes >= 0
+        ? endOffset
+        : Math.max(startOffset, endOffset - comparedOffsets);
     while (offset < endOffset) {
       const batches = [...batchesIn(await log.read(offset, endOffset, readBytesMax))];
       for (const { header, batch } of batches)

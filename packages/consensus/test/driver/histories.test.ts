@@ -1,0 +1,121 @@
+import { collectWarnings } from "@tutti/testkit";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { AnswerTable } from "../../src/driver/answer-table.ts";
+import { beginHistory } from "../../src/history/history.ts";
+import { type AsyncMachine, openReplica, type Replica, zab } from "../../src/index.ts";
+import { createSimWorld } from "../../src/sim/index.ts";
+
+const nothing = new Uint8Array(0);
+
+/** Three replicas in virtual time. `apply` decides what each machine does. */
+async function startThree(apply: (id: number) => ReturnType<AsyncMachine["apply"]> = () => nothing) {
+  const replicas = new Map<number, Replica>();
+  const lists = new Map<number, number[]>();
+  const warnings: string[] = [];
+  const world = createSimWorld({
+    ...{ seed: 1, ids: [1, 2, 3], disk: { meanMs: 0.2 } },
+    network: { delayMinMs: 0.5, delayMeanMs: 1, detourChance: 0, lossChance: 0, repeatChance: 0 },
+    main: ({ id, storage, transport, clock }) => {
+      const machine = { apply: () => apply(id), snapshot: () => [], restore: () => undefined };
+      const options = { id, storage, transport, clock, machine, segmentBytes: 4096, machineStallMs: 1000 };
+      void openReplica({ ...options, members: lists.get(id) ?? [1, 2, 3], protocol: zab() }).then((opened) => {
+        replicas.set(id, opened);
+        opened.events.on("warning", ({ message }) => warnings.push(`${id}: ${message}`));
+      });
+    },
+  });
+  const replica = (id: number): Replica => replicas.get(id) as Replica;
+  const pass = (ms: number): Promise<boolean> => world.run(world.nowMs + ms);
+  const restart = (id: number, list: number[]): Promise<boolean> => {
+    world.end(id, "kill");
+    lists.set(id, list);
+    world.start(id);
+    return pass(2500);
+  };
+  for (const id of world.ids) world.start(id);
+  await pass(1000);
+  return { world, replica, warnings, pass, restart };
+}
+
+test("a member that lists only itself warns, and keeps the stored quorum", async () => {
+  const { replica, warnings, restart } = await startThree();
+  await restart(1, [1]);
+  expect([replica(1).status().role, replica(1).config().voters]).toEqual(["following", [1, 2, 3]]);
+  expect(warnings).toEqual([expect.stringContaining("(voters 1) differ from the stored ones (voters 1, 2, 3)")]);
+});
+
+test("unchanged lists do not undo a reconfiguration", async () => {
+  const { replica, warnings, pass, restart } = await startThree();
+  void replica(1).reconfigure({ voters: [2, 3], observers: [1] });
+  await pass(1000);
+  await restart(3, [1, 2, 3]);
+  expect(replica(2).config()).toMatchObject({ voters: [2, 3], observers: [1] });
+  expect(warnings).toEqual([expect.stringMatching(/^3: .*because they were reconfigured/)]);
+});
+
+test("the directory of a standalone server stops with both ids, and the majority continues", async () => {
+  const { world, replica, restart } = await startThree();
+  const isolate = (isBlocked: boolean): void => {
+    for (const other of [2, 3]) world.network.block(other, 1, isBlocked);
+  };
+  world.host(1).wipe();
+  isolate(true);
+  await restart(1, [1]);
+  isolate(false);
+  await restart(1, [1, 2, 3]);
+  const [own, others] = [replica(1).status(), replica(2).status()];
+  expect([own.leader, others.leader]).toEqual([undefined, 3]);
+  const message = new RegExp(`history-mismatch.*${others.historyId}.*${own.historyId}.*an empty one`);
+  expect((await replica(1).stopped)?.message).toMatch(message);
+});
+
+test("a member rebuilds a damaged identity file", async () => {
+  const { world, replica, warnings, restart } = await startThree();
+  world.host(1).disk.flipBit("identity", 300);
+  await restart(1, [1, 2, 3]);
+  expect(replica(1).status()).toMatchObject({ leader: 3, historyId: replica(2).status().historyId });
+  expect(warnings).toEqual([]);
+});
+
+test("a leader with a stuck machine warns and hands over, and recovers when the call returns", async () => {
+  const stuck = Promise.withResolvers<undefined>();
+  const { replica, warnings, pass } = await startThree((id) => (id === 3 ? stuck.promise : nothing));
+  expect(replica(1).status().leader).toBe(3);
+  replica(1).submit(nothing);
+  await pass(1800);
+  expect([1, 2]).toContain(replica(1).status().leader);
+  expect(replica(3).status().stall).toMatch("no progress in apply");
+  expect(warnings).toEqual([expect.stringMatching(/^3: .*no progress in apply/)]);
+  stuck.resolve(undefined);
+  await pass(100);
+  expect(replica(3).status()).toMatchObject({ stall: undefined, applied: replica(1).status().applied });
+});
+
+test("a transaction that is slow on all members causes no failover", async () => {
+  const { replica, pass } = await startThree(() => new Promise(() => undefined));
+  const { epoch } = replica(1).status();
+  replica(1).submit(nothing);
+  await pass(1800);
+  expect(replica(1).status()).toMatchObject({ epoch, stall: expect.stringContaining("apply") as unknown });
+});
+
+test("no applied request looks new after evictions and snapshots, and a higher client id always does", async () => {
+  const request = fc.tuple(fc.bigInt(1n, 20n), fc.integer({ min: 1, max: 6 }), fc.boolean());
+  const property = fc.property(fc.array(request, { minLength: 40, maxLength: 80 }), (requests) => {
+    let table = new AnswerTable(2, 2, 8);
+    table.remembersEvicted = true;
+    for (const [client, sequence, isRestarted] of requests) {
+      if (table.lookup(client, sequence) === undefined)
+        table.record(client, sequence, { position: 1n, rejected: false, answer: nothing });
+      if (!isRestarted) continue;
+      const bytes = table.encode(beginHistory("id", 1n));
+      table = new AnswerTable(2, 2, 8);
+      table.decode(bytes);
+    }
+    expect(requests.filter(([client, sequence]) => table.lookup(client, sequence) === undefined)).toEqual([]);
+    expect(table.lookup(21n, 1)).toBeUndefined();
+  });
+  const warnings = await collectWarnings(() => fc.assert(property, { seed: 1, numRuns: 40 }));
+  expect(warnings).toEqual([expect.stringContaining("Reuse ids")]);
+});

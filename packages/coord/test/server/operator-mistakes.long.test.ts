@@ -1,0 +1,134 @@
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { mkdtemp, readdir, rm, truncate, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect as connectTls } from "node:tls";
+import { runEnsembleCommand } from "@tutti/consensus";
+import { freePorts, hasOpenssl, makeCertificate } from "@tutti/testkit";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
+import { runBackup } from "../../src/cli/run-backup.ts";
+import { connect } from "../../src/index.ts";
+import { createSemaphore } from "../../src/recipes/index.ts";
+import { type CoordServer, importDataDirectory, startMember, startServer } from "../../src/server/index.ts";
+
+const host = "127.0.0.1";
+const withAdmin = { admin: { host }, superDigest: `super:${createHash("sha1").update("super:x").digest("base64")}` };
+let root = "";
+const started: CoordServer[] = [];
+
+beforeEach(async () => void (root = await mkdtemp(join(tmpdir(), "tutti-operator-"))));
+afterEach(async () => {
+  await Promise.all(started.splice(0).map((server) => server.close()));
+  await rm(root, { recursive: true });
+});
+
+/** Starts two members, each of which calls itself 0.0.0.0. */
+async function startPair() {
+  const ports = await freePorts(2);
+  const open = async (id: number): Promise<CoordServer> => {
+    const servers = new Map(ports.map((port, at) => [at + 1, { host: at + 1 === id ? "0.0.0.0" : host, port }]));
+    const server = await startMember({ id, servers, listenHost: host, dataDir: join(root, String(id)), ...withAdmin });
+    started.push(server);
+    return server;
+  };
+  const [first, second] = await Promise.all([open(1), open(2)]);
+  await Promise.all([first.serving, second.serving]);
+  await (await connect(first)).close();
+  const config = join(root, "zoo.cfg");
+  await writeFile(
+    config,
+    [`dataDir=${join(root, "1")}`, ...ports.map((port, at) => `server.${at + 1}=${host}:${port}:0`)].join("\n"),
+  );
+  const run = (...args: string[]): Promise<boolean> =>
+    runEnsembleCommand(ensembleProgram, [...args, "--config", config], () => undefined);
+  return { first, second, open, run };
+}
+
+function backUp(port: number | undefined, ...flags: string[]): Promise<number> {
+  return runBackup(
+    [join(root, "backup"), "--admin", `http://${host}:${port}`, "--auth", "digest:super:x", ...flags],
+    () => undefined,
+  );
+}
+
+test("without a quorum, /health and backups fail, and a stale backup needs an applied log", async () => {
+  const { first, second, open } = await startPair();
+  const port = first.adminAddress?.port;
+  const health = async (): Promise<number> => (await fetch(`http://${host}:${port}/health`)).status;
+  expect(await health()).toBe(200);
+  await second.close();
+  await expect.poll(health).toBe(503);
+  await expect(backUp(port)).rejects.toThrow("--allow-stale");
+  expect(await backUp(port, "--allow-stale")).toBe(0);
+  await first.close();
+  await expect(backUp((await open(1)).adminAddress?.port, "--allow-stale")).rejects.toThrow("has not applied its log");
+});
+
+test("the page of another web server is not saved as a backup", async () => {
+  await using web = createServer((_, response) => response.end("<h1>Welcome</h1>")).listen(0, host);
+  await once(web, "listening");
+  await expect(backUp((web.address() as AddressInfo).port)).rejects.toThrow(/must be an AdminServer.*Welcome/);
+  expect(await readdir(root)).toEqual([]);
+});
+
+test("an import takes the newest of several backups, can raise zxids, and never falls back to an older one", async () => {
+  await using server = await startServer(withAdmin);
+  await using session = await connect(server);
+  await backUp(server.adminAddress?.port);
+  await session.create("/a");
+  await backUp(server.adminAddress?.port);
+  const [source, dataDir] = [join(root, "backup"), join(root, "restored")];
+  await importDataDirectory({ source, dataDir, raiseEpoch: 1000 });
+  await using restored = await startServer({ dataDir });
+  await using later = await connect(restored);
+  expect((await later.create("/a/b")).stat.czxid >> 32n).toBeGreaterThanOrEqual(1000n);
+  const folder = join(source, "version-2");
+  await truncate(join(folder, (await readdir(folder)).toSorted().at(-1) ?? ""), 40);
+  await expect(importDataDirectory({ source, dataDir: join(root, "other") })).rejects.toThrow(
+    "no snapshot is readable",
+  );
+});
+
+test("a member's directory starts alone only after a confirmed recovery", async () => {
+  const { first, second, open, run } = await startPair();
+  expect([await run("status"), await run("compare")]).toEqual([true, true]);
+  await first.close();
+  await expect(run("recover", "--confirm")).rejects.toThrow("recover is rejected");
+  await second.close();
+  expect(await run("recover")).toBe(false);
+  await expect(startServer({ dataDir: join(root, "1") })).rejects.toThrow(/storage-foreign.*voters 1, 2/);
+  expect(await run("recover", "--confirm")).toBe(true);
+  await rm(join(root, "2"), { recursive: true });
+  const [, emptied] = await Promise.all([open(1), open(2)]);
+  await expect.poll(() => emptied.mode).toBe("follower");
+});
+
+test("/zookeeper/config has the addresses that the other servers list, and no wildcard", async () => {
+  await using session = await connect((await startPair()).first);
+  const { data } = await session.get("/zookeeper/config");
+  expect(Buffer.from(data ?? []).toString()).toMatch(/^server.1=127.*\nserver.2=127.*\nversion=0$/);
+});
+
+test.skipIf(!hasOpenssl)(
+  "the AdminServer takes a new certificate, and keeps it if the next one is broken",
+  async () => {
+    const renewed = makeCertificate();
+    await using server = await startServer({ admin: { host, tls: makeCertificate() } });
+    server.reloadTls(renewed, "admin");
+    expect(() => server.reloadTls({ ...renewed, key: "broken" }, "admin")).toThrow("invalid-options");
+    const socket = connectTls({ host, port: server.adminAddress?.port, ca: renewed.cert });
+    await once(socket, "secureConnect");
+    expect(socket.destroy().authorized).toBe(true);
+  },
+);
+
+test("a released semaphore leaves only the nodes above its path", async () => {
+  await using server = await startServer({ reapIntervalMs: 20, tickTimeMs: 100, sessionTimeoutMsMax: 60_000 });
+  await using session = await connect(server);
+  await (await createSemaphore(session, "/limits/customer", { permitsMax: 2 }).acquire()).release();
+  await expect.poll(() => session.children("/limits")).toEqual([]);
+});

@@ -1,0 +1,59 @@
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createMemoryDisk, createMemoryNetwork, processClock, runEnsembleCommand } from "@tutti/consensus";
+import { expect, onTestFinished, test } from "vitest";
+import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
+import { TopicsMember } from "../../src/cluster/topics-member.ts";
+import { createMemoryStore } from "../../src/log/memory-store.ts";
+import { addressFormat } from "../../src/server/address-format.ts";
+import { startKafkaMember } from "../../src/server/index.ts";
+import { drawServers } from "./draw-servers.ts";
+
+test("a leader whose files hang warns, fails its health check, and is replaced", async () => {
+  const { transport } = createMemoryNetwork();
+  const released = Promise.withResolvers<void>();
+  const warnings: string[] = [];
+  let stuckId = 0;
+  const open = (id: number): Promise<TopicsMember> => {
+    const store = createMemoryStore();
+    const openDirectory = store.openDirectory.bind(store);
+    store.openDirectory = (name) =>
+      id === stuckId ? released.promise.then(() => openDirectory(name)) : openDirectory(name);
+    return TopicsMember.open({
+      ...{ id, store, transport, storage: createMemoryDisk(), clock: processClock, cleanEveryMs: 30_000 },
+      members: { voters: [1, 2, 3], observers: [] },
+      timing: { diskStallMs: 300 },
+      read: () => Promise.reject(new Error("no member misses records")),
+      warn: (message) => warnings.push(message),
+    });
+  };
+  const members = await Promise.all([1, 2, 3].map(open));
+  await expect.poll(() => members.some(({ broker }) => broker)).toBe(true);
+  const leader = members.find(({ broker }) => broker) as TopicsMember;
+  stuckId = members.indexOf(leader) + 1;
+  leader.broker?.createTopic("invoices", { partitions: 1, settings: {} }).catch(() => undefined);
+  await expect.poll(() => members.some((other) => other !== leader && other.broker)).toBe(true);
+  expect(leader.findProblem()).toMatch("no progress");
+  expect(warnings.join()).toMatch("no progress");
+  released.resolve();
+  await expect.poll(() => leader.findProblem()).toBeUndefined();
+  await Promise.all(members.map((member) => member.close()));
+});
+
+test("compare finds a record that differs on one server", async () => {
+  const root = await mkdtemp(join(tmpdir(), "tutti-compare-"));
+  onTestFinished(() => rm(root, { recursive: true }));
+  const servers = await drawServers(2);
+  await using first = await startKafkaMember({ id: 1, servers, directory: join(root, "1") });
+  await using second = await startKafkaMember({ id: 2, servers, directory: join(root, "2") });
+  await (await first.topics.openTopic("orders")).send({ value: "apples" });
+  await expect.poll(() => first.checkHealth().isHealthy && second.checkHealth().isHealthy).toBe(true);
+  const flags = [...servers].flatMap(([id, server]) => ["--server", `${id}=${addressFormat.format(server)}`]);
+  const compare = (): Promise<boolean> => runEnsembleCommand(ensembleProgram, ["compare", ...flags], () => undefined);
+  expect(await compare()).toBe(true);
+  const names = await readdir(join(root, "1"), { recursive: true });
+  const file = join(root, "1", names.find((name) => /orders.*\.log$/.test(name)) ?? "");
+  await writeFile(file, (await readFile(file, "latin1")).replace("apples", "lemons"), "latin1");
+  await expect(compare()).rejects.toThrow("the replicas differ");
+});

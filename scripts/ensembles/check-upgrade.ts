@@ -1,0 +1,74 @@
+// Upgrades ensembles of the last release to today's tarballs, one server at a time under load. The release runs from its
+// sources in the history: npm run test:interop -- upgrade [--only coord,topics]
+import assert from "node:assert/strict";
+import { mkdirSync, realpathSync, symlinkSync } from "node:fs";
+import path from "node:path";
+import { parseArgs } from "node:util";
+import { chooseNames, createTally, eventually } from "@tutti/testkit";
+import { createProject } from "../installed/project.ts";
+import { releaseTree } from "../installed/release-tree.ts";
+import { tarballs } from "../installed/tarballs.ts";
+import { type ServerKind, serverKinds, ServerProcesses } from "./server-processes.ts";
+import { SteadyLoad } from "./steady-load.ts";
+
+const release = "806f5c3e";
+const { values } = parseArgs({ options: { only: { type: "string" } } });
+const installed = createProject(tarballs().filter((file) => /consensus|coord|topics/.test(path.basename(file))));
+const { folder } = releaseTree(release);
+mkdirSync(path.join(folder, "node_modules/@tutti"), { recursive: true });
+for (const name of ["stdx", "link", "consensus", ...serverKinds])
+  symlinkSync(path.join(folder, "packages", name), path.join(folder, "node_modules/@tutti", name));
+symlinkSync(
+  realpathSync(path.join(installed.folder, "node_modules/eventemitter3")),
+  path.join(folder, "node_modules/eventemitter3"),
+);
+
+/** With equal logs the highest id leads, so the two orders upgrade the first leader last and first. */
+async function upgrade(kind: ServerKind, [first, second, last]: readonly [number, number, number]): Promise<void> {
+  await using servers = await ServerProcesses.open(kind, installed);
+  const old = ["--conditions=@tutti/source", path.join(folder, "packages", kind, "src/cli/main.ts")];
+  const run = (command: string): ReturnType<ServerProcesses["shell"]> =>
+    servers.shell(first, `tutti-${kind} ${command} $SERVE_FLAGS`);
+  const histories = async (): Promise<ReadonlySet<unknown>> =>
+    new Set((JSON.parse((await run("status --json")).output) as { history: unknown }[]).map(({ history }) => history));
+  for (const id of servers.settings.listed) servers.start(id, old);
+  await servers.untilServing();
+  const load = new SteadyLoad(servers);
+  await load.during(async () => {
+    await load.untilProgress(120);
+    for (const id of [first, second]) {
+      await servers.restart(id);
+      await load.untilProgress();
+    }
+    // An upgraded leader must wait for the absent server, and then synchronize it as that release expects.
+    await servers.stop([last], "SIGKILL");
+    await load.untilProgress(120);
+    servers.start(last, old);
+    await servers.untilServing();
+    assert.deepEqual(await histories(), new Set([null]));
+    await servers.restart(last);
+    await eventually(async () => assert.match([...(await histories())].join(), /^[\da-f]{16}$/));
+    const compared = await run("compare");
+    assert.ok(compared.isOk, compared.output);
+    await servers.stop([last]);
+    servers.start(last, old);
+    await eventually(() => assert.match(servers.logOf(first), new RegExp(`upgrade member ${last}`)));
+    await load.untilProgress();
+    await servers.stop(servers.settings.listed, "SIGKILL");
+    for (const id of servers.settings.listed) servers.start(id);
+    await servers.untilServing();
+  });
+  console.log(`${kind}: all ${load.acknowledged.length} acknowledged writes are stored`);
+}
+
+const tally = createTally();
+for (const kind of chooseNames(serverKinds, values.only)) {
+  for (const order of [
+    [1, 2, 3],
+    [3, 2, 1],
+  ] as const)
+    await tally.check(`${kind} upgrades from ${release} in the order ${order.join(", ")}`, () =>
+      upgrade(kind as ServerKind, order),
+    );
+}
+process.exitCode = tally.finish();
