@@ -37,6 +37,7 @@ const optionNames: OptionNames<ReplicaOptions> = {
   slowDiskMs: true,
   machineStallMs: true,
   addresses: true,
+  growsStandalone: true,
   clock: true,
 };
 
@@ -90,6 +91,11 @@ export interface ReplicaOptions<M extends AsyncMachine = Machine> {
     readonly listed: Readonly<Record<string, string>>;
     readonly ofMachine?: () => Readonly<Record<string, string>>;
   };
+  /**
+   * True if the data of a standalone server that has no stored members starts as the only voter.
+   * @internal
+   */
+  readonly growsStandalone?: boolean;
   /** For simulators. Default: {@link processClock}. */
   readonly clock?: Clock;
 }
@@ -166,8 +172,10 @@ async function openOn(
       addressesOfMachine: options.addresses?.ofMachine,
     });
     await runner.start(recovered.log, { isDamaged: wal.report.damage !== undefined, mark: resetMarkOn(disk) });
-    const identity = new IdentityStore(disk, await readIdentity(disk, node, recovered), runner.history);
-    const { history, tokens, isUpgrade } = identity.current;
+    const identity = new IdentityStore(disk, await readIdentity(disk, recovered), runner.history);
+    const { history, tokens, isUpgrade, members, wasStandalone } = identity.current;
+    if (members === undefined && wasStandalone === true && options.growsStandalone === true)
+      identity.change({ members: { voters: [node], observers: [] } });
     if (history === undefined && tokens.length === 0) {
       identity.change({ tokens: [formatToken(settings.clock.drawName())] });
       // The others recognize data without an id only by this token, so it must be durable before they see it.

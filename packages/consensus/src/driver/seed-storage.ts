@@ -96,7 +96,7 @@ async function seed(
     // Two members that are each the only voter start two histories, even from one state.
     const onlyVoter = members?.voters.length === 1 ? [encodeJson(members.voters)] : [];
     const history = beginHistory(fingerprintOf([...state, ...onlyVoter]), position);
-    await writeIdentity(disk, { history, members, tokens: [], isUpgrade: false });
+    await writeIdentity(disk, { history, members, tokens: [], isUpgrade: false, wasStandalone: members === undefined });
     const snapshot = { position, chunks: [new AnswerTable().encode(history), ...state] };
     const epochs = { accepted: firstEpoch, current: firstEpoch, voting: true };
     await wal.persist([

@@ -1,6 +1,6 @@
 import { ConsensusError } from "../consensus-error.ts";
 import type { Members } from "../core/configuration.ts";
-import type { Entry, NodeId } from "../core/entry.ts";
+import type { Entry } from "../core/entry.ts";
 import type { RecoveredLog } from "../core/log-mirror.ts";
 import type { RecoveredState } from "../core/replica-core.ts";
 import { crc32 } from "../log/crc32.ts";
@@ -20,7 +20,7 @@ export interface Identity {
   readonly tokens: readonly string[];
   /** True if a release without history ids has written the log, so that some members may still run it. */
   readonly isUpgrade: boolean;
-  /** True if such a release has marked the directory as that of a server which never finished joining an ensemble. */
+  /** True if the data comes from a standalone server: by the mark of such a release, or by an import without members. */
   readonly wasStandalone?: boolean;
   /** True if damage has destroyed all evidence of the history. The directory then joins that of its next leader. */
   readonly isOrphan?: boolean;
@@ -61,7 +61,7 @@ export function entriesOf({ entries, slots }: RecoveredLog): readonly Entry[] {
 }
 
 /** Reads the identity of a directory, and completes it from the log. Changes nothing. */
-export async function readIdentity(disk: Disk, id: NodeId, { log, epochs }: RecoveredState): Promise<Identity> {
+export async function readIdentity(disk: Disk, { log, epochs }: RecoveredState): Promise<Identity> {
   const entries = entriesOf(log);
   const isEmpty = entries.length === 0 && log.snapshot.position === 0n;
   const isUnused = isEmpty && epochs.accepted === 0;
@@ -71,7 +71,7 @@ export async function readIdentity(disk: Disk, id: NodeId, { log, epochs }: Reco
   if (isUnused && (!epochs.voting || stored?.history !== undefined)) return { tokens: [], isUpgrade: false };
   const wasStandalone = bytes === undefined && !isUnused && (await disk.read(standaloneMark)) !== undefined;
   let identity: Identity = stored ?? { tokens: [], isUpgrade: !isUnused, isOrphan: bytes !== undefined };
-  if (wasStandalone) identity = { ...identity, wasStandalone, members: { voters: [id], observers: [] } };
+  if (wasStandalone) identity = { ...identity, wasStandalone };
   for (const entry of entries) {
     const record = recordOf(entry);
     if (record?.kind === "start" && stored === undefined)

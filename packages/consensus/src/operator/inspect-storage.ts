@@ -36,7 +36,7 @@ export async function inspectStorage(disk: Disk): Promise<StorageFacts | undefin
   const { state, report } = await recover(disk, id, { accepted: 0, current: 0, voting: false }, true);
   const { snapshot } = state.log;
   const entries = entriesOf(state.log).filter(({ zxid }) => zxid > snapshot.position);
-  const { history, members: initial } = await readIdentity(disk, id, state);
+  const { history, members: initial } = await readIdentity(disk, state);
   const members = [snapshot, ...entries].findLast(({ configuration }) => configuration)?.configuration ?? initial;
   const logged = entries.at(-1)?.zxid ?? snapshot.position;
   return { ...report, id, history, members, logged, epochs: state.epochs, snapshot: snapshot.position };

@@ -33,7 +33,7 @@ export function deriveConfigNode({ roster, machine, replica, replication }: Conf
   const check = (): void => {
     const { id: ownId, leader, applied, historyId } = replica.status();
     const { voters, observers, position } = replica.config();
-    if (leader !== ownId || position > applied) return;
+    if (leader !== ownId) return;
     const shown = readConfigNode(machine.tree).servers;
     const derived = new Map<number, ServerSpec>();
     for (const id of [...voters, ...observers]) {
@@ -42,8 +42,9 @@ export function deriveConfigNode({ roster, machine, replica, replication }: Conf
       derived.set(id, { ...spec, isObserver: observers.includes(id) });
     }
     const servers = formatConfig(derived, 0n);
-    // Until its first write, each server shows its own file.
-    const isShared = derived.size === 1 || machine.tree.get(specialPaths.config)?.mtimeMs !== 0n;
+    // Until its first write, each server shows its own file. An import leaves it empty.
+    const isShared = shown.size > 0 && (derived.size === 1 || machine.tree.get(specialPaths.config)?.mtimeMs !== 0n);
+    if (isShared && position > applied) return;
     // While the log has no id, servers of an earlier release would take a change for a `reconfig`.
     if (isShared && (historyId === undefined || servers === formatConfig(shown, 0n))) return;
     replication.propose(

@@ -56,7 +56,7 @@ export interface ImportOptions {
   readonly dataDir: string;
   /** Id of the new server, default 1. */
   readonly id?: number;
-  /** The servers of the new ensemble. Default: only this one; others can join it with empty directories. */
+  /** The servers of the new ensemble. Default: `startMember` starts this server alone, and others join it with empty directories. */
   readonly servers?: EnsembleConfig;
   /**
    * Number to add to the epoch of the last zxid, so that new zxids and fencing tokens exceed those that were issued after
@@ -203,12 +203,12 @@ export async function importDataDirectory(options: ImportOptions): Promise<Impor
   // The first leader fills the node. The servers' own lists may differ, and equal imports must have equal bytes.
   const config = tree.get(specialPaths.config);
   if (config !== undefined) tree.restoreNode(specialPaths.config, { ...config.state(), data: new Uint8Array(0) });
-  const members = servers === undefined || servers.size <= 1 ? [id] : membersOf(servers);
+  const members = servers === undefined || servers.size <= 1 ? {} : { members: membersOf(servers) };
   try {
     // The imported state becomes the snapshot at which the log of the new server starts.
     await seedStorage({
       id,
-      members,
+      ...members,
       storage: createFileDisk(dataDir),
       chunks: encodeSnapshot({ ...state, lastZxid }),
     });

@@ -151,6 +151,7 @@ export function createReplicatedParts(
     }),
     slowDiskMs: options.slowDiskMs,
     machineStallMs: options.diskStallMs,
+    growsStandalone: roster !== undefined,
     ...(roster && {
       addresses: {
         listed: roster.format(roster.listed),

@@ -21,7 +21,7 @@ test("released locks, semaphores and elections remove their own nodes, but no an
   await session.ensurePath("/kept/lock");
   await createLock(session, "/kept/lock").hold(async () => undefined);
   for (let order = 0; order < 20; order += 1) await createLock(session, `/orders/${order}`).hold(async () => undefined);
-  await (await createSemaphore(session, "/permits", { permitsMax: 1 }).acquire()).release();
+  await (await createSemaphore(session, "/permits/a", { permitsMax: 1 }).acquire()).release();
   await (await createElection(session, "/kept/leader").campaign()).release();
   await createLock(session, "/app/locks/a").hold(() => session.set("/app", "settings"));
   for (const path of ["/orders", "/permits", "/app/locks"])

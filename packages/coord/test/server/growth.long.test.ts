@@ -51,10 +51,10 @@ test("a standalone server with data becomes one of three, also after a restart, 
     closers.push(() => server.close());
     return server;
   };
-  // It is stopped while it adds the others, which do not run yet.
+  // It is stopped while it waits for the others, which do not run yet.
   const early = await start(1);
   const alone = await connect(early, { renew: true });
-  while (!text.decode((await alone.config()).data).includes("server.3=")) await alone.sync();
+  expect(await alone.getAs("/precious", text)).toBe("kept");
   await alone.close();
   await early.close();
   // The two without data start first. They must not begin an ensemble of their own.

@@ -12,8 +12,13 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
 import { runBackup } from "../../src/cli/run-backup.ts";
 import { connect } from "../../src/index.ts";
-import { createSemaphore } from "../../src/recipes/index.ts";
-import { type CoordServer, importDataDirectory, startMember, startServer } from "../../src/server/index.ts";
+import {
+  type CoordServer,
+  importDataDirectory,
+  startEnsemble,
+  startMember,
+  startServer,
+} from "../../src/server/index.ts";
 
 const host = "127.0.0.1";
 const withAdmin = { admin: { host }, superDigest: `super:${createHash("sha1").update("super:x").digest("base64")}` };
@@ -126,9 +131,15 @@ test.skipIf(!hasOpenssl)(
   },
 );
 
-test("a released semaphore leaves only the nodes above its path", async () => {
-  await using server = await startServer({ reapIntervalMs: 20, tickTimeMs: 100, sessionTimeoutMsMax: 60_000 });
-  await using session = await connect(server);
-  await (await createSemaphore(session, "/limits/customer", { permitsMax: 2 }).acquire()).release();
-  await expect.poll(() => session.children("/limits")).toEqual([]);
+test("equal imports without a list of servers form one embedded ensemble", async () => {
+  await using server = await startServer(withAdmin);
+  await backUp(server.adminAddress?.port);
+  for (const id of [1, 2, 3])
+    await importDataDirectory({ id, source: join(root, "backup"), dataDir: join(root, String(id)) });
+  await using ensemble = await startEnsemble({ dataDir: root });
+  expect(ensemble.servers.map((one) => String(one.server?.mode)).toSorted()).toEqual([
+    "follower",
+    "follower",
+    "leader",
+  ]);
 });
