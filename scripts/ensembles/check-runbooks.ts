@@ -27,8 +27,8 @@ function shown(part: string): string {
   return command;
 }
 
-async function checkKind(kind: ServerKind): Promise<void> {
-  await using servers = await ServerProcesses.open(kind, installed);
+async function runAll(servers: ServerProcesses): Promise<void> {
+  const { kind } = servers;
   const expecting =
     (isOk: boolean): Scene["run"] =>
     async (id, part) => {
@@ -49,7 +49,9 @@ async function checkKind(kind: ServerKind): Promise<void> {
 }
 
 for (const kind of chooseNames(serverKinds, values.only))
-  await checkKind(kind as ServerKind).catch((thrown: Error) => tally.record(kind, thrown.stack));
+  await ServerProcesses.use(kind as ServerKind, installed, runAll).catch((thrown: Error) =>
+    tally.record(kind, thrown.stack),
+  );
 if (values.only === undefined)
   await tally.check("each command of the guide has run", () => assert.deepEqual([...unused], []));
 process.exitCode = tally.finish();

@@ -24,8 +24,11 @@ symlinkSync(
 );
 
 /** With equal logs the highest id leads, so the two orders upgrade the first leader last and first. */
-async function upgrade(kind: ServerKind, [first, second, last]: readonly [number, number, number]): Promise<void> {
-  await using servers = await ServerProcesses.open(kind, installed);
+async function upgrade(
+  servers: ServerProcesses,
+  [first, second, last]: readonly [number, number, number],
+): Promise<void> {
+  const { kind } = servers;
   const old = ["--conditions=@tutti/source", path.join(folder, "packages", kind, "src/cli/main.ts")];
   const run = (command: string): ReturnType<ServerProcesses["shell"]> =>
     servers.shell(first, `tutti-${kind} ${command} $SERVE_FLAGS`);
@@ -68,7 +71,7 @@ for (const kind of chooseNames(serverKinds, values.only)) {
     [3, 2, 1],
   ] as const)
     await tally.check(`${kind} upgrades from ${release} in the order ${order.join(", ")}`, () =>
-      upgrade(kind as ServerKind, order),
+      ServerProcesses.use(kind as ServerKind, installed, (servers) => upgrade(servers, order)),
     );
 }
 process.exitCode = tally.finish();

@@ -140,8 +140,10 @@ async function recover(scene: Scene): Promise<void> {
 async function restore(scene: Scene): Promise<void> {
   const { servers, load, run } = scene;
   const drawToken = async (): Promise<bigint> => {
-    await using session = await connect(servers.clientAddresses);
-    return (await session.create("/token")).stat.czxid;
+    const session = await connect(servers.clientAddresses);
+    const { stat } = await session.create("/token");
+    await session.close();
+    return stat.czxid;
   };
   assert.match(await run(1, "tutti-coord backup"), /\d+ nodes and \d+ sessions up to zxid 0x/);
   assert.match(await run(1, "tutti-coord inspect"), /nodes +\d+/);

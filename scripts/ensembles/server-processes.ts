@@ -20,7 +20,7 @@ const host = "127.0.0.1";
 const password = "example";
 
 /** Up to four servers as processes of the installed command. Each has a folder with its configuration and `data`. */
-export class ServerProcesses implements AsyncDisposable {
+export class ServerProcesses {
   readonly kind: ServerKind;
   /** The settings for the next start of a server. */
   readonly settings = { listed: [1, 2, 3], hasTls: false, acceptsSecret: false };
@@ -43,8 +43,18 @@ export class ServerProcesses implements AsyncDisposable {
     this.distribute("ca.pem", cert);
   }
 
-  static async open(kind: ServerKind, installed: Project): Promise<ServerProcesses> {
-    return new ServerProcesses(kind, installed, await freePorts(allIds.length * portNames.length));
+  /** Runs a check with new servers, and kills them afterwards. */
+  static async use(
+    kind: ServerKind,
+    installed: Project,
+    check: (servers: ServerProcesses) => Promise<void>,
+  ): Promise<void> {
+    const servers = new ServerProcesses(kind, installed, await freePorts(allIds.length * portNames.length));
+    try {
+      await check(servers);
+    } finally {
+      await servers.stop(allIds, "SIGKILL");
+    }
   }
 
   port(id: number, name: (typeof portNames)[number]): number {
@@ -160,9 +170,5 @@ export class ServerProcesses implements AsyncDisposable {
         resolve({ isOk: !error, output: stdout + stderr }),
       );
     });
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.stop(allIds, "SIGKILL");
   }
 }

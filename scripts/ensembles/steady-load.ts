@@ -5,7 +5,8 @@ import { eventually } from "@tutti/testkit";
 import { connectTopics } from "@tutti/topics";
 import type { ServerProcesses } from "./server-processes.ts";
 
-interface Store extends AsyncDisposable {
+interface Store {
+  close(): Promise<void>;
   write(value: string): Promise<unknown>;
   read(): Promise<readonly string[]>;
 }
@@ -16,7 +17,7 @@ async function openStore({ kind, clientAddresses, settings, ca }: ServerProcesse
     return {
       write: (value) => session.create(`/${value}`),
       read: () => session.sync().then(() => session.children("/")),
-      [Symbol.asyncDispose]: () => session.close(),
+      close: () => session.close(),
     };
   }
   const topics = await connectTopics(clientAddresses, settings.hasTls ? { tls: { ca } } : {});
@@ -25,10 +26,10 @@ async function openStore({ kind, clientAddresses, settings, ca }: ServerProcesse
     write: (value) => topic.send({ value }),
     read: async () => {
       const values: string[] = [];
-      for await (const { value } of topic.read()) values.push(value);
+      for await (const { value } of topic.read()) values.push(String(value));
       return values;
     },
-    [Symbol.asyncDispose]: () => topics.close(),
+    close: () => topics.close(),
   };
 }
 
@@ -44,7 +45,15 @@ export class SteadyLoad {
 
   /** Writes with one client before, during and after an action. Then checks that nothing is lost. */
   async during(action: () => Promise<void>): Promise<void> {
-    await using store = await openStore(this.#servers);
+    const store = await openStore(this.#servers);
+    try {
+      await this.#writeDuring(store, action);
+    } finally {
+      await store.close();
+    }
+  }
+
+  async #writeDuring(store: Store, action: () => Promise<void>): Promise<void> {
     const stopping = new AbortController();
     const writing = (async () => {
       while (!stopping.signal.aborted) {

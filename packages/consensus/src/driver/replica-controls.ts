@@ -76,8 +76,10 @@ export class ReplicaControls {
           keeper.records.log((view) => {
             const isChanging = view.isChanging || !areSameMembers(view.configuration, from);
             const prepared = prepareChange(members, { ...view, isChanging }, strictChange);
-            if (prepared.kind === "reject")
-              return void reject(new ConsensusError("proposal-rejected", new TextDecoder().decode(prepared.payload)));
+            if (prepared.kind === "reject") {
+              reject(new ConsensusError("proposal-rejected", new TextDecoder().decode(prepared.payload)));
+              return undefined;
+            }
             resolve();
             const addresses = { ...keeper.records.addressesOf(members), ...change.addresses };
             const configuration = changeTo(view.configuration, members);

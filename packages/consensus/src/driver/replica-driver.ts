@@ -1,18 +1,16 @@
 // One file, because the order of a replica's effects is decided here and nowhere else.
-import { ChurningMap, copyBytes, showValue, warnOnce } from "@tutti/stdx";
+import { warnOnce } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
-import type { CoreEvent, Effects, Outcome, Send } from "../core/effects.ts";
-import { type NodeId, requestKey, unnamedClient, type ProposalRequest } from "../core/entry.ts";
+import type { CoreEvent, Effects, Send } from "../core/effects.ts";
+import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { LoggedConfiguration, Members } from "../core/configuration.ts";
 import type { Input, ReplicaCore } from "../core/replica-core.ts";
 import type { Zxid } from "../core/zxid.ts";
-import { openReadsMax } from "../core/zab/open-reads.ts";
 import { explainStatus } from "../core/zab/zab-status.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Wal } from "../log/wal.ts";
 import type { Clock } from "../ports/clock.ts";
-import type { Answer } from "./answer-table.ts";
 import { type MemberList, parseMembers, problemsOfMembers, strictChange } from "./change-members.ts";
 import { ownBytes } from "./call-machine.ts";
 import { chooseSuccessor } from "./choose-successor.ts";
@@ -38,15 +36,15 @@ import { createReplicaEmitter } from "./replica-emitter.ts";
 import { ReplicaLinks } from "./replica-links.ts";
 import type { SnapshotLimits } from "./snapshot-schedule.ts";
 import { transferLeadership } from "./transfer-leadership.ts";
-import { type CallContext, waitForAnswer, type Waiting, type WaitingOptions } from "./wait-for-answer.ts";
-import { checkCallOptions, checkProposeOptions, checkReconfigureOptions, checkRequest } from "./call-options.ts";
-import { resultOf } from "./result-of.ts";
+import type { CallContext } from "./wait-for-answer.ts";
+import { checkProposeOptions, checkReconfigureOptions, checkRequest } from "./call-options.ts";
 import { formatToken } from "../history/history.ts";
 import { HistoryKeeper } from "../history/history-keeper.ts";
 import type { IdentityStore } from "../history/identity-store.ts";
 import { type ProgressLimits, ProgressWatch } from "./progress-watch.ts";
 import { ReplicaControls } from "./replica-controls.ts";
 import { restatesMembers } from "../history/history-record.ts";
+import { OpenCalls } from "./open-calls.ts";
 
 export interface DriverSettings extends SnapshotLimits, ProgressLimits {
   readonly members: Members;
@@ -60,23 +58,6 @@ export interface DriverParts {
   readonly runner: MachineRunner;
   readonly activity: DiskActivity;
   readonly identity: IdentityStore;
-}
-
-interface OpenCall {
-  /** Time that the call still waits on a removed member, which may be added again. Infinite if it has a timeout. */
-  graceMs: number;
-}
-
-interface OpenProposal extends Waiting<ProposeResult>, OpenCall {
-  readonly request: ProposalRequest;
-  /** Set when the request is applied here. The table may drop its copy before the caller gets the answer. */
-  answer: Answer | "expired" | undefined;
-  /** Set if the leader already knew the request. This replica's table has the answer once this position is applied. */
-  answeredAt: Zxid | undefined;
-}
-
-interface OpenRead extends Waiting<void>, OpenCall {
-  position: Zxid | undefined;
 }
 
 /** The loop of one replica. Performs every batch of effects in this order: persist, send, apply, answer, report. */
@@ -99,18 +80,10 @@ export class ReplicaDriver implements Replica {
   readonly #clock: Clock;
   readonly #context: CallContext;
   readonly #stopTicks: () => void;
-  readonly #client: bigint;
-  readonly #proposals: ChurningMap<number, OpenProposal> = new ChurningMap<number, OpenProposal>();
-  readonly #byKey: ChurningMap<string, OpenProposal> = new ChurningMap<string, OpenProposal>();
-  readonly #reads: ChurningMap<number, OpenRead> = new ChurningMap<number, OpenRead>();
-  /** Proposals and reads of the maps above that only wait until a position is applied. */
-  readonly #answered: Set<OpenProposal> = new Set<OpenProposal>();
-  readonly #positioned: Set<OpenRead> = new Set<OpenRead>();
+  readonly #calls: OpenCalls;
   readonly #closing: AbortController = new AbortController();
   readonly #counts = { proposed: 0, applied: 0, lost: 0, snapshots: 0 };
   #resolveStopped: (error: ConsensusError | undefined) => void = () => undefined;
-  #sequence = 0;
-  #calls = 0;
   #held: Send<ReplicaMessage>[] = [];
   /** Batches that are persisted and sent, and wait for an asynchronous machine. */
   readonly #backlog: Effects<ReplicaMessage>[] = [];
@@ -171,7 +144,11 @@ export class ReplicaDriver implements Replica {
       stoppedBy: () => this.#error,
       explain: () => this.#explain(),
     };
-    this.#client = clock.drawName();
+    this.#calls = new OpenCalls({
+      ...{ runner, settings, context: this.#context, counts: this.#counts },
+      step: (input) => this.#step(input),
+      forget: (proposal) => this.#core.step({ kind: "forget", proposal }),
+    });
     const hooks = createLeaderHooks(machine, { table: runner.table, clock, records });
     this.#core = protocol.create({ id, members, recovered, hooks });
     this.#members.log(this.#core.configuration);
@@ -253,16 +230,18 @@ export class ReplicaDriver implements Replica {
     if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
     const deadlineMs = options.timeoutMs === undefined ? undefined : this.#monotonicMs() + options.timeoutMs;
     const request = options.requireInStep === true ? strictChange : new Uint8Array(0);
-    const { position, answer: warning } = await this.#propose(request, options, members).catch((thrown: unknown) => {
-      const { code, answer } = ConsensusError.from(thrown, "proposal-lost");
-      if (code !== "proposal-rejected" || answer === undefined) throw thrown;
-      throw new ConsensusError("proposal-rejected", new TextDecoder().decode(answer), { answer, cause: thrown });
-    });
+    const { position, answer: warning } = await this.#calls
+      .propose(request, options, members)
+      .catch((thrown: unknown) => {
+        const { code, answer } = ConsensusError.from(thrown, "proposal-lost");
+        if (code !== "proposal-rejected" || answer === undefined) throw thrown;
+        throw new ConsensusError("proposal-rejected", new TextDecoder().decode(answer), { answer, cause: thrown });
+      });
     const isWarned = warning.length > 0 && options.requireInStep === undefined;
     if (isWarned) warnOnce(`replica.reconfigure: ${new TextDecoder().decode(warning)}`);
     const left = deadlineMs === undefined ? {} : { timeoutMs: Math.max(1, deadlineMs - this.#monotonicMs()) };
     let stopWaiting = (): void => undefined;
-    await this.#wait<void>(
+    await this.#calls.wait<void>(
       { ...options, ...left, maybeApplied: true },
       () => stopWaiting(),
       ({ resolve }) => {
@@ -288,55 +267,7 @@ export class ReplicaDriver implements Replica {
   propose(request: Uint8Array, options: ProposeOptions = {}): Promise<ProposeResult> {
     options ??= {};
     checkProposeOptions("replica.propose", options);
-    return this.#propose(request, options, undefined);
-  }
-
-  async #propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
-    if (members === undefined) checkRequest(request, this.#settings.requestBytesMax);
-    const given = options.request ?? {
-      client: this.#runner.table.unexpired(this.#client),
-      sequence: (this.#sequence += 1),
-    };
-    // The log stores an unsigned 64-bit client. Convert it first, so that it stays the same.
-    const name = { client: BigInt.asUintN(64, given.client), sequence: given.sequence };
-    if (name.client === unnamedClient)
-      throw new ConsensusError("invalid-options", "request.client must not be 0, which is reserved");
-    if (!Number.isSafeInteger(name.sequence) || name.sequence < 1) {
-      throw new ConsensusError(
-        "invalid-options",
-        `request.sequence must be a positive integer, got ${showValue(name.sequence)}`,
-      );
-    }
-    const known = this.#runner.table.lookup(name.client, name.sequence);
-    if (known !== undefined && this.#error === undefined) return resultOf(known);
-    const proposal = (this.#calls += 1);
-    const change = members === undefined ? {} : { members };
-    const made: ProposalRequest = { ...name, payload: copyBytes(request), ...change };
-    const end = (): void => {
-      // A refused duplicate has no entries. The one under its key belongs to the first call.
-      if (this.#proposals.get(proposal) !== undefined) this.#byKey.delete(requestKey(made));
-      this.#proposals.delete(proposal);
-      this.#core.step({ kind: "forget", proposal });
-    };
-    return this.#wait<ProposeResult>({ ...options, maybeApplied: true }, end, (waiting) => {
-      if (this.#byKey.has(requestKey(made))) {
-        waiting.reject(
-          new ConsensusError("overloaded", `request ${requestKey(made)} is already in flight on this replica`),
-        );
-        return;
-      }
-      const open: OpenProposal = {
-        ...waiting,
-        graceMs: graceOf(options),
-        request: made,
-        answer: undefined,
-        answeredAt: undefined,
-      };
-      this.#proposals.set(proposal, open);
-      this.#byKey.set(requestKey(made), open);
-      this.#counts.proposed += 1;
-      this.#step({ kind: "propose", proposal, ...made });
-    });
+    return this.#calls.propose(request, options, undefined);
   }
 
   submit(request: Uint8Array): boolean {
@@ -352,41 +283,15 @@ export class ReplicaDriver implements Replica {
   }
 
   read<Result>(query: () => Result, options: CallOptions = {}): Promise<Result> {
-    return this.#read("replica.read", () => this.#runner.query(query), options);
+    return this.#calls.read("replica.read", () => this.#runner.query(query), options);
   }
 
   async digest(options: CallOptions = {}): Promise<{ readonly position: Zxid; readonly digest: string }> {
-    return this.#read("replica.digest", () => this.#runner.digest(), options).catch((thrown: unknown) => {
-      throw ConsensusError.from(thrown, "machine-failed");
-    });
-  }
-
-  async #read<Result>(caller: string, query: () => Result, options: CallOptions): Promise<Awaited<Result>> {
-    checkCallOptions(caller, options);
-    if (this.#reads.size >= openReadsMax) {
-      throw new ConsensusError("overloaded", `too many pending reads on this replica (limit ${openReadsMax})`);
-    }
-    const read = (this.#calls += 1);
-    const limits = { ...options, maybeApplied: false };
-    await this.#wait<void>(
-      limits,
-      () => this.#reads.delete(read),
-      (waiting) => {
-        this.#reads.set(read, { ...waiting, graceMs: graceOf(options), position: undefined });
-        this.#step({ kind: "read", read });
-      },
-    );
-    if (!this.#runner.isBusy) return query() as Awaited<Result>;
-    let isOver = false;
-    return this.#wait<Awaited<Result>>(
-      limits,
-      () => void (isOver = true),
-      ({ resolve }) => this.#runner.between(() => isOver || resolve((async () => query())() as Awaited<Result>)),
-    );
-  }
-
-  #wait<Value>(options: WaitingOptions, end: () => void, begin: (waiting: Waiting<Value>) => void): Promise<Value> {
-    return waitForAnswer(this.#context, options, { begin, end });
+    return this.#calls
+      .read("replica.digest", () => this.#runner.digest(), options)
+      .catch((thrown: unknown) => {
+        throw ConsensusError.from(thrown, "machine-failed");
+      });
   }
 
   #tick(): void {
@@ -398,7 +303,7 @@ export class ReplicaDriver implements Replica {
     const successor = this.#progress.isMachineStuck ? this.#chooseSuccessor() : undefined;
     if (successor !== undefined) this.#feed({ kind: "handOver", to: successor });
     this.#keeper.tick();
-    this.#tickRemoval();
+    if (this.#isRemoved) this.#calls.tickRemoval();
     this.#step({ kind: "tick" });
     this.#writer.tick();
   }
@@ -406,15 +311,6 @@ export class ReplicaDriver implements Replica {
   #chooseSuccessor(): NodeId | undefined {
     const { greetings } = this.#keeper.gate;
     return chooseSuccessor(this.#core.followers?.().filter(({ id }) => greetings.get(id)?.isSlow !== true) ?? []);
-  }
-
-  #tickRemoval(): void {
-    if (!this.#isRemoved) return;
-    for (const open of [...this.#proposals.values(), ...this.#reads.values()]) {
-      open.graceMs -= this.#settings.tickMs;
-      if (open.graceMs > 0) continue;
-      open.reject(new ConsensusError("removed", this.#explain() ?? "", { maybeApplied: "request" in open }));
-    }
   }
 
   /** Passes an input to the core. It may call `prepare`, whose errors stop the replica. */
@@ -499,15 +395,8 @@ export class ReplicaDriver implements Replica {
       if (runner.isBusy) break;
       this.#backlog.shift();
       this.#startedCount = 0;
-      for (const { read, position } of batch.reads) {
-        const open = this.#reads.get(read);
-        if (open === undefined) continue;
-        open.position = position;
-        this.#positioned.add(open);
-      }
-      for (const outcome of batch.outcomes) this.#settle(outcome);
       coreEvents.push(...batch.events);
-      this.#answerDue();
+      this.#calls.answer(batch);
       runner.snapshotIfDue(this.#members);
     }
     if (this.#reported.core === runner.applied) return false;
@@ -536,8 +425,7 @@ export class ReplicaDriver implements Replica {
           this.#members.apply({ ...entry.configuration, position: entry.zxid }, restatesMembers(record));
           this.#links.setPeers(this.#members.peers);
         }
-        const open = answer === undefined || this.#byKey.size === 0 ? undefined : this.#byKey.get(requestKey(entry));
-        if (open !== undefined) open.answer = answer;
+        this.#calls.applied(entry, answer);
       },
       threw: (position, cause) => this.#reports.push(() => this.#emitter.emit("applyThrew", { position, cause })),
       restored: (snapshot) => {
@@ -552,38 +440,6 @@ export class ReplicaDriver implements Replica {
       continued: () => this.#perform(),
       failed: (error) => this.#stop(error),
     };
-  }
-
-  #settle(outcome: Outcome): void {
-    const open = this.#proposals.get(outcome.proposal);
-    if (open === undefined) return;
-    if (outcome.kind === "answered") {
-      open.answeredAt = outcome.position;
-      this.#answered.add(open);
-    } else if (outcome.kind === "lost") {
-      this.#counts.lost += 1;
-      const key = requestKey(open.request);
-      const code = outcome.reason === "overloaded" ? "overloaded" : "proposal-lost";
-      open.reject(new ConsensusError(code, `request ${key} was lost (${outcome.reason}) and will never be applied`));
-    } else if (open.answer !== undefined) {
-      end(open, open.answer);
-    }
-  }
-
-  #answerDue(): void {
-    for (const open of this.#answered) {
-      if (open.answeredAt === undefined || open.answeredAt > this.#runner.applied) continue;
-      this.#answered.delete(open);
-      const known = open.answer ?? this.#runner.table.lookup(open.request.client, open.request.sequence);
-      const key = requestKey(open.request);
-      if (known === undefined) open.reject(new ConsensusError("proposal-lost", `request ${key} was never applied`));
-      else end(open, known);
-    }
-    for (const open of this.#positioned) {
-      if (open.position === undefined || open.position > this.#runner.applied) continue;
-      this.#positioned.delete(open);
-      open.resolve();
-    }
   }
 
   /** Emits events. Runs last, when the replica is consistent again: a listener may call the replica or throw. */
@@ -651,17 +507,5 @@ export class ReplicaDriver implements Replica {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-}
-
-function graceOf({ timeoutMs }: CallOptions): number {
-  return timeoutMs === undefined ? 5000 : Number.POSITIVE_INFINITY;
-}
-
-function end(open: OpenProposal, known: Answer | "expired"): void {
-  try {
-    open.resolve(resultOf(known));
-  } catch (thrown) {
-    open.reject(ConsensusError.from(thrown, "proposal-lost"));
   }
 }

@@ -56,7 +56,8 @@ function objectionTo(own: StorageFacts, voters: readonly number[], others: reado
     const which = alive.map(({ id, failure }) => `server ${id}${failure === undefined ? "" : ` (${failure})`}`);
     return `an old majority is reachable, with ${which.join(", ")}; start this server instead, or stop them if their data is lost`;
   }
-  const ahead = alive
+  const ahead = others
+    .filter(isRelated)
     .filter(hasReport)
     .find(({ report: { epoch, logged } }) =>
       epoch === own.epochs.current ? BigInt(logged) > own.logged : epoch > own.epochs.current,
@@ -74,7 +75,8 @@ async function keepCopy(folder: string, copy: string): Promise<void> {
     if (!entry.isFile() || /^owner-|\.tmp$/.test(entry.name)) continue;
     await copyFile(join(folder, entry.name), join(copy, entry.name));
     const file = await disk.open(entry.name);
-    await file.sync().finally(() => file.close());
+    await file.sync();
+    await file.close();
   }
   await disk.syncDirectory();
 }

@@ -96,9 +96,9 @@ export async function addMember({ program, argument = "", flags, connect, print 
   const addresses = { [id]: program.form.format(server) };
   if (isObserver || !members.voters.includes(id)) await change(client, print, { id, role: "observers", addresses });
   await repeat(client, print, async () => {
-    const { problem, voting } = await client.call({ id, address: server }, "report", {});
+    const { problem } = await client.call({ id, address: server }, "report", {});
     if (problem !== undefined) throw new Error(`server ${id}: ${problem}`);
-    return voting;
+    return true;
   });
   if (!isObserver) await change(client, print, { id, role: "voters", addresses });
   print(listsNote);

@@ -36,6 +36,8 @@ export interface ServerRoster<Server extends MemberAddress> {
   stored(id: NodeId): Server | undefined;
   /** Returns the addresses in effect: the configured ones, or after a reconfiguration the stored ones. */
   current(id: NodeId): Server | undefined;
+  /** True if a call has changed the members, so that the list may be outdated without a mistake. */
+  isReconfigured(): boolean;
   /** Returns the linked members that are not rejected. */
   admitted(): readonly NodeId[];
 }
@@ -67,6 +69,7 @@ export function createServerRoster<Server extends MemberAddress>(
   return {
     listed,
     stored,
+    isReconfigured,
     current: (id) => (isReconfigured() ? (stored(id) ?? listed.get(id)) : (listed.get(id) ?? stored(id))),
     admitted: () => (replica === undefined ? [] : controlsOf(replica).admitted),
     format: (servers) =>

@@ -69,7 +69,7 @@ const stallMsDefault = 5000;
 export class TopicsMember {
   /** The members in the log. The array is replaced whenever they or their addresses may have changed. */
   memberIds: readonly number[] = [];
-  #voters: readonly number[];
+  voters: readonly number[];
   readonly #options: TopicsMemberOptions;
   readonly #machine: ReplicatedTopics;
   #replica: Replica | undefined;
@@ -87,11 +87,11 @@ export class TopicsMember {
 
   private constructor(options: TopicsMemberOptions) {
     this.#options = options;
-    this.#voters = options.members.voters;
+    this.voters = options.members.voters;
     const { store, warn, read } = options;
     this.#machine = new ReplicatedTopics({
       ...{ store, warn, read },
-      serverCount: () => this.#voters.length,
+      serverCount: () => this.voters.length,
       onChange: (sent, outcome) => this.#onChange(sent, outcome),
       onReport: (from, bytes) => {
         const { term, serial } = decodeProgress(bytes);
@@ -194,7 +194,7 @@ export class TopicsMember {
 
   #readMembers(): void {
     const { voters, observers } = this.#replica?.config() ?? this.#options.members;
-    this.#voters = voters;
+    this.voters = voters;
     this.memberIds = [...voters, ...observers];
     this.#term?.changes.inSync.setFollowers(voters.filter((other) => other !== this.#options.id));
   }
@@ -202,7 +202,7 @@ export class TopicsMember {
   #onChange(sent: SentChange, outcome: Promise<unknown>): void {
     this.#term?.changes.settle(sent, outcome);
     this.#progress = { term: sent.term, serial: sent.serial };
-    if (isAwaited(sent, this.table, this.#voters.length)) this.#report();
+    if (isAwaited(sent, this.table, this.voters.length)) this.#report();
   }
 
   #report(): void {
@@ -240,7 +240,7 @@ export class TopicsMember {
   async #lead({ term }: Leader): Promise<void> {
     const { id, clock, cleanEveryMs } = this.#options;
     const submit = (bytes: Uint8Array): boolean => this.#replica?.submit(bytes) ?? false;
-    const followerIds = this.#voters.filter((other) => other !== id);
+    const followerIds = this.voters.filter((other) => other !== id);
     const changes = new LeaderChanges(term, { submit, notLeader: this.#notLeader, followerIds, clock });
     const own: OwnTerm = { changes, broker: undefined };
     this.#term = own;

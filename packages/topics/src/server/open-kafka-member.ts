@@ -78,6 +78,7 @@ export async function openKafkaMember(options: KafkaMemberOptions, own: KafkaMem
       await transport.close();
       throw thrown;
     });
+    checkNotAlone(member, roster);
     node = memberNode(member, options, { dial, roster });
     const listener = await listenForClients({ host, port: own.clientPort, node, logger, security });
     const ports = await openMonitoring({ node, listener, directory }, options.metrics);
@@ -134,6 +135,16 @@ function openTransport(
 
 function clientAddressOf({ host, clientHost = host, clientPort }: KafkaMemberServer): MemberAddress {
   return { host: clientHost, port: clientPort };
+}
+
+/** Rejects a list of one for the member of a larger ensemble. Its operator expects a server that needs no others. */
+function checkNotAlone({ voters }: TopicsMember, roster: Roster): void {
+  if (roster.listed.size > 1 || voters.length === 1 || roster.isReconfigured()) return;
+  const problem = `only this server is listed, but its directory belongs to an ensemble with the voters ${voters.join(", ")}`;
+  throw new TopicsError(
+    "storage-foreign",
+    `${problem}; list them all, or run tutti-topics recover if they are lost for good`,
+  );
 }
 
 function reloadLinks(transport: TcpTransport, tls: TransportTls): void {

@@ -1,0 +1,208 @@
+import { ChurningMap, copyBytes, showValue } from "@tutti/stdx";
+import { ConsensusError } from "../consensus-error.ts";
+import type { Members } from "../core/configuration.ts";
+import type { Effects, Outcome } from "../core/effects.ts";
+import { type Entry, type ProposalRequest, requestKey, unnamedClient } from "../core/entry.ts";
+import type { Input } from "../core/replica-core.ts";
+import { openReadsMax } from "../core/zab/open-reads.ts";
+import type { Zxid } from "../core/zxid.ts";
+import type { Answer } from "./answer-table.ts";
+import { checkCallOptions, checkRequest } from "./call-options.ts";
+import type { MachineRunner } from "./machine-runner.ts";
+import type { CallOptions, ProposeOptions, ProposeResult } from "./replica.ts";
+import type { DriverSettings } from "./replica-driver.ts";
+import { resultOf } from "./result-of.ts";
+import { type CallContext, waitForAnswer, type Waiting, type WaitingOptions } from "./wait-for-answer.ts";
+
+interface CallParts {
+  readonly runner: MachineRunner;
+  readonly settings: DriverSettings;
+  readonly context: CallContext;
+  readonly counts: { proposed: number; lost: number };
+  readonly step: (input: Input<never>) => void;
+  readonly forget: (proposal: number) => void;
+}
+
+interface OpenCall {
+  /** Time that the call still waits on a removed member, which may be added again. Infinite if it has a timeout. */
+  graceMs: number;
+}
+
+interface OpenProposal extends Waiting<ProposeResult>, OpenCall {
+  readonly request: ProposalRequest;
+  /** Set when the request is applied here. The table may drop its copy before the caller gets the answer. */
+  answer: Answer | "expired" | undefined;
+  /** Set if the leader already knew the request. This replica's table has the answer once this position is applied. */
+  answeredAt: Zxid | undefined;
+}
+
+interface OpenRead extends Waiting<void>, OpenCall {
+  position: Zxid | undefined;
+}
+
+/** The proposals and reads of one replica whose callers wait. */
+export class OpenCalls {
+  readonly #parts: CallParts;
+  readonly #client: bigint;
+  readonly #proposals: ChurningMap<number, OpenProposal> = new ChurningMap<number, OpenProposal>();
+  readonly #byKey: ChurningMap<string, OpenProposal> = new ChurningMap<string, OpenProposal>();
+  readonly #reads: ChurningMap<number, OpenRead> = new ChurningMap<number, OpenRead>();
+  /** Proposals and reads of the maps above that only wait until a position is applied. */
+  readonly #answered: Set<OpenProposal> = new Set<OpenProposal>();
+  readonly #positioned: Set<OpenRead> = new Set<OpenRead>();
+  #sequence = 0;
+  #calls = 0;
+
+  constructor(parts: CallParts) {
+    this.#parts = parts;
+    this.#client = parts.settings.clock.drawName();
+  }
+
+  applied(entry: Entry, answer: Answer | "expired" | undefined): void {
+    const open = answer === undefined || this.#byKey.size === 0 ? undefined : this.#byKey.get(requestKey(entry));
+    if (open !== undefined) open.answer = answer;
+  }
+
+  /** Ends the calls that are due after a batch of effects is applied. */
+  answer(batch: Pick<Effects<never>, "reads" | "outcomes">): void {
+    for (const { read, position } of batch.reads) {
+      const open = this.#reads.get(read);
+      if (open === undefined) continue;
+      open.position = position;
+      this.#positioned.add(open);
+    }
+    for (const outcome of batch.outcomes) this.#settle(outcome);
+    this.#answerDue();
+  }
+
+  async propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
+    if (members === undefined) checkRequest(request, this.#parts.settings.requestBytesMax);
+    const given = options.request ?? {
+      client: this.#parts.runner.table.unexpired(this.#client),
+      sequence: (this.#sequence += 1),
+    };
+    // The log stores an unsigned 64-bit client. Convert it first, so that it stays the same.
+    const name = { client: BigInt.asUintN(64, given.client), sequence: given.sequence };
+    if (name.client === unnamedClient)
+      throw new ConsensusError("invalid-options", "request.client must not be 0, which is reserved");
+    if (!Number.isSafeInteger(name.sequence) || name.sequence < 1) {
+      throw new ConsensusError(
+        "invalid-options",
+        `request.sequence must be a positive integer, got ${showValue(name.sequence)}`,
+      );
+    }
+    const known = this.#parts.runner.table.lookup(name.client, name.sequence);
+    if (known !== undefined && this.#parts.context.stoppedBy() === undefined) return resultOf(known);
+    const proposal = (this.#calls += 1);
+    const change = members === undefined ? {} : { members };
+    const made: ProposalRequest = { ...name, payload: copyBytes(request), ...change };
+    const end = (): void => {
+      // A refused duplicate has no entries. The one under its key belongs to the first call.
+      if (this.#proposals.get(proposal) !== undefined) this.#byKey.delete(requestKey(made));
+      this.#proposals.delete(proposal);
+      this.#parts.forget(proposal);
+    };
+    return this.wait<ProposeResult>({ ...options, maybeApplied: true }, end, (waiting) => {
+      if (this.#byKey.has(requestKey(made))) {
+        waiting.reject(
+          new ConsensusError("overloaded", `request ${requestKey(made)} is already in flight on this replica`),
+        );
+        return;
+      }
+      const open: OpenProposal = {
+        ...waiting,
+        graceMs: graceOf(options),
+        request: made,
+        answer: undefined,
+        answeredAt: undefined,
+      };
+      this.#proposals.set(proposal, open);
+      this.#byKey.set(requestKey(made), open);
+      this.#parts.counts.proposed += 1;
+      this.#parts.step({ kind: "propose", proposal, ...made });
+    });
+  }
+
+  async read<Result>(caller: string, query: () => Result, options: CallOptions): Promise<Awaited<Result>> {
+    checkCallOptions(caller, options);
+    if (this.#reads.size >= openReadsMax) {
+      throw new ConsensusError("overloaded", `too many pending reads on this replica (limit ${openReadsMax})`);
+    }
+    const read = (this.#calls += 1);
+    const limits = { ...options, maybeApplied: false };
+    await this.wait<void>(
+      limits,
+      () => this.#reads.delete(read),
+      (waiting) => {
+        this.#reads.set(read, { ...waiting, graceMs: graceOf(options), position: undefined });
+        this.#parts.step({ kind: "read", read });
+      },
+    );
+    if (!this.#parts.runner.isBusy) return query() as Awaited<Result>;
+    let isOver = false;
+    return this.wait<Awaited<Result>>(
+      limits,
+      () => void (isOver = true),
+      ({ resolve }) => this.#parts.runner.between(() => isOver || resolve((async () => query())() as Awaited<Result>)),
+    );
+  }
+
+  wait<Value>(options: WaitingOptions, end: () => void, begin: (waiting: Waiting<Value>) => void): Promise<Value> {
+    return waitForAnswer(this.#parts.context, options, { begin, end });
+  }
+
+  /** Counts a tick on a removed member. */
+  tickRemoval(): void {
+    for (const open of [...this.#proposals.values(), ...this.#reads.values()]) {
+      open.graceMs -= this.#parts.settings.tickMs;
+      if (open.graceMs > 0) continue;
+      open.reject(
+        new ConsensusError("removed", this.#parts.context.explain() ?? "", { maybeApplied: "request" in open }),
+      );
+    }
+  }
+
+  #settle(outcome: Outcome): void {
+    const open = this.#proposals.get(outcome.proposal);
+    if (open === undefined) return;
+    if (outcome.kind === "answered") {
+      open.answeredAt = outcome.position;
+      this.#answered.add(open);
+    } else if (outcome.kind === "lost") {
+      this.#parts.counts.lost += 1;
+      const key = requestKey(open.request);
+      const code = outcome.reason === "overloaded" ? "overloaded" : "proposal-lost";
+      open.reject(new ConsensusError(code, `request ${key} was lost (${outcome.reason}) and will never be applied`));
+    } else if (open.answer !== undefined) {
+      end(open, open.answer);
+    }
+  }
+
+  #answerDue(): void {
+    for (const open of this.#answered) {
+      if (open.answeredAt === undefined || open.answeredAt > this.#parts.runner.applied) continue;
+      this.#answered.delete(open);
+      const known = open.answer ?? this.#parts.runner.table.lookup(open.request.client, open.request.sequence);
+      const key = requestKey(open.request);
+      if (known === undefined) open.reject(new ConsensusError("proposal-lost", `request ${key} was never applied`));
+      else end(open, known);
+    }
+    for (const open of this.#positioned) {
+      if (open.position === undefined || open.position > this.#parts.runner.applied) continue;
+      this.#positioned.delete(open);
+      open.resolve();
+    }
+  }
+}
+
+function graceOf({ timeoutMs }: CallOptions): number {
+  return timeoutMs === undefined ? 5000 : Number.POSITIVE_INFINITY;
+}
+
+function end(open: OpenProposal, known: Answer | "expired"): void {
+  try {
+    open.resolve(resultOf(known));
+  } catch (thrown) {
+    open.reject(ConsensusError.from(thrown, "proposal-lost"));
+  }
+}
