@@ -173,19 +173,27 @@ async function openOn(
     });
     await runner.start(recovered.log, { isDamaged: wal.report.damage !== undefined, mark: resetMarkOn(disk) });
     const identity = new IdentityStore(disk, await readIdentity(disk, recovered), runner.history);
-    const { history, tokens, isUpgrade, members, wasStandalone } = identity.current;
-    if (members === undefined && wasStandalone === true && options.growsStandalone === true)
-      identity.change({ members: { voters: [node], observers: [] } });
-    if (history === undefined && tokens.length === 0) {
-      identity.change({ tokens: [formatToken(settings.clock.drawName())] });
-      // The others recognize data without an id only by this token, so it must be durable before they see it.
-      if (isUpgrade) await identity.save();
-    }
+    await completeIdentity(identity, options, settings);
     return new ReplicaDriver(options, settings, { wal: { ...wal, recovered, close }, runner, activity, identity });
   } catch (thrown) {
     await wal.close();
     throw thrown;
   }
+}
+
+async function completeIdentity(
+  identity: IdentityStore,
+  { id, growsStandalone }: ReplicaOptions<AsyncMachine>,
+  { members: listed, clock }: DriverSettings,
+): Promise<void> {
+  const { history, tokens, isUpgrade, members, wasStandalone } = identity.current;
+  const initial = wasStandalone === true && growsStandalone === true ? { voters: [id], observers: [] } : listed;
+  // An only voter leads at once, and its clients should not wait for this file.
+  const isAlone = members === undefined && initial.voters.join() === String(id);
+  if (isAlone) identity.change({ members: initial });
+  if (history === undefined && tokens.length === 0) identity.change({ tokens: [formatToken(clock.drawName())] });
+  // The others recognize data without an id only by its token, so that must be durable before they see it.
+  if (identity.hasChanges && (isUpgrade || isAlone)) await identity.save();
 }
 
 /**

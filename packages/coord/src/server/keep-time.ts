@@ -53,6 +53,8 @@ function closeWithoutLeader({ pipeline, options, clock, onReadOnly }: TimedServe
     for (const one of cancels.splice(0)) one();
   };
   const serveReadOnly = (): void => {
+    // The tree may be that of another ensemble, so the wait starts again.
+    if (replica.status().rejections.length > 0) return onLeader({ leader: undefined });
     pipeline.closeAll();
     pipeline.serveReadOnly();
     onReadOnly?.();
