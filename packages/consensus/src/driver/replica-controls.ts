@@ -47,7 +47,9 @@ export class ReplicaControls {
 
   get isReconfigured(): boolean {
     const { identity, replica } = this.#parts;
-    return identity.current.history?.isReconfigured ?? replica.config().position > 0n;
+    const { history, isUpgrade } = identity.current;
+    // In a log of an earlier release, only a reconfiguration names the members.
+    return history?.isReconfigured ?? (isUpgrade && replica.config().position > 0n);
   }
 
   /** The linked members that are not rejected. */
