@@ -72,7 +72,7 @@ export const plants: readonly CoordPlant[] = [
     "for (const watcher of watchers) this.remove(path, watcher, modes.standard);",
     "",
   ]),
-  planted(1, "a client that reconnects misses a new child", [
+  planted(17, "a client that reconnects misses a new child", [
     "pipeline/set-watches.ts",
     "else if (node.pzxid > request.relativeZxid)",
     "else if (node.mzxid > request.relativeZxid)",
@@ -164,7 +164,7 @@ export const plants: readonly CoordPlant[] = [
     "request.lastZxidSeen > machine.lastZxid || !isServed",
     "!isServed",
   ]),
-  planted(2, "a request of another server is taken for an own one with the same token", [
+  planted(3, "a request of another server is taken for an own one with the same token", [
     replicated,
     "token: incarnation === this.#incarnation ? token : 0,",
     "token,",
