@@ -1,22 +1,19 @@
 // One file, because the order of a replica's effects is decided here and nowhere else.
-import { ChurningMap, copyBytes, showValue, warnOnce } from "@tutti/stdx";
+import { warnOnce } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
-import type { CoreEvent, Effects, Outcome, Send } from "../core/effects.ts";
-import { type NodeId, requestKey, unnamedClient, type ProposalRequest } from "../core/entry.ts";
+import type { CoreEvent, Effects, Send } from "../core/effects.ts";
+import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import type { LoggedConfiguration, Members } from "../core/configuration.ts";
 import type { Input, ReplicaCore } from "../core/replica-core.ts";
 import type { Zxid } from "../core/zxid.ts";
-import { openReadsMax } from "../core/zab/open-reads.ts";
 import { explainStatus } from "../core/zab/zab-status.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Wal } from "../log/wal.ts";
 import type { Clock } from "../ports/clock.ts";
-import type { Answer } from "./answer-table.ts";
 import { type MemberList, parseMembers, problemsOfMembers, strictChange } from "./change-members.ts";
 import { ownBytes } from "./call-machine.ts";
 import { chooseSuccessor } from "./choose-successor.ts";
-import { DiskTimer } from "./disk-timer.ts";
 import { explainWait } from "./explain-wait.ts";
 import type { DiskActivity } from "./hold-disk.ts";
 import { createLeaderHooks } from "./leader-hooks.ts";
@@ -39,15 +36,19 @@ import { createReplicaEmitter } from "./replica-emitter.ts";
 import { ReplicaLinks } from "./replica-links.ts";
 import type { SnapshotLimits } from "./snapshot-schedule.ts";
 import { transferLeadership } from "./transfer-leadership.ts";
-import { type CallContext, waitForAnswer, type Waiting, type WaitingOptions } from "./wait-for-answer.ts";
-import { checkCallOptions, checkProposeOptions, checkReconfigureOptions, checkRequest } from "./call-options.ts";
-import { resultOf } from "./result-of.ts";
+import type { CallContext } from "./wait-for-answer.ts";
+import { checkProposeOptions, checkReconfigureOptions, checkRequest } from "./call-options.ts";
+import { formatToken } from "../history/history.ts";
+import { HistoryKeeper } from "../history/history-keeper.ts";
+import type { IdentityStore } from "../history/identity-store.ts";
+import { type ProgressLimits, ProgressWatch } from "./progress-watch.ts";
+import { ReplicaControls } from "./replica-controls.ts";
+import { restatesMembers } from "../history/history-record.ts";
+import { OpenCalls } from "./open-calls.ts";
 
-export interface DriverSettings extends SnapshotLimits {
+export interface DriverSettings extends SnapshotLimits, ProgressLimits {
   readonly members: Members;
-  readonly tickMs: number;
   readonly requestBytesMax: number;
-  readonly slowDiskMs: number;
   readonly clock: Clock;
 }
 
@@ -56,23 +57,7 @@ export interface DriverParts {
   /** Has loaded the recovered snapshot. */
   readonly runner: MachineRunner;
   readonly activity: DiskActivity;
-}
-
-interface OpenCall {
-  /** Time that the call still waits on a removed member, which may be added again. Infinite if it has a timeout. */
-  graceMs: number;
-}
-
-interface OpenProposal extends Waiting<ProposeResult>, OpenCall {
-  readonly request: ProposalRequest;
-  /** Set when the request is applied here. The table may drop its copy before the caller gets the answer. */
-  answer: Answer | "expired" | undefined;
-  /** Set if the leader already knew the request. This replica's table has the answer once this position is applied. */
-  answeredAt: Zxid | undefined;
-}
-
-interface OpenRead extends Waiting<void>, OpenCall {
-  position: Zxid | undefined;
+  readonly identity: IdentityStore;
 }
 
 /** The loop of one replica. Performs every batch of effects in this order: persist, send, apply, answer, report. */
@@ -85,25 +70,20 @@ export class ReplicaDriver implements Replica {
   readonly #runner: MachineRunner;
   readonly #wal: Omit<Wal, "recovered">;
   readonly #writer: LogWriter;
-  readonly #diskTimer: DiskTimer;
+  readonly #progress: ProgressWatch;
+  readonly #identity: IdentityStore;
+  readonly #keeper: HistoryKeeper;
+  readonly #controls: ReplicaControls;
   readonly #core: ReplicaCore<ReplicaMessage>;
   readonly #links: ReplicaLinks;
   readonly #emitter: EventEmitter<ReplicaEvents> = createReplicaEmitter();
   readonly #clock: Clock;
   readonly #context: CallContext;
   readonly #stopTicks: () => void;
-  readonly #client: bigint;
-  readonly #proposals: ChurningMap<number, OpenProposal> = new ChurningMap<number, OpenProposal>();
-  readonly #byKey: ChurningMap<string, OpenProposal> = new ChurningMap<string, OpenProposal>();
-  readonly #reads: ChurningMap<number, OpenRead> = new ChurningMap<number, OpenRead>();
-  /** Proposals and reads of the maps above that only wait until a position is applied. */
-  readonly #answered: Set<OpenProposal> = new Set<OpenProposal>();
-  readonly #positioned: Set<OpenRead> = new Set<OpenRead>();
+  readonly #calls: OpenCalls;
   readonly #closing: AbortController = new AbortController();
   readonly #counts = { proposed: 0, applied: 0, lost: 0, snapshots: 0 };
   #resolveStopped: (error: ConsensusError | undefined) => void = () => undefined;
-  #sequence = 0;
-  #calls = 0;
   #held: Send<ReplicaMessage>[] = [];
   /** Batches that are persisted and sent, and wait for an asynchronous machine. */
   readonly #backlog: Effects<ReplicaMessage>[] = [];
@@ -113,17 +93,19 @@ export class ReplicaDriver implements Replica {
   readonly #reported: { core: Zxid; listeners: Zxid };
   /** Events that are emitted at the end of the loop. */
   readonly #reports: (() => void)[] = [];
-  /** True if this replica has had a vote. Only members get one. */
-  #wasMember: boolean;
+  /** True if the applied history has changed since it was last stored and announced. */
+  #isHistoryChanged = false;
   #isRemovalReported = false;
   #isPerformDue = false;
   #performing = false;
   #error: ConsensusError | undefined;
   #closed: Promise<void> | undefined;
 
-  constructor(options: ReplicaOptions<AsyncMachine>, settings: DriverSettings, { wal, runner, activity }: DriverParts) {
+  constructor(options: ReplicaOptions<AsyncMachine>, settings: DriverSettings, parts: DriverParts) {
+    const { wal, runner, activity, identity } = parts;
     const { id, machine, protocol, transport } = options;
-    const { members, clock } = settings;
+    const { clock } = settings;
+    this.#identity = identity;
     this.#settings = settings;
     this.#machine = machine;
     this.#runner = runner;
@@ -133,14 +115,26 @@ export class ReplicaDriver implements Replica {
     this.#wal = log;
     const failed = (thrown: unknown): void => this.#stop(ConsensusError.from(thrown, "storage-failed"));
     const persisted = (token: number): void => this.#step({ kind: "persisted", token });
-    this.#writer = new LogWriter(log, { durable: () => this.#release(), persisted, failed });
-    this.#diskTimer = new DiskTimer(activity, settings);
+    const keeper = new HistoryKeeper({
+      ...{ id, transport, identity, failed, applied: runner.history, hadVote: recovered.epochs.voting },
+      ...{ listed: settings.members, addresses: options.addresses?.listed ?? {} },
+      core: () => this.#core,
+      isSlow: () => this.#progress.isMachineSlow,
+      drawToken: () => formatToken(clock.drawName()),
+      submit: (payload) => this.#step({ kind: "submit", payload }),
+      warn: (message) => this.#warn(message),
+    });
+    this.#keeper = keeper;
+    const { initialMembers: members, records } = keeper;
+    const beforeWrite = (): Promise<void> | undefined => keeper.beforeWrite();
+    this.#writer = new LogWriter(log, { beforeWrite, durable: () => this.#release(), persisted, failed });
+    this.#progress = this.#watchProgress(activity);
     this.stopped = new Promise((resolve) => {
       this.#resolveStopped = resolve;
     });
     this.#reported = { core: runner.applied, listeners: runner.applied };
-    this.#wasMember = recovered.epochs.voting;
     this.#members = new MemberTracker(id, { ...members, outgoing: undefined, position: 0n });
+    this.#members.wasMember = recovered.epochs.voting;
     this.#members.load(recovered.log.snapshot);
     this.#memberMax = protocol.capabilities.memberMax;
     this.#clock = clock;
@@ -150,18 +144,41 @@ export class ReplicaDriver implements Replica {
       stoppedBy: () => this.#error,
       explain: () => this.#explain(),
     };
-    this.#client = clock.drawName();
-    const hooks = createLeaderHooks(machine, { table: runner.table, clock });
+    this.#calls = new OpenCalls({
+      ...{ runner, settings, context: this.#context, counts: this.#counts },
+      step: (input) => this.#step(input),
+      forget: (proposal) => this.#core.step({ kind: "forget", proposal }),
+    });
+    const hooks = createLeaderHooks(machine, { table: runner.table, clock, records });
     this.#core = protocol.create({ id, members, recovered, hooks });
     this.#members.log(this.#core.configuration);
     this.#links = new ReplicaLinks({
-      ...{ id, transport, failed, peers: this.#members.peers, wal: runner.isStreamed ? log : undefined },
+      ...{ id, transport: keeper.gate, failed, peers: this.#members.peers, wal: runner.isStreamed ? log : undefined },
       step: (input) => this.#step(input),
       stepSoon: (input) => this.#stepSoon(input),
       written: () => this.#writer.written(),
     });
+    this.#controls = new ReplicaControls({ replica: this, keeper, identity, runner, context: this.#context });
     this.#stopTicks = clock.every(settings.tickMs, () => this.#tick());
     this.#perform();
+  }
+
+  #watchProgress(activity: DiskActivity): ProgressWatch {
+    const parts = {
+      ...{ activity, runner: this.#runner, machine: this.#machine },
+      onDiskActive: () => void (this.#writer.isWriting && this.#feed({ kind: "diskActive" })),
+      onSlowDisk: (waitedMs: number) => void this.#reports.push(() => this.#emitter.emit("slowDisk", { waitedMs })),
+      onPaceChange: () => this.#keeper.gate.announce(),
+      warn: (message: string) => this.#warn(message),
+    };
+    return new ProgressWatch(parts, this.#settings);
+  }
+
+  #warn(message: string): void {
+    this.#reports.push(() => {
+      if (this.#emitter.listenerCount("warning") > 0) this.#emitter.emit("warning", { message });
+      else warnOnce(`replica ${this.#core.status().id}: ${message}`);
+    });
   }
 
   get events(): EventSource<ReplicaEvents> {
@@ -177,22 +194,32 @@ export class ReplicaDriver implements Replica {
       applied: this.#runner.applied,
       followers,
       isRemoved: this.#isRemoved,
+      historyId: this.#identity.current.history?.id,
+      rejections: Array.from(this.#keeper.gate.rejections, ([id, reason]) => ({ id, reason })),
+      stall: this.#progress.stall,
       recovery,
       counts,
     };
   }
 
   get #isRemoved(): boolean {
-    return this.#wasMember && this.#members.isOutside;
+    return this.#members.wasMember && this.#members.isOutside;
   }
 
   #explain(): string | undefined {
-    const diskWaitMs = this.#diskTimer.isSlow ? this.#diskTimer.waitedMs : 0;
-    return explainWait({ status: this.status(), configuration: this.config(), linked: this.#links.linked, diskWaitMs });
+    const { delay } = this.#progress;
+    return explainWait({
+      status: this.status(),
+      configuration: this.#core.configuration,
+      linked: this.#links.linked,
+      delay,
+    });
   }
 
   config(): LoggedConfiguration {
-    return this.#core.configuration;
+    const { configuration } = this.#core;
+    const isInitial = this.#identity.current.history?.initialAt === String(configuration.position);
+    return isInitial ? { ...configuration, position: 0n } : configuration;
   }
 
   async reconfigure(given: MemberList, options: ReconfigureOptions = {}): Promise<{ readonly position: Zxid }> {
@@ -203,16 +230,18 @@ export class ReplicaDriver implements Replica {
     if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
     const deadlineMs = options.timeoutMs === undefined ? undefined : this.#monotonicMs() + options.timeoutMs;
     const request = options.requireInStep === true ? strictChange : new Uint8Array(0);
-    const { position, answer: warning } = await this.#propose(request, options, members).catch((thrown: unknown) => {
-      const { code, answer } = ConsensusError.from(thrown, "proposal-lost");
-      if (code !== "proposal-rejected" || answer === undefined) throw thrown;
-      throw new ConsensusError("proposal-rejected", new TextDecoder().decode(answer), { answer, cause: thrown });
-    });
+    const { position, answer: warning } = await this.#calls
+      .propose(request, options, members)
+      .catch((thrown: unknown) => {
+        const { code, answer } = ConsensusError.from(thrown, "proposal-lost");
+        if (code !== "proposal-rejected" || answer === undefined) throw thrown;
+        throw new ConsensusError("proposal-rejected", new TextDecoder().decode(answer), { answer, cause: thrown });
+      });
     const isWarned = warning.length > 0 && options.requireInStep === undefined;
     if (isWarned) warnOnce(`replica.reconfigure: ${new TextDecoder().decode(warning)}`);
     const left = deadlineMs === undefined ? {} : { timeoutMs: Math.max(1, deadlineMs - this.#monotonicMs()) };
     let stopWaiting = (): void => undefined;
-    await this.#wait<void>(
+    await this.#calls.wait<void>(
       { ...options, ...left, maybeApplied: true },
       () => stopWaiting(),
       ({ resolve }) => {
@@ -238,52 +267,7 @@ export class ReplicaDriver implements Replica {
   propose(request: Uint8Array, options: ProposeOptions = {}): Promise<ProposeResult> {
     options ??= {};
     checkProposeOptions("replica.propose", options);
-    return this.#propose(request, options, undefined);
-  }
-
-  async #propose(request: Uint8Array, options: ProposeOptions, members: Members | undefined): Promise<ProposeResult> {
-    if (members === undefined) checkRequest(request, this.#settings.requestBytesMax);
-    const given = options.request ?? { client: this.#client, sequence: (this.#sequence += 1) };
-    // The log stores an unsigned 64-bit client. Convert it first, so that it stays the same.
-    const name = { client: BigInt.asUintN(64, given.client), sequence: given.sequence };
-    if (name.client === unnamedClient)
-      throw new ConsensusError("invalid-options", "request.client must not be 0, which is reserved");
-    if (!Number.isSafeInteger(name.sequence) || name.sequence < 1) {
-      throw new ConsensusError(
-        "invalid-options",
-        `request.sequence must be a positive integer, got ${showValue(name.sequence)}`,
-      );
-    }
-    const known = this.#runner.table.lookup(name.client, name.sequence);
-    if (known !== undefined && this.#error === undefined) return resultOf(known);
-    const proposal = (this.#calls += 1);
-    const change = members === undefined ? {} : { members };
-    const made: ProposalRequest = { ...name, payload: copyBytes(request), ...change };
-    const end = (): void => {
-      // A refused duplicate has no entries. The one under its key belongs to the first call.
-      if (this.#proposals.get(proposal) !== undefined) this.#byKey.delete(requestKey(made));
-      this.#proposals.delete(proposal);
-      this.#core.step({ kind: "forget", proposal });
-    };
-    return this.#wait<ProposeResult>({ ...options, maybeApplied: true }, end, (waiting) => {
-      if (this.#byKey.has(requestKey(made))) {
-        waiting.reject(
-          new ConsensusError("overloaded", `request ${requestKey(made)} is already in flight on this replica`),
-        );
-        return;
-      }
-      const open: OpenProposal = {
-        ...waiting,
-        graceMs: graceOf(options),
-        request: made,
-        answer: undefined,
-        answeredAt: undefined,
-      };
-      this.#proposals.set(proposal, open);
-      this.#byKey.set(requestKey(made), open);
-      this.#counts.proposed += 1;
-      this.#step({ kind: "propose", proposal, ...made });
-    });
+    return this.#calls.propose(request, options, undefined);
   }
 
   submit(request: Uint8Array): boolean {
@@ -299,60 +283,34 @@ export class ReplicaDriver implements Replica {
   }
 
   read<Result>(query: () => Result, options: CallOptions = {}): Promise<Result> {
-    return this.#read("replica.read", () => this.#runner.query(query), options);
+    return this.#calls.read("replica.read", () => this.#runner.query(query), options);
   }
 
   async digest(options: CallOptions = {}): Promise<{ readonly position: Zxid; readonly digest: string }> {
-    return this.#read("replica.digest", () => this.#runner.digest(), options).catch((thrown: unknown) => {
-      throw ConsensusError.from(thrown, "machine-failed");
-    });
-  }
-
-  async #read<Result>(caller: string, query: () => Result, options: CallOptions): Promise<Awaited<Result>> {
-    checkCallOptions(caller, options);
-    if (this.#reads.size >= openReadsMax) {
-      throw new ConsensusError("overloaded", `too many pending reads on this replica (limit ${openReadsMax})`);
-    }
-    const read = (this.#calls += 1);
-    const limits = { ...options, maybeApplied: false };
-    await this.#wait<void>(
-      limits,
-      () => this.#reads.delete(read),
-      (waiting) => {
-        this.#reads.set(read, { ...waiting, graceMs: graceOf(options), position: undefined });
-        this.#step({ kind: "read", read });
-      },
-    );
-    if (!this.#runner.isBusy) return query() as Awaited<Result>;
-    let isOver = false;
-    return this.#wait<Awaited<Result>>(
-      limits,
-      () => void (isOver = true),
-      ({ resolve }) => this.#runner.between(() => isOver || resolve((async () => query())() as Awaited<Result>)),
-    );
-  }
-
-  #wait<Value>(options: WaitingOptions, end: () => void, begin: (waiting: Waiting<Value>) => void): Promise<Value> {
-    return waitForAnswer(this.#context, options, { begin, end });
+    return this.#calls
+      .read("replica.digest", () => this.#runner.digest(), options)
+      .catch((thrown: unknown) => {
+        throw ConsensusError.from(thrown, "machine-failed");
+      });
   }
 
   #tick(): void {
-    const disk = this.#diskTimer.tick();
-    if (disk === "active" && this.#writer.isWriting) this.#feed({ kind: "diskActive" });
-    const { waitedMs } = this.#diskTimer;
-    if (disk === "slow") this.#reports.push(() => this.#emitter.emit("slowDisk", { waitedMs }));
-    this.#tickRemoval();
+    try {
+      this.#progress.tick();
+    } catch (thrown) {
+      return this.#stop(ConsensusError.from(thrown, "machine-failed"));
+    }
+    const successor = this.#progress.isMachineStuck ? this.#chooseSuccessor() : undefined;
+    if (successor !== undefined) this.#feed({ kind: "handOver", to: successor });
+    this.#keeper.tick();
+    if (this.#isRemoved) this.#calls.tickRemoval();
     this.#step({ kind: "tick" });
     this.#writer.tick();
   }
 
-  #tickRemoval(): void {
-    if (!this.#isRemoved) return;
-    for (const open of [...this.#proposals.values(), ...this.#reads.values()]) {
-      open.graceMs -= this.#settings.tickMs;
-      if (open.graceMs > 0) continue;
-      open.reject(new ConsensusError("removed", this.#explain() ?? "", { maybeApplied: "request" in open }));
-    }
+  #chooseSuccessor(): NodeId | undefined {
+    const { greetings } = this.#keeper.gate;
+    return chooseSuccessor(this.#core.followers?.().filter(({ id }) => greetings.get(id)?.isSlow !== true) ?? []);
   }
 
   /** Passes an input to the core. It may call `prepare`, whose errors stop the replica. */
@@ -396,6 +354,9 @@ export class ReplicaDriver implements Replica {
       this.#performing = false;
     }
     this.#emitEvents(coreEvents);
+    if (!this.#isHistoryChanged || this.#error !== undefined) return;
+    this.#isHistoryChanged = false;
+    this.#keeper.publish();
   }
 
   /** Starts one batch of effects. Returns false if it was empty or stopped the replica. */
@@ -407,7 +368,7 @@ export class ReplicaDriver implements Replica {
     const { writes, sends, applies, reads, outcomes, events } = effects;
     if (this.#members.log(this.#core.configuration)) this.#links.setPeers(this.#members.peers);
     for (const { write } of writes) {
-      if (write.kind === "epochs") this.#wasMember ||= write.epochs.voting;
+      if (write.kind === "epochs") this.#members.wasMember ||= write.epochs.voting;
       else if (write.kind === "replace" || write.kind === "install") this.#links.installed(write.snapshot);
     }
     this.#writer.add(writes);
@@ -418,6 +379,7 @@ export class ReplicaDriver implements Replica {
     for (const apply of applies) this.#runner.expect(apply);
     const restCount = applies.length + reads.length + outcomes.length + events.length;
     if (restCount > 0) this.#backlog.push(effects);
+    if (events.some(({ kind }) => kind === "leader")) this.#keeper.onLeader();
     return writes.length + sends.length + restCount > 0;
   }
 
@@ -433,15 +395,8 @@ export class ReplicaDriver implements Replica {
       if (runner.isBusy) break;
       this.#backlog.shift();
       this.#startedCount = 0;
-      for (const { read, position } of batch.reads) {
-        const open = this.#reads.get(read);
-        if (open === undefined) continue;
-        open.position = position;
-        this.#positioned.add(open);
-      }
-      for (const outcome of batch.outcomes) this.#settle(outcome);
       coreEvents.push(...batch.events);
-      this.#answerDue();
+      this.#calls.answer(batch);
       runner.snapshotIfDue(this.#members);
     }
     if (this.#reported.core === runner.applied) return false;
@@ -462,17 +417,21 @@ export class ReplicaDriver implements Replica {
 
   #runnerListener(): RunnerListener {
     return {
-      applied: (entry, answer) => {
-        this.#counts.applied += 1;
+      applied: (entry, answer, record) => {
+        if (record === undefined) this.#counts.applied += 1;
+        if (record?.kind === "comparison") this.#controls.onComparison(record.nonce);
+        else if (record !== undefined || entry.configuration !== undefined) this.#isHistoryChanged = true;
         if (entry.configuration !== undefined) {
-          this.#members.apply({ ...entry.configuration, position: entry.zxid });
+          this.#members.apply({ ...entry.configuration, position: entry.zxid }, restatesMembers(record));
           this.#links.setPeers(this.#members.peers);
         }
-        const open = answer === undefined || this.#byKey.size === 0 ? undefined : this.#byKey.get(requestKey(entry));
-        if (open !== undefined) open.answer = answer;
+        this.#calls.applied(entry, answer);
       },
       threw: (position, cause) => this.#reports.push(() => this.#emitter.emit("applyThrew", { position, cause })),
-      restored: (snapshot) => this.#members.load(snapshot),
+      restored: (snapshot) => {
+        this.#members.load(snapshot);
+        this.#isHistoryChanged = true;
+      },
       snapshotTaken: (snapshot, bytes) => {
         this.#counts.snapshots += 1;
         this.#feed({ kind: "snapshot", snapshot });
@@ -481,38 +440,6 @@ export class ReplicaDriver implements Replica {
       continued: () => this.#perform(),
       failed: (error) => this.#stop(error),
     };
-  }
-
-  #settle(outcome: Outcome): void {
-    const open = this.#proposals.get(outcome.proposal);
-    if (open === undefined) return;
-    if (outcome.kind === "answered") {
-      open.answeredAt = outcome.position;
-      this.#answered.add(open);
-    } else if (outcome.kind === "lost") {
-      this.#counts.lost += 1;
-      const key = requestKey(open.request);
-      const code = outcome.reason === "overloaded" ? "overloaded" : "proposal-lost";
-      open.reject(new ConsensusError(code, `request ${key} was lost (${outcome.reason}) and will never be applied`));
-    } else if (open.answer !== undefined) {
-      end(open, open.answer);
-    }
-  }
-
-  #answerDue(): void {
-    for (const open of this.#answered) {
-      if (open.answeredAt === undefined || open.answeredAt > this.#runner.applied) continue;
-      this.#answered.delete(open);
-      const known = open.answer ?? this.#runner.table.lookup(open.request.client, open.request.sequence);
-      const key = requestKey(open.request);
-      if (known === undefined) open.reject(new ConsensusError("proposal-lost", `request ${key} was never applied`));
-      else end(open, known);
-    }
-    for (const open of this.#positioned) {
-      if (open.position === undefined || open.position > this.#runner.applied) continue;
-      this.#positioned.delete(open);
-      open.resolve();
-    }
   }
 
   /** Emits events. Runs last, when the replica is consistent again: a listener may call the replica or throw. */
@@ -538,6 +465,7 @@ export class ReplicaDriver implements Replica {
     if (this.#error !== undefined) return;
     this.#error = error;
     this.#stopTicks();
+    this.#keeper.endProbation();
     this.#held = [];
     this.#closing.abort(error);
     void this.#writer.stop();
@@ -562,12 +490,13 @@ export class ReplicaDriver implements Replica {
     await this.#links.close();
     await this.#writer.stop();
     await this.#runner.stop();
+    await this.#keeper.close(this.#error?.code === "closed");
     await this.#wal.close();
   }
 
   /** Sends the last messages of a leader that closes. Returns false if it has no successor. */
   #nameSuccessor(): boolean {
-    const to = this.#error === undefined ? chooseSuccessor(this.#core.followers?.() ?? []) : undefined;
+    const to = this.#error === undefined ? this.#chooseSuccessor() : undefined;
     if (to === undefined || this.#performing) return false;
     this.#feed({ kind: "handOver", to });
     const { sends } = this.#core.effects();
@@ -578,17 +507,5 @@ export class ReplicaDriver implements Replica {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-}
-
-function graceOf({ timeoutMs }: CallOptions): number {
-  return timeoutMs === undefined ? 5000 : Number.POSITIVE_INFINITY;
-}
-
-function end(open: OpenProposal, known: Answer | "expired"): void {
-  try {
-    open.resolve(resultOf(known));
-  } catch (thrown) {
-    open.reject(ConsensusError.from(thrown, "proposal-lost"));
   }
 }
