@@ -61,8 +61,8 @@ export async function differencesOf(
     const rows = single.select(expr(input)) as DataFrame;
     return (one.isEmpty === true ? rows.filter(lit(false)) : rows).select(expr(call));
   };
-  // Spark's result is that of literals, and the scale of a quotient depends on the digits of a literal.
-  const needsLiterals = one.name === "divide" && /L\)? \/ .*(\.|decimal)/.test(query);
+  // Spark's result is that of literals, and the type of a decimal result depends on the digits of a literal.
+  const needsLiterals = /L\)? [-+*/%] .*(\.|decimal)/.test(query);
   const forms = {
     ...(!needsLiterals && { columns: await resultOf(overColumns) }),
     ...(isRowWise(one) && { literals: await resultOf(() => single.select(expr(withLiterals(one)))) }),

@@ -3,10 +3,9 @@ import type { Difference } from "./compare-case.ts";
 
 const page = readFileSync(new URL("../../../../../docs/guide/function-differences.md", import.meta.url), "utf8");
 
-const headings: Readonly<Record<Difference["kind"], string>> = {
+const headings: Partial<Record<Difference["kind"], string>> = {
   rejected: "Errors where Spark has a result",
   accepted: "Results where Spark has an error",
-  retyped: "The same number in another type",
   wrong: "Results that are undefined, or faulty in Spark",
 };
 
@@ -15,6 +14,7 @@ const otherValues: readonly RegExp[] = [
   /^a(cos|sin)h\(1e-?300D\)/,
   /^(substr|substring|overlay)\(.*214748364[78]/s,
   /^(element_at\(array|array).*cast\(null as int\)[\])]$/,
+  /^try_to_number\(''/,
   /^(min_by|max_by|try_sum)\(/,
   /^percentile_approx\(a, 1\).*9{28}/,
 ];

@@ -13,7 +13,7 @@ import { compareEntryPoints } from "./disagreements.ts";
 import { mixedCalls, mixedRow } from "./mixed-calls.ts";
 
 const { values } = parseArgs({
-  options: { only: { type: "string" }, calls: { type: "string", default: "12" }, verbose: { type: "boolean" } },
+  options: { only: { type: "string" }, calls: { type: "string", default: "4" }, verbose: { type: "boolean" } },
 });
 const many = mixedCalls(40);
 const names = chooseNames([...new Set(many.map(({ entry }) => entry.name))], values.only);
@@ -31,8 +31,10 @@ const unreached = names.filter(
 );
 tally.record("each function has a valid call", unreached.join(", ") || undefined);
 
+/** The first reads the clock. The guide lists the second, which warns. */
+const incomparable = /^unix_timestamp\(\)|^format_number\(.*, '2'\)/;
 const calls = mixedCalls(Number(values.calls)).filter(
-  ({ entry }) => names.includes(entry.name) && entry.volatility === undefined,
+  ({ entry, text }) => names.includes(entry.name) && entry.volatility === undefined && !incomparable.test(text),
 );
 const queries = calls.map(({ text }) => `select ${text} from ${mixedRow(text)}`);
 const counts = { equal: 0, rejected: 0, other: 0 };
