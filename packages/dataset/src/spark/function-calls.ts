@@ -26,7 +26,7 @@ type Compile = (expression: Resolved) => ExpressionInit;
 /** Returns a call in the form that its entry has for Spark. */
 export function sparkCall(expression: ResolvedCall, compile: Compile): ExpressionInit {
   const { name, args, type, filter, isDistinct } = expression;
-  if (filter !== undefined) return compile(withoutFilter(expression, filter));
+  if (filter !== undefined) return compile(withoutFilter(expression));
   if (name === "count_distinct" || isDistinct) return distinctCall(name.replace("_distinct", ""), ...args.map(compile));
   const entry = functionOf(name);
   if (entry?.visibility === "signed") return userCall(expression, compile);
@@ -67,7 +67,7 @@ function userCall({ name: kind, args: [signature, ...args] }: ResolvedCall, comp
 }
 
 /** Spark's protocol has no field for the filter of an aggregate. So the values of other rows become NULL, which it skips. */
-function withoutFilter({ filter: _, ...aggregate }: ResolvedCall, filter: Resolved): Resolved {
+function withoutFilter({ filter = terms.constant(true), ...aggregate }: ResolvedCall): Resolved {
   const { name, args, nullable } = aggregate;
   const only = (value: terms.Term): Resolved => resolveTerm(terms.when(filter, value));
   // These see NULL, so a struct tells a NULL value from an excluded row.

@@ -148,7 +148,11 @@ const coerce: Coerce = (given, { name, origin }) => {
   if (origin === "column" && !args.every((arg) => isPlausibleCast(arg, wider))) return undefined;
   if (wider.kind === "decimal") return args.map((arg) => asExact(origin === "expr" ? withSign(arg) : arg, wider));
   const type = wider.kind === "null" ? (name === "div" ? longType : doubleType) : wider;
-  return isNumeric(type) ? args.map((arg) => cast(arg, name.endsWith("divide") ? doubleType : type, name.startsWith("try_") && arg.type.kind === "string")) : undefined;
+  return isNumeric(type)
+    ? args.map((arg) =>
+        cast(arg, name.endsWith("divide") ? doubleType : type, name.startsWith("try_") && arg.type.kind === "string"),
+      )
+    : undefined;
 };
 
 function asExact(value: Resolved, common: DataType): Term {

@@ -1,5 +1,5 @@
 import { asDecimal } from "../coercion.ts";
-import { decimalPrecisionMax, longType, type DecimalType } from "../data-type.ts";
+import { decimalPrecisionMax, isIntegral, longType, type DecimalType } from "../data-type.ts";
 import type { SqlArgument } from "./function-entry.ts";
 import { sqlType } from "./sql-type.ts";
 
@@ -58,7 +58,9 @@ function boundOf({ sql, type }: Operand, addedDigits: number): string {
   const { precision, scale } = asDecimal(type);
   const wholeDigits = decimalPrecisionMax - 1 - scale - addedDigits;
   if (wholeDigits >= precision - scale) return "true";
-  return wholeDigits < 1 ? "false" : `abs(${sql}) < ${powerOfTen(wholeDigits)}`;
+  return wholeDigits < 1
+    ? "false"
+    : `abs(${isIntegral(type) ? `(${sql})::HUGEINT` : sql}) < ${powerOfTen(wholeDigits)}`;
 }
 
 /** Like `unscaled`, in 64 bits. The precision and the scale must be less than 18 together. */

@@ -38,7 +38,8 @@ const toChar: Rewrite = ([value, format]) => {
   return call("decimal_to_char", cast(type.kind === "double" ? cast(value, stringType) : value, exact), format);
 };
 
-const toBinary: Rewrite = ([text, given = constant("hex")], { name }) => {
+const toBinary: Rewrite = ([text, second], { name }) => {
+  const given = second ?? constant("hex");
   if (given.kind === "literal" && given.value === null) return constant(null, binaryType);
   const format = constantText(`the format of ${name}`, given).toLowerCase();
   if (format === "utf-8" || format === "utf8") return call("encode", text, "UTF-8");

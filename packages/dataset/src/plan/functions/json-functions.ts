@@ -10,6 +10,7 @@ import {
   defineFunction,
   defineRewrite,
   type Arguments,
+  type CallSite,
   type Coerce,
   type FunctionEntry,
   type FunctionSql,
@@ -36,18 +37,18 @@ const members = ifJson(
     `list_zip(json_keys(${json})::VARCHAR[], json_extract_string(${json}, '$.*')::VARCHAR[])::STRUCT("key" VARCHAR, "value" VARCHAR)[]`,
 );
 
-/** Warns of types that Spark has in another form in JSON. */
-function checkType(type: DataType): DataType {
-  if (someType(type, (one) => one.kind === "interval" || (one.kind === "map" && isNested(one.key))))
-    warnOnce(`the JSON of ${sparkTypeText(type)} differs from Spark's; cast intervals and nested keys to strings`);
-  return type;
+/** Rejects types that Spark has in another form in JSON. Columns and `expr()` only warn, because programs rely on their form. */
+function checkType(type: DataType, { name, origin }: CallSite): undefined {
+  if (!someType(type, (one) => one.kind === "interval" || (one.kind === "map" && isNested(one.key)))) return;
+  const remedy = "cast intervals and nested keys to strings";
+  if (origin === "statement")
+    throw new DatasetError("type-mismatch", `${name} does not support the type ${sparkTypeText(type)}; ${remedy}`);
+  warnOnce(`the JSON of ${sparkTypeText(type)} differs from Spark's; ${remedy}`);
 }
 
-function writtenType(args: readonly Resolved[]): DataType {
-  const [value] = args as Arguments;
+function checkWritten([value]: Arguments, site: CallSite): undefined {
   warnOfWholeDoubles(value);
-  checkType(value.type);
-  return stringType;
+  checkType(value.type, site);
 }
 
 const choices = { mode: ["permissive", "failfast"], ignoreNullFields: ["true", "false"] };
@@ -97,21 +98,22 @@ export const jsonFunctions: readonly FunctionEntry[] = [
     "to_json",
     [
       "struct|map|array|variant map|string?",
-      writtenType,
+      stringType,
       ([value, options]) => toJsonSql(value as SqlArgument, packedOptions(options?.literal)),
     ],
-    { coerce: packOptions(1, "ignoreNullFields"), spark: toJsonOnSpark },
+    { coerce: packOptions(1, "ignoreNullFields"), rewrite: checkWritten, spark: toJsonOnSpark },
   ),
   defineFunction(
     "from_json",
     [
       "string string! map|string?",
-      ([, type]) => checkType(schemaArgument("from_json", type)),
+      ([, type]) => schemaArgument("from_json", type),
       ([text, , options], type) => fromJsonSql(`${text?.sql}`, type, packedOptions(options?.literal)),
     ],
     {
       nulls: "always",
       coerce: packOptions(2, "mode"),
+      rewrite: ([, type], site) => checkType(schemaArgument(site.name, type), site),
       spark: ([json, , options], type) =>
         call("from_json", json, call("schema", constant(null, withoutVariants(type))), ...optionsOnSpark(options)),
     },

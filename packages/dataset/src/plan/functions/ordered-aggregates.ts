@@ -48,7 +48,8 @@ export function orderedList(args: Arguments, site: CallSite): Term | undefined {
 
 /** The engine counts the values of each frame one by one if they can be NULL. */
 export function runningPercentile(isContinuous: boolean): RunningForm {
-  return ([given, wanted = constant(0.5)], over) => {
+  return ([given, second], over) => {
+    const wanted = second ?? constant(0.5);
     if (!given.nullable || wanted.type.kind === "array") return undefined;
     const isValid = call("and", call("ge", wanted, 0), call("le", wanted, 1));
     const share = when(isValid, wanted, call("raise_error", "a percentile must be from 0 to 1"));
