@@ -24,7 +24,6 @@ export interface SessionAccess extends Pick<TableTask, "secret"> {
 
 /** Unavailable, overloaded, bootstrapping, and the timeouts of writes and reads. */
 const transientCodes: ReadonlySet<unknown> = new Set([0x1000, 0x1001, 0x1002, 0x1100, 0x1200]);
-const unauthorizedCode = 0x2100;
 
 export async function openSession(cluster: Cluster, { secret, signal }: SessionAccess): Promise<Session> {
   const { contactPoints, user, passwordVariable, reconnectMs } = cluster;
@@ -35,7 +34,7 @@ export async function openSession(cluster: Cluster, { secret, signal }: SessionA
       "invalid-argument",
       `the user ${user} needs a password; set ${passwordVariable}, also on workers`,
     );
-  const { client, release } = shareClient(driver, cluster, password);
+  const { client, connect, release } = shareClient(driver, cluster, password);
   const server = `Cassandra at ${contactPoints.join(",")}`;
   const retrying: Session["retrying"] = (call) =>
     withRetries(() => untilAborted(call, signal), {
@@ -43,12 +42,9 @@ export async function openSession(cluster: Cluster, { secret, signal }: SessionA
       reconnectMs,
       signal,
       isTransient: (thrown) => isTransient(thrown, driver),
-    }).catch((thrown: unknown) => {
-      if (!(thrown instanceof driver.errors.ResponseError && thrown.code === unauthorizedCode)) throw thrown;
-      throw new DatasetError("not-authorized", `${server}: ${thrown.message}`, { cause: thrown });
     });
   const close = async (): Promise<void> => release();
-  await retrying(() => client.connect()).catch(async (thrown: unknown) => {
+  await retrying(connect).catch(async (thrown: unknown) => {
     await close();
     const cause = causesOf(thrown, driver).find((one) => isPermanent(one, driver));
     if (cause === undefined) throw thrown;

@@ -3,29 +3,47 @@ import type { Client } from "cassandra-driver";
 import type { Cluster } from "./cassandra-options.ts";
 import type { Driver } from "./session.ts";
 
-const shared = new Map<string, { readonly client: Client; userCount: number; timer?: NodeJS.Timeout }>();
+interface Entry {
+  readonly client: Client;
+  userCount: number;
+  timer?: NodeJS.Timeout;
+  /** The last attempt to connect. */
+  connecting?: Promise<void>;
+}
+
+export interface SharedClient {
+  readonly client: Client;
+  readonly connect: () => Promise<void>;
+  /** Only the first call counts. */
+  readonly release: () => void;
+}
+
+const shared = new Map<string, Entry>();
 
 /** The driver's sockets and timers keep the process alive, so an unused client only waits for the next step of a program. */
 const idleMsMax = 250;
 
-/** Returns the client that all queries with this login use at once. Call `release` once. */
-export function shareClient(
-  driver: Driver,
-  cluster: Cluster,
-  password: string | undefined,
-): { readonly client: Client; readonly release: () => void } {
+/** Returns the client that all queries with this login use at once. */
+export function shareClient(driver: Driver, cluster: Cluster, password: string | undefined): SharedClient {
   const key = JSON.stringify([cluster, password]);
-  const entry = shared.get(key) ?? { client: createClient(driver, cluster, password), userCount: 0 };
+  const entry: Entry = shared.get(key) ?? { client: createClient(driver, cluster, password), userCount: 0 };
   shared.set(key, entry);
   clearTimeout(entry.timer);
   entry.userCount += 1;
   const close = (): void => {
     shared.delete(key);
-    entry.client.shutdown().catch(() => undefined);
+    // The driver ignores `shutdown` while it connects, and a canceled query does not wait for that.
+    Promise.allSettled([entry.connecting])
+      .then(() => entry.client.shutdown())
+      .catch(() => undefined);
   };
+  let isReleased = false;
   return {
     client: entry.client,
+    connect: () => (entry.connecting = entry.client.connect()),
     release() {
+      if (isReleased) return;
+      isReleased = true;
       entry.userCount -= 1;
       if (entry.userCount === 0) entry.timer = setTimeout(close, idleMsMax);
     },

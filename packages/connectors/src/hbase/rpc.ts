@@ -47,8 +47,6 @@ export function remoteError(exception: Message): DatasetError {
   const name = exception.bytes(1).toString();
   const [what = ""] = (exception.bytes(2).toString() || name).split("\n");
   if (passing.test(name)) return new DatasetError("connection-lost", what);
-  if (name.endsWith("AccessDeniedException") && !/Authentication is required/.test(what))
-    return new DatasetError("not-authorized", what);
   const hint = /Authentication is required/.test(what) ? "; Kerberos is not supported, so use connectSpark" : "";
   return new DatasetError("query-failed", `HBase has rejected a call: ${what}${hint}`);
 }

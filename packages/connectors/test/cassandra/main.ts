@@ -63,7 +63,7 @@ try {
         cassandraTable({ ...options, table: name, user, password: `${user}-password` });
       const rows = [{ id: 1, amount: null }];
       await tutti.createDataFrame(rows).write.mode("append").to(as("writer"));
-      await rejects(tutti.read.from(as("writer")).count(), /not-authorized/);
+      await rejects(tutti.read.from(as("writer")).count(), /task-failed.*no SELECT permission/);
       const opened = await Promise.all(
         Array.from({ length: 20 }, async () => await as("reader").open({ signal: undefined })),
       );

@@ -72,7 +72,9 @@ export async function startCassandra(): Promise<TestCassandra> {
   const client = new Client({ ...place, credentials: { username: "cassandra", password: "cassandra" } });
   await eventually(() => client.connect());
   const login = { user: "tester", password: "s3cret/p@ss" };
-  await client.execute(`CREATE ROLE ${login.user} WITH SUPERUSER = true AND LOGIN = true AND PASSWORD = '${login.password}'`);
+  await client.execute(
+    `CREATE ROLE ${login.user} WITH SUPERUSER = true AND LOGIN = true AND PASSWORD = '${login.password}'`,
+  );
   await client.execute("CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
   await client.execute("USE shop");
   return {
