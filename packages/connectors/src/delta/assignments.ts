@@ -1,14 +1,10 @@
-import { DatasetError, expr, namedStruct, type Column } from "@tutti/dataset";
+import { DatasetError, expr, namedStruct, when, type Column, type DataType, type Schema } from "@tutti/dataset";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import { findByName } from "../shared/find-by-name.ts";
 import { fieldsOf, quoted, type DeltaField } from "./delta-schema.ts";
 import { generationOf } from "./file-write.ts";
 import type { DeltaAssignments } from "./operation-options.ts";
 import { columnOf, type Transaction } from "./transaction.ts";
-
-export function qualified(alias: string, name: string): Column<never> {
-  return expr(`${quoted(alias)}.${quoted(name)}`);
-}
 
 interface Assignment {
   readonly path: readonly string[];
@@ -23,11 +19,9 @@ export function valuesOf(
 ): ReadonlyMap<string, Column<never>> {
   const fields = fieldsOf(metadata);
   const assignments = Object.entries(given).map(([name, value]): Assignment => {
-    const parts = (name.match(/`(?:[^`]|``)*`|[^.]+/g) ?? []).map((part) =>
-      part.startsWith("`") ? part.slice(1, -1).replaceAll("``", "`") : part,
-    );
-    const spellings = [[name], parts, ...(parts[0]?.toLowerCase() === alias.toLowerCase() ? [parts.slice(1)] : [])];
-    const path = spellings.map((one) => pathIn(fields, one)).find((one) => one !== undefined);
+    const path = pathsOf(name, alias)
+      .map((one) => pathIn(fields, one))
+      .find((one) => one !== undefined);
     if (path !== undefined && (isUpdate || path.length === 1)) return { path, value: columnOf(value) };
     throw new DatasetError(
       "unknown-column",
@@ -37,6 +31,53 @@ export function valuesOf(
   const isWritten = (field: DeltaField): boolean =>
     (isUpdate && generationOf(field) === undefined) || assignments.some(({ path }) => path[0] === field.name);
   return new Map(fields.filter(isWritten).map((field) => [field.name, assigned(field, assignments, quoted(alias))]));
+}
+
+/** Returns the paths that the name of an assignment can mean. */
+export function pathsOf(name: string, alias: string): readonly (readonly string[])[] {
+  const parts = (name.match(/`(?:[^`]|``)*`|[^.]+/g) ?? []).map((part) =>
+    part.startsWith("`") ? part.slice(1, -1).replaceAll("``", "`") : part,
+  );
+  return [[name], parts, ...(parts[0]?.toLowerCase() === alias.toLowerCase() ? [parts.slice(1)] : [])];
+}
+
+/** Returns the columns and nested fields to which paths lead. */
+export function fieldsAt(schema: Schema, paths: readonly (readonly string[])[]): Schema {
+  return schema.flatMap((field) => {
+    const own = paths.flatMap(([name = "", ...rest]) => (findByName(schema, name) === field ? [rest] : []));
+    if (own.some(({ length }) => length === 0)) return [field];
+    if (field.type.kind !== "struct") return [];
+    const fields = fieldsAt(field.type.fields, own);
+    return fields.length === 0 ? [] : [{ ...field, type: { ...field.type, fields } }];
+  });
+}
+
+/** Returns the source's value of a field. As in Delta, a struct keeps the fields that the source lacks. `parents` is SQL. */
+export function updatedValue(
+  field: DeltaField,
+  given: DataType,
+  parents: { readonly source: string; readonly target: string },
+): Column<never> {
+  const [source, target] = [`${parents.source}.${quoted(field.name)}`, `${parents.target}.${quoted(field.name)}`];
+  if (given.kind !== "struct" || !lacksFields(field, given)) return expr(source);
+  const known = partsOf(field).map((part) => {
+    const type = findByName(given.fields, part.name)?.type;
+    return [
+      part.name,
+      type ? updatedValue(part, type, { source, target }) : expr<never>(`${target}.${quoted(part.name)}`),
+    ] as const;
+  });
+  // The write rejects these by name.
+  const unknown = given.fields
+    .filter(({ name }) => findByName(partsOf(field), name) === undefined)
+    .map(({ name }) => [name, expr<never>(`${source}.${quoted(name)}`)] as const);
+  const value = namedStruct(Object.fromEntries([...known, ...unknown]));
+  return when(expr<boolean>(`${source} is not null or ${target} is not null`), value) as unknown as Column<never>;
+}
+
+function lacksFields(field: DeltaField, given: DataType | undefined): boolean {
+  if (given?.kind !== "struct") return given === undefined;
+  return partsOf(field).some((part) => lacksFields(part, findByName(given.fields, part.name)?.type));
 }
 
 /** Returns a path as the table spells it. undefined: there is no such field. */

@@ -1,5 +1,6 @@
 import { DatasetError, type FileWrite, type WriteJob } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
+import { warnOnce } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import { isBatchCommitted, tableExists } from "./conflicts.ts";
 import { deleteRows } from "./delete-rows.ts";
@@ -36,6 +37,8 @@ export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOpt
   const layout = layoutOf(metadata, root);
   if (base === undefined) await storage.makeDirectory(root, { signal });
   if (upsertKey !== undefined && mode !== "overwrite") return beginUpsert(transaction, { upsertKey, mergeSchema });
+  if (upsertKey !== undefined)
+    warnOnce(`${root}: an overwrite ignores upsertKey, and replaces all rows; to upsert, use the mode append`);
   const { computed, checks } = rulesOf(metadata, job.schema);
   return {
     ...layout,

@@ -67,7 +67,7 @@ export function classicName(version: number): string {
 }
 
 async function withContext<T>(use: (tutti: Context) => Promise<T>): Promise<T> {
-  const tutti = createContext();
+  const tutti = createContext({ sqlDialect: "duckdb" });
   try {
     return await use(tutti);
   } finally {

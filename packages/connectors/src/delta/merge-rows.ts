@@ -1,6 +1,6 @@
 import { DatasetError, expr, lit, t, type Column, type DataFrame, type Row, type Schema } from "@tutti/dataset";
 import { findByName } from "../shared/find-by-name.ts";
-import { qualified, valuesOf } from "./assignments.ts";
+import { fieldsAt, pathsOf, updatedValue, valuesOf } from "./assignments.ts";
 import { changeRows, readTarget, type Clause } from "./change-rows.ts";
 import { dataTypeOf, fieldsOf, quoted } from "./delta-schema.ts";
 import { generationOf } from "./file-write.ts";
@@ -36,21 +36,21 @@ export async function mergeRows(
     targetAlias = "target",
   } = plan;
   const { log, job, base } = transaction;
-  const schema = await input.schema(queryOptionsOf(transaction));
+  // The staged rows of an upsert have all nested fields of the table, so only its frame shows which are given.
+  const schema = plan.isUpsert === true ? job.schema : await input.schema(queryOptionsOf(transaction));
   if (plan.mergeSchema) {
     const all = [...whenMatched, ...whenNotMatched].map((clause) => assignmentsOf(clause) ?? {});
-    const isAssigned = (name: string): boolean => all.some((one) => one === "all" || Object.hasOwn(one, name));
-    transaction.metadata = mergedMetadata(
-      transaction.metadata,
-      schema.filter(({ name }) => isAssigned(name)),
+    const paths = all.flatMap((one) =>
+      one === "all" ? schema.map(({ name }) => [name]) : Object.keys(one).flatMap((name) => pathsOf(name, targetAlias)),
     );
+    transaction.metadata = mergedMetadata(transaction.metadata, fieldsAt(schema, paths));
   }
   const clauseOf = (clause: DeltaMatchedClause | DeltaInsertClause): Clause => {
     const condition = clause.condition === undefined ? undefined : columnOf<boolean>(clause.condition);
     const given = assignmentsOf(clause);
     if (given === undefined) return { action: "delete", condition, values: new Map() };
     const isUpdate = "update" in clause;
-    const assignments = given === "all" ? allColumns(transaction, schema, plan) : given;
+    const assignments = given === "all" ? allColumns(transaction, schema, { ...plan, isUpdate }) : given;
     return {
       action: isUpdate ? "update" : "insert",
       condition,
@@ -88,11 +88,18 @@ function assignmentsOf(clause: DeltaMatchedClause | DeltaInsertClause): DeltaAss
 function allColumns(
   { log, metadata }: Transaction,
   source: Schema,
-  { sourceAlias = "source", mergeSchema, isUpsert }: MergePlan,
+  plan: MergePlan & { readonly isUpdate: boolean },
 ): DeltaAssignments {
+  const { sourceAlias = "source", targetAlias = "target", mergeSchema, isUpsert, isUpdate } = plan;
+  const parents = { source: quoted(sourceAlias), target: quoted(targetAlias) };
   const entries = fieldsOf(metadata).flatMap((field) => {
-    if (findByName(source, field.name) !== undefined)
-      return [[field.name, qualified(sourceAlias, field.name)] as const];
+    const type = findByName(source, field.name)?.type;
+    if (type !== undefined) {
+      const value = isUpdate
+        ? updatedValue(field, type, parents)
+        : expr<never>(`${parents.source}.${quoted(field.name)}`);
+      return [[field.name, value] as const];
+    }
     if (mergeSchema || isUpsert === true || generationOf(field) !== undefined) return [];
     const what = `merge: "all" requires each column of ${log.root} in the source, which lacks ${JSON.stringify(field.name)}`;
     throw new DatasetError("schema-mismatch", `${what}; list the columns to write`);

@@ -38,7 +38,7 @@ export async function vacuum(
   if (snapshot === undefined) throw notATable(root);
   checkWritable(snapshot, root);
   const removed = await removedSince(snapshot, { oldestMs, isInCheckpoint: retentionMs <= safeMs }, access);
-  const isNeeded = testOf([...(await log.filesOf(snapshot, signal)), ...removed], root);
+  const isNeeded = testOf([...(await log.filesOf(snapshot, signal)), ...removed], root, names);
   const unused = names.filter((name) => !isNeeded(name));
   let doneCount = 0;
   const expired = await mapRequests(unused, async (name) => {
@@ -86,15 +86,21 @@ async function removedSince(
     .flatMap(({ remove }) => (remove && (remove.deletionTimestamp ?? Infinity) > oldestMs ? [remove] : []));
 }
 
-/** An absolute path may spell the table's directory in another way, so it protects all files with its last part. */
-function testOf(files: readonly (AddFile | RemoveFile)[], root: string): (name: string) => boolean {
-  const [relative, lastParts] = [new Set<string>(), new Set<string>()];
+/** A path that is not listed may be absolute or lead through a link, so it protects all files with its last part. */
+function testOf(
+  files: readonly (AddFile | RemoveFile)[],
+  root: string,
+  names: readonly string[],
+): (name: string) => boolean {
+  // Some file systems ignore the case and the Unicode form of a directory's name.
+  const folded = (name: string): string => name.normalize().toLowerCase();
+  const [listed, relative, lastParts] = [new Set(names.map(folded)), new Set<string>(), new Set<string>()];
   for (const { path: uri, deletionVector } of files) {
-    if (/^([a-z][a-z\d+.-]*:)?\/|^\.\./i.test(uri)) lastParts.add(path.posix.basename(unescape(uri)));
-    else relative.add(path.posix.normalize(unescape(uri)).normalize().toLowerCase());
+    const name = path.posix.normalize(unescape(uri));
+    if (listed.has(folded(name))) relative.add(folded(name));
+    else lastParts.add(path.posix.basename(name));
     if (deletionVector !== undefined && deletionVector.storageType !== "i")
       lastParts.add(path.basename(fileOfVector(deletionVector, root)));
   }
-  // Some file systems ignore the case and the Unicode form of a directory's name.
-  return (name) => relative.has(name.normalize().toLowerCase()) || lastParts.has(path.posix.basename(name));
+  return (name) => relative.has(folded(name)) || lastParts.has(path.posix.basename(name));
 }

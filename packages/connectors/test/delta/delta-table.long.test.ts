@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { col, createContext, timestamp, type TableSink } from "@tutti/dataset";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import { deltaTable } from "../../src/delta/index.ts";
 import { writeCheckpoint } from "../../src/delta/checkpoint.ts";
 import { createDeltaLog } from "../../src/delta/delta-log.ts";
@@ -47,7 +47,8 @@ function interrupted(directory: string, meanwhile: () => Promise<unknown>): Tabl
   };
 }
 
-test("a slow write does not take the version of a commit that was cleaned up", async () => {
+test("a slow write does not take the version of a commit that was cleaned up, and its checkpoint gives no warning", async () => {
+  using warn = vi.spyOn(process, "emitWarning");
   const directory = path.join(root, "cleaned");
   const table = deltaTable(directory);
   await tutti.rangeFrame(1).write.to(table);
@@ -62,6 +63,7 @@ test("a slow write does not take the version of a commit that was cleaned up", a
   });
   await tutti.rangeFrame(3, 4).write.mode("append").to(slow);
   expect(await tutti.read.from(table).count()).toBe(4);
+  expect(warn).not.toHaveBeenCalled();
 });
 
 test("a write does not commit to a table that has replaced its own", async () => {
@@ -97,6 +99,41 @@ test("an overwrite that has read its table conflicts with a merge, but not with 
   const clauses = { on: ["id"], whenMatched: [{ delete: true }], whenNotMatched: [{ insert: "all" }] } as const;
   await expect(rewrite(() => table.merge(tutti.rangeFrame(1, 3), clauses))).rejects.toThrow(/write-failed/);
   expect(await tutti.read.from(table).orderBy("id").collect()).toEqual([{ id: 0n }, { id: 2n }]);
+});
+
+test("a merge of all columns and an upsert keep the nested fields that the source lacks", async () => {
+  const table = deltaTable(path.join(root, "nested"));
+  await tutti.sparkSql`select id, if(id = 0, named_struct('a', 1, 'b', 2), null) as s from range(2)`.write.to(table);
+  const source = (field: string) =>
+    tutti.sparkSql(`select id, if(id = 0, named_struct('${field}', 7), null) as s from range(2)`);
+  const clauses = { on: ["id"], whenMatched: [{ update: "all" }] } as const;
+  await expect(table.merge(source("c"), clauses)).rejects.toThrow(/schema-mismatch/);
+  await deltaTable(table.name, { mergeSchema: true }).merge(source("c"), clauses);
+  await source("A")
+    .write.mode("append")
+    .to(deltaTable(table.name, { upsertKey: ["id"] }));
+  expect(await tutti.read.from(table).orderBy("id").select("s").collect()).toEqual([
+    { s: { a: 7, b: 2, c: 7 } },
+    { s: null },
+  ]);
+});
+
+test("mergeSchema adds the assigned columns and fields, however they are spelled", async () => {
+  const table = deltaTable(path.join(root, "spelled"), { mergeSchema: true });
+  await tutti.sparkSql`select 1 as id, named_struct('a', 1) as s`.write.to(table);
+  await table.merge(tutti.sparkSql`select 1 as id, 2 as extra, named_struct('b', 3, 'c', 4) as s, 5 as other`, {
+    on: ["id"],
+    whenMatched: [{ update: { "target.Extra": "source.extra", "s.b": "source.s.b" } }],
+  });
+  expect(await tutti.read.from(table).collect()).toEqual([{ id: 1, s: { a: 1, b: 3 }, extra: 2 }]);
+});
+
+test("vacuum keeps a file that the table reaches through a link", async () => {
+  const table = deltaTable(path.join(root, "linked"));
+  await tutti.sparkSql`select 1 as id, 1 as day`.write.partitionBy("day").to(table);
+  renameSync(path.join(table.name, "day=1"), path.join(table.name, "archive"));
+  symlinkSync("archive", path.join(table.name, "day=1"));
+  expect(await table.vacuum(tutti, { retentionHours: 0, enforceRetentionDuration: false })).toEqual([]);
 });
 
 test("a stream continues from a stored offset of format 1", async () => {
