@@ -95,7 +95,9 @@ async function planWrite(
   const { stream, mode } = job;
   if (stream !== undefined && isBatchWritten(stream.batch, (await lastBatchOf(session, place, stream.queryId)) ?? -1))
     return undefined;
-  const changesRows = relation !== undefined && (mode === "overwrite" || key.length > 0);
+  // An upsert that has only its key changes no existing row.
+  const updatesRows = key.length > 0 && columns.some(({ field }) => !key.includes(field.name));
+  const changesRows = relation !== undefined && (mode === "overwrite" || updatesRows);
   const changedOids = changesRows ? await relationsBelow(session, [relation.oid]) : [];
   return {
     ...place,

@@ -104,3 +104,22 @@ export async function relationsBelow({ query }: Session, oids: readonly number[]
   );
   return rows.map(({ id }) => id);
 }
+
+/** Returns the tables of which these relations are partitions or children, at any depth. */
+export async function relationsAbove({ query }: Session, oids: readonly number[]): Promise<readonly number[]> {
+  const { rows } = await query<{ id: number }>(
+    `WITH RECURSIVE tree(id) AS (SELECT inhparent FROM pg_inherits WHERE inhrelid = ANY ($1::oid[])
+       UNION SELECT inhparent FROM tree JOIN pg_inherits ON inhrelid = id) SELECT id FROM tree`,
+    [oids],
+  );
+  return rows.map(({ id }) => id);
+}
+
+/** Returns the quoted names of relations, with their schemas. */
+export async function namesOf({ query }: Session, oids: readonly number[]): Promise<readonly string[]> {
+  const { rows } = await query<{ name: string }>(
+    "SELECT format('%s.%I', relnamespace::regnamespace, relname) AS name FROM pg_class WHERE oid = ANY ($1::oid[])",
+    [oids],
+  );
+  return rows.map(({ name }) => name);
+}

@@ -1,6 +1,6 @@
 import { DatasetError, type WriteJob } from "@tutti/dataset";
 import { throwIfAborted } from "@tutti/dataset/tables";
-import { createBackoff } from "@tutti/stdx";
+import { createBackoff, warnOnce } from "@tutti/stdx";
 import { messageOf } from "../shared/with-retries.ts";
 import type { Access } from "./connect.ts";
 import { createUnlessExists } from "./create-table.ts";
@@ -118,7 +118,14 @@ async function prepareTarget(session: Session, plan: PlannedWrite): Promise<bool
   if (job.mode === "errorIfExists") throw tableExists(name);
   if (job.mode === "ignore") return false;
   const lock = (): Promise<unknown> => session.query(`LOCK TABLE ${target} IN SHARE ROW EXCLUSIVE MODE`);
-  await checkReads(session, { ...plan, lock });
+  const lockIfAllowed = async (): Promise<unknown> => {
+    const sql = "SELECT WHERE has_table_privilege($1::text, 'UPDATE, DELETE, TRUNCATE')";
+    if (job.mode === "overwrite" || (await session.query(sql, [target])).rowCount === 1) return await lock();
+    return warnOnce(
+      `${name}: the role cannot lock the table, so the upsert may undo a change during its commit; grant UPDATE on the whole table`,
+    );
+  };
+  await checkReads(session, { ...plan, lock: lockIfAllowed });
   if (job.mode !== "overwrite") return true;
   // The lock keeps two overwrites from adding up.
   await lock();

@@ -7,6 +7,7 @@ export interface PlanNode {
   readonly "Plan Width": number;
   readonly "Total Cost": number;
   readonly Operation?: string;
+  readonly Output?: readonly string[];
   readonly Schema?: string;
   readonly "Relation Name"?: string;
   readonly Plans?: readonly PlanNode[];
@@ -20,6 +21,16 @@ export async function explain({ query }: Session, statement: string): Promise<re
   const flatten = (node: PlanNode | undefined): PlanNode[] =>
     node === undefined ? [] : [node, ...(node.Plans ?? []).flatMap(flatten)];
   return (rows[0]?.["QUERY PLAN"] ?? []).flatMap(({ Plan }) => flatten(Plan));
+}
+
+/** True if operators compute values from the clock or from a volatile function, so that each run has another result. */
+export async function hasVolatileOutput({ query }: Session, nodes: readonly PlanNode[]): Promise<boolean> {
+  const sql = nodes.flatMap((node) => node.Output ?? []).join(" ");
+  if (/\b((now|(statement|transaction)_timestamp)\(\)|(CURRENT_|LOCAL)TIME)/.test(sql)) return true;
+  const { rowCount } = await query("SELECT FROM pg_proc WHERE proname = ANY ($1::name[]) AND provolatile = 'v'", [
+    sql.match(/[\p{L}\d_]+(?="?\()/gu) ?? [],
+  ]);
+  return rowCount !== 0;
 }
 
 export interface PlannedRelation {

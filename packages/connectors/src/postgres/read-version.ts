@@ -2,9 +2,9 @@
 import type { TableQuery, TableVersion, WriteJob } from "@tutti/dataset";
 import { warnOnce } from "@tutti/stdx";
 import { reportStaleRead } from "../shared/stale-read.ts";
-import { relationsBelow, type Relation } from "./catalog.ts";
+import { namesOf, relationsAbove, relationsBelow, type Relation } from "./catalog.ts";
 import type { Access } from "./connect.ts";
-import { relationsIn, type PlanNode } from "./explain.ts";
+import { hasVolatileOutput, relationsIn, type PlanNode } from "./explain.ts";
 import { loginOf, withSession, type Session } from "./session.ts";
 
 /** A write that removes or changes rows. */
@@ -19,13 +19,18 @@ export const changingWrites: Map<string, ChangingWrite> = new Map();
 
 interface Checksum {
   readonly oids: readonly number[];
-  /** undefined: the checksum would have cost much more than the read. */
+  /** undefined: the checksum would have cost much more than the read, or could not be repeated. */
   readonly sql: string | undefined;
-  readonly value?: string | undefined;
+}
+
+interface TakenChecksum extends Checksum {
+  /** The names that the relations had. They lead to a table that has replaced one of them. */
+  readonly names: readonly string[];
+  readonly value: string | undefined;
 }
 
 /** The content of versions is private, because it has passwords. */
-const versions = new WeakMap<object, { readonly access: Access; readonly checksums: readonly Checksum[] }>();
+const versions = new WeakMap<object, { readonly access: Access; readonly checksums: readonly TakenChecksum[] }>();
 
 export interface PlannedRead {
   readonly access: Access;
@@ -47,10 +52,10 @@ export async function versionOfRead(session: Session, read: PlannedRead): Promis
   const { access, query } = read;
   const write = changingWrites.get(query?.writeId ?? "");
   if (write === undefined && query?.isRetained !== true) return undefined;
-  const checksums: Checksum[] = [];
+  const checksums: TakenChecksum[] = [];
   for (const { oids, sql } of await checksumsOf(session, read, write))
     if (write === undefined || overlap(oids, write.oids))
-      checksums.push({ oids, sql, value: sql && (await compute(session, sql)) });
+      checksums.push({ oids, sql, names: await namesOf(session, oids), value: sql && (await compute(session, sql)) });
   const version = {};
   versions.set(version, { access: { ...access, signal: undefined }, checksums });
   return { table: session.database.id, version };
@@ -73,19 +78,33 @@ async function checksumsOf(
       "SELECT FROM unnest($1::oid[]) AS id HAVING sum(pg_relation_size(id)) <= $2::float8 * current_setting('block_size')::int";
     // If the rows that were read are unchanged, the write has the same result as if it had started after the other writers.
     const isWhole = write?.isOverwrite ?? (await session.query(isCheapSql, [oids, pagesMax])).rowCount === 1;
-    return [{ oids, sql: `SELECT xmin FROM ${isWhole ? relation.sql : rows}` }];
+    const matching = `SELECT xmin FROM ${rows}`;
+    if (!isWhole) return [{ oids, sql: matching }];
+    const whole = { oids: [relation.oid], sql: `SELECT xmin FROM ${relation.sql}` };
+    if (oids.length === 1 || write?.oids.includes(relation.oid) === true) return [whole];
+    // A write to one partition does not depend on the unread rows of the others.
+    return [whole, { oids: oids.filter((oid) => oid !== relation.oid), sql: matching }];
   }
   // The result of a view or a query may depend on the clock, so its tables are preferred.
   const tables = await relationsIn(session, plan);
   const hidden = tables.filter(({ isReadable }) => !isReadable).map(({ oid }) => oid);
+  const parents = await relationsAbove(
+    session,
+    tables.map(({ oid }) => oid),
+  );
+  const isVolatile = hidden.length > 0 && (await hasVolatileOutput(session, plan));
   return [
+    // The plan names only the partitions that exist now.
+    ...parents.map((oid) => ({ oids: [oid], sql: `SELECT inhrelid FROM pg_inherits WHERE inhparent = ${oid}` })),
     ...tables
       .filter(({ isReadable }) => isReadable)
       .map(({ oid, sql, pageCount }) => ({
         oids: [oid],
         sql: pageCount <= pagesMax ? `SELECT xmin FROM ONLY ${sql}` : undefined,
       })),
-    ...(hidden.length === 0 ? [] : [{ oids: hidden, sql: `SELECT ROW(${columns}) FROM ${rows}` }]),
+    ...(hidden.length === 0
+      ? []
+      : [{ oids: hidden, sql: isVolatile ? undefined : `SELECT ROW(${columns}) FROM ${rows}` }]),
   ];
 }
 
@@ -96,8 +115,8 @@ async function compute({ query }: Session, sql: string): Promise<string | undefi
   return rows[0]?.sum;
 }
 
-function overlap(left: readonly number[], right: readonly number[]): boolean {
-  return left.some((oid) => right.includes(oid));
+function overlap<T>(left: readonly T[], right: readonly T[]): boolean {
+  return left.some((one) => right.includes(one));
 }
 
 interface Writer {
@@ -113,9 +132,14 @@ export async function checkReads(session: Session, { name, access, job, lock }: 
   const written = changingWrites.get(job.id)?.oids ?? [];
   for (const read of job.reads?.() ?? []) {
     const version = versions.get(read.version as object);
-    if (version === undefined) continue;
+    if (version === undefined || written.length === 0) continue;
     const isSameLogin = loginOf(version.access) === loginOf(access);
     if (!isSameLogin && read.table !== session.database.id) continue;
+    const writtenNames = await namesOf(session, written);
+    if (version.checksums.some(({ oids, names }) => !overlap(oids, written) && overlap(names, writtenNames))) {
+      reportStaleRead(name, read);
+      continue;
+    }
     for (const { sql, value } of version.checksums.filter(({ oids }) => overlap(oids, written))) {
       if (sql === undefined) {
         warnOnce(

@@ -1,6 +1,6 @@
 // Tests @tutti/connectors/postgres on a real server. `psql` is the judge.
 //
-//   --only NAMES   some of: store, types, reads, writes, filters, rights, locks, concurrency, faults, guide, example
+//   --only NAMES   some of: store, types, reads, writes, filters, rights, versions, locks, concurrency, faults, guide, example
 //   --seed N       of the random changes
 import { ok } from "node:assert";
 import { execFileSync } from "node:child_process";
@@ -16,6 +16,7 @@ import { checkFaults } from "./check-faults.ts";
 import { checkGuide } from "./check-guide.ts";
 import { checkReads } from "./check-reads.ts";
 import { checkTypes } from "./check-types.ts";
+import { checkVersions } from "./check-versions.ts";
 import { checkWrites } from "./check-writes.ts";
 import type { PostgresTrial } from "./postgres-trial.ts";
 import { startPostgres } from "./start-postgres.ts";
@@ -57,6 +58,7 @@ const parts: Readonly<Record<string, (trial: PostgresTrial) => Promise<void>>> =
   writes: checkWrites,
   filters: checkFilters,
   rights: checkRights,
+  versions: checkVersions,
   locks: checkLocks,
   concurrency: checkConcurrency,
   faults: checkFaults,
