@@ -123,13 +123,12 @@ async function keyRanges(
     return isExact ? [{ sql: quoted(name), type: kinds.split(" ")[0] ?? "" }] : [];
   });
   if (bounded.length === 0) return [];
-  const items = bounded.map(
-    ({ sql }, index) =>
-      [
-        `k${index}`,
-        expr(`if(count(${sql}) = count(*), array(string(min(${sql})), string(max(${sql}))), null)`),
-      ] as const,
-  );
+  const items = bounded.map(({ sql, type }, index) => {
+    // Without the cast, a double that was inferred gives a warning when it becomes a string.
+    const value = type === "double" ? `cast(${sql} as double)` : sql;
+    const bounds = `array(string(min(${value})), string(max(${value})))`;
+    return [`k${index}`, expr(`if(count(${sql}) = count(*), ${bounds}, null)`)] as const;
+  });
   const [row]: readonly Row[] = await source.agg(() => Object.fromEntries(items)).collect(queryOptionsOf(transaction));
   return bounded.flatMap(({ sql, type }, index) => {
     const [low, high] = ((row?.[`k${index}`] ?? []) as readonly string[]).map((text) =>

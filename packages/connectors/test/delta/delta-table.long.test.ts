@@ -128,6 +128,15 @@ test("mergeSchema adds the assigned columns and fields, however they are spelled
   expect(await tutti.read.from(table).collect()).toEqual([{ id: 1, s: { a: 1, b: 3 }, extra: 2 }]);
 });
 
+test("a merge on a key of plain numbers gives no warning", async () => {
+  using warn = vi.spyOn(process, "emitWarning");
+  const table = deltaTable(path.join(root, "plain"));
+  const rows = tutti.createDataFrame([{ id: 1 }]);
+  await rows.write.to(table);
+  expect(await table.merge(rows, { on: ["id"], whenNotMatched: [{ insert: "all" }] })).toMatchObject({ version: 0 });
+  expect(warn).not.toHaveBeenCalled();
+});
+
 test("vacuum keeps a file that the table reaches through a link", async () => {
   const table = deltaTable(path.join(root, "linked"));
   await tutti.sparkSql`select 1 as id, 1 as day`.write.partitionBy("day").to(table);
