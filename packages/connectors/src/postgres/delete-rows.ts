@@ -1,4 +1,5 @@
 import { DatasetError } from "@tutti/dataset";
+import { warnOnce } from "@tutti/stdx";
 import { relationsBelow } from "./catalog.ts";
 import { explain, relationsIn } from "./explain.ts";
 import type { Session } from "./session.ts";
@@ -30,4 +31,9 @@ export async function deleteRows(
     throw new DatasetError("write-failed", `${what}; append with upsertKey, or delete the rows yourself`);
   }
   await session.query(`DELETE FROM ${target}`);
+  // A role may be meant to replace only its own rows, so rows that a policy spares are no error.
+  const seesPolicies = "SELECT WHERE row_security_active($1::regclass) AND has_table_privilege($1::regclass, 'SELECT')";
+  if ((await session.query(seesPolicies, [target])).rows.length === 0) return;
+  if ((await session.query(`SELECT FROM ${target} LIMIT 1`)).rows.length > 0)
+    warnOnce(`the overwrite of ${name} keeps the rows that no row-level security policy lets this role delete`);
 }

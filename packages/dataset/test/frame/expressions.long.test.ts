@@ -102,3 +102,9 @@ test("groupingId without arguments covers all keys", async () => {
   const levels = people.rollup("id", "name").agg(() => ({ level: f.groupingId() }));
   expect(await valuesOf(levels.select("level").orderBy("level"))).toEqual([0n, 1n, 3n]);
 });
+
+test("a comparator must have two parameters, and warns of JavaScript's conditions", async () => {
+  expect(() => people.select(expr("array_sort(array(2, 1), x -> x)"))).toThrow("two parameters");
+  const compare = (a: Column<number>, b: Column<number>) => ((a.gt(b) as unknown) ? f.lit(1) : f.lit(-1));
+  expect(await warningsOf(() => f.arraySort(f.array(2, 1), compare as never))).toContain("has no effect");
+});

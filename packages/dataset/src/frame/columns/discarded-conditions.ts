@@ -44,3 +44,8 @@ export function buildColumns(callback: (...columns: never[]) => unknown, ...colu
     unused = outer;
   }
 }
+
+/** Like {@link buildColumns}. Within another callback, that one checks, because a lambda may use its conditions. */
+export function buildLambda(callback: (...columns: never[]) => unknown, ...columns: readonly unknown[]): unknown {
+  return unused === undefined ? buildColumns(callback, ...columns) : callback(...(columns as never[]));
+}

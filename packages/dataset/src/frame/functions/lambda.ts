@@ -2,6 +2,7 @@ import type { Expression } from "../../plan/expression.ts";
 import { createColumn, toExpression } from "../columns/column-handle.ts";
 import type { Valued } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
+import { buildLambda } from "../columns/discarded-conditions.ts";
 
 /**
  * A function of elements. It is called once, with columns that stand for the elements. Nested lambdas need different
@@ -12,7 +13,7 @@ export function lambda(fn: (...elements: never[]) => Valued<unknown>, arity: num
   const stand: readonly Expression[] = Array.from({ length: used }, () =>
     Object.freeze({ kind: "lambdaVariable", name: "" }),
   );
-  const body = toExpression(fn(...(stand.map((one) => createColumn(one)) as never[])));
+  const body = toExpression(buildLambda(fn, ...stand.map((one) => createColumn(one))));
   const depth = depthOf(body);
   const parameters = stand.map((_, index) => `x${depth}_${index}`);
   const named = replaceObjects(

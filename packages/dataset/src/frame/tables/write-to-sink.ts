@@ -3,15 +3,19 @@ import { warnOnce } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
+import { collectReads, type TableVersion } from "../../base/table-reads.ts";
 import { withoutOrigins } from "../../plan/analyze/aliases.ts";
 import { indexOfName } from "../../plan/analyze/scope.ts";
+import { engineCast } from "../../plan/cast-rules.ts";
+import { isVariant, someType, stringType, typeText } from "../../plan/data-type.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
-import type { QueryCall, RunningQuery } from "../session/running-query.ts";
-import type { FrameSession } from "../session/frame-session.ts";
+import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import { columnsOf, project } from "../../plan/sql/resolved-expressions.ts";
 import { layoutOf } from "../io/row-layout.ts";
+import type { FrameSession } from "../session/frame-session.ts";
+import type { QueryCall, RunningQuery } from "../session/running-query.ts";
 import { callStore } from "./store-error.ts";
 import type { AnyTableSink, TableWrite, WriteJob } from "./table-sink.ts";
-import { collectReads, type TableVersion } from "../../base/table-reads.ts";
 import { resolveRules } from "./write-rules.ts";
 
 export interface SinkCall extends Pick<WriteJob, "mode" | "partitionBy" | "stream">, Pick<QueryCall, "options"> {
@@ -58,7 +62,7 @@ async function runWrite(
     throw new DatasetError("invalid-argument", `Spark cannot write to the sink ${sink.name}; use write.saveAsTable`);
   if (layoutOf(plan)?.isMaximum === false)
     warnOnce("write.to ignores repartition; the option partitionCount of the context decides the number of tasks");
-  const resolved = await session.resolve(plan, signal);
+  const resolved = withVariantsAsText(await session.resolve(plan, signal));
   const schema = withoutOrigins(resolved.schema);
   const partitionBy = call.partitionBy.map((name) => schema[indexOfName(schema, name)]?.name ?? name);
   const versions = collectReads(signal, { isRetained: false });
@@ -106,4 +110,16 @@ function checkWrite({ name }: AnyTableSink, write: TableWrite<unknown, unknown>)
   if (hasEnds && ("write" in write || "directory" in write)) return;
   const rule = "begin must return undefined, or an object with commit, abort, and either write or directory";
   throw new DatasetError("invalid-argument", `${name}: ${rule}`);
+}
+
+/** Stores get a variant as the string of its JSON. */
+function withVariantsAsText(input: ResolvedPlan): ResolvedPlan {
+  if (!input.schema.some(({ type }) => someType(type, isVariant))) return input;
+  const columns = columnsOf(input).map(({ name, value }) => {
+    if (isVariant(value.type)) return { name, value: engineCast(value, stringType) };
+    if (!someType(value.type, isVariant)) return { name, value };
+    const what = `write.to: column ${JSON.stringify(name)} has a variant inside ${typeText(value.type)}`;
+    throw new DatasetError("unsupported-type", `${what}; convert the column with toJson`);
+  });
+  return project(input, columns);
 }

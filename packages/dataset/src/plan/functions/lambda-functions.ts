@@ -74,6 +74,11 @@ const withOneKeyType: Coerce = (args) =>
     index < 2 && arg.type.kind === "map" ? cast(arg, { ...arg.type, key: keyTypeOf(args) }) : arg,
   );
 
+const ofPair: Variables = ([array], count) => {
+  if (count === 2) return [...partsOf(array), ...partsOf(array)];
+  throw new DatasetError("invalid-argument", `the comparator of array_sort must have two parameters, got ${count}`);
+};
+
 /** Spark requires an int. As in JavaScript, only the sign of another number counts. */
 const asComparator: Coerce = ([array, compare]) => {
   if (compare === undefined || compare.type.kind === "int") return undefined;
@@ -144,7 +149,7 @@ export const higherOrderFunctions: readonly FunctionEntry[] = [
     nulls,
   }),
   defineFunction("array_sort", ["array lambda?", "first", arraySort], {
-    variables: ([array]) => [...partsOf(array), ...partsOf(array)],
+    variables: ofPair,
     coerce: asComparator,
     nulls,
   }),

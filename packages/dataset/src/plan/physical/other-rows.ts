@@ -8,7 +8,7 @@ export function isNondeterministic(one: Resolved): boolean {
 }
 
 /** True for a call that draws random numbers. */
-export function isRandomCall(one: Resolved): boolean {
+function isRandomCall(one: Resolved): boolean {
   return volatilityOf(one) === "random" || volatilityOf(one) === "seeded";
 }
 
