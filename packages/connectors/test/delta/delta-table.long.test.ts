@@ -163,3 +163,10 @@ test.for([
 ] as const)("the options %o are rejected", ([options, message]) => {
   expect(() => deltaTable(root, options as never)).toThrow(message);
 });
+
+test("a variant is stored as its JSON, and one inside a struct is rejected", async () => {
+  const table = deltaTable(path.join(root, "variants"));
+  await expect(tutti.sparkSql("select struct(parse_json('1')) as v").write.to(table)).rejects.toThrow("toJson");
+  await tutti.sparkSql(`select parse_json('"x"') as v`).write.to(table);
+  expect(await tutti.read.from(table).collect()).toEqual([{ v: '"x"' }]);
+});

@@ -1,4 +1,5 @@
-import { deepStrictEqual, rejects, strictEqual } from "node:assert";
+import { deepStrictEqual, match, rejects, strictEqual } from "node:assert";
+import { once } from "node:events";
 import { createContext } from "@tutti/dataset";
 import type { PostgresOptions, PostgresTable } from "../../src/postgres/index.ts";
 import { beforeCommit, forWorkers, type PostgresTrial } from "./postgres-trial.ts";
@@ -68,6 +69,16 @@ export async function checkRights({ tutti, check, table, psql, url }: PostgresTr
     psql("GRANT CREATE ON SCHEMA feeds TO app");
     for (const queryId of ["second", "second"]) await write(asApp({ table: "feeds.events" }), queryId);
     strictEqual(psql("TABLE feeds.events").length, 2);
+  });
+  await check("an overwrite warns if a policy spares rows", async () => {
+    psql(`CREATE TABLE spared AS SELECT 7 AS id; GRANT ALL ON spared TO app; ALTER TABLE spared ENABLE ROW LEVEL SECURITY;
+      CREATE POLICY reads ON spared FOR SELECT USING (true); CREATE POLICY adds ON spared FOR INSERT WITH CHECK (true)`);
+    const warning = once(process, "warning", { signal: AbortSignal.timeout(30_000) });
+    await tutti
+      .rangeFrame(1)
+      .write.mode("overwrite")
+      .to(asApp({ table: "spared" }));
+    match(String(await warning), /keeps the rows/);
   });
   await check("an overwrite cascades through no view, rule, trigger, partition or child", async () => {
     psql(`CREATE TABLE whole (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE piece PARTITION OF whole DEFAULT;

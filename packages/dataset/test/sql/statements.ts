@@ -26,6 +26,13 @@ export const statements: Readonly<Record<string, string>> = {
   "generators of maps": "select * from posexplode(map('a', 1, 'b', 2))",
   "lateral joins":
     "select h.shop, l.id from shops h left join lateral (select id from sales s where s.shop = h.shop) l",
+  variants: `select variant_get(v, '$.a[0]', 'int') as a, try_variant_get(v, '$.s', 'int') as b, to_json(v) as c, is_variant_null(v) as d
+    from (select parse_json(to_json(named_struct('s', shop, 'a', array(id)))) as v from sales)`,
+  "options of JSON": `select from_json(to_json(struct(day), map('dateFormat', 'dd.MM.yyyy')), 'day date', map('dateFormat', 'dd.MM.yyyy')) as a from sales`,
+  "comparators, bytes and zones": `select array_sort(array(id, 2), (a, b) -> b - a) as a, hex(lpad(binary(shop), 7)) as b,
+    string(convert_timezone('UTC', 'CET', day)) as c, string(timestamp(day) - timestamp'2024-01-01 01:02:03.5') as d from sales`,
+  "windows that skip NULL": `select id, lag(amount) ignore nulls over (order by id) as a, nth_value(amount, 2, true) over (order by id) as b,
+    percentile_disc(0.5) within group (order by id desc) over () as c from sales`,
   lambdas: "select transform(tags, (X, i) -> concat(x, i)) as t from sales",
   intervals: "select day + interval '1-1' year to month as a, day - interval 12 hours as b from sales",
   "implicit casts": "select '12' > 9, year('2024-05-17'), lpad(7, 3, 0), 2.5 = '2.54', 3 * 0.1BD, ltrim('0', '0420')",
