@@ -165,7 +165,9 @@ function settleRole(state: ZabState): void {
     state.next = undefined;
     const from = roleName(state);
     if (next.to === "looking") {
-      leaveRole(state);
+      // The old leader follows this member already. It would take a `refuse` for the end of its own session
+      // with the same number.
+      leaveRole(state, next.successor !== state.id);
       state.variant.startElection(state);
       if (next.successor !== undefined) chooseSuccessor(state, next.successor);
     } else if (isStalled(state)) {
@@ -183,7 +185,7 @@ function settleRole(state: ZabState): void {
 }
 
 /** Leaves the current role. Discards its requests, its reads, and everything prepared on its state. */
-function leaveRole(state: ZabState): void {
+function leaveRole(state: ZabState, informsLeader: boolean): void {
   const role = state.role;
   if (role.kind === "leading") {
     for (const learner of role.learners.values()) {
@@ -192,7 +194,13 @@ function leaveRole(state: ZabState): void {
     }
     state.hooks.leadershipLost();
   } else if (role.kind === "learning" && role.link !== undefined && state.links.get(role.leader) === role.link) {
-    state.out.send({ to: role.leader, link: role.link, message: { kind: "refuse", session: role.session }, after: 0 });
+    if (informsLeader)
+      state.out.send({
+        to: role.leader,
+        link: role.link,
+        message: { kind: "refuse", session: role.session },
+        after: 0,
+      });
   }
   if (role.kind !== "looking" && role.phase === "broadcast") {
     state.out.event({ kind: "leader", leader: undefined, epoch: state.epochs.accepted });
