@@ -117,7 +117,11 @@ export class ReplicaDriver implements Replica {
     const persisted = (token: number): void => this.#step({ kind: "persisted", token });
     const keeper = new HistoryKeeper({
       ...{ id, transport, identity, failed, applied: runner.history, hadVote: recovered.epochs.voting },
-      ...{ listed: settings.members, addresses: options.addresses?.listed ?? {} },
+      ...{
+        listed: settings.members,
+        addresses: options.addresses?.listed ?? {},
+        bootstrap: options.bootstrap === true,
+      },
       core: () => this.#core,
       isSlow: () => this.#progress.isMachineSlow,
       drawToken: () => formatToken(clock.drawName()),
@@ -153,7 +157,7 @@ export class ReplicaDriver implements Replica {
     this.#core = protocol.create({ id, members, recovered, hooks });
     this.#members.log(this.#core.configuration);
     this.#links = new ReplicaLinks({
-      ...{ id, transport: keeper.gate, failed, peers: this.#members.peers, wal: runner.isStreamed ? log : undefined },
+      ...{ id, transport: keeper.gate, failed, peers: this.#peers, wal: runner.isStreamed ? log : undefined },
       step: (input) => this.#step(input),
       stepSoon: (input) => this.#stepSoon(input),
       written: () => this.#writer.written(),
@@ -200,6 +204,10 @@ export class ReplicaDriver implements Replica {
       recovery,
       counts,
     };
+  }
+
+  get #peers(): readonly NodeId[] {
+    return [...new Set([...this.#members.peers, ...this.#keeper.candidates])];
   }
 
   get #isRemoved(): boolean {
@@ -366,7 +374,7 @@ export class ReplicaDriver implements Replica {
       return false;
     }
     const { writes, sends, applies, reads, outcomes, events } = effects;
-    if (this.#members.log(this.#core.configuration)) this.#links.setPeers(this.#members.peers);
+    if (this.#members.log(this.#core.configuration)) this.#links.setPeers(this.#peers);
     for (const { write } of writes) {
       if (write.kind === "epochs") this.#members.wasMember ||= write.epochs.voting;
       else if (write.kind === "replace" || write.kind === "install") this.#links.installed(write.snapshot);
@@ -423,7 +431,7 @@ export class ReplicaDriver implements Replica {
         else if (record !== undefined || entry.configuration !== undefined) this.#isHistoryChanged = true;
         if (entry.configuration !== undefined) {
           this.#members.apply({ ...entry.configuration, position: entry.zxid }, restatesMembers(record));
-          this.#links.setPeers(this.#members.peers);
+          this.#links.setPeers(this.#peers);
         }
         this.#calls.applied(entry, answer);
       },

@@ -14,6 +14,8 @@ export interface Greeting extends Pick<Identity, "history" | "tokens" | "isUpgra
   readonly addresses: Addresses;
   /** True if the sender waits for its state machine, so that it should not become the leader. */
   readonly isSlow: boolean;
+  /** True if the sender is the only voter of its log, and its options request more. */
+  readonly isGrowing?: boolean;
 }
 
 /** undefined if the bytes are not a greeting. */

@@ -64,6 +64,11 @@ export class HistoryGate implements Transport {
     return [...this.#peers].filter(([, peer]) => passes(peer)).map(([id]) => id);
   }
 
+  /** Returns the greeting of a linked member, rejected or not; undefined if there is none. */
+  greetingOf(id: NodeId): Greeting | undefined {
+    return this.#peers.get(id)?.greeting;
+  }
+
   #collect<Value>(pick: (peer: Peer, id: NodeId) => Value | undefined): ReadonlyMap<NodeId, Value> {
     const picked = new Map<NodeId, Value>();
     for (const [id, peer] of this.#peers) {

@@ -1,5 +1,5 @@
 import { ConsensusError } from "../consensus-error.ts";
-import { areSameMembers, formatMembers, type Members } from "../core/configuration.ts";
+import { areSameMembers, formatMembers, type Members, membersOf } from "../core/configuration.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { ReplicaMessage } from "../core/messages.ts";
 import { majority } from "../core/quorum.ts";
@@ -15,6 +15,8 @@ export interface KeeperParts extends Omit<RecordWriterParts, "listings"> {
   readonly id: NodeId;
   /** True if the directory had a vote at the start. */
   readonly hadVote: boolean;
+  /** True if an empty directory votes without meeting the other voters. */
+  readonly bootstrap: boolean;
   /** The members and addresses in the options. */
   readonly listed: Members;
   readonly addresses: Addresses;
@@ -30,6 +32,8 @@ const reviewTicks = 10;
 const saveTicks = 200;
 /** Longer than the pause between two attempts of another member to connect. */
 const probationTicks = 80;
+/** Interval at which a leader checks whether an upgrade waits for a member that does not run. */
+const upgradeTicks = 1200;
 
 /** Ties a replica to its history and its stored members. See docs/design/0010-histories.md. */
 export class HistoryKeeper {
@@ -41,6 +45,7 @@ export class HistoryKeeper {
   #ticks = 0;
   #hasWritten = false;
   #isListChecked = false;
+  #isUpgradeReported = false;
   /** The members when this run first had a leader. A later change is no mistake in the options. */
   #joinedWith: Members | undefined;
   /** Set while the first write of a growing member waits for the listed members. */
@@ -51,6 +56,12 @@ export class HistoryKeeper {
     this.initialMembers = parts.identity.current.members ?? parts.listed;
     this.gate = new HistoryGate({ ...parts, greet: () => this.#greet() });
     this.records = new RecordWriter({ ...parts, listings: () => this.#listings() });
+  }
+
+  /** Members that need a link, although the log may not name them. Two only voters would otherwise never meet. */
+  get candidates(): readonly NodeId[] {
+    const { id, listed } = this.#parts;
+    return this.#isGrowing() ? listed.voters.filter((other) => other !== id) : [];
   }
 
   /** Returns what the next write of the log must wait for; undefined if it can start. */
@@ -81,7 +92,9 @@ export class HistoryKeeper {
     if (this.#ticks % saveTicks === 0) this.publish();
     if (this.#ticks % reviewTicks !== 0) return;
     this.#checkList();
-    if (this.#parts.core().status().leader === this.#parts.id) this.records.review();
+    if (this.#parts.core().status().leader !== this.#parts.id) return;
+    if (this.#ticks % upgradeTicks === 0) this.#checkUpgrade();
+    this.records.review();
   }
 
   /** Handles a change of the leader. */
@@ -117,11 +130,39 @@ export class HistoryKeeper {
     const { listed, failed } = this.#parts;
     const quorum = majority(listed.voters);
     const { rejections } = this.gate;
+    const rival = this.#probation === undefined ? undefined : this.#findRival();
     if (!quorum.isQuorum(new Set(listed.voters.filter((id) => !rejections.has(id))))) {
       const reason =
         "this member is the only voter of its history, and too many of the configured voters have another one";
       failed(new ConsensusError("history-mismatch", `${reason}: ${[...rejections.values()][0]}`));
+    } else if (rival !== undefined) {
+      const reason = `this member is the only voter of its log, but member ${rival} runs without it`;
+      const remedy =
+        "keep the data of one server and start the others with empty directories, or import with the list of all servers";
+      failed(new ConsensusError("history-mismatch", `${reason}; ${remedy}`));
     } else if (this.#ticks >= probationTicks || quorum.isQuorum(new Set(this.#listings().keys()))) this.endProbation();
+  }
+
+  /** Returns a listed member that is an only voter, too, or has continued the same import without this member. */
+  #findRival(): NodeId | undefined {
+    const own = this.#parts.identity.current.history;
+    const { logged, voting } = this.#parts.core().status();
+    // A member that is catching up may hold only an early part of the log, in which it was alone.
+    if (!voting) return undefined;
+    return this.candidates.find((id) => {
+      const { isGrowing = false, history } = this.gate.greetingOf(id) ?? {};
+      return isGrowing || (own?.entryCount === 0 && history?.id === own.id && BigInt(history.end) > logged);
+    });
+  }
+
+  #checkUpgrade(): void {
+    const { id, core, identity, warn } = this.#parts;
+    if (this.#isUpgradeReported || identity.current.history !== undefined) return;
+    const absent = [...membersOf(core().configuration)].find((one) => one !== id && !this.gate.admitted.includes(one));
+    if (absent === undefined) return;
+    this.#isUpgradeReported = true;
+    const problem = "the ensemble has no history id, and cannot detect foreign directories";
+    warn(`${problem}, because member ${absent} is not connected; start it with this release, or remove it`);
   }
 
   /** Warns once if the options differ from the log, as soon as the log is current or no leader is in sight. */
@@ -158,11 +199,13 @@ export class HistoryKeeper {
   }
 
   #greet(): Greeting {
-    const { identity, core, listed, addresses, isSlow } = this.#parts;
+    const { identity, core, listed, addresses, isSlow, bootstrap } = this.#parts;
     const { history, tokens, isUpgrade, isOrphan = false } = identity.current;
     const { logged, voting } = core().status();
     // A voter that has met all others belongs to their history, even before it has any entry.
-    const isBlank = isOrphan || (logged === 0n && (!voting || tokens.length < this.initialMembers.voters.length));
-    return { history, tokens, isUpgrade, isBlank, listed, addresses, isSlow: isSlow() };
+    const hasMetAll = voting && !bootstrap && tokens.length >= this.initialMembers.voters.length;
+    const isBlank = isOrphan || (logged === 0n && !hasMetAll);
+    const growth = voting && this.#isGrowing() && { isGrowing: true };
+    return { history, tokens, isUpgrade, isBlank, listed, addresses, isSlow: isSlow(), ...growth };
   }
 }

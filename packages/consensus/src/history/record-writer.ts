@@ -101,8 +101,12 @@ export class RecordWriter {
     let record: HistoryRecord = { kind: "mark", nonce: drawToken() };
     if (applied.current === undefined) {
       const greeted = listings();
-      if (isUpgrade && ![...membersOf(configuration)].every((id) => greeted.has(id))) return undefined;
       const isReconfigured = isLogged && !wasStandalone;
+      // A member that the lists remove may be lost for good, so the upgrade does not wait for it.
+      const wanted = (isReconfigured ? undefined : requestedMembers(configuration, greeted)) ?? configuration;
+      const staying = membersOf({ outgoing: undefined, ...wanted });
+      if (isUpgrade && [...membersOf(configuration)].some((id) => staying.has(id) && !greeted.has(id)))
+        return undefined;
       const addresses = this.addressesOf(configuration);
       record = { kind: "start", id: history?.id ?? record.nonce, founders, isReconfigured, addresses };
     }

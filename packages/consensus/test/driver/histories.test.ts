@@ -3,23 +3,33 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { AnswerTable } from "../../src/driver/answer-table.ts";
 import { beginHistory } from "../../src/history/history.ts";
-import { type AsyncMachine, openReplica, type Replica, zab } from "../../src/index.ts";
+import {
+  type AsyncMachine,
+  openReplica,
+  type Replica,
+  type ReplicaOptions,
+  seedStorage,
+  zab,
+} from "../../src/index.ts";
+import { openWal } from "../../src/log/wal.ts";
 import { createSimWorld } from "../../src/sim/index.ts";
 
 const nothing = new Uint8Array(0);
 
-/** Three replicas in virtual time. `apply` decides what each machine does. */
-async function startThree(apply: (id: number) => ReturnType<AsyncMachine["apply"]> = () => nothing) {
+type Apply = (id: number) => ReturnType<AsyncMachine["apply"]>;
+
+/** Stopped replicas in virtual time. `apply` decides what each machine does. */
+function createReplicas(more: Partial<ReplicaOptions> = {}, apply: Apply = () => nothing) {
   const replicas = new Map<number, Replica>();
   const lists = new Map<number, number[]>();
   const warnings: string[] = [];
   const world = createSimWorld({
-    ...{ seed: 1, ids: [1, 2, 3], disk: { meanMs: 0.2 } },
+    ...{ seed: 1, ids: [1, 2, 3, 4, 5], disk: { meanMs: 0.2 } },
     network: { delayMinMs: 0.5, delayMeanMs: 1, detourChance: 0, lossChance: 0, repeatChance: 0 },
     main: ({ id, storage, transport, clock }) => {
       const machine = { apply: () => apply(id), snapshot: () => [], restore: () => undefined };
       const options = { id, storage, transport, clock, machine, segmentBytes: 4096, machineStallMs: 1000 };
-      void openReplica({ ...options, members: lists.get(id) ?? [1, 2, 3], protocol: zab() }).then((opened) => {
+      void openReplica({ ...options, members: lists.get(id) ?? [1, 2, 3], protocol: zab(), ...more }).then((opened) => {
         replicas.set(id, opened);
         opened.events.on("warning", ({ message }) => warnings.push(`${id}: ${message}`));
       });
@@ -33,9 +43,17 @@ async function startThree(apply: (id: number) => ReturnType<AsyncMachine["apply"
     world.start(id);
     return pass(2500);
   };
-  for (const id of world.ids) world.start(id);
-  await pass(1000);
-  return { world, replica, warnings, pass, restart };
+  const start = (...ids: number[]): Promise<boolean> => {
+    for (const id of ids) world.start(id);
+    return pass(1000);
+  };
+  return { world, replica, warnings, pass, restart, start };
+}
+
+async function startThree(apply?: Apply) {
+  const replicas = createReplicas({}, apply);
+  await replicas.start(1, 2, 3);
+  return replicas;
 }
 
 test("a member that lists only itself warns, and keeps the stored quorum", async () => {
@@ -90,6 +108,58 @@ test("a leader with a stuck machine warns and hands over, and recovers when the 
   stuck.resolve(undefined);
   await pass(100);
   expect(replica(3).status()).toMatchObject({ stall: undefined, applied: replica(1).status().applied });
+});
+
+test("a stuck member that wins an election hands over to the only other member that runs", async () => {
+  const { world, replica, pass } = await startThree((id) => (id === 2 ? new Promise(() => undefined) : nothing));
+  replica(1).submit(nothing);
+  await pass(1200);
+  world.end(3, "kill");
+  await pass(500);
+  expect(replica(1).status().leader).toBe(1);
+});
+
+test("an empty voter with bootstrap joins after it has met only empty observers", async () => {
+  const members = { voters: [1, 2, 3], observers: [4, 5] };
+  const { world, replica, start } = createReplicas({ members, bootstrap: true });
+  await start(1, 2);
+  for (const id of [1, 2]) world.end(id, "kill");
+  await start(3, 4, 5);
+  await start(1, 2);
+  expect(replica(3).status()).toMatchObject({ role: "following", rejections: [] });
+});
+
+test.each([[[1]], [[1, 3]]])(
+  "a second import that starts as the only voter stops beside the members %j",
+  async (ids) => {
+    const { world, replica, start, pass } = createReplicas({ growsStandalone: true });
+    for (const id of [1, 2]) void seedStorage({ id, storage: world.host(id).disk, chunks: [] });
+    await pass(1000);
+    await start(...ids);
+    await pass(2000);
+    await start(2);
+    expect(replica(2).status().leader).toBeUndefined();
+    expect((await Promise.race([replica(2).stopped, undefined]))?.message).toMatch("empty directories");
+    expect(replica(1).submit(nothing)).toBe(true);
+  },
+);
+
+test("an upgrade names the lost member that it waits for, and edited lists remove it", async () => {
+  const { world, replica, warnings, start, restart, pass } = createReplicas();
+  for (const node of [1, 2]) {
+    // An earlier release leaves a used log without an identity file.
+    void openWal({ disk: world.host(node).disk, node, segmentBytes: 4096 }).then(async (wal) => {
+      await wal.persist([{ kind: "epochs", epochs: { accepted: 1, current: 1, voting: true } }]);
+      await wal.close();
+    });
+  }
+  await pass(1000);
+  await start(1, 2);
+  await pass(30_000);
+  expect(warnings).toEqual([expect.stringMatching(/no history id.*member 3/)]);
+  for (const id of [1, 2]) await restart(id, [1, 2]);
+  expect(replica(1).config().voters).toEqual([1, 2]);
+  expect(replica(1).status().historyId).toBeDefined();
 });
 
 test("a transaction that is slow on all members causes no failover", async () => {
