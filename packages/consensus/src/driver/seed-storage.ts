@@ -1,4 +1,4 @@
-import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { checkOptions, type OptionNames, showValue } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { NodeId } from "../core/entry.ts";
 import { zxidOf } from "../core/zxid.ts";
@@ -13,7 +13,14 @@ import { crc32 } from "../log/crc32.ts";
 import { encodeJson } from "../wire/json-bytes.ts";
 import { type MemberList, parseMembers, problemsOfMembers } from "./change-members.ts";
 
-const optionNames: OptionNames<SeedOptions> = { id: true, storage: true, chunks: true, members: true };
+const optionNames: OptionNames<SeedOptions> = {
+  id: true,
+  storage: true,
+  chunks: true,
+  members: true,
+  stateDigest: true,
+  epoch: true,
+};
 
 /** Options of {@link seedStorage}. */
 export interface SeedOptions {
@@ -25,16 +32,21 @@ export interface SeedOptions {
   readonly chunks: Iterable<Uint8Array>;
   /** The members to store. Default: those of the first start. With only this member, others can join with empty disks. */
   readonly members?: MemberList;
+  /** A string that is equal only for equal states, if their chunks may differ. Default: the bytes identify the state. */
+  readonly stateDigest?: string;
+  /**
+   * The epoch in which the log starts. It must be equal for equal states. Default 1.
+   * @internal
+   */
+  readonly epoch?: number;
 }
-
-const firstEpoch = 1;
 
 /**
  * Writes an initial state to an empty disk, for example for an import. A replica then starts as if it had applied
  * everything up to that state.
  *
- * Seed all members of an ensemble with the same bytes. The history id is derived from them, so members with other bytes
- * reject each other. Rejects with `storage-foreign` if the disk is not empty, and
+ * Seed all members of an ensemble with the same bytes, or the same `stateDigest`. The history id is derived from that, so
+ * other members are rejected. Rejects with `storage-foreign` if the disk is not empty, and
  * with `storage-in-use` if a replica uses it.
  *
  * ```ts
@@ -61,13 +73,15 @@ const firstEpoch = 1;
 export async function seedStorage({ id, storage, chunks }: SeedOptions): Promise<void>;
 export async function seedStorage(options: SeedOptions): Promise<void> {
   checkOptions("seedStorage", options, optionNames);
-  const { id, storage, chunks } = options;
+  const { storage, stateDigest = "" } = options;
   const members = options.members === undefined ? undefined : parseMembers(options.members);
   const problems = members === undefined ? [] : problemsOfMembers(members, Number.MAX_SAFE_INTEGER);
   if (problems.length > 0) throw new ConsensusError("invalid-options", problems.join("; "));
+  if (typeof stateDigest !== "string")
+    throw new ConsensusError("invalid-options", `stateDigest must be a string, got ${showValue(stateDigest)}`);
   const { disk, release } = await holdDisk(storage);
   try {
-    await seed(disk, { id, chunks, members });
+    await seed(disk, options, members);
   } finally {
     await release();
   }
@@ -85,20 +99,22 @@ function fingerprintOf(chunks: readonly Uint8Array[]): string {
 
 async function seed(
   disk: Disk,
-  { id, chunks, members }: Pick<SeedOptions, "id" | "chunks"> & { readonly members: Members | undefined },
+  { id, chunks, stateDigest, epoch = 1 }: SeedOptions,
+  members: Members | undefined,
 ): Promise<void> {
   if ((await disk.list()).length > 0) {
     throw new ConsensusError("storage-foreign", "cannot seed the storage: the directory is not empty");
   }
   const wal = await openWal({ disk, node: id });
   try {
-    const [position, state] = [zxidOf(firstEpoch, 1), [...chunks]];
+    const [position, state] = [zxidOf(epoch, 1), [...chunks]];
     // Two members that are each the only voter start two histories, even from one state.
     const onlyVoter = members?.voters.length === 1 ? [encodeJson(members.voters)] : [];
-    const history = beginHistory(fingerprintOf([...state, ...onlyVoter]), position);
+    const content = stateDigest === undefined ? state : [encodeJson(stateDigest)];
+    const history = beginHistory(fingerprintOf([...content, ...onlyVoter]), position);
     await writeIdentity(disk, { history, members, tokens: [], isUpgrade: false, wasStandalone: members === undefined });
     const snapshot = { position, chunks: [new AnswerTable().encode(history), ...state] };
-    const epochs = { accepted: firstEpoch, current: firstEpoch, voting: true };
+    const epochs = { accepted: epoch, current: epoch, voting: true };
     await wal.persist([
       // The vote comes last, so that an interrupted import leaves no voter without the state.
       { kind: "epochs", epochs: { ...epochs, voting: false } },

@@ -1,4 +1,4 @@
-import { createFileDisk, seedStorage } from "@tutti/consensus";
+import { createFileDisk, epochOf, seedStorage } from "@tutti/consensus";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -13,6 +13,7 @@ import { SessionTable } from "../core/session-table.ts";
 import { encodeSnapshot, type SnapshotState } from "../core/snapshot.ts";
 import { specialPaths } from "../core/zookeeper-path.ts";
 import { coordErrorOf } from "./open-pipeline.ts";
+import { stateDigestOf } from "./state-digest.ts";
 
 const optionNames: OptionNames<ImportOptions> = {
   source: true,
@@ -176,8 +177,8 @@ export async function describeSource(source: string): Promise<Imported> {
 }
 
 function raised(zxid: bigint, epochs: number): bigint {
-  // Zxids are signed, and the last epoch must stay free for the counter to carry into.
-  const epochsMax = Math.max(0, 2 ** 31 - 2 - Number(zxid >> 32n));
+  // Zxids are signed, and half of the epochs stay free for elections and recoveries.
+  const epochsMax = Math.max(0, 2 ** 30 - epochOf(zxid));
   if (Number.isInteger(epochs) && epochs >= 0 && epochs <= epochsMax) return zxid + (BigInt(epochs) << 32n);
   throw new CoordError(
     "invalid-options",
@@ -189,8 +190,8 @@ function raised(zxid: bigint, epochs: number): bigint {
  * Imports the files of Apache ZooKeeper, or a backup, into the empty data directory of a server that is not running.
  * Keeps all nodes with their versions, times and owners, and the sessions, so that clients can resume them.
  *
- * For an ensemble, import the same files for each server. Rejects with `malformed-record` and writes nothing if a file
- * is missing or damaged.
+ * For an ensemble, import the same files for each server, with `servers`. Rejects with `malformed-record` and writes
+ * nothing if a file is missing or damaged.
  */
 export async function importDataDirectory(options: ImportOptions): Promise<Imported> {
   checkOptions("importDataDirectory", options, optionNames, { flags: ["snapshotOnly"] });
@@ -200,9 +201,10 @@ export async function importDataDirectory(options: ImportOptions): Promise<Impor
   });
   const { tree } = state;
   const lastZxid = raised(state.lastZxid, raiseEpoch);
-  // The first leader fills the node. The servers' own lists may differ, and equal imports must have equal bytes.
+  // The first leader fills the node. Each server of ZooKeeper writes its own list and time into it.
   const config = tree.get(specialPaths.config);
-  if (config !== undefined) tree.restoreNode(specialPaths.config, { ...config.state(), data: new Uint8Array(0) });
+  if (config !== undefined)
+    tree.restoreNode(specialPaths.config, { ...config.state(), data: new Uint8Array(0), mtimeMs: 0n });
   const members = servers === undefined || servers.size <= 1 ? {} : { members: membersOf(servers) };
   try {
     // The imported state becomes the snapshot at which the log of the new server starts.
@@ -210,6 +212,9 @@ export async function importDataDirectory(options: ImportOptions): Promise<Impor
       id,
       ...members,
       storage: createFileDisk(dataDir),
+      // Zxids take their epoch from the log. With a lower one there, no election or recovery would raise them.
+      epoch: Math.max(1, epochOf(lastZxid)),
+      stateDigest: await stateDigestOf({ ...state, lastZxid }),
       chunks: encodeSnapshot({ ...state, lastZxid }),
     });
   } catch (thrown) {

@@ -1,16 +1,19 @@
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, readdir, rm, truncate, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readdir, rm, truncate, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
-import { runEnsembleCommand } from "@tutti/consensus";
+import { createFileDisk, recoverQuorum, runEnsembleCommand, zab } from "@tutti/consensus";
 import { freePorts, hasOpenssl, makeCertificate } from "@tutti/testkit";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
 import { runBackup } from "../../src/cli/run-backup.ts";
+import { encodeApacheSnapshot } from "../../src/core/apache/snapshot-file.ts";
+import { DataTree } from "../../src/core/data-tree.ts";
+import { SessionTable } from "../../src/core/session-table.ts";
 import { connect } from "../../src/index.ts";
 import {
   type CoordServer,
@@ -142,4 +145,54 @@ test("equal imports without a list of servers form one embedded ensemble", async
     "follower",
     "leader",
   ]);
+});
+
+/** Writes one state as a server of ZooKeeper does: with its own order of nodes, and its own time in the config node. */
+async function writeSource(id: number, lastZxid = 5n): Promise<string> {
+  const [tree, source] = [new DataTree(), join(root, `source-${id}`)];
+  const state = tree.get("/zookeeper/config")?.state() ?? expect.fail("no config node");
+  for (const path of id === 1 ? ["/a", "/b"] : ["/b", "/a"]) tree.restoreNode(path, state);
+  tree.restoreNode("/zookeeper/config", { ...state, mtimeMs: BigInt(id) });
+  await mkdir(source);
+  const chunks = encodeApacheSnapshot({ tree, sessions: new SessionTable(), lastZxid });
+  await writeFile(join(source, `snapshot.${lastZxid.toString(16)}`), chunks);
+  return source;
+}
+
+test("imports of one state from different servers have one history, unlike that of a later state", async () => {
+  const histories: string[] = [];
+  for (const id of [1, 2, 3]) {
+    const dataDir = join(root, String(id));
+    await importDataDirectory({ id, dataDir, source: await writeSource(id, id === 3 ? 6n : 5n) });
+    await runEnsembleCommand(ensembleProgram, ["inspect", dataDir, "--json"], (line) => {
+      histories.push((JSON.parse(line) as { history: string }).history);
+    });
+  }
+  expect(histories.map((history) => history === histories[0])).toEqual([true, true, false]);
+});
+
+test("members that have each imported as a standalone server find each other, and do not both serve", async () => {
+  const source = await writeSource(1);
+  const servers = new Map((await freePorts(2)).map((port, at) => [at + 1, { host, port }]));
+  const members = [1, 2].map((id) => ({ id, dataDir: join(root, String(id)) }));
+  for (const member of members) await importDataDirectory({ ...member, source });
+  for (const member of members) started.push(await startMember({ ...member, servers }));
+  const outcomes = started.map(({ stopped, serving }) => Promise.race([stopped, serving]));
+  expect((await Promise.all(outcomes)).join()).toMatch(/history-mismatch.*empty directories/);
+});
+
+test.each([
+  { lastZxid: 5n, raiseEpoch: 1_000_000 },
+  { lastZxid: 70_000n << 32n, raiseEpoch: 0 },
+])("a recovery raises zxids above the lost ones after an import with %o", async ({ lastZxid, raiseEpoch }) => {
+  const [lost, survivor] = [join(root, "lost"), join(root, "survivor")];
+  const drawToken = async (dataDir: string): Promise<bigint> => {
+    await using server = await startServer({ dataDir });
+    await using session = await connect(server);
+    return (await session.create("/token")).stat.czxid;
+  };
+  await importDataDirectory({ source: await writeSource(1, lastZxid), dataDir: lost, raiseEpoch });
+  await cp(lost, survivor, { recursive: true });
+  await recoverQuorum({ id: 1, storage: createFileDisk(survivor), protocol: zab() });
+  expect(await drawToken(survivor)).toBeGreaterThan(await drawToken(lost));
 });
