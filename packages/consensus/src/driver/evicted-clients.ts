@@ -27,9 +27,11 @@ export class EvictedClients {
   add(client: bigint, sequence: number, active: { has(client: bigint): boolean }): void {
     const sequences = this.#sequences;
     sequences.set(client, Math.max(sequence, sequences.get(client) ?? 0));
-    if (sequences.size === this.#countMax / 2) {
+    if (sequences.size >= this.#countMax / 2) {
       const effect = `above ${this.#countMax}, requests of the lowest ids end with proposal-expired`;
-      warnOnce(`request.client has had ${sequences.size} values; ${effect}. Reuse ids, or let them increase`);
+      warnOnce(
+        `request.client has had ${this.#countMax / 2} values or more; ${effect}. Reuse ids, or let them increase`,
+      );
     }
     if (sequences.size <= this.#countMax) return;
     for (const id of BigUint64Array.from(sequences.keys())
