@@ -8,10 +8,10 @@ import { simulateStack, stackFaults } from "../../src/sim/index.ts";
 const lastSeen: Readonly<Record<string, number>> = {
   "directory-not-synced": 2,
   "sync-error-ignored": 19,
-  "write-error-ignored": 18,
-  "tail-not-written-again": 11,
+  "write-error-ignored": 10,
+  "tail-not-written-again": 2,
   "damage-taken-for-torn": 3,
-  "orphan-kept": 7,
+  "orphan-kept": 16,
 };
 const names = [
   "sync-does-nothing",
