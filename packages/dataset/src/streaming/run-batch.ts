@@ -219,6 +219,7 @@ export class BatchRunner {
       describing === undefined ? fixTime(one, BigInt(times.timestampMs) * 1000n) : one;
     return planBatch(atTime(plan.root), {
       ...times,
+      timeZone: this.#parts.session.host.timeZone,
       mode: options.mode ?? "append",
       rowsOf: (attachment) => news.get(attachment),
       inputOf: (attachment) => {

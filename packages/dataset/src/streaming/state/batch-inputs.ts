@@ -25,6 +25,7 @@ export interface BatchInputs {
   readonly once: (plan: ResolvedPlan) => ResolvedPlan;
   /** Calls a function of the program for groups of rows, when a plan first reads the result. */
   readonly updateGroups: (input: GroupUpdateInput) => GroupUpdate;
+  readonly timeZone: string | undefined;
   /** The time of the batch. */
   readonly timestampMs: number;
   /** The watermark of the previous batch. Stateful steps ignore older rows. */

@@ -10,7 +10,7 @@ import { inTime, type Part, type Plan, type StepPlanner } from "./step-planner.t
 /** Plans a join of two streams. New rows of each side meet all rows of the other one. */
 export function planJoin(node: Plan<"join">, left: Part, right: Part, planner: StepPlanner): Part {
   const step = planner.nextStep("join");
-  const times = joinTimes(node, left.eventTimes, right.eventTimes);
+  const times = joinTimes(node, left.eventTimes, right.eventTimes, planner.timeZone);
   const { leftMs, rightMs } = times;
   const layoutOf = (side: ResolvedPlan, waitMs: number | undefined) => (): StateLayout => {
     const both = meaningsOf({ ...node, schema: [...node.left.schema, ...node.right.schema] });

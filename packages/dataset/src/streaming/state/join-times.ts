@@ -14,10 +14,11 @@ export function joinTimes(
   { condition, left }: JoinPlan,
   leftTimes: readonly EventTime[],
   rightTimes: readonly EventTime[],
+  timeZone: string = "UTC",
 ): JoinTimes {
   const [ofLeft, ofRight] = [leftTimes[0], rightTimes[0]];
   const right = ofRight === undefined ? [] : onTheRight([ofRight], left.schema.length);
-  return { left: ofLeft, right: ofRight, ...waitingTimes(condition, ofLeft, right[0]) };
+  return { left: ofLeft, right: ofRight, ...waitingTimes(condition, [ofLeft, right[0]], timeZone) };
 }
 
 /**

@@ -145,7 +145,7 @@ const anyZone: ZoneOffsets = { least: -18 * hourMicros, most: 18 * hourMicros };
 const zones = new Map<string, ZoneOffsets>();
 
 /** Returns the range of a zone's offsets from UTC since 1970, in microseconds. */
-function offsetsOf(timeZone: string | undefined): ZoneOffsets {
+export function offsetsOf(timeZone: string | undefined): ZoneOffsets {
   if (timeZone === undefined) return anyZone;
   const known = zones.get(timeZone) ?? sampleOffsets(timeZone);
   zones.set(timeZone, known);

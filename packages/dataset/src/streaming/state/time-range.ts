@@ -2,6 +2,7 @@ import { intervalOf } from "../../plan/parse/interval-literal.ts";
 import type { Resolved } from "../../plan/resolved-plan.ts";
 import { conjunctsOf } from "../../plan/walk-expression.ts";
 import type { EventTime } from "./event-time.ts";
+import { offsetsOf } from "./time-bound.ts";
 
 /** How long rows of each side of a join must wait for the other side, after their event time. undefined: forever. */
 export interface WaitingTimes {
@@ -13,13 +14,15 @@ export interface WaitingTimes {
 interface ShiftedTime {
   readonly side: "left" | "right";
   readonly micros: bigint;
+  /** True if the constant has calendar days, which are longer or shorter when the clocks change. */
+  readonly hasDays?: boolean;
 }
 
 /** Reads from the condition of a join how far apart the event times of matching rows can be. */
 export function waitingTimes(
   condition: Resolved | undefined,
-  left: EventTime | undefined,
-  right: EventTime | undefined,
+  [left, right]: readonly (EventTime | undefined)[],
+  timeZone: string,
 ): WaitingTimes {
   /** Bounds of the left time minus the right time. */
   let least: bigint | undefined;
@@ -32,11 +35,19 @@ export function waitingTimes(
     if (a === undefined || b === undefined || a.side === b.side) continue;
     const isForward = a.side === "left";
     const bound = isForward ? b.micros - a.micros : a.micros - b.micros;
-    if (one.name === "eq" || one.name === "equal_null") {
-      atLeast(bound);
-      atMost(bound);
-    } else if (["ge", "gt"].includes(one.name)) (isForward ? atLeast : atMost)(bound);
-    else if (["le", "lt"].includes(one.name)) (isForward ? atMost : atLeast)(bound);
+    const offsets = a.hasDays === true || b.hasDays === true ? offsetsOf(timeZone) : { least: 0, most: 0 };
+    const slack = offsets.least === offsets.most ? 0n : 3_600_000_000n;
+    const [above, below] = isForward
+      ? [
+          ["ge", "gt"],
+          ["le", "lt"],
+        ]
+      : [
+          ["le", "lt"],
+          ["ge", "gt"],
+        ];
+    if (["eq", "equal_null", ...above].includes(one.name)) atLeast(bound - slack);
+    if (["eq", "equal_null", ...below].includes(one.name)) atMost(bound + slack);
   }
   return {
     leftMs: least === undefined ? undefined : waitingMs(-least),
@@ -64,5 +75,9 @@ function shiftedTime(
   const inner = shiftedTime(time, left, right);
   const interval = amount?.kind === "literal" ? intervalOf(amount.value) : undefined;
   if (inner === undefined || interval === undefined || interval.months !== 0) return undefined;
-  return { ...inner, micros: inner.micros + BigInt(interval.days) * 86_400_000_000n + BigInt(interval.micros) };
+  return {
+    side: inner.side,
+    hasDays: inner.hasDays === true || interval.days !== 0,
+    micros: inner.micros + BigInt(interval.days) * 86_400_000_000n + BigInt(interval.micros),
+  };
 }
