@@ -18,7 +18,7 @@ import type { Replica } from "./replica.ts";
 import { tickMsDefault } from "./ticks-of.ts";
 import { ReplicaDriver, type DriverSettings } from "./replica-driver.ts";
 import { formatToken } from "../history/history.ts";
-import { readIdentity } from "../history/identity-file.ts";
+import { readDurableEnd, readIdentity } from "../history/identity-file.ts";
 import { IdentityStore } from "../history/identity-store.ts";
 
 const optionNames: OptionNames<ReplicaOptions> = {
@@ -153,8 +153,9 @@ async function openOn(
   const markAsOurs = await checkCluster(disk, transport.cluster);
   const check = refuseDamage(node, settings.members);
   const segment = segmentBytes === undefined ? {} : { segmentBytes };
+  const durableEnd = await readDurableEnd(disk);
   // `close` lives as long as the replica. It must not refer to the recovered state, which holds all bytes of the log.
-  const { recovered, ...wal } = await openWal({ disk, node, bootstrap, check, isStreamed, ...segment });
+  const { recovered, ...wal } = await openWal({ disk, node, bootstrap, check, isStreamed, durableEnd, ...segment });
   const close = async (): Promise<void> => {
     try {
       await wal.close();
@@ -172,7 +173,7 @@ async function openOn(
       addressesOfMachine: options.addresses?.ofMachine,
     });
     await runner.start(recovered.log, { isDamaged: wal.report.damage !== undefined, mark: resetMarkOn(disk) });
-    const identity = new IdentityStore(disk, await readIdentity(disk, recovered), runner.history);
+    const identity = new IdentityStore(disk, await readIdentity(disk, recovered), runner.history, wal.durableEnd);
     await completeIdentity(identity, options, settings);
     return new ReplicaDriver(options, settings, { wal: { ...wal, recovered, close }, runner, activity, identity });
   } catch (thrown) {

@@ -14,6 +14,7 @@ import { holdDisk } from "./hold-disk.ts";
 import type { Protocol } from "./protocol.ts";
 import { formatToken } from "../history/history.ts";
 import type { HistoryRecord } from "../history/history-record.ts";
+import { readDurableEnd } from "../history/identity-file.ts";
 import { encodeJson } from "../wire/json-bytes.ts";
 import { processClock } from "./process-clock.ts";
 
@@ -69,7 +70,7 @@ export async function recoverQuorum(options: RecoverQuorumOptions): Promise<{ re
   const { disk, release } = await holdDisk(storage);
   try {
     const check = (state: RecoveredState, report: RecoveryReport): void => checkSurvivor(state, report, hasSlots);
-    const wal = await openWal({ disk, node: id, isStreamed: true, check });
+    const wal = await openWal({ disk, node: id, isStreamed: true, check, durableEnd: await readDurableEnd(disk) });
     try {
       const { log, epochs } = wal.recovered;
       const epoch = epochs.accepted + epochGap;

@@ -4,6 +4,7 @@ import type { Entry } from "../core/entry.ts";
 import type { RecoveredLog } from "../core/log-mirror.ts";
 import type { RecoveredState } from "../core/replica-core.ts";
 import { crc32 } from "../log/crc32.ts";
+import type { DurableEnd } from "../log/recover.ts";
 import { replaceFile } from "../log/replace-file.ts";
 import type { Disk } from "../ports/disk.ts";
 import { decodeJson, encodeJson } from "../wire/json-bytes.ts";
@@ -24,6 +25,8 @@ export interface Identity {
   readonly wasStandalone?: boolean;
   /** True if damage has destroyed all evidence of the history. The directory then joins that of its next leader. */
   readonly isOrphan?: boolean;
+  /** The end of the local log that was durable before this file was written. The committed prefix may be longer. */
+  readonly durableEnd?: DurableEnd;
 }
 
 /** The file has a CRC-32 as eight hexadecimal digits, and then JSON. */
@@ -53,6 +56,11 @@ function decode(bytes: Uint8Array | undefined): Identity | undefined {
   if (found.format <= format) return found;
   const problem = `the file ${fileName} has the format ${found.format}, and this release reads up to ${format}`;
   throw new ConsensusError("storage-foreign", `${problem}; upgrade this member`);
+}
+
+/** Returns the end that the log of a directory must reach; undefined if none is stored. */
+export async function readDurableEnd(disk: Disk): Promise<DurableEnd | undefined> {
+  return decode(await disk.read(fileName))?.durableEnd;
 }
 
 /** Returns the entries of a log of any protocol in order, committed or not. */

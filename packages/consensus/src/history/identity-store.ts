@@ -1,3 +1,4 @@
+import type { DurableEnd } from "../log/recover.ts";
 import type { Disk } from "../ports/disk.ts";
 import type { AppliedHistory } from "./applied-history.ts";
 import { longerOf } from "./history.ts";
@@ -7,13 +8,15 @@ import { type Identity, writeIdentity } from "./identity-file.ts";
 export class IdentityStore {
   readonly #disk: Disk;
   readonly #applied: AppliedHistory;
+  readonly #durableEnd: () => DurableEnd;
   #identity: Identity;
   #written: string | undefined;
   #writing: Promise<void> = Promise.resolve();
   #changeCount = 0;
   #durableCount = 0;
 
-  constructor(disk: Disk, identity: Identity, applied: AppliedHistory) {
+  constructor(disk: Disk, identity: Identity, applied: AppliedHistory, durableEnd: () => DurableEnd) {
+    this.#durableEnd = durableEnd;
     this.#disk = disk;
     this.#identity = identity;
     this.#applied = applied;
@@ -37,7 +40,7 @@ export class IdentityStore {
   /** Resolves when the current identity is durable. After a failure, all later calls reject. */
   save(): Promise<void> {
     this.#writing = this.#writing.then(async () => {
-      const [identity, changeCount] = [this.current, this.#changeCount];
+      const [identity, changeCount] = [{ ...this.current, durableEnd: this.#durableEnd() }, this.#changeCount];
       const json = JSON.stringify(identity);
       if (json !== this.#written) await writeIdentity(this.#disk, identity);
       this.#written = json;

@@ -29,6 +29,16 @@ export interface KnownSegment {
   readonly endBytes: number;
 }
 
+/** The end of the durable bytes of a log. It only grows, because even a truncation is an appended record. */
+export type DurableEnd = Pick<KnownSegment, "number" | "endBytes">;
+
+export interface RecoverOptions {
+  /** True if snapshots stay in their files. They are then verified, and recovered without chunks. Default false. */
+  readonly isStreamed?: boolean;
+  /** An end that this log has had. A log that ends before it is damaged. undefined: none is known. */
+  readonly durableEnd?: DurableEnd | undefined;
+}
+
 /** The last batch of a log. Its bytes may not be durable yet. */
 export interface LogTail {
   readonly segment: number;
@@ -44,7 +54,7 @@ export interface Recovery {
   readonly tail: LogTail | undefined;
   /** Snapshots up to the one that recovery used, oldest first. */
   readonly snapshots: readonly Zxid[];
-  /** Higher than the number of every existing segment file. */
+  /** Higher than the number of every segment file that exists, or is known to be lost. */
   readonly nextNumber: number;
 }
 
@@ -62,8 +72,13 @@ interface Loaded {
   readonly bytes: Uint8Array;
 }
 
-/** Reads the state on a disk. Changes nothing. If `isStreamed`, snapshots are verified, and come without chunks. */
-export async function recover(disk: Disk, node: number, blank: Epochs, isStreamed: boolean = false): Promise<Recovery> {
+/** Reads the state on a disk. Changes nothing. */
+export async function recover(
+  disk: Disk,
+  node: number,
+  blank: Epochs,
+  { isStreamed = false, durableEnd }: RecoverOptions = {},
+): Promise<Recovery> {
   const names = await disk.list();
   const numbers = names.map((name) => parseSegmentName(name)).filter((one) => one !== undefined);
   const newestFirst = numbers.toSorted((left, right) => right - left);
@@ -71,6 +86,8 @@ export async function recover(disk: Disk, node: number, blank: Epochs, isStreame
   const chain = await loadChain(disk, node, newestFirst, damage);
   const snapshots = await loadSnapshots(names, (position) => loadSnapshot(disk, position, isStreamed), damage);
   const replay = replayChain(chain, blank, damage);
+  const loss = findLoss(replay.segments.at(-1), durableEnd);
+  if (loss !== undefined && damage.length === 0) damage.push(loss);
   const state = assemble(replay, snapshots, damage);
   return {
     state,
@@ -78,8 +95,17 @@ export async function recover(disk: Disk, node: number, blank: Epochs, isStreame
     segments: replay.segments,
     tail: replay.tail,
     snapshots: snapshots.map(({ position }) => position).filter((position) => position <= state.log.snapshot.position),
-    nextNumber: (newestFirst[0] ?? 0) + 1,
+    nextNumber: Math.max(newestFirst[0] ?? 0, durableEnd?.number ?? 0) + 1,
   };
+}
+
+/** Describes the lost end of a log; undefined if nothing is lost. A directory without segments counts as emptied. */
+function findLoss(found: DurableEnd | undefined, known: DurableEnd | undefined): string | undefined {
+  if (found === undefined || known === undefined || found.number > known.number) return undefined;
+  const name = segmentName(known.number);
+  if (found.number < known.number) return `${name} is missing`;
+  if (found.endBytes >= known.endBytes) return undefined;
+  return `${name} ends at byte ${found.endBytes}, but ${known.endBytes} bytes were durable`;
 }
 
 /** Loads the segments from the newest one back to the first. A segment gets its name only once it is durable. */

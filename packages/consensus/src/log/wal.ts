@@ -5,7 +5,15 @@ import type { RecoveredState } from "../core/replica-core.ts";
 import type { Zxid } from "../core/zxid.ts";
 import type { Disk, DiskFile } from "../ports/disk.ts";
 import { encodeRecords, type LogRecord } from "./record-codec.ts";
-import { recover, segmentName, type KnownSegment, type LogTail, type RecoveryReport } from "./recover.ts";
+import {
+  recover,
+  segmentName,
+  type DurableEnd,
+  type KnownSegment,
+  type LogTail,
+  type RecoverOptions,
+  type RecoveryReport,
+} from "./recover.ts";
 import {
   alignedBytes,
   batchHeaderBytes,
@@ -18,15 +26,13 @@ import { snapshotName, type SnapshotHead } from "./snapshot-file.ts";
 import { openSnapshot, type SnapshotReader } from "./snapshot-reader.ts";
 import { SnapshotWriter } from "./snapshot-writer.ts";
 
-export interface WalOptions {
+export interface WalOptions extends RecoverOptions {
   readonly disk: Disk;
   readonly node: number;
   /** Lets an empty disk vote at once. Default false: see `bootstrap` of the replica. */
   readonly bootstrap?: boolean;
   /** Size of a segment, filled with zeros in advance, because each sync of a growing file costs more. Default 4 MiB. */
   readonly segmentBytes?: number;
-  /** True if snapshots stay in their files. They are then recovered without chunks. Default false. */
-  readonly isStreamed?: boolean;
   /** Checks the recovered state before anything is written. Throws if nothing may be written. */
   readonly check?: (recovered: RecoveredState, report: RecoveryReport) => void;
 }
@@ -35,6 +41,8 @@ export interface WalOptions {
 export interface Wal {
   readonly recovered: RecoveredState;
   readonly report: RecoveryReport;
+  /** Returns the end of the bytes that are synced. */
+  readonly durableEnd: () => DurableEnd;
   /**
    * Performs writes in order, and resolves once they are durable. Only one call at a time. After a rejection the state
    * of the disk is unknown.
@@ -74,13 +82,14 @@ const spareName = "spare.tmp";
 /** Opens the log on a disk: recovers its state, and starts a new segment. */
 export async function openWal(options: WalOptions): Promise<Wal> {
   const blank: Epochs = { accepted: 0, current: 0, voting: options.bootstrap ?? false };
-  const recovery = await recover(options.disk, options.node, blank, options.isStreamed);
+  const recovery = await recover(options.disk, options.node, blank, options);
   options.check?.(recovery.state, recovery.report);
   const writer = new WalWriter(options, recovery.state, recovery.segments, recovery.nextNumber, recovery.snapshots);
   await writer.begin(recovery.tail);
   return {
     recovered: recovery.state,
     report: recovery.report,
+    durableEnd: () => writer.durableEnd,
     persist: (writes) => writer.persist(writes),
     stageSnapshot: (position) => writer.stageSnapshot(position),
     receiveSnapshot: (head) => writer.openWriter(head),
@@ -92,6 +101,7 @@ export async function openWal(options: WalOptions): Promise<Wal> {
 }
 
 class WalWriter {
+  durableEnd: DurableEnd = { number: 0, endBytes: 0 };
   readonly #disk: Disk;
   readonly #node: number;
   readonly #segmentBytes: number;
@@ -238,6 +248,7 @@ class WalWriter {
 
   #advance(offset: number): void {
     this.#offset = offset;
+    this.durableEnd = { number: this.durableEnd.number, endBytes: offset };
     const last = this.#segments.at(-1);
     if (last !== undefined) this.#segments[this.#segments.length - 1] = { ...last, endBytes: offset };
   }
@@ -277,6 +288,7 @@ class WalWriter {
     const { file, capacity } = await this.#beginSegment(segmentName(number), content);
     this.#file = file;
     this.#segments.push({ number, base, endBytes: used });
+    this.durableEnd = { number, endBytes: used };
     this.#capacity = capacity;
     this.#offset = used;
     this.#salt = salt;

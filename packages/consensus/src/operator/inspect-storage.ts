@@ -4,7 +4,7 @@ import type { Epochs } from "../core/effects.ts";
 import type { NodeId } from "../core/entry.ts";
 import type { Zxid } from "../core/zxid.ts";
 import type { History } from "../history/history.ts";
-import { entriesOf, readIdentity } from "../history/identity-file.ts";
+import { entriesOf, readDurableEnd, readIdentity } from "../history/identity-file.ts";
 import { parseSegmentName, recover, type RecoveryReport } from "../log/recover.ts";
 import { decodeSegmentHeader } from "../log/segment.ts";
 import type { Disk } from "../ports/disk.ts";
@@ -33,7 +33,8 @@ async function ownerOf(disk: Disk): Promise<NodeId | undefined> {
 export async function inspectStorage(disk: Disk): Promise<StorageFacts | undefined> {
   const id = await ownerOf(disk);
   if (id === undefined) return undefined;
-  const { state, report } = await recover(disk, id, { accepted: 0, current: 0, voting: false }, true);
+  const options = { isStreamed: true, durableEnd: await readDurableEnd(disk) };
+  const { state, report } = await recover(disk, id, { accepted: 0, current: 0, voting: false }, options);
   const { snapshot } = state.log;
   const entries = entriesOf(state.log).filter(({ zxid }) => zxid > snapshot.position);
   const { history, members: initial } = await readIdentity(disk, state);

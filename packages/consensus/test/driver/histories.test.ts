@@ -6,12 +6,15 @@ import { beginHistory } from "../../src/history/history.ts";
 import {
   type AsyncMachine,
   openReplica,
+  recoverQuorum,
   type Replica,
   type ReplicaOptions,
   seedStorage,
   zab,
 } from "../../src/index.ts";
+import { segmentHeaderBytes } from "../../src/log/segment.ts";
 import { openWal } from "../../src/log/wal.ts";
+import { inspectStorage } from "../../src/operator/inspect-storage.ts";
 import { createSimWorld } from "../../src/sim/index.ts";
 
 const nothing = new Uint8Array(0);
@@ -188,4 +191,25 @@ test("no applied request looks new after evictions and snapshots, and a higher c
   });
   const warnings = await collectWarnings(() => fc.assert(property, { seed: 1, numRuns: 40 }));
   expect(warnings).toEqual([expect.stringContaining("Reuse ids")]);
+});
+
+test.each(["is missing", "ends at byte"])("a member whose newest segment %s elects no stale member", async (damage) => {
+  const { world, replica, pass, restart, start } = await startThree();
+  world.end(3, "kill");
+  await restart(2, [1, 2, 3]);
+  const written = replica(2).propose(nothing);
+  await pass(5000);
+  for (const id of [1, 2]) world.end(id, "kill");
+  const { disk } = world.host(2);
+  const name = (await disk.list()).toSorted().findLast((one) => one.startsWith("log-")) ?? "";
+  if (damage === "is missing") await disk.remove(name);
+  else await (await disk.open(name)).write(new Uint8Array(4096 - segmentHeaderBytes), segmentHeaderBytes);
+  expect((await inspectStorage(disk))?.damage).toMatch(`${name} ${damage}`);
+  await expect(recoverQuorum({ id: 2, storage: disk, protocol: zab() })).rejects.toThrow(damage);
+  await start(2, 3);
+  await restart(2, [1, 2, 3]);
+  expect(replica(2).status()).toMatchObject({ voting: false, leader: undefined, recovery: { damage: undefined } });
+  await restart(1, [1, 2, 3]);
+  expect(replica(2).status()).toMatchObject({ voting: true, leader: 1, rejections: [] });
+  expect(replica(2).status().applied).toBeGreaterThan((await written).position);
 });
