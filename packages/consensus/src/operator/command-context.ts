@@ -20,6 +20,8 @@ export interface EnsembleProgram {
   locate(values: Readonly<Record<string, unknown>>): Promise<EnsembleTarget>;
   /** Returns the folder with the log in a data directory. */
   logDirectoryOf(directory: string): Promise<string>;
+  /** Verifies the data outside the log and the snapshots. Returns the damage; undefined if there is none. */
+  findDamage?(directory: string): Promise<string | undefined>;
   /** Describes a directory that has no log, such as a backup. Throws if it is not valid. */
   inspectOther(directory: string): Promise<Readonly<Record<string, string | number>>>;
 }

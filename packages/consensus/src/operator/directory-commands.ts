@@ -5,6 +5,7 @@ import { formatAddress } from "@tutti/stdx";
 import { formatMembers } from "../core/configuration.ts";
 import { majority } from "../core/quorum.ts";
 import { formatZxid } from "../core/zxid.ts";
+import { messageOf } from "../driver/call-machine.ts";
 import { zab } from "../driver/protocol.ts";
 import { recoverQuorum } from "../driver/recover-quorum.ts";
 import { createFileDisk } from "../node/file-disk.ts";
@@ -34,10 +35,19 @@ export async function inspectDirectory({ program, argument, flags, connect, prin
   if (!existsSync(directory)) throw new Error(`${directory} does not exist`);
   const folder = await program.logDirectoryOf(directory);
   const facts = existsSync(folder) ? await inspectStorage(createFileDisk(folder)) : undefined;
-  const fields = facts === undefined ? await program.inspectOther(directory) : describe(facts);
+  let damage = facts?.damage;
+  const notes: Record<string, string> = {};
+  try {
+    if (facts !== undefined) damage ??= await program.findDamage?.(directory);
+  } catch (thrown) {
+    // That check needs the lock. The log is readable even if the directory is in use or read-only.
+    notes["unchecked"] = `the data outside the log: ${messageOf(thrown)}`;
+  }
+  const fields =
+    facts === undefined ? await program.inspectOther(directory) : { ...describe({ ...facts, damage }), ...notes };
   if (flags.json) print(JSON.stringify(fields));
   else for (const [name, value] of Object.entries(fields)) print(`${name.padEnd(14)}${value}`);
-  return facts?.damage === undefined;
+  return damage === undefined;
 }
 
 /** Returns why a recovery would be wrong, given the other servers; undefined if it may run. */
@@ -121,7 +131,8 @@ export async function recoverDirectory(context: CommandContext): Promise<boolean
   try {
     const facts = await inspectStorage(disk);
     if (facts === undefined || facts.logged === 0n) throw empty;
-    await planRecovery(client, facts, print);
+    const damage = facts.damage ?? (await program.findDamage?.(directory));
+    await planRecovery(client, { ...facts, damage }, print);
     if (!isConfirmed(context)) return false;
     const copy = join(folder, `before-recovery-${new Date().toISOString().replaceAll(/[-:.]/g, "")}`);
     print(`keeping the present log and snapshots in ${copy}`);

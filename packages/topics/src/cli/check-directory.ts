@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { openJournal } from "../broker/open-broker.ts";
@@ -24,6 +25,14 @@ interface TopicDirectory {
   readonly partitions: readonly string[];
 }
 
+const memberRemedy = "start this server with an empty directory, and it copies all records from the other servers";
+
+/** Returns the advice for a directory with damaged files. */
+export function remedyFor(directory: string): string {
+  if (existsSync(join(directory, ensembleDirectory))) return `if the rest of the ensemble is healthy, ${memberRemedy}`;
+  return "restore them, or run tutti-topics repair to remove the damaged batches";
+}
+
 /** Reads all batches in the directory of a stopped server, and reports or repairs damage. Returns the number of damaged files. */
 export async function checkDirectory(directory: string, { repairs, report }: CheckOptions): Promise<number> {
   const names = await readdir(directory).catch((): string[] => []);
@@ -32,8 +41,10 @@ export async function checkDirectory(directory: string, { repairs, report }: Che
     throw new TopicsError("invalid-options", `--directory must be a directory of topics, got ${directory}`);
   }
   if (isMember && repairs) {
-    const remedy = "start it with an empty directory, and it copies all records from the other servers";
-    throw new TopicsError("storage-foreign", `a repair would make this server differ from its ensemble; ${remedy}`);
+    throw new TopicsError(
+      "storage-foreign",
+      `a repair would make this server differ from its ensemble; ${memberRemedy}`,
+    );
   }
   const store = await openFileStore(directory);
   try {

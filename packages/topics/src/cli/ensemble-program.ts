@@ -3,6 +3,7 @@ import type { EnsembleProgram } from "@tutti/consensus";
 import { ensembleDirectory } from "../broker/store-identity.ts";
 import { addressFormat } from "../server/address-format.ts";
 import { TopicsError } from "../topics-error.ts";
+import { checkDirectory } from "./check-directory.ts";
 import { ensembleTargetOf, serveFlags } from "./serve-options.ts";
 
 /** Adapts the commands for ensembles to the flags of `serve`. */
@@ -19,6 +20,10 @@ You can pass all flags of serve, so that one variable serves both. The others ha
   form: addressFormat,
   locate: async (values) => ensembleTargetOf(values),
   logDirectoryOf: async (directory) => join(directory, ensembleDirectory),
+  findDamage: async (directory) => {
+    const count = await checkDirectory(directory, { repairs: false, report: () => undefined });
+    return count === 0 ? undefined : `corrupt or missing partition files: ${count} (tutti-topics check lists them)`;
+  },
   inspectOther: async (directory) => {
     throw new TopicsError(
       "storage-foreign",

@@ -111,11 +111,11 @@ async function check(args: readonly string[], { repairs }: { readonly repairs: b
     return exitCodes.ok;
   }
   if (directory === undefined) throw new TopicsError("invalid-options", "--directory is required");
-  const { checkDirectory } = await import("./check-directory.ts");
+  const { checkDirectory, remedyFor } = await import("./check-directory.ts");
   const damagedCount = await checkDirectory(directory, { repairs, report });
   if (damagedCount === 0) report("no damage found");
   else if (repairs) report(`repaired files: ${damagedCount}`);
-  else report(`damaged files: ${damagedCount}; restore them, or run tutti-topics repair to remove the damaged batches`);
+  else report(`damaged files: ${damagedCount}; ${remedyFor(directory)}`);
   return damagedCount === 0 || repairs ? exitCodes.ok : exitCodes.failed;
 }
 

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createMemoryDisk, createMemoryNetwork, processClock, runEnsembleCommand } from "@tutti/consensus";
 import { expect, onTestFinished, test } from "vitest";
+import { remedyFor } from "../../src/cli/check-directory.ts";
 import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
 import { TopicsMember } from "../../src/cluster/topics-member.ts";
 import { createMemoryStore } from "../../src/log/memory-store.ts";
@@ -41,7 +42,7 @@ test("a leader whose files hang warns, fails its health check, and is replaced",
   await Promise.all(members.map((member) => member.close()));
 });
 
-test("compare finds a record that differs on one server", async () => {
+test("compare, inspect and recover find a record that differs on one server", async () => {
   const root = await mkdtemp(join(tmpdir(), "tutti-compare-"));
   onTestFinished(() => rm(root, { recursive: true }));
   const servers = await drawServers(2);
@@ -56,4 +57,11 @@ test("compare finds a record that differs on one server", async () => {
   const file = join(root, "1", names.find((name) => /orders.*\.log$/.test(name)) ?? "");
   await writeFile(file, (await readFile(file, "latin1")).replace("apples", "lemons"), "latin1");
   await expect(compare()).rejects.toThrow("the replicas differ");
+  const run = (command: string, id: string): Promise<boolean> =>
+    runEnsembleCommand(ensembleProgram, [command, "--directory", join(root, id), ...flags], () => undefined);
+  await Promise.all([first.close(), second.close()]);
+  expect([await run("inspect", "1"), await run("inspect", "2")]).toEqual([false, true]);
+  await expect(run("recover", "1")).rejects.toThrow("partition files: 1");
+  expect(await run("recover", "2")).toBe(false);
+  expect(remedyFor(join(root, "1"))).not.toMatch("repair");
 });
