@@ -66,6 +66,9 @@ function objectionTo(own: StorageFacts, voters: readonly number[], others: reado
     const which = alive.map(({ id, failure }) => `server ${id}${failure === undefined ? "" : ` (${failure})`}`);
     return `an old majority is reachable, with ${which.join(", ")}; start this server instead, or stop them if their data is lost`;
   }
+  const unknown = others.find(({ isListening, report }) => isListening && report === undefined);
+  if (unknown !== undefined)
+    return `server ${unknown.id} is reachable, but its log cannot be compared (${unknown.failure}); use its secret and certificates, or stop it and compare the logs with inspect`;
   const ahead = others
     .filter(isRelated)
     .filter(hasReport)
@@ -102,6 +105,8 @@ async function planRecovery(
   if (named !== id) throw new Error(`the directory belongs to server ${id}, not to server ${named}`);
   if (damage !== undefined)
     throw new Error(`the directory is damaged: ${damage}; recover another server, or restore a backup`);
+  if (members !== undefined && ![...members.voters, ...members.observers].includes(id))
+    print(`Server ${id} was removed from the ensemble, or never added. It lacks later writes, so prefer a member.`);
   const voters = members?.voters ?? [...new Set([id, ...servers.keys()])];
   const others = (await client.survey(history?.addresses)).filter((other) => other.id !== id);
   const objection = objectionTo(facts, voters, others);

@@ -8,7 +8,7 @@ import { ensembleProgram } from "../../src/cli/ensemble-program.ts";
 import { TopicsMember } from "../../src/cluster/topics-member.ts";
 import { createMemoryStore } from "../../src/log/memory-store.ts";
 import { addressFormat } from "../../src/server/address-format.ts";
-import { startKafkaMember } from "../../src/server/index.ts";
+import { type KafkaMember, startKafkaMember } from "../../src/server/index.ts";
 import { drawServers } from "./draw-servers.ts";
 
 test("a leader whose files hang warns, fails its health check, and is replaced", async () => {
@@ -64,4 +64,32 @@ test("compare, inspect and recover find a record that differs on one server", as
   await expect(run("recover", "1")).rejects.toThrow("partition files: 1");
   expect(await run("recover", "2")).toBe(false);
   expect(remedyFor(join(root, "1"))).not.toMatch("repair");
+});
+
+async function startThree() {
+  const root = await mkdtemp(join(tmpdir(), "tutti-operated-"));
+  onTestFinished(() => rm(root, { recursive: true }));
+  const servers = await drawServers(3);
+  const lines: string[] = [];
+  const print = (line: string): void => void lines.push(line);
+  const open = async (id: number, more = {}): Promise<KafkaMember> => {
+    const member = await startKafkaMember({ id, servers, directory: join(root, `${id}`), onWarning: print, ...more });
+    onTestFinished(() => member.close());
+    return member;
+  };
+  const members = await Promise.all([1, 2, 3].map((id) => open(id)));
+  await expect.poll(() => members.every((member) => member.checkHealth().isHealthy)).toBe(true);
+  const flags = [...servers].flatMap(([id, server]) => ["--server", `${id}=${addressFormat.format(server)}`]);
+  const run = (...args: string[]): Promise<boolean> => runEnsembleCommand(ensembleProgram, [...args, ...flags], print);
+  return { root, servers, members, lines, open, run };
+}
+
+test("recover names a removed server, and fails beside a server with another secret", async () => {
+  const { root, members, lines, open, run } = await startThree();
+  await run("members", "remove", "1", "--confirm");
+  await expect.poll(() => members[0]?.checkHealth().problem).toMatch("removed");
+  await Promise.all(members.map((member) => member.close()));
+  await open(2, { secret: new Uint8Array(32).fill(7) });
+  await expect(run("recover", "--confirm", "--directory", join(root, "1"))).rejects.toThrow("cannot be compared");
+  expect(lines.join()).toMatch("Server 1 was removed");
 });
