@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { copyFile, mkdir, readdir } from "node:fs/promises";
+import { copyFile, mkdir, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { formatAddress } from "@tutti/stdx";
 import { formatMembers } from "../core/configuration.ts";
@@ -8,6 +8,7 @@ import { formatZxid } from "../core/zxid.ts";
 import { messageOf } from "../driver/call-machine.ts";
 import { zab } from "../driver/protocol.ts";
 import { recoverQuorum } from "../driver/recover-quorum.ts";
+import { parseSegmentName } from "../log/recover.ts";
 import { createFileDisk } from "../node/file-disk.ts";
 import { type CommandContext, isConfirmed } from "./command-context.ts";
 import { type Contact, type EnsembleClient, hasReport } from "./ensemble-client.ts";
@@ -94,6 +95,18 @@ async function keepCopy(folder: string, copy: string): Promise<void> {
   await disk.syncDirectory();
 }
 
+/** Rejects root in the log of another user, whose server could not open the new files. */
+async function checkOwner(folder: string): Promise<void> {
+  if (process.geteuid?.() !== 0) return;
+  const newest = (await readdir(folder)).toSorted().findLast((name) => parseSegmentName(name) !== undefined);
+  if (newest === undefined) return;
+  const { uid } = await stat(join(folder, newest));
+  if (uid !== 0)
+    throw new Error(
+      `recover must run as user ${uid}, who owns the log in ${folder}, not as root; use sudo -u '#${uid}'`,
+    );
+}
+
 /** Checks the survivor and the other servers, and prints the consequences. */
 async function planRecovery(
   client: EnsembleClient,
@@ -131,6 +144,7 @@ export async function recoverDirectory(context: CommandContext): Promise<boolean
   const folder = await program.logDirectoryOf(directory);
   const empty = new Error(`${directory} has no log of an ensemble; run recover on a server that has the data`);
   if (!existsSync(folder)) throw empty;
+  await checkOwner(folder);
   const disk = createFileDisk(folder);
   const lock = await disk.lock?.();
   try {

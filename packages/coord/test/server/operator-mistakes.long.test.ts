@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { cp, mkdir, mkdtemp, readdir, rm, truncate, writeFile } from "node:fs/promises";
+import { chown, cp, mkdir, mkdtemp, readdir, rm, truncate, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -195,4 +195,11 @@ test.each([
   await cp(lost, survivor, { recursive: true });
   await recoverQuorum({ id: 1, storage: createFileDisk(survivor), protocol: zab() });
   expect(await drawToken(survivor)).toBeGreaterThan(await drawToken(lost));
+});
+
+test.runIf(process.geteuid?.() === 0)("root cannot recover the log of another user", async () => {
+  const { first, second, run } = await startPair();
+  await Promise.all([first.close(), second.close()]);
+  for (const name of await readdir(root, { recursive: true })) await chown(join(root, name), 65_534, 65_534);
+  await expect(run("recover", "--confirm")).rejects.toThrow("must run as user 65534");
 });
