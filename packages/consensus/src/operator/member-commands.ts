@@ -16,7 +16,12 @@ interface Change {
   readonly id: NodeId;
   readonly role: keyof Members | "none";
   readonly addresses: Addresses;
+  /** The members for which the consequences were shown. undefined: the change applies to any members. */
+  readonly previewed?: Members;
 }
+
+/** Ends a command at once, because another attempt cannot succeed. */
+class ConflictError extends Error {}
 
 function withRole(members: Members, { id, role }: Pick<Change, "id" | "role">): Members {
   const listOf = (name: keyof Members): readonly NodeId[] =>
@@ -38,6 +43,7 @@ async function repeat(
     try {
       if (await step()) return;
     } catch (thrown) {
+      if (thrown instanceof ConflictError) throw thrown;
       const [line = ""] = messageOf(thrown).split("\n");
       if (line !== reason) print(`waiting: ${line}`);
       reason = line;
@@ -49,7 +55,7 @@ async function repeat(
 
 /** Requests a change until a leader has applied it, because the leader may change meanwhile. */
 function change(client: EnsembleClient, print: CommandContext["print"], wanted: Change): Promise<void> {
-  const { addresses } = wanted;
+  const { addresses, previewed } = wanted;
   let known = addresses;
   return repeat(client, print, async () => {
     const leader = leaderOf(await client.survey(known));
@@ -58,6 +64,10 @@ function change(client: EnsembleClient, print: CommandContext["print"], wanted: 
     if (isChanging) return false;
     const members = withRole(from, wanted);
     const isDone = areSameMembers(from, members) && Object.keys(addresses).every((id) => known[id] === addresses[id]);
+    if (!isDone && previewed !== undefined && !areSameMembers(from, previewed))
+      throw new ConflictError(
+        `the members have changed to ${formatMembers(from)} meanwhile; repeat the command without --confirm to see the new consequences`,
+      );
     if (isDone) print(`the members are ${formatMembers(members)}`);
     else await client.call(leader, "changeMembers", { from, members, addresses });
     return isDone;
@@ -127,7 +137,7 @@ export async function removeMember(context: CommandContext): Promise<boolean> {
     `The ensemble will have the ${formatMembers(rest)}. ${Math.floor((rest.voters.length - 1) / 2)} of the voters may fail.`,
   );
   if (!isConfirmed(context)) return false;
-  await change(client, print, { id, role: "none", addresses: {} });
+  await change(client, print, { id, role: "none", addresses: {}, previewed: members });
   print(`Stop server ${id}. ${listsNote}`);
   return true;
 }

@@ -93,3 +93,11 @@ test("recover names a removed server, and fails beside a server with another sec
   await expect(run("recover", "--confirm", "--directory", join(root, "1"))).rejects.toThrow("cannot be compared");
   expect(lines.join()).toMatch("Server 1 was removed");
 });
+
+test("only one of two concurrent removals succeeds", async () => {
+  const { run } = await startThree();
+  const results = await Promise.all(
+    ["1", "2"].map((id) => run("members", "remove", id, "--confirm").then(String, String)),
+  );
+  expect(results.toSorted()).toEqual([expect.stringContaining("the members have changed"), "true"]);
+});
