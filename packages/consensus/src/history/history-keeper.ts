@@ -46,6 +46,8 @@ export class HistoryKeeper {
   #hasWritten = false;
   #isListChecked = false;
   #isUpgradeReported = false;
+  /** The stored address of this member at the last check. */
+  #checkedAddress: string | undefined;
   /** The members when this run first had a leader. A later change is no mistake in the options. */
   #joinedWith: Members | undefined;
   /** Set while the first write of a growing member waits for the listed members. */
@@ -92,6 +94,7 @@ export class HistoryKeeper {
     if (this.#ticks % saveTicks === 0) this.publish();
     if (this.#ticks % reviewTicks !== 0) return;
     this.#checkList();
+    this.#checkOwnAddress();
     if (this.#parts.core().status().leader !== this.#parts.id) return;
     if (this.#ticks % upgradeTicks === 0) this.#checkUpgrade();
     this.records.review();
@@ -165,6 +168,19 @@ export class HistoryKeeper {
     warn(`${problem}, because member ${absent} is not connected; start it with this release, or remove it`);
   }
 
+  /** Warns whenever a reconfiguration gives this member another address than its options do. */
+  #checkOwnAddress(): void {
+    const { id, core, addresses, identity, warn } = this.#parts;
+    if (!core().isInStep && this.#ticks < probationTicks) return;
+    const { history } = identity.current;
+    const stored = history?.isReconfigured === true ? history.addresses[id] : undefined;
+    if (stored === this.#checkedAddress) return;
+    this.#checkedAddress = stored;
+    if (stored === undefined || stored === (addresses[id] ?? stored)) return;
+    const problem = `member ${id} has the configured address ${addresses[id]} and the stored address ${stored}`;
+    warn(`${problem}; clients are sent to the stored one, so correct it with "members add", or correct the list`);
+  }
+
   /** Warns once if the options differ from the log, as soon as the log is current or no leader is in sight. */
   #checkList(): void {
     const { core, listed, addresses, identity, warn } = this.#parts;
@@ -173,7 +189,7 @@ export class HistoryKeeper {
     this.#isListChecked = isInStep || configuration.position > 0n;
     const { isReconfigured = false, addresses: stored = {} } = identity.current.history ?? {};
     for (const [id, address] of Object.entries(isReconfigured ? addresses : {})) {
-      if ((stored[id] ?? address) === address) continue;
+      if (Number(id) === this.#parts.id || (stored[id] ?? address) === address) continue;
       warn(`member ${id} has the configured address ${address} and the stored address ${stored[id]}; both are tried`);
     }
     // A member that waits to be added must list itself.

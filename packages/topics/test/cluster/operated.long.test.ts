@@ -101,3 +101,10 @@ test("only one of two concurrent removals succeeds", async () => {
   );
   expect(results.toSorted()).toEqual([expect.stringContaining("the members have changed"), "true"]);
 });
+
+test("a running server warns if the log gets another client port for it", async () => {
+  const { servers, lines, run } = await startThree();
+  const wrong = addressFormat.format({ ...servers.get(2)!, clientPort: servers.get(1)!.clientPort });
+  await run("members", "add", `2=${wrong}`);
+  await expect.poll(() => lines.join()).toMatch(`the stored address ${wrong}; clients`);
+});
