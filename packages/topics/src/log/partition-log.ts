@@ -70,6 +70,8 @@ export class PartitionLog {
   #plannedFirstMs: number | undefined;
   #flushing: Promise<void> | undefined;
   #failure: TopicsError | undefined;
+  /** The damage that reads have reported, because clients repeat a failed read. */
+  readonly #reportedDamage = new Set<string>();
   #isSyncing = false;
   /** Records since the last sync, for `flush.messages`. */
   #unsyncedCount = 0;
@@ -301,7 +303,17 @@ export class PartitionLog {
    * batches that begin before `endOffset`. Empty: there are none.
    */
   read(offset: number, endOffset: number, bytesMax: number): Promise<Uint8Array> {
-    return this.#segments.read(offset, Math.min(endOffset, this.endOffset), bytesMax);
+    return this.#segments.read(offset, Math.min(endOffset, this.endOffset), bytesMax).catch((thrown: unknown) => {
+      if (
+        thrown instanceof TopicsError &&
+        thrown.code === "storage-damaged" &&
+        !this.#reportedDamage.has(thrown.message)
+      ) {
+        this.#reportedDamage.add(thrown.message);
+        this.#options.warn(`cannot read ${this.#options.name}: ${thrown.message}`);
+      }
+      throw thrown;
+    });
   }
 
   /** Takes back the result of `read`, which nobody may use any more, and prepares the read that continues it. */

@@ -69,3 +69,13 @@ test("a directory that is in use or has no topics is rejected", async () => {
     code: "invalid-options",
   });
 });
+
+test("reads that meet a damaged batch log it once", async () => {
+  const warnings: string[] = [];
+  await using topics = await openTopics({ directory, onWarning: (message) => warnings.push(message) });
+  await flip("orders~0/0", 70);
+  const orders = await topics.openTopic("orders");
+  await expect(valuesOf(orders)).rejects.toThrow("storage-damaged");
+  await expect(valuesOf(orders)).rejects.toThrow("storage-damaged");
+  expect(warnings).toEqual([expect.stringMatching(/cannot read .*orders.* at byte 69/)]);
+});
