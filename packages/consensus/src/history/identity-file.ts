@@ -26,7 +26,7 @@ export interface Identity {
   /** True if damage has destroyed all evidence of the history. The directory then joins that of its next leader. */
   readonly isOrphan?: boolean;
   /** The end of the local log that was durable before this file was written. The committed prefix may be longer. */
-  readonly durableEnd?: DurableEnd;
+  readonly durableEnd?: DurableEnd | undefined;
 }
 
 /** The file has a CRC-32 as eight hexadecimal digits, and then JSON. */
@@ -40,15 +40,19 @@ function checksumOf(bytes: Uint8Array): string {
 }
 
 export function writeIdentity(disk: Disk, identity: Identity): Promise<void> {
+  return replaceFile(disk, fileName, encodeIdentity(identity));
+}
+
+export function encodeIdentity(identity: Identity): Uint8Array {
   const json = encodeJson({ ...identity, format });
   const bytes = new Uint8Array(checksumBytes + json.length);
   bytes.set(new TextEncoder().encode(checksumOf(json)));
   bytes.set(json, checksumBytes);
-  return replaceFile(disk, fileName, bytes);
+  return bytes;
 }
 
 /** undefined if the file is missing or damaged. */
-function decode(bytes: Uint8Array | undefined): Identity | undefined {
+export function decodeIdentity(bytes: Uint8Array | undefined): Identity | undefined {
   if (bytes === undefined || bytes.length <= checksumBytes) return undefined;
   const json = bytes.subarray(checksumBytes);
   if (new TextDecoder().decode(bytes.subarray(0, checksumBytes)) !== checksumOf(json)) return undefined;
@@ -60,7 +64,7 @@ function decode(bytes: Uint8Array | undefined): Identity | undefined {
 
 /** Returns the end that the log of a directory must reach; undefined if none is stored. */
 export async function readDurableEnd(disk: Disk): Promise<DurableEnd | undefined> {
-  return decode(await disk.read(fileName))?.durableEnd;
+  return decodeIdentity(await disk.read(fileName))?.durableEnd;
 }
 
 /** Returns the entries of a log of any protocol in order, committed or not. */
@@ -74,7 +78,7 @@ export async function readIdentity(disk: Disk, { log, epochs }: RecoveredState):
   const isEmpty = entries.length === 0 && log.snapshot.position === 0n;
   const isUnused = isEmpty && epochs.accepted === 0;
   const bytes = await disk.read(fileName);
-  const stored = decode(bytes);
+  const stored = decodeIdentity(bytes);
   // The file may have outlived a log that was deleted.
   if (isUnused && (!epochs.voting || stored?.history !== undefined)) return { tokens: [], isUpgrade: false };
   const wasStandalone = bytes === undefined && !isUnused && (await disk.read(standaloneMark)) !== undefined;

@@ -1,6 +1,7 @@
 import type { Prng } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
 import type { CoreStatus } from "../core/replica-core.ts";
+import { readDurableEnd } from "../history/identity-file.ts";
 import { recover, type Recovery } from "../log/recover.ts";
 import type { Victim } from "./nemesis.ts";
 import type { EndKind, SimHost } from "./sim-host.ts";
@@ -101,8 +102,10 @@ export abstract class SimVictim implements Victim {
   }
 
   /** Returns the state that would be recovered if the power failed now. */
-  recovered(): Promise<Recovery> {
-    return recover(this.host.disk.durable(), this.id, { accepted: 0, current: 0, voting: false });
+  async recovered(): Promise<Recovery> {
+    const disk = this.host.disk.durable();
+    const durableEnd = await readDurableEnd(disk);
+    return recover(disk, this.id, { accepted: 0, current: 0, voting: false }, { durableEnd });
   }
 
   /** Checks if the disk is trusted with a vote. Called repeatedly until it is. */

@@ -6,6 +6,7 @@ import type { NodeId } from "../core/entry.ts";
 import type { Machine } from "../driver/machine.ts";
 import type { Protocol } from "../driver/protocol.ts";
 import type { Disk, DiskFile } from "../ports/disk.ts";
+import { decodeIdentity, encodeIdentity } from "../history/identity-file.ts";
 import { readSegment } from "../log/segment.ts";
 import { plantedFaults, type PlantedFault } from "./faults.ts";
 
@@ -18,6 +19,9 @@ const nothing = async (): Promise<void> => undefined;
 /** Drops the damaged end of the newest segment, as if it were an incomplete write. */
 async function readAsTorn(disk: Disk, name: string): Promise<Uint8Array | undefined> {
   const bytes = await disk.read(name);
+  // The stored end of the log would reveal the damage, too.
+  const identity = name === "identity" ? decodeIdentity(bytes) : undefined;
+  if (identity !== undefined) return encodeIdentity({ ...identity, durableEnd: undefined });
   const newest = (await disk.list())
     .filter((one) => one.startsWith("log-"))
     .toSorted()
