@@ -7,11 +7,11 @@ import { simulateStack, stackFaults } from "../../src/sim/index.ts";
  */
 const lastSeen: Readonly<Record<string, number>> = {
   "directory-not-synced": 2,
-  "sync-error-ignored": 19,
+  "sync-error-ignored": 12,
   "write-error-ignored": 10,
-  "tail-not-written-again": 2,
+  "tail-not-written-again": 5,
   "damage-taken-for-torn": 3,
-  "orphan-kept": 16,
+  "orphan-kept": 43,
 };
 const names = [
   "sync-does-nothing",
