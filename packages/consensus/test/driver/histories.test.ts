@@ -142,7 +142,9 @@ test.each([[[1]], [[1, 3]]])(
     await pass(2000);
     await start(2);
     expect(replica(2).status().leader).toBeUndefined();
-    expect((await Promise.race([replica(2).stopped, undefined]))?.message).toMatch("empty directories");
+    expect((await Promise.race([replica(2).stopped, Promise.resolve(undefined)]))?.message).toMatch(
+      "empty directories",
+    );
     expect(replica(1).submit(nothing)).toBe(true);
   },
 );
