@@ -1,12 +1,14 @@
 import { existsSync } from "node:fs";
-import { copyFile, mkdir, readdir } from "node:fs/promises";
+import { copyFile, mkdir, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { formatAddress } from "@tutti/stdx";
 import { formatMembers } from "../core/configuration.ts";
 import { majority } from "../core/quorum.ts";
 import { formatZxid } from "../core/zxid.ts";
+import { messageOf } from "../driver/call-machine.ts";
 import { zab } from "../driver/protocol.ts";
 import { recoverQuorum } from "../driver/recover-quorum.ts";
+import { parseSegmentName } from "../log/recover.ts";
 import { createFileDisk } from "../node/file-disk.ts";
 import { type CommandContext, isConfirmed } from "./command-context.ts";
 import { type Contact, type EnsembleClient, hasReport } from "./ensemble-client.ts";
@@ -34,10 +36,19 @@ export async function inspectDirectory({ program, argument, flags, connect, prin
   if (!existsSync(directory)) throw new Error(`${directory} does not exist`);
   const folder = await program.logDirectoryOf(directory);
   const facts = existsSync(folder) ? await inspectStorage(createFileDisk(folder)) : undefined;
-  const fields = facts === undefined ? await program.inspectOther(directory) : describe(facts);
+  let damage = facts?.damage;
+  const notes: Record<string, string> = {};
+  try {
+    if (facts !== undefined) damage ??= await program.findDamage?.(directory);
+  } catch (thrown) {
+    // That check needs the lock. The log is readable even if the directory is in use or read-only.
+    notes["unchecked"] = `the data outside the log: ${messageOf(thrown)}`;
+  }
+  const fields =
+    facts === undefined ? await program.inspectOther(directory) : { ...describe({ ...facts, damage }), ...notes };
   if (flags.json) print(JSON.stringify(fields));
   else for (const [name, value] of Object.entries(fields)) print(`${name.padEnd(14)}${value}`);
-  return facts?.damage === undefined;
+  return damage === undefined;
 }
 
 /** Returns why a recovery would be wrong, given the other servers; undefined if it may run. */
@@ -56,6 +67,9 @@ function objectionTo(own: StorageFacts, voters: readonly number[], others: reado
     const which = alive.map(({ id, failure }) => `server ${id}${failure === undefined ? "" : ` (${failure})`}`);
     return `an old majority is reachable, with ${which.join(", ")}; start this server instead, or stop them if their data is lost`;
   }
+  const unknown = others.find(({ isListening, report }) => isListening && report === undefined);
+  if (unknown !== undefined)
+    return `server ${unknown.id} is reachable, but its log cannot be compared (${unknown.failure}); use its secret and certificates, or stop it and compare the logs with inspect`;
   const ahead = others
     .filter(isRelated)
     .filter(hasReport)
@@ -81,6 +95,18 @@ async function keepCopy(folder: string, copy: string): Promise<void> {
   await disk.syncDirectory();
 }
 
+/** Rejects root in the log of another user, whose server could not open the new files. */
+async function checkOwner(folder: string): Promise<void> {
+  if (process.geteuid?.() !== 0) return;
+  const newest = (await readdir(folder)).toSorted().findLast((name) => parseSegmentName(name) !== undefined);
+  if (newest === undefined) return;
+  const { uid } = await stat(join(folder, newest));
+  if (uid !== 0)
+    throw new Error(
+      `recover must run as user ${uid}, who owns the log in ${folder}, not as root; use sudo -u '#${uid}'`,
+    );
+}
+
 /** Checks the survivor and the other servers, and prints the consequences. */
 async function planRecovery(
   client: EnsembleClient,
@@ -92,6 +118,8 @@ async function planRecovery(
   if (named !== id) throw new Error(`the directory belongs to server ${id}, not to server ${named}`);
   if (damage !== undefined)
     throw new Error(`the directory is damaged: ${damage}; recover another server, or restore a backup`);
+  if (members !== undefined && ![...members.voters, ...members.observers].includes(id))
+    print(`Server ${id} was removed from the ensemble, or never added. It lacks later writes, so prefer a member.`);
   const voters = members?.voters ?? [...new Set([id, ...servers.keys()])];
   const others = (await client.survey(history?.addresses)).filter((other) => other.id !== id);
   const objection = objectionTo(facts, voters, others);
@@ -116,12 +144,14 @@ export async function recoverDirectory(context: CommandContext): Promise<boolean
   const folder = await program.logDirectoryOf(directory);
   const empty = new Error(`${directory} has no log of an ensemble; run recover on a server that has the data`);
   if (!existsSync(folder)) throw empty;
+  await checkOwner(folder);
   const disk = createFileDisk(folder);
   const lock = await disk.lock?.();
   try {
     const facts = await inspectStorage(disk);
     if (facts === undefined || facts.logged === 0n) throw empty;
-    await planRecovery(client, facts, print);
+    const damage = facts.damage ?? (await program.findDamage?.(directory));
+    await planRecovery(client, { ...facts, damage }, print);
     if (!isConfirmed(context)) return false;
     const copy = join(folder, `before-recovery-${new Date().toISOString().replaceAll(/[-:.]/g, "")}`);
     print(`keeping the present log and snapshots in ${copy}`);
