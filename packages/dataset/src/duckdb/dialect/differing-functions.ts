@@ -40,6 +40,8 @@ const entries: readonly Entry[] = [
     ([, divisor]) => divisor?.isCount !== true && !Number(divisor?.constant),
   ],
   ["-", "of two dates is a number (Spark: an interval)", ([a, b]) => a?.kind === "date" && b?.kind === "date"],
+  ["<=>", "is the cosine distance (Spark: equality that treats NULL as a value)"],
+  ["to_binary", "returns binary digits (Spark: decodes hexadecimal digits)"],
   ["log", "has the base 10 (Spark: e)", hasCount(1)],
   [
     "round",
@@ -53,7 +55,8 @@ const entries: readonly Entry[] = [
   ["typeof", "returns names such as VARCHAR (Spark: string)"],
 
   ["concat map_concat", "skips NULL (Spark: the result is NULL)", anyNullable],
-  ["concat concat_ws", printing, printsValue],
+  ["concat", printing, printsValue],
+  ["concat_ws", printing, (args) => args.some(printsDifferently)],
   ["||", printing, (args) => printsValue(args) && args.some(({ kind }) => kind !== "binary")],
   ["substring substr", positions, (args) => args.length === 3 && (unless(1, /^[1-9]/)(args) || unless(2, /^\d/)(args))],
   ["overlay", positions, (args) => unless(2, /^[1-9]/)(args) || unless(3, /^\d/)(args)],
