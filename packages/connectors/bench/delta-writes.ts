@@ -71,7 +71,7 @@ export function commitCase(tutti: Context, directory: string): BenchmarkCase {
     name: "delta write: one-row commits after 20,000 commits",
     unit: "rows",
     unitCount: commitCount,
-    reference: "the first commits of new tables",
+    reference: "first commits of new tables",
     targetRatioMax: 1.5,
     // The history repeats one real commit, each time with another data file.
     async prepare() {
