@@ -6,7 +6,7 @@ import { openTopics } from "@tutti/topics";
 import { afterAll, describe, expect, test } from "vitest";
 import { StreamingContext } from "../src/dstream/index.ts";
 import { createGraph } from "../src/graph/index.ts";
-import { col, createContext, interval, struct, t, timeWindow } from "../src/index.ts";
+import { col, createContext, fromJson, interval, struct, t, timeWindow, toJson } from "../src/index.ts";
 import { kafkaSink, kafkaSource, readKafka, writeKafka } from "../src/kafka/index.ts";
 import { Job, mapReduce } from "../src/mapreduce/index.ts";
 import * as ml from "../src/ml/index.ts";
@@ -146,7 +146,8 @@ function frameCalls(): Calls {
     "FrameWriter.insertInto": toTable("insertInto"),
     "FrameWriter.saveAsTable": toTable("saveAsTable"),
     ...methodsOf("FrameStatistics", () => frame.stat, {
-      ...each("corr cov crosstab", () => ["x", "y"]),
+      ...each("corr cov", () => ["x", "y"]),
+      crosstab: ["name", "name"],
       approxQuantile: ["x", [0.5]],
       freqItems: [["x"], 0.5],
     }),
@@ -261,6 +262,8 @@ function otherCalls(): Calls {
     mapReduce: (unknown) =>
       mapReduce(tutti, { input: numbers, map: nothing, reduce: nothing, output: output(), ...unknown }),
     Job: (unknown) => new Job({ input: numbers, mapper: Idle, reducer: Idle, output: output(), ...unknown }).run(tutti),
+    fromJson: (unknown) => frame.select(fromJson(col("name"), t.array(t.int), unknown)),
+    toJson: (unknown) => frame.select(toJson("words", unknown)),
     connectSpark: connect,
     // The server has no TLS, so the connection fails after the check.
     "connectSpark's tls": (unknown) => connect({ tls: unknown, reconnectMs: 0 }).catch(nothing),

@@ -72,7 +72,7 @@ export interface Keeping<A> {
 export type Whole = number | bigint;
 export type { Moment, Numeric };
 
-/** Creates the function of a name. Its signature is at its export, and its meaning in the catalogue. */
+/** Creates the function of a name. Its signature is at its export, and its meaning in the registry. */
 export function define<F>(name: string): F {
   const build = (...args: readonly unknown[]): Column<never> =>
     callWithNames(name, ...args.filter((arg) => arg !== undefined));

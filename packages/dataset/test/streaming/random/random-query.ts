@@ -68,7 +68,10 @@ const windows: Readonly<Record<string, (() => Loose) | undefined>> = {
   shifted: () => timeWindow(at().minus(interval({ seconds: 7 })), "10 seconds"),
 };
 
-const aggregateNames = functionNames.filter((name) => functionOf(name)?.kind === "aggregate");
+/** Columns have no WITHIN GROUP, which two percentiles require. */
+const aggregateNames = functionNames.filter(
+  (name) => functionOf(name)?.kind === "aggregate" && !/^percentile_(cont|disc)$/.test(name),
+);
 const dependOnOrder = /^(first|last|any_value|collect_list|listagg)/;
 const references: Readonly<Record<string, string>> = { approx_count_distinct: "count_distinct", mode: "collect_list" };
 
