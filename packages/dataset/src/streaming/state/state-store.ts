@@ -20,7 +20,7 @@ interface HeldSegment extends Segment {
   readonly rows: KeptPlan;
 }
 
-/** How the stored rows of a step become rows with the columns of the query. A column without a position is new. */
+/** The mapping from the stored rows of a step to the columns of the query. A column without a position is new. */
 export type StoredForm = { readonly columns: Schema } & (
   | { readonly positions: readonly (StoredColumn | undefined)[] }
   | NonNullable<StateLayout["legacy"]>
