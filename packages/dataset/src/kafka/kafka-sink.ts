@@ -63,6 +63,8 @@ export function topicSink(log: TopicLog, { batchTopic = defaultBatchTopic, ...op
   let writer: RecordWriter | undefined;
   let owner = "";
   let last = -1;
+  let report: SinkQuery["reportLastBatch"];
+  const output = topic === undefined ? log.name : `topic ${topic}`;
   return {
     ...(topic !== undefined && { location: `${log.name}/${topic}` }),
     async open(queryId, query) {
@@ -71,8 +73,8 @@ export function topicSink(log: TopicLog, { batchTopic = defaultBatchTopic, ...op
       writer = await log.openWriter(`tutti-${queryId}`, how);
       let hasOther = false;
       last = await lastMarked(log, batchTopic, owner, (key) => void (hasOther ||= key.endsWith(` ${topic ?? ""}`)));
-      const output = topic === undefined ? log.name : `topic ${topic}`;
-      query?.reportLastBatch?.(last, output);
+      report = query?.reportLastBatch;
+      report?.(last, output);
       if (hasOther) query?.reportOtherQuery?.(output);
     },
     async write({ batch, rows }) {
@@ -89,6 +91,7 @@ export function topicSink(log: TopicLog, { batchTopic = defaultBatchTopic, ...op
           last = await lastMarked(log, batchTopic, owner);
         }
       }
+      report?.(last, output);
     },
     async close() {
       await writer?.close();

@@ -39,6 +39,8 @@ export class BatchSequence {
   isBehind = false;
   /** See `BatchStart`. */
   skippedCount: number;
+  /** See `OpenSinks`. */
+  outputBatches: readonly number[] = [];
 
   constructor(parts: SequenceParts, controls: SequenceControls) {
     this.#parts = parts;
@@ -92,7 +94,7 @@ export class BatchSequence {
     const storedMs = performance.now();
     reached?.("stored", number);
     stop.signal.throwIfAborted();
-    await log.finish(number, end);
+    await log.finish(number, { ...end, outputBatches: [...this.outputBatches] });
     reached?.("finished", number);
     await this.forgetFinished(previous);
     this.#clock.addBatch(result.hasTimes, start.timestampMs);

@@ -1,6 +1,4 @@
 // Streams from and into the tables of a catalog.
-import { warnOnce } from "@tutti/stdx";
-import { findKey } from "../warehouse/catalog-objects.ts";
 import { checkTexts } from "../frame/frame-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
@@ -30,7 +28,7 @@ import { RowQueue } from "./sources/queue-source.ts";
 import type { FileReading } from "./sources/read-files.ts";
 import { tableStreamSource } from "./sources/table-source.ts";
 import { streamPlan } from "./stream-leaves.ts";
-import type { OutputMode, StreamSink } from "./stream-sink.ts";
+import type { OutputMode, SinkQuery, StreamSink } from "./stream-sink.ts";
 import type { StreamSource } from "./stream-source.ts";
 
 /** Returns the plan of the rows that a table has and gets. As in Spark, a table of files is read as a stream of its directory. */
@@ -93,11 +91,7 @@ export async function catalogSink(
 ): Promise<StreamSink> {
   const { table: name, format } = checkTarget("writeTo", given);
   checkTexts("writeTo: table and format", [name, format ?? ""]);
-  let isNew = false;
   const [target, sink] = await withJob(session, undefined, async (job) => {
-    const key = findKey(partsOfName(name), job.database);
-    isNew =
-      key !== undefined && (await job.warehouse.transact((catalog) => catalog.get(key), job.signal)) === undefined;
     await saveTable(job, session.local(rowsInMemory([], schema)), {
       table: name,
       format,
@@ -111,29 +105,21 @@ export async function catalogSink(
       throw new DatasetError("schema-mismatch", `writeTo: ${found.key} has the format ${provider}, got ${format}`);
     return [found, isDelta(found.table) ? await openDeltaToWrite(job, found.table) : undefined] as const;
   });
-  const inner = sink === undefined ? await fileTableSink(session, target, mode) : tableStreamSink(sink, mode);
-  return {
-    ...inner,
-    async open(id, query) {
-      if (isNew && (query?.startedBatch ?? -1) >= 0)
-        warnOnce(
-          `${target.key} was missing, and lacks the rows of the batches that the checkpoint has; to write them again, use a new checkpoint`,
-        );
-      await inner.open?.(id, query);
-    },
-  };
+  return sink === undefined ? await fileTableSink(session, target, mode) : tableStreamSink(sink, mode);
 }
 
 async function fileTableSink(session: FrameSession, target: Target, mode: OutputMode): Promise<StreamSink> {
   const warehouse = await warehouseOf(session);
   const staticValues = new Map<string, string>();
   let queryId = "";
+  let report: SinkQuery["reportLastBatch"];
   return {
     location: fileLocation(warehouse.resolve(target.table.location)),
     modes: ["append", "complete"],
     async open(id, query) {
       const { batches } = await warehouse.transact((catalog) => currentTable(catalog, target), undefined);
-      query?.reportLastBatch?.(batches?.[id] ?? -1, target.key);
+      report = query?.reportLastBatch;
+      report?.(batches?.[id] ?? -1, target.key);
       if (mode === "append" && Object.keys(batches ?? {}).some((one) => one !== id))
         query?.reportOtherQuery?.(target.key);
       queryId = id;
@@ -157,6 +143,7 @@ async function fileTableSink(session: FrameSession, target: Target, mode: Output
           { ...target, staticValues, scope: mode === "complete" ? "matching" : "append", base },
         );
       });
+      report?.(batch, target.key);
     },
   };
 }

@@ -168,7 +168,9 @@ class RunningQuery {
       startedBatch: log.startedBatch + this.#batches.skippedCount,
       isReplayable: sources.every(({ source }) => source.isReplayable),
     };
-    this.#batches.skippedCount += await openSinks(sinks, query, this.#options);
+    const opened = await openSinks(sinks, { ...query, expectedBatches: log.end?.outputBatches ?? [] }, this.#options);
+    this.#batches.skippedCount += opened.skippedCount;
+    this.#batches.outputBatches = opened.outputBatches;
     for (const { source, records } of sources) await source.open?.(records, outputs);
     await this.#batches.forgetFinished();
     await this.#trigger()?.open?.();

@@ -86,6 +86,7 @@ function sinkOfQuery<R extends object>(client: ZnodeClient, path: string, option
     }
   };
   let owner = "";
+  let report: SinkQuery["reportLastBatch"];
   return {
     location: `znode:${path}`,
     async open(queryId, query) {
@@ -100,7 +101,8 @@ function sinkOfQuery<R extends object>(client: ZnodeClient, path: string, option
         await client.transaction().set(marker, `${owner} ${last}`, { version }).commit();
         version += 1;
       });
-      query?.reportLastBatch?.(last, `znode ${path}`);
+      report = query?.reportLastBatch;
+      report?.(last, `znode ${path}`);
     },
     async write({ batch, rows }) {
       if (batch <= last) return;
@@ -118,6 +120,7 @@ function sinkOfQuery<R extends object>(client: ZnodeClient, path: string, option
         }
         await commit(done, transaction);
       }
+      report?.(last, `znode ${path}`);
     },
   };
 }

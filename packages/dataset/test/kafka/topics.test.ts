@@ -185,7 +185,7 @@ test("a stream runs on a stand-in that has only the calls of EmbeddedTopics", as
   expect(await valuesIn("stand-in-to")).toEqual(["a", "b"]);
 });
 
-test("a sink reports its last batch when it opens", async () => {
+test("a sink reports its last batch when it opens, and after it writes", async () => {
   const reported: number[] = [];
   await fill("restored", []);
   const open = async () => {
@@ -200,7 +200,7 @@ test("a sink reports its last batch when it opens", async () => {
   };
   await open();
   await open();
-  expect(reported).toEqual([-1, 1]);
+  expect(reported).toEqual([-1, 1, 1, 1]);
 });
 
 test("a running stream that skips deleted records waits for a deleted topic, and reads the others", async () => {

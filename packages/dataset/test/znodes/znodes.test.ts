@@ -103,7 +103,7 @@ test("a change of a znode starts a batch", async () => {
   await query.stop();
 });
 
-test("a sink reports its last batch when it opens", async () => {
+test("a sink reports its last batch when it opens, and after it writes", async () => {
   const reported: number[] = [];
   const open = async () => {
     const sink = znodeSink(session, "/restored", { name: () => "a" });
@@ -116,5 +116,5 @@ test("a sink reports its last batch when it opens", async () => {
   };
   await open();
   await open();
-  expect(reported).toEqual([-1, 1]);
+  expect(reported).toEqual([-1, 1, 1]);
 });

@@ -53,6 +53,8 @@ export interface BatchEnd {
   readonly retentionVersion?: number | undefined;
   /** The next timeout of a state by the clock; undefined: none. */
   readonly wakeAtMs?: number | undefined;
+  /** The last batch in the output, and in the dead letters; -1 or undefined: unknown. */
+  readonly outputBatches?: readonly number[] | undefined;
 }
 
 /** The log of a query without a checkpoint. */

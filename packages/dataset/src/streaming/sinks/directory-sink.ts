@@ -11,7 +11,7 @@ import { optionChecker, type OptionChecker } from "../../base/option-checker.ts"
 import { indexOfName } from "../../plan/analyze/scope.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { fileLocation } from "../file-location.ts";
-import type { StreamBatch, StreamSink } from "../stream-sink.ts";
+import type { SinkQuery, StreamBatch, StreamSink } from "../stream-sink.ts";
 import { ownOutput, stagingPrefix, type OutputOwner } from "./output-owner.ts";
 import { checkWriteValues, writeOptionValues } from "../../frame/io/frame-writer-handle.ts";
 
@@ -88,6 +88,7 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
   const { files, path: root } = locate(directory);
   const location = fileLocation(directory);
   let owner: OutputOwner | undefined;
+  let report: SinkQuery["reportLastBatch"];
 
   /** Stages the files two levels deep, so that a glob for the files of all batches does not find them. */
   const writeLocal = async (rows: StreamBatch<Shape>["rows"], name: string): Promise<void> => {
@@ -107,6 +108,7 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
     sampleLocation: `${location}/batch=0/${partitionBy.map((name) => `${name}=0/`).join("")}part-00000.${format === "text" ? "txt" : format}`,
     async open(queryId, query) {
       owner = await ownOutput(directory, queryId, query);
+      report = query?.reportLastBatch;
     },
     async write({ batch, rows }) {
       if (owner === undefined) throw new TypeError("the sink is not open");
@@ -119,6 +121,7 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
               .mode(isRepeated ? "ignore" : "errorIfExists")
               [format](entryName(directory, name), options);
           else if (!isRepeated || (await files.look(path.join(root, name))) === undefined) await writeLocal(rows, name);
+          report?.(batch, directory);
           return;
         } catch (thrown) {
           const isTaken = thrown instanceof DatasetError && thrown.code === "output-exists";

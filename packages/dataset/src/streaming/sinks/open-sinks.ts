@@ -4,19 +4,28 @@ import { shorten } from "../../base/shorten.ts";
 import type { StreamOptions } from "../stream-query.ts";
 import type { StreamSink, SinkQuery } from "../stream-sink.ts";
 
+export interface OpenSinks {
+  /** How many numbers new batches must skip. */
+  readonly skippedCount: number;
+  /** The last batch that each sink has reported; -1: none. It changes as they write. */
+  readonly outputBatches: readonly number[];
+}
+
 /**
- * Opens the sinks of a query, by the id under which each knows it. Returns how many numbers new batches must skip.
+ * Opens the sinks of a query, by the id under which each knows it. `expectedBatches` are the `outputBatches` of the checkpoint.
  *
  * After a restore, an output can have batches that the checkpoint has never started. The query would give their numbers to other rows,
  * and the sink would ignore those. A query that has lost its checkpoint has a new id, and looks like a second writer, so it only warns.
+ * So does an output that lacks batches, because users also archive rows and change outputs on purpose.
  */
 export async function openSinks(
   sinks: ReadonlyMap<string, StreamSink>,
-  query: SinkQuery,
+  { expectedBatches, ...query }: SinkQuery & { readonly expectedBatches: readonly number[] },
   { olderCheckpoint, mode }: StreamOptions,
-): Promise<number> {
+): Promise<OpenSinks> {
   let last = { batch: query.startedBatch, output: "" };
-  for (const [id, sink] of sinks) {
+  const outputBatches = Array.from(sinks, () => -1);
+  for (const [index, [id, sink]] of [...sinks].entries()) {
     const reportLastBatch = (batch: number, output: string = sink.location ?? "the sink"): void => {
       if (!Number.isSafeInteger(batch))
         throw new DatasetError(
@@ -24,6 +33,13 @@ export async function openSinks(
           `reportLastBatch: batch must be an integer, or -1 for none, got ${shorten(batch)}`,
         );
       if (batch > last.batch) last = { batch, output };
+      outputBatches[index] = batch;
+      const expected = expectedBatches[index] ?? -1;
+      // In complete mode, the next batch has all rows of the first sink.
+      if (batch < expected && (mode !== "complete" || index > 0))
+        warnOnce(
+          `${output} lacks the rows of batches ${batch + 1} to ${expected}, which this stream has written; unless you have moved them, restore the checkpoint together with the output, or start again with a new checkpoint and output`,
+        );
     };
     const reportOtherQuery = (output: string = sink.location ?? "the sink"): void => {
       if (query.startedBatch === -1 && query.isReplayable)
@@ -33,7 +49,7 @@ export async function openSinks(
     };
     await sink.open?.(id, { ...query, reportLastBatch, reportOtherQuery });
   }
-  if (last.batch === query.startedBatch) return 0;
+  if (last.batch === query.startedBatch) return { skippedCount: 0, outputBatches };
   const problem = `${last.output} has batch ${last.batch} of this stream, which its checkpoint has not started, so the checkpoint is older than the output`;
   const effect =
     mode === "complete" && sinks.size === 1
@@ -45,5 +61,5 @@ export async function openSinks(
       `${problem}; use the latest checkpoint, write to another output, or pass olderCheckpoint: "continue", which ${effect}`,
     );
   warnOnce(`${problem}; the query continues with batch ${last.batch + 1}, and ${effect}`);
-  return last.batch - query.startedBatch;
+  return { skippedCount: last.batch - query.startedBatch, outputBatches };
 }

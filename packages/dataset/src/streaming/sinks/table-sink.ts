@@ -2,18 +2,20 @@ import { FrameActions } from "../../frame/frame-actions.ts";
 import { callStore } from "../../frame/tables/store-error.ts";
 import type { AnyTableSink } from "../../frame/tables/table-sink.ts";
 import { writeToSink } from "../../frame/tables/write-to-sink.ts";
-import type { OutputMode, StreamSink } from "../stream-sink.ts";
+import type { OutputMode, SinkQuery, StreamSink } from "../stream-sink.ts";
 
 /** Writes each batch of a stream as one job of a table's sink. */
 export function tableStreamSink(sink: AnyTableSink, outputMode: OutputMode): StreamSink {
   const mode = outputMode === "complete" ? "overwrite" : "append";
   let queryId: string | undefined;
+  let report: SinkQuery["reportLastBatch"];
   return {
     location: `table:${sink.name}`,
     modes: sink.isUpsert === true ? ["append", "update", "complete"] : ["append", "complete"],
     async open(id, query) {
       const lastBatch = (await callStore(sink, () => sink.lastBatch?.(id))) ?? -1;
-      query?.reportLastBatch?.(Number(lastBatch), sink.name);
+      report = sink.lastBatch === undefined ? undefined : query?.reportLastBatch;
+      report?.(Number(lastBatch), sink.name);
       const addsRows = mode === "append" && sink.isUpsert !== true;
       if (addsRows && lastBatch === -1 && (await callStore(sink, () => sink.hasBatches?.())) === true)
         query?.reportOtherQuery?.(sink.name);
@@ -29,6 +31,7 @@ export function tableStreamSink(sink: AnyTableSink, outputMode: OutputMode): Str
         stream: { queryId, batch },
         options: { signal },
       });
+      report?.(batch, sink.name);
     },
   };
 }
