@@ -15,9 +15,11 @@ interface Scene {
   readonly holdMs: number;
 }
 
+const witnessOf = ({ shop, victim }: Scene): Instance => shop.instances.find((one) => one !== victim) as Instance;
+
 /** Waits until the metrics of another instance count the victim as missing. */
-async function untilMissed({ shop, victim }: Scene): Promise<void> {
-  const witness = shop.instances.find((one) => one !== victim) as Instance;
+async function untilMissed(scene: Scene): Promise<void> {
+  const witness = witnessOf(scene);
   await eventually(
     async () => assert.match(await witness.read("/metrics"), /^tutti_topics_members_in_sync 2$/m),
     60_000,
@@ -25,9 +27,13 @@ async function untilMissed({ shop, victim }: Scene): Promise<void> {
 }
 
 async function whileKilled(scene: Scene, meanwhile?: () => void): Promise<void> {
+  const { log } = witnessOf(scene);
+  const from = log.length;
   await scene.victim.stop("SIGKILL");
   await untilMissed(scene);
   await sleep(scene.holdMs);
+  const count = log.slice(from).filter((line) => line.includes("link to server")).length;
+  assert.ok(count > 0 && count < 6, `the log of another instance has ${count} lines about links`);
   meanwhile?.();
   scene.victim.start();
 }

@@ -57,7 +57,7 @@ export class DiskSpace implements StoreSpace {
   #measuredAtMs = -Infinity;
   #settledBytes = 0;
   #inFlightBytes = 0;
-  /** Size of the last rejected batch. undefined: the disk is not full. */
+  /** Size of the last rejected batch, or 0. undefined: the disk is not full. */
   #rejectedBytes: number | undefined;
   #waitingCount = 0;
   #isStopped = false;
@@ -88,11 +88,8 @@ export class DiskSpace implements StoreSpace {
   admit(byteCount: number): void {
     const isStale = this.#settledBytes + byteCount > staleBytes || performance.now() - this.#measuredAtMs > staleMs;
     if (isStale || !this.#fits(byteCount)) this.freeBytes();
-    if (!this.#fits(byteCount) || this.#waitingCount > 0) {
-      if (this.#rejectedBytes === undefined) this.#options.logger?.warn(this.#describe());
-      this.#rejectedBytes = byteCount;
-      throw new TopicsError("storage-failed", this.#describe());
-    }
+    if (!this.#fits(byteCount) || this.#waitingCount > 0)
+      throw new TopicsError("storage-failed", this.#markFull(byteCount));
     if (isStale) void this.recover();
     this.#inFlightBytes += byteCount;
   }
@@ -110,12 +107,20 @@ export class DiskSpace implements StoreSpace {
     return `the disk is full: ${this.#freeBytes} bytes are free, and records must leave diskReserveBytes=${this.reserveBytes}; delete topics, shorten their retention, or enlarge the disk`;
   }
 
+  /** Returns the problem, and logs it if it is new. */
+  #markFull(rejectedBytes: number): string {
+    if (this.#rejectedBytes === undefined) this.#options.logger?.warn(this.#describe());
+    this.#rejectedBytes = rejectedBytes;
+    return this.#describe();
+  }
+
   findProblem(): string | undefined {
     if (this.#waitingCount > 0)
       return "the disk is full, including its reserve; this server waits until space is freed";
     this.freeBytes();
     void this.recover();
-    return this.#fits(this.#rejectedBytes ?? 0) ? undefined : this.#describe();
+    const byteCount = this.#rejectedBytes ?? 0;
+    return this.#fits(byteCount) ? undefined : this.#markFull(byteCount);
   }
 
   /** Ends the state of a full disk if the last measurement allows it. Resolves when the ballast is written. */

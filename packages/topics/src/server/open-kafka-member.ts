@@ -40,6 +40,8 @@ import type { ServerTls } from "./security/security-options.ts";
 type Roster = ServerRoster<KafkaMemberServer>;
 
 const linkSilenceMsMin = 4000;
+/** A link is tried each second. The log repeats its problem only this often. */
+const linkProblemRepeatMs = 60_000;
 const creationMsMax = 10_000;
 /** Time that requests wait for an election. Clients then need not try again, which takes longer. */
 const leaderMsMax = 2000;
@@ -119,14 +121,20 @@ function openTransport(
     isNetworkTrusted = false,
     onLinkProblem,
   } = withValidCallback("startKafkaMember", options, "onLinkProblem");
+  const logged = new Map<number | undefined, { readonly message: string; readonly atMs: number }>();
   return createTcpTransport({
     ...{ id, listen, isNetworkTrusted, onChannel: serve },
     ...roster.transportOptions,
     silenceMs: Math.max(options.silenceMs ?? 0, linkSilenceMsMin),
     ...{ secret, acceptedSecret, tls: linkTls },
     onProblem: (problem) => {
-      // Links fail in each start and stop, so this is no warning.
-      logger.info(`link to server ${problem.peer ?? "?"}: ${problem.message}`);
+      const [{ peer, message }, atMs] = [problem, performance.now()];
+      const last = logged.get(peer);
+      if (last?.message !== message || atMs - last.atMs >= linkProblemRepeatMs) {
+        logged.set(peer, { message, atMs });
+        // Links fail in each start and stop, so this is no warning.
+        logger.info(`link to server ${peer ?? "?"}: ${message}`);
+      }
       onLinkProblem?.(problem);
     },
   });

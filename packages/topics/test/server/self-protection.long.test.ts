@@ -25,6 +25,18 @@ test("below the reserve, records are rejected while reads, commits and deletions
   await server.topics.deleteTopic("t");
 });
 
+test("a full disk is logged once, even if no record is rejected", async () => {
+  await using scratch = await scratchDirectory();
+  const warnings: string[] = [];
+  await using server = await startKafkaServer({
+    directory: scratch.at("data"),
+    diskReserveBytes: 2 ** 52,
+    onWarning: (message) => warnings.push(message),
+  });
+  expect([server.checkHealth().isHealthy, server.checkHealth().isHealthy]).toEqual([false, false]);
+  expect(warnings).toEqual([expect.stringContaining("the disk is full")]);
+});
+
 test("a damaged record is logged once, and fails the health check and a backup", async () => {
   await using scratch = await scratchDirectory();
   const warnings: string[] = [];
