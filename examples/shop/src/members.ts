@@ -1,17 +1,17 @@
 // The members of the two ensembles that run in this instance. An address in the environment replaces one.
 import { startMember, type CoordServer } from "@tutti/coord/server";
 import { startKafkaMember, type KafkaMember } from "@tutti/topics/server";
-import { logger, settings } from "./settings.ts";
+import { loggerOf, settings } from "./settings.ts";
 
 const { SHOP_ID: id, SHOP_MEMBERS: members, SHOP_DATA: data, SHOP_SECRET: secret } = settings;
-const common = { id, logger, ...(secret !== undefined && { secret: Buffer.from(secret) }) };
+const common = { id, ...(secret !== undefined && { secret: Buffer.from(secret) }) };
 
 export function startCoord(): Promise<CoordServer> {
   const servers = new Map(members.map(([host, port], index) => [index + 1, { host, port }]));
-  return startMember({ ...common, servers, dataDir: `${data}/coord` });
+  return startMember({ ...common, servers, dataDir: `${data}/coord`, logger: loggerOf("coord") });
 }
 
 export function startTopics(): Promise<KafkaMember> {
   const servers = new Map(members.map(([host, , port, clientPort], index) => [index + 1, { host, port, clientPort }]));
-  return startKafkaMember({ ...common, servers, directory: `${data}/topics` });
+  return startKafkaMember({ ...common, servers, directory: `${data}/topics`, logger: loggerOf("topics") });
 }

@@ -2,8 +2,3 @@ INSERT OVERWRITE delta.`${lake}/report`
 SELECT to_date(at) AS day, item, count(*) AS orders, CAST(sum(cents) * 0.01 AS DECIMAL(15, 2)) AS revenue
 FROM delta.`${lake}/orders`
 GROUP BY ALL;
-
--- The streams add a small file each second.
-OPTIMIZE delta.`${lake}/orders`;
-
-OPTIMIZE delta.`${lake}/dead_letters`;

@@ -5,17 +5,24 @@ import { createContext } from "@tutti/dataset";
 import { connectSpark } from "@tutti/dataset/spark";
 import { logger, settings } from "./settings.ts";
 
-/** Runs a script of this folder, here or on Spark. A lock lets one script run at a time, on all instances together. */
-export async function runScript(file: string, session: Session, signal: AbortSignal): Promise<void> {
+interface ScriptOptions {
+  readonly session: Session;
+  readonly signal: AbortSignal;
+  /** The address of a Spark cluster. undefined: the script runs in this process. */
+  readonly spark?: string | undefined;
+}
+
+/** Runs a script of this folder. A lock lets one script run at a time, on all instances together. */
+export async function runScript(file: string, { session, signal, spark }: ScriptOptions): Promise<void> {
   const script = await readFile(new URL(file, import.meta.url), "utf8");
   const run = async (lease: { readonly signal: AbortSignal }): Promise<void> => {
     // Queries wait for the commands of their context, so a script has its own.
-    const context = settings.SPARK_REMOTE
-      ? await connectSpark(settings.SPARK_REMOTE, { sqlWritesFiles: true })
-      : createContext({ sqlReadsFiles: true, sqlWritesFiles: true });
+    const context = spark
+      ? await connectSpark(spark, { sqlWritesFiles: true })
+      : createContext({ logger, sqlReadsFiles: true, sqlWritesFiles: true });
     try {
       await context.runSqlScript(script, { file, variables: { lake: settings.SHOP_LAKE }, signal: lease.signal });
-      logger.info(`ran ${file} ${settings.SPARK_REMOTE ? "on Spark" : "in this process"}`);
+      logger.info(`ran ${file} ${spark ? "on Spark" : "in this process"}`);
     } finally {
       await context.close();
     }

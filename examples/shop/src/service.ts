@@ -37,7 +37,7 @@ if (typeof coord !== "string") await coord.serving;
 const session = await connect(coord, { renew: true, logger });
 const topics = typeof kafka === "string" ? await connectTopics(kafka, { logger }) : kafka.topics;
 const shutdown = new AbortController();
-await runScript("tables.sql", session, shutdown.signal);
+await runScript("tables.sql", { session, signal: shutdown.signal });
 shop = await openRoutes(tutti, topics);
 for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => shutdown.abort());
 
@@ -45,7 +45,11 @@ const id = String(settings.SHOP_ID);
 const schedule = startSchedule(session, "/shop/report", {
   id,
   intervalMs: settings.SHOP_REPORT_MS,
-  run: ({ signal }) => runScript("report.sql", session, signal),
+  async run({ signal }) {
+    // In a plain directory, a commit of Spark can replace one of the streams. So Spark writes only the report.
+    await runScript("compact.sql", { session, signal });
+    await runScript("report.sql", { session, signal, spark: settings.SPARK_REMOTE });
+  },
   onError: (error) => logger.warn(`the report failed: ${String(error)}`),
 });
 await createElection(session, "/shop/ingest", { id }).run(

@@ -1,4 +1,5 @@
 import path from "node:path";
+import type { Logger } from "@tutti/coord";
 import { z } from "zod";
 
 const port = z.coerce.number<string>().int().min(1).max(65_535);
@@ -25,7 +26,10 @@ export const settings = z
   })
   .parse(process.env);
 
-const log = (level: string) => (message: string) =>
-  console.error(`${new Date().toISOString()} ${level} instance ${settings.SHOP_ID}: ${message}`);
+export function loggerOf(part: string): Logger {
+  const log = (level: string) => (message: string) =>
+    console.error(`${new Date().toISOString()} ${level} ${part} ${settings.SHOP_ID}: ${message}`);
+  return { debug() {}, info: log("info"), warn: log("warn"), error: log("error") };
+}
 
-export const logger = { debug() {}, info: log("info"), warn: log("warn"), error: log("error") };
+export const logger: Logger = loggerOf("shop");
