@@ -11,6 +11,8 @@ const chartFolder = "images/measured";
 const barCountMin = 3;
 /** Fewer ratios get no geometric mean. */
 const meanCountMin = 8;
+/** The chart of a longer series beside one reference has all cases, and its table only three. */
+const rowCountMax = 9;
 
 const blockPattern = /^(<!-- results (\S+)(?: \/(.*)\/)? -->\n)[\s\S]*?^(<!-- end -->)/gm;
 const figurePattern = /(<!-- ratio (\S+): (.*?) -->).*?(<!-- end -->)/g;
@@ -33,8 +35,8 @@ export function generateMeasuredFiles(): ReadonlyMap<string, string> {
     blockCounts.set(benchmark, number);
     const [chart, image] = [chartOf(chosen), `${chartFolder}/${benchmark}-${number}.svg`];
     if (chart !== undefined) files.set(`docs/guide/${image}`, drawBarChart(chart));
-    const picture = chart === undefined ? [] : [`![Chart of the table below. ${chart.title}](${image})`];
-    return `${start}\n${[...picture, tableOf(chosen), ...remarksOn(chosen)].join("\n\n")}\n\n${end}`;
+    const picture = chart === undefined ? [] : [`![${chart.title}](${image})`];
+    return `${start}\n${[...picture, tableOf(tableRowsOf(chosen)), ...remarksOn(chosen)].join("\n\n")}\n\n${end}`;
   };
   files.set(page, read(page).replaceAll(blockPattern, fill));
   const [missing] = unshown.values();
@@ -79,6 +81,16 @@ function chartOf(results: readonly RecordedResult[]): BarChart | undefined {
   );
   if (unit === undefined || speeds.length < barCountMin) return undefined;
   return { title: `Speed in ${unit} a second. Longer is faster.`, bars: speeds, scale: "linear" };
+}
+
+function tableRowsOf(results: readonly RecordedResult[]): readonly RecordedResult[] {
+  const isSeries =
+    shared(results.map((one) => one.reference)) !== undefined &&
+    results.every((one) => one.ratio !== undefined) &&
+    notesOn(results).numbered.length === 0;
+  if (!isSeries || results.length <= rowCountMax) return results;
+  const sorted = results.toSorted((a, b) => (a.ratio ?? 0) - (b.ratio ?? 0));
+  return [0, sorted.length >> 1, -1].flatMap((index) => sorted.at(index) ?? []);
 }
 
 /** Leaves out columns without any value. */
@@ -128,7 +140,7 @@ function remarksOn(results: readonly RecordedResult[]): readonly string[] {
   const hasMean = ratios.length >= meanCountMin && shared(results.map((one) => one.reference)) !== undefined;
   const { common, numbered } = notesOn(results);
   return [
-    ...(hasMean ? [`The geometric mean of these ${ratios.length} time ratios is ${formatRatio(mean)}.`] : []),
+    ...(hasMean ? [`The geometric mean of all ${ratios.length} time ratios is ${formatRatio(mean)}.`] : []),
     ...common.map((note) => `All cases: ${note}.`),
     ...(numbered.length > 0 ? [numbered.map((note, index) => `<sup>${index + 1}</sup> ${note}.`).join("<br>\n")] : []),
   ];
@@ -142,8 +154,11 @@ function notesOn(results: readonly RecordedResult[]): Record<"common" | "numbere
 }
 
 function notesOf({ roundCount, machine, note }: RecordedResult): readonly string[] {
-  const rounds = roundCount === undefined ? [] : [roundCount === 1 ? "one round" : `median of ${roundCount} rounds`];
-  const conditions = [...rounds, ...(machine === undefined ? [] : [`on ${machine}`])].join(" ");
+  const rounds = roundCount === undefined ? [] : [roundCount === 1 ? "one round" : `${roundCount} rounds`];
+  const conditions = [
+    ...rounds,
+    ...(machine === undefined ? [] : [`on ${/Xeon|EPYC/.exec(machine)?.[0] ?? machine}`]),
+  ].join(" ");
   return [conditions, note?.replace(/\.$/, "") ?? ""].filter((one) => one !== "");
 }
 
