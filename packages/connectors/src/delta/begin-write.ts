@@ -32,7 +32,9 @@ export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOpt
     if (mode === "overwrite") checkRemovable(base.metadata, root);
   }
   const metadata =
-    base === undefined || overwriteSchema ? newMetadata(job, base) : keptMetadata(job, base, { mergeSchema, root });
+    base === undefined || overwriteSchema
+      ? newMetadata(job, base, options.initialProperties)
+      : keptMetadata(job, base, { mergeSchema, root });
   const transaction = createTransaction({ log, job }, { base, metadata });
   const layout = layoutOf(metadata, root);
   if (base === undefined) await storage.makeDirectory(root, { signal });

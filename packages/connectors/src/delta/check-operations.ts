@@ -109,17 +109,21 @@ export function checkVacuum(options: DeltaVacuumOptions): void {
 /** Rejects Delta's properties that this package would not apply, or that need another protocol. */
 export function checkProperties(configuration: Strings, options: QueryOptions): void {
   checkStoreOptions("setProperties", options, { names: queryNames });
+  checkConfiguration("setProperties", configuration);
+}
+
+export function checkConfiguration(caller: string, configuration: Strings): void {
   if (typeof configuration !== "object" || configuration === null || Array.isArray(configuration))
-    throw invalidArgument(`setProperties: the properties must be an object, got ${showValue(configuration)}`);
+    throw invalidArgument(`${caller}: the properties must be an object, got ${showValue(configuration)}`);
   const names = (Object.keys(propertyForms) as (keyof typeof propertyForms)[]).filter(
     (name) => name !== "enableChangeDataFeed" && name !== "enableInCommitTimestamps",
   );
   const keys = names.map((name) => `delta.${name}`);
   for (const [key, value] of Object.entries(configuration)) {
     if (value !== null && typeof value !== "string")
-      throw invalidArgument(`setProperties: ${key} must be a string or null, got ${showValue(value)}`);
+      throw invalidArgument(`${caller}: ${key} must be a string or null, got ${showValue(value)}`);
     if (keys.includes(`delta.${key}`) || (/^delta\./i.test(key) && !keys.includes(key)))
-      throw invalidArgument(`setProperties: a property of Delta must be one of ${keys.join(", ")}, got ${key}`);
+      throw invalidArgument(`${caller}: a property of Delta must be one of ${keys.join(", ")}, got ${key}`);
   }
   for (const name of names) propertyOf({ configuration }, name);
 }

@@ -4,12 +4,12 @@ import { createBackoff } from "@tutti/stdx";
 import { messageOf } from "../shared/with-retries.ts";
 import type { Action, Metadata } from "./actions.ts";
 import { checkConflicts, conflict, isBatchCommitted, ownReadsOf, tableExists } from "./conflicts.ts";
-import { commitOf } from "./delta-log.ts";
+import { commitOf, isInLog } from "./delta-log.ts";
 import { commitPath } from "./log-files.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { checkRemovable, checkWritable, protocolFor } from "./table-features.ts";
 import { propertyOf } from "./table-properties.ts";
-import { discardFiles, type Summary, type Transaction } from "./transaction.ts";
+import { checkNewFiles, discardFiles, type Summary, type Transaction } from "./transaction.ts";
 
 /** Each lost race means that another writer has made progress. */
 const commitRetries = { attemptsMax: 200, firstDelayMs: 2, delayMsMax: 200 };
@@ -38,6 +38,7 @@ export async function commit<Metrics extends object>(
     const isEmpty = added.length + removed.length === 0 && transaction.metadata === base?.metadata;
     if (isEmpty && summary.name !== "WRITE" && job.stream === undefined) return nothing;
     do {
+      const readMs = Date.now();
       // A free name does not show that `base` is the latest version: the log may have been cleaned up, or the table replaced.
       const latest = await log.latest(signal);
       if (base !== undefined && latest?.metadata.id !== base.metadata.id)
@@ -52,9 +53,10 @@ export async function commit<Metrics extends object>(
       const lines = (await actionsOf(transaction, { latest, metadata, summary })).map(
         (action) => `${JSON.stringify(action)}\n`,
       );
+      await checkNewFiles(transaction);
       throwIfAborted(signal);
       mayBeCommitted = true;
-      mayBeCommitted = await storage.create(commitPath(root, version), lines.join("")).catch((thrown: unknown) => {
+      mayBeCommitted = await createCommit(root, lines.join(""), { latest, readMs }).catch((thrown: unknown) => {
         const what = `version ${version} of ${root} may or may not have been committed: ${messageOf(thrown)}`;
         throw new DatasetError("write-failed", what, { cause: thrown });
       });
@@ -66,6 +68,23 @@ export async function commit<Metrics extends object>(
     await Promise.allSettled(transaction.cached.map((frame) => frame.unpersist()));
     if (!mayBeCommitted) await discardFiles(root, [...added, ...changeFiles]);
   }
+}
+
+/** No useful retention of a log is shorter. */
+const pauseMsMin = 1000;
+
+/** Creates the commit after `latest`, which was read at `readMs`. Returns false if it exists. */
+async function createCommit(
+  root: string,
+  text: string,
+  { latest, readMs }: { readonly latest: Snapshot | undefined; readonly readMs: number },
+): Promise<boolean> {
+  if (!(await storage.create(commitPath(root, (latest?.version ?? -1) + 1), text))) return false;
+  // During a pause of this process, the name may have been used and cleaned up. Then no reader sees the new commit.
+  const wasPaused = latest?.stamp !== undefined && Date.now() - readMs >= pauseMsMin;
+  if (wasPaused && !(await isInLog(latest, { root, signal: undefined })))
+    throw new Error("the commit took longer than delta.logRetentionDuration, or the table was replaced");
+  return true;
 }
 
 interface CommitParts {
@@ -89,7 +108,7 @@ async function actionsOf(
   } = transaction;
   const removed = replaces === undefined ? transaction.removed : (await log.filesOf(latest, signal)).filter(replaces);
   const dataChange = summary.name !== "OPTIMIZE";
-  if (dataChange && removed.length > 0) checkRemovable(metadata, log.root);
+  if (dataChange && removed.length > 0) checkRemovable(latest?.metadata ?? metadata, log.root);
   const now = Date.now();
   const protocol = protocolFor(metadata, latest?.protocol);
   const hasTimestamps = latest !== undefined && propertyOf(metadata, "enableInCommitTimestamps") === true;

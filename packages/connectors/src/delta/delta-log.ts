@@ -82,7 +82,8 @@ async function stampOf(version: number, { root, signal }: TableAccess): Promise<
   return status && `${status.bytes} ${status.modifiedMs} ${status.tag}`;
 }
 
-async function isInLog({ version, stamp }: Snapshot, access: TableAccess): Promise<boolean> {
+/** True if the commit of a snapshot was neither removed nor replaced. */
+export async function isInLog({ version, stamp }: Snapshot, access: TableAccess): Promise<boolean> {
   return stamp !== undefined && stamp === (await stampOf(version, access));
 }
 

@@ -6,6 +6,7 @@ import {
   checkStoreOptions,
   invalidArgument,
 } from "../shared/check-store-options.ts";
+import { checkConfiguration } from "./check-operations.ts";
 
 /** Options for the reads, the writes and the streams of a table. */
 export interface DeltaOptions {
@@ -17,6 +18,8 @@ export interface DeltaOptions {
   readonly mergeSchema?: boolean;
   /** True if an overwrite replaces the columns and the partition columns by those of the write. Default: they stay. */
   readonly overwriteSchema?: boolean;
+  /** Properties for a write that creates the table, or has `overwriteSchema`. `setProperties` changes those of an existing table. */
+  readonly initialProperties?: Readonly<Record<string, string>>;
   /** A condition in Spark SQL. An overwrite replaces only the rows that meet it, and all written rows must meet it. */
   readonly replaceWhere?: string;
   /** `dynamic`: an overwrite replaces only the partitions for which it has rows. Default: `static`. */
@@ -36,6 +39,7 @@ const names: OptionNames<DeltaOptions> = {
   timestamp: true,
   mergeSchema: true,
   overwriteSchema: true,
+  initialProperties: true,
   replaceWhere: true,
   partitionOverwriteMode: true,
   upsertKey: true,
@@ -66,6 +70,7 @@ export function checkDeltaOptions(options: DeltaOptions): void {
       throw reject(`${name} must be a non-negative integer, got ${showValue(value)}`);
   if (version !== undefined && timestamp !== undefined) throw reject("version and timestamp cannot be used together");
   checkFlags("deltaTable", { mergeSchema, overwriteSchema, skipChangeCommits });
+  checkConfiguration("deltaTable", options.initialProperties ?? {});
   checkCounts("deltaTable", { filesPerBatch });
   checkColumnNames("deltaTable: upsertKey", upsertKey);
   if (replaceWhere !== undefined && (typeof replaceWhere !== "string" || replaceWhere.trim() === ""))

@@ -17,6 +17,7 @@ import { mapRequests, pathOfUri } from "./log-files.ts";
 import { openFiles, type FileSet } from "./scan-files.ts";
 import type { FileTest } from "./skip-files.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { fileRetentionMsOf } from "./table-properties.ts";
 
 /** The table and the job of an operation. */
 export interface Operation {
@@ -29,6 +30,8 @@ export interface Operation {
 export interface Transaction extends Operation {
   /** The version that it reads. undefined: it creates the table. */
   readonly base: Snapshot | undefined;
+  /** No file of the transaction is older. */
+  readonly startedMs: number;
   /** The object of `base` unless the transaction changes it. */
   metadata: Metadata;
   /** The commit fails if another one has added or removed rows in a file that meets one of these tests. */
@@ -55,7 +58,8 @@ export function createTransaction(
   { log, job, onProgress }: Operation,
   { base, metadata }: Pick<Transaction, "base" | "metadata">,
 ): Transaction {
-  return { log, job, onProgress, base, metadata, reads: [], removed: [], added: [], changeFiles: [], cached: [] };
+  const lists = { reads: [], removed: [], added: [], changeFiles: [], cached: [] };
+  return { log, job, onProgress, base, metadata, startedMs: Date.now(), ...lists };
 }
 
 /** Returns the options for the queries of an operation. */
@@ -103,6 +107,25 @@ export async function writeFiles(
   };
   await rows.write.mode("append").to(sink, queryOptionsOf(transaction));
   return into.slice(first);
+}
+
+/** Throws if a vacuum has taken the new files of a slow transaction for abandoned ones. */
+export async function checkNewFiles({
+  log: { root },
+  job: { signal },
+  metadata,
+  startedMs,
+  added,
+  changeFiles,
+}: Transaction): Promise<void> {
+  if (Date.now() - startedMs < fileRetentionMsOf(metadata)) return;
+  await mapRequests([...added, ...changeFiles], async ({ path }) => {
+    if ((await storage.stat(pathOfUri(root, path), { signal })) !== undefined) return;
+    throw new DatasetError(
+      "write-failed",
+      `the write to ${root} took longer than delta.deletedFileRetentionDuration, and its file ${path} was removed; nothing was committed, so write again`,
+    );
+  });
 }
 
 /** Removes files that no commit names. Those that cannot be removed are left to `vacuum`. */

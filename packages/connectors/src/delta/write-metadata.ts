@@ -15,7 +15,11 @@ import {
 import type { Snapshot } from "./snapshot.ts";
 
 /** Returns the metadata for a write that creates a table, or replaces its columns. */
-export function newMetadata({ schema, partitionBy }: WriteJob, base: Snapshot | undefined): Metadata {
+export function newMetadata(
+  { schema, partitionBy }: WriteJob,
+  base: Snapshot | undefined,
+  properties: Metadata["configuration"],
+): Metadata {
   if (partitionBy.length >= schema.length)
     throw invalidArgument("partitionBy cannot use all columns, because the files must contain at least one");
   const nested = schema.find(
@@ -30,7 +34,12 @@ export function newMetadata({ schema, partitionBy }: WriteJob, base: Snapshot | 
     createdTime: Date.now(),
   };
   return withFields(
-    { ...identity, schemaString: "", partitionColumns: partitionBy },
+    {
+      ...identity,
+      configuration: { ...identity.configuration, ...properties },
+      schemaString: "",
+      partitionColumns: partitionBy,
+    },
     schema.map((field) => deltaFieldOf(field)),
   );
 }

@@ -34,7 +34,7 @@ test("SQL changes the rows of a Delta table", async () => {
   await run(`update stock set units = -units where exists (select 1 from changes c where c.id = stock.id); optimize stock where day = 'c'; delete from stock where id = 4;
     alter table stock add columns (note string); alter table stock rename to goods`);
   expect(await run(`table delta.\`${directory}/goods\``)).toEqual(["a 1 -111 null", "b 5 50 null", "c 6 -6 null"]);
-  expect(await run("select sum(units) from goods version as of 2")).toEqual(["100"]);
+  expect(await run("select sum(units) from goods version as of 1")).toEqual(["100"]);
   await expect(run("vacuum goods retain 0 hours")).rejects.toThrow("retention");
   expect(
     await run("set spark.databricks.delta.retentionDurationCheck.enabled=false; vacuum goods retain 0 hours dry run"),

@@ -61,7 +61,7 @@ export async function alterTable(job: TextJob, { name, change }: CommandOf<"alte
 
 /** Changes the log of a Delta table. Returns true if the catalog must change too. */
 async function alterDelta(job: TextJob, table: StoredTable, change: Alteration): Promise<boolean> {
-  if (change.kind === "setProperties") await setDeltaProperties(job, table, change);
+  if (change.kind === "setProperties") await setDeltaProperties(job, table, change.properties);
   if (["setProperties", "rename", "commentColumn"].includes(change.kind)) return true;
   if (change.kind === "addColumns") {
     const columns = [...table.columns, ...change.columns];

@@ -41,7 +41,7 @@ import {
   findTarget,
   openDeltaToWrite,
   planOfDelta,
-  setDeltaProperties,
+  deltaPropertiesOf,
   targetOfPath,
   writeToDelta,
 } from "./delta-tables.ts";
@@ -387,9 +387,10 @@ async function createDelta(
     warnOnce(
       "NOT NULL, DEFAULT and the length of VARCHAR are not stored in a Delta log, so only INSERT by the table's name applies them",
     );
-  await setDeltaProperties(job, table, { properties, onlyChecks: true });
   const mode = ({ replace: "overwrite", keep: "ignore", fail: "errorIfExists" } as const)[ifExists];
-  const sink = await openDeltaToWrite(job, table, { overwriteSchema: mode === "overwrite" });
+  const sink = await openDeltaToWrite(job, table, {
+    overwriteSchema: mode === "overwrite",
+    initialProperties: deltaPropertiesOf(properties),
+  });
   await writeToDelta(job, rows?.plan ?? (await emptyRows(job, columns)), { sink, mode, partitionBy });
-  await setDeltaProperties(job, table, { properties });
 }

@@ -189,26 +189,17 @@ export function emptyRows(
   return session.analyze(session.local(rowsInMemory([], schemaOfColumns(columns))), signal);
 }
 
-/** With `onlyChecks`, it throws for an invalid property, and needs no table. */
-export async function setDeltaProperties(
-  job: CommandJob,
-  table: StoredTable,
-  {
-    properties,
-    onlyChecks = false,
-  }: { readonly properties: Readonly<Record<string, string | null>>; readonly onlyChecks?: boolean },
-): Promise<void> {
-  // Each write has as few files as optimizeWrite asks for.
-  const own = Object.entries(properties).filter(
-    ([key]) => key !== "comment" && key !== "delta.autoOptimize.optimizeWrite",
+type Properties = Readonly<Record<string, string | null>>;
+
+/** Returns the properties that a Delta log stores. Each write has as few files as optimizeWrite asks for. */
+export function deltaPropertiesOf(properties: Properties): Properties {
+  return Object.fromEntries(
+    Object.entries(properties).filter(([key]) => key !== "comment" && key !== "delta.autoOptimize.optimizeWrite"),
   );
-  if (own.length === 0) return;
-  const signal = onlyChecks ? AbortSignal.abort() : job.signal;
-  await (
-    await openDeltaToWrite(job, table)
-  )
-    .setProperties(job.session.host.frames(), Object.fromEntries(own), { signal })
-    .catch((thrown: unknown) => {
-      if (!onlyChecks || DatasetError.from(thrown).code === "invalid-argument") throw thrown;
-    });
+}
+
+export async function setDeltaProperties(job: CommandJob, table: StoredTable, properties: Properties): Promise<void> {
+  const own = deltaPropertiesOf(properties);
+  if (Object.keys(own).length === 0) return;
+  await (await openDeltaToWrite(job, table)).setProperties(job.session.host.frames(), own, { signal: job.signal });
 }

@@ -1,0 +1,66 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { createContext } from "@tutti/dataset";
+import { storage } from "@tutti/dataset/tables";
+import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { deltaTable } from "../../src/delta/index.ts";
+
+const folder = mkdtempSync(path.join(tmpdir(), "tutti-paused-"));
+const tutti = createContext({ sqlReadsFiles: true, sqlWritesFiles: true });
+afterEach(() => void vi.useRealTimers());
+afterAll(async () => {
+  await tutti.close();
+  rmSync(folder, { recursive: true });
+});
+
+async function createTable(name: string): Promise<string> {
+  const root = path.join(folder, name);
+  await tutti.runSqlScript(`CREATE TABLE delta.\`${root}\` (id STRING) USING delta TBLPROPERTIES (delta.checkpointInterval = 2,
+    delta.deletedFileRetentionDuration = 'interval 1 hour', delta.logRetentionDuration = 'interval 1 hour')`);
+  return root;
+}
+
+const append = (id: string, sink: ReturnType<typeof deltaTable>) => tutti.createDataFrame([{ id }]).write.mode("append").to(sink);
+const skipTwoHours = () => vi.setSystemTime(Date.now() + 7_200_000);
+
+test("CREATE TABLE stores its properties in the first commit", async () => {
+  const log = path.join(await createTable("created"), "_delta_log");
+  expect(readdirSync(log).map((name) => readFileSync(path.join(log, name), "utf8"))).toEqual([
+    expect.stringContaining('"delta.checkpointInterval":"2"'),
+  ]);
+});
+
+test("a write fails if its files were vacuumed during a pause, and the table stays readable", async () => {
+  const table = deltaTable(await createTable("vacuumed"));
+  const paused: typeof table = {
+    ...table,
+    async begin(job) {
+      const write = await table.begin(job);
+      return (
+        write && {
+          ...write,
+          async commit(files) {
+            skipTwoHours();
+            await table.vacuum(tutti);
+            await write.commit(files);
+          },
+        }
+      );
+    },
+  };
+  await expect(append("paused", paused)).rejects.toThrow("longer than delta.deletedFileRetentionDuration");
+  expect(await tutti.read.from(table).collect()).toEqual([]);
+});
+
+test("a write reports no success if its version was used and cleaned up during a pause", async () => {
+  const table = deltaTable(await createTable("cleaned"));
+  const pause = vi.spyOn(storage, "create").mockImplementationOnce(async (...call) => {
+    pause.mockRestore();
+    skipTwoHours();
+    for (const id of "ab") await append(id, table);
+    return await storage.create(...call);
+  });
+  await expect(append("paused", table)).rejects.toThrow("longer than delta.logRetentionDuration");
+  expect(await tutti.read.from(table).orderBy("id").collect()).toEqual([{ id: "a" }, { id: "b" }]);
+});
