@@ -1,5 +1,5 @@
 import type { CallOptions, Session } from "../client/session.ts";
-import { checkOptions, linkSignals } from "@tutti/stdx";
+import { checkOptions, linkSignals, runGuarded, withValidCallback } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { isFinal } from "../core/client/session-state.ts";
 import { contend, type Contention, participantsOf, readParticipants } from "./contention.ts";
@@ -17,6 +17,17 @@ export interface ElectionOptions {
    * `kazoo` for kazoo's Election. Default `latch`.
    */
   readonly names?: "latch" | "selector" | "kazoo";
+}
+
+/** Options of `election.run`. */
+export interface ElectionRunOptions {
+  /** Ends the task and the candidacy. */
+  readonly signal: AbortSignal;
+  /**
+   * Receives the errors of the task. The candidate then lets another one lead, and joins again after a pause, which doubles up to ten
+   * seconds while the task keeps failing. Default: `run` rejects.
+   */
+  readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 /** The leader in one term. */
@@ -42,9 +53,9 @@ export interface Election {
    *
    * The task must stop when `leadership.signal` aborts: the leadership is lost, or `signal` is aborted. Then `run`
    * releases the leadership, so that the next candidate leads, and resolves if `signal` is aborted. If the task throws
-   * for another reason, `run` rejects. If it returns at once, `run` pauses for up to a second before the next term.
+   * for another reason, `run` rejects unless it has `onError`. If it returns at once, `run` pauses for up to a second before the next term.
    */
-  run(task: (leadership: Lease) => Promise<void>, options: { readonly signal: AbortSignal }): Promise<void>;
+  run(task: (leadership: Lease) => Promise<void>, options: ElectionRunOptions): Promise<void>;
   /** Id of the current leader, as the connected server knows it. */
   leader(options?: CallOptions): Promise<string | undefined>;
   /**
@@ -118,12 +129,12 @@ export function createElection(session: Session, path: string, given: ElectionOp
     },
     campaign,
     run: async (task, options) => {
-      checkOptions("election.run", options, { signal: true });
+      checkOptions("election.run", options, { signal: true, onError: true });
       // Programs without types may forget it. Then nothing could end the election.
       const signal = (options as { readonly signal?: AbortSignal } | undefined)?.signal;
       if (signal === undefined)
         throw new CoordError("invalid-options", "election.run requires the option signal", { path });
-      await lead({ session, campaign }, task, signal);
+      await lead({ session, campaign }, task, withValidCallback("election.run", options, "onError"));
     },
     leader: async (options) => (await readLeader(session, path, checked("election.leader", options)))?.id,
     observe: (options) => {
@@ -165,6 +176,8 @@ async function* observeLeaders(
 /** A task that ends sooner is followed by a pause, so that the candidates do not pass the leadership on in a busy loop. */
 const termMsMin = 100;
 const pauseMsMax = 1000;
+/** The longest pause after a failure. A task that has run for longer needs none. */
+const failurePauseMsMax = 10_000;
 
 interface Candidate {
   readonly session: Session;
@@ -174,7 +187,7 @@ interface Candidate {
 async function lead(
   { session, campaign }: Candidate,
   task: (lease: Lease) => Promise<void>,
-  signal: AbortSignal,
+  { signal, onError }: ElectionRunOptions,
 ): Promise<void> {
   let pauseMs = 0;
   while (!signal.aborted) {
@@ -189,13 +202,17 @@ async function lead(
     }
     const linked = linkSignals([lease.signal, signal]);
     const startedMs = performance.now();
+    let hasFailed = false;
     try {
       await task({ ...lease, signal: linked.signal });
     } catch (thrown) {
-      if (!linked.signal.aborted) throw thrown;
+      hasFailed = !linked.signal.aborted;
+      if (hasFailed && onError === undefined) throw thrown;
+      if (hasFailed) runGuarded(() => onError?.(thrown));
     } finally {
-      const isShort = performance.now() - startedMs < termMsMin && !linked.signal.aborted;
-      pauseMs = isShort ? Math.min(pauseMsMax, Math.max(termMsMin, 2 * pauseMs)) : 0;
+      const [shortMs, longestMs] = hasFailed ? [failurePauseMsMax, failurePauseMsMax] : [termMsMin, pauseMsMax];
+      const isShort = performance.now() - startedMs < shortMs && !linked.signal.aborted;
+      pauseMs = isShort ? Math.min(longestMs, Math.max(termMsMin, 2 * pauseMs)) : 0;
       linked[Symbol.dispose]();
       await lease.release();
     }

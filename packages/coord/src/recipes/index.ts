@@ -7,7 +7,13 @@ export { type NextTick } from "./schedule-ticks.ts";
 export { type Lease } from "./lease.ts";
 export { type NodeNames } from "./recipe-options.ts";
 export { createSemaphore, type Semaphore } from "./semaphore.ts";
-export { createElection, type Election, type ElectionOptions, type Leader } from "./election.ts";
+export {
+  createElection,
+  type Election,
+  type ElectionOptions,
+  type ElectionRunOptions,
+  type Leader,
+} from "./election.ts";
 export { createCounter, type Counter } from "./counter.ts";
 export { createBarrier, createDoubleBarrier, type Barrier, type DoubleBarrier } from "./barrier.ts";
 export { type ClaimedItem } from "./claimed-item.ts";

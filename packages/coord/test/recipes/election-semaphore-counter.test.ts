@@ -124,3 +124,16 @@ test("a counter supports numbers of any size, and rejects other data", async () 
   await session.set("/big", "many");
   expect(await codeOf(counter.add(1))).toBe("malformed-record");
 });
+
+test("with onError, a candidate whose task fails leads again in a new term", async () => {
+  const world = await World.open();
+  const [stop, errors, tokens] = [new AbortController(), [] as unknown[], new Set<bigint>()];
+  await createElection(await world.session(), "/failing").run(
+    async ({ fencingToken }) => {
+      if (tokens.add(fencingToken).size === 3) stop.abort();
+      throw new Error(`term ${tokens.size}`);
+    },
+    { signal: stop.signal, onError: (error) => errors.push(error) },
+  );
+  expect(errors).toEqual([new Error("term 1"), new Error("term 2")]);
+});
