@@ -118,7 +118,10 @@ const topicRules: OptionRules<Pick<TopicChange, "partitions" | "settings">> = {
     count: { use: "partitions" },
     configEntries: { use: "settings" },
     config: { use: "settings" },
-    replicationFactor: { remedy: "an ensemble replicates every topic on all its servers" },
+    replicationFactor: {
+      remedy:
+        "an ensemble replicates every topic on all its servers, and Apache Kafka uses its default.replication.factor",
+    },
   },
 };
 

@@ -53,6 +53,8 @@ export class ActiveStreams {
     return ({ batch, inputRows, lateRows, sources, durationMs }) => {
       totals.batches += 1;
       totals.inputRows += inputRows;
+      if (lateRows > 0 && totals.lateRows === 0)
+        this.#logger?.warn(`${label} ignores rows that are behind its watermark; its progress and metrics count them`);
       totals.lateRows += lateRows;
       for (const { badRecords } of sources) totals.badRecords += badRecords;
       this.#logger?.debug(`${label} finished batch ${batch} with ${inputRows} rows in ${durationMs} ms`);
