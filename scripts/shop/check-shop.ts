@@ -103,7 +103,10 @@ async function apache(): Promise<void> {
     () => assert.match(shop.instances.flatMap(({ log }) => log).join(), /ran report.sql on Spark/),
     300_000,
   );
-  await (await streamingInstance(shop)).stop("SIGKILL");
+  const leader = await streamingInstance(shop);
+  await leader.stop("SIGKILL");
+  await streamingInstance({ instances: shop.instances.filter((one) => one !== leader) });
+  leader.start();
   await tally.check("each order is in the table and in Spark's report once, after a takeover", async () =>
     console.log(`${await customers.settle()} orders`),
   );

@@ -26,8 +26,11 @@ const pages = ["/sales", "/report", "/dead-letters", "/report.xlsx", "/orders?id
 export class Customers {
   /** Durations of the successful requests, in milliseconds. */
   readonly latencies: Readonly<Record<"order" | "query", number[]>> = { order: [], query: [] };
+  /** The requests that have failed. */
+  readonly failures: string[] = [];
   readonly #orders: Order[] = [];
-  readonly #invalid: Set<string> = new Set();
+  /** For each invalid order, how often it was sent and acknowledged. */
+  readonly #invalid: Map<string, { readonly sentCount: number; readonly storedCount: number }> = new Map();
   readonly #shop: Shop;
   readonly #random: Prng;
   readonly #running: Promise<unknown>;
@@ -43,6 +46,11 @@ export class Customers {
     this.#running = Promise.all([...buyers, repeat(500, () => this.#request("query", this.#pick(pages)))]);
   }
 
+  /** The valid orders that were acknowledged so far. */
+  get orders(): readonly Order[] {
+    return [...this.#orders];
+  }
+
   /** Ends the load, and waits until the tables and the report equal the ledger. Returns the number of orders. */
   async settle(): Promise<number> {
     this.#isStopping = true;
@@ -53,6 +61,11 @@ export class Customers {
       path.join(import.meta.dirname, "read-lake.py"),
       this.#shop.lake,
     ];
+    for (const instance of this.#shop.instances)
+      await eventually(
+        async () => this.#compareReport(JSON.parse(await instance.read("/report")) as Lake["report"]),
+        300_000,
+      );
     await eventually(() =>
       this.#compare(
         JSON.parse(execFileSync(deltalakePython(), program, { encoding: "utf8", maxBuffer: 2 ** 28 })) as Lake,
@@ -66,7 +79,16 @@ export class Customers {
     const byId = Map.groupBy(orders, ({ id }) => id);
     for (const order of this.#orders) assert.deepEqual(byId.get(order.id), [order]);
     assert.equal(orders.length, this.#orders.length);
-    assert.deepEqual(new Set(letters.map(({ value }) => value)), this.#invalid);
+    const byValue = Map.groupBy(letters, ({ value }) => value);
+    assert.equal(byValue.size, this.#invalid.size);
+    for (const [body, { sentCount, storedCount }] of this.#invalid) {
+      const count = byValue.get(body)?.length ?? 0;
+      assert.ok(storedCount <= count && count <= sentCount, `${count} dead letters for ${sentCount} times ${body}`);
+    }
+    this.#compareReport(report);
+  }
+
+  #compareReport(report: Lake["report"]): void {
     const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
     for (const [item, own] of Map.groupBy(this.#orders, (order) => order.item)) {
       const days = report.filter((row) => row.item === item);
@@ -75,7 +97,7 @@ export class Customers {
     }
   }
 
-  /** Sends an order until it is acknowledged. Some are invalid, and some are sent twice. */
+  /** Sends an order until it is acknowledged. Some are invalid, and some are sent again, at once or much later. */
   async #buy(): Promise<void> {
     const number = (this.#count += 1);
     const order = {
@@ -87,12 +109,22 @@ export class Customers {
     const body = isValid
       ? JSON.stringify(order)
       : this.#pick([`{"id":${number}`, JSON.stringify({ ...order, cents: -1 })]);
-    for (let left = number % 7 === 0 ? 2 : 1; left > 0; left -= 1)
-      await eventually(async () =>
-        assert.ok(await this.#request("order", "/orders", { method: "POST", body }), "no instance takes orders"),
-      );
+    const storedCount = number % 7 === 0 ? 2 : 1;
+    let sentCount = 0;
+    for (let left = storedCount; left > 0; left -= 1) sentCount += await this.#send(body);
     if (isValid) this.#orders.push(order);
-    else this.#invalid.add(body);
+    else this.#invalid.set(body, { sentCount, storedCount });
+    if (number % 11 === 0) await this.#send(JSON.stringify(this.#pick(this.#orders)));
+  }
+
+  /** Returns the number of attempts. */
+  async #send(body: string): Promise<number> {
+    let count = 0;
+    await eventually(async () => {
+      count += 1;
+      assert.ok(await this.#request("order", "/orders", { method: "POST", body }), "no instance takes orders");
+    });
+    return count;
   }
 
   async #request(kind: "order" | "query", page: string, init?: RequestInit): Promise<boolean> {
@@ -100,12 +132,14 @@ export class Customers {
     try {
       const response = await fetch(this.#pick(this.#shop.instances).url + page, {
         ...init,
-        signal: AbortSignal.timeout(4000),
+        signal: AbortSignal.timeout(kind === "order" ? 5000 : 15_000),
       });
       await response.arrayBuffer();
-      if (response.ok) this.latencies[kind].push(performance.now() - startedMs);
-      return response.ok;
-    } catch {
+      assert.ok(response.ok, `status ${response.status}`);
+      this.latencies[kind].push(performance.now() - startedMs);
+      return true;
+    } catch (thrown) {
+      this.failures.push(`${new Date().toISOString()} ${page}: ${String(thrown)}`);
       return false;
     }
   }

@@ -5,9 +5,14 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { eventually, type SmallDisk } from "@tutti/testkit";
-import type { Instance, Shop } from "./shop-processes.ts";
+import { openTopics } from "../../packages/topics/src/index.ts";
+import { valuesOf } from "../../packages/topics/test/read-all.ts";
+import type { Customers } from "./customers.ts";
+import { streamingInstance, type Instance, type Shop } from "./shop-processes.ts";
 
-interface Scene {
+export interface Scene {
+  readonly customers: Customers;
+  readonly lakeDisk: SmallDisk;
   readonly shop: Shop;
   readonly victim: Instance;
   readonly disk: SmallDisk;
@@ -48,6 +53,26 @@ export const faults: Readonly<Record<string, (scene: Scene) => Promise<void>>> =
     await sleep(scene.holdMs);
     scene.victim.signal("SIGCONT");
   },
+  /** The instance with the streams continues after another one has taken them over. */
+  async depose({ shop, holdMs }) {
+    const leader = await streamingInstance(shop);
+    const from = leader.log.length;
+    leader.signal("SIGSTOP");
+    await streamingInstance({ instances: shop.instances.filter((one) => one !== leader) });
+    await sleep(holdMs / 3);
+    leader.signal("SIGCONT");
+    await eventually(() => assert.match(leader.log.slice(from).join("\n"), /expired/));
+  },
+  async "fill-lake"({ shop: { instances }, lakeDisk }) {
+    const from = instances.map(({ log }) => log.length);
+    await eventually(async () => {
+      // A vacuum frees space.
+      lakeDisk.fill();
+      assert.match((await Promise.all(instances.map((one) => one.read("/health")))).join(), /keep failing/);
+    });
+    assert.match(instances.flatMap(({ log }, index) => log.slice(from[index])).join(), /no space/i);
+    lakeDisk.free();
+  },
   async restart({ shop }) {
     for (const instance of shop.instances) {
       const from = instance.log.length;
@@ -67,12 +92,19 @@ export const faults: Readonly<Record<string, (scene: Scene) => Promise<void>>> =
     // A member of coord stops if it cannot write.
     victim.crashCount = crashCount;
   },
-  async backup({ shop: { project, brokers } }) {
-    const directory = mkdtempSync(path.join(project.folder, "backup-"));
+  async backup({ shop: { project, brokers }, customers: { orders } }) {
+    const cwd = mkdtempSync(path.join(project.folder, "backup-"));
     const command = path.join(project.folder, "node_modules/.bin/tutti-topics");
-    await promisify(execFile)(command, ["backup", directory, "--bootstrap-server", brokers]);
-    await promisify(execFile)(command, ["inspect", directory]);
-    rmSync(directory, { recursive: true });
+    await promisify(execFile)(command, ["backup", "backup", "--bootstrap-server", brokers], { cwd });
+    await promisify(execFile)(command, ["restore", "backup", "--directory", "restored"], { cwd });
+    const restored = await openTopics({ directory: path.join(cwd, "restored") });
+    const values = new Set(await valuesOf(await restored.openTopic("orders")));
+    await restored.close();
+    rmSync(cwd, { recursive: true });
+    assert.deepEqual(
+      orders.filter((order) => !values.has(JSON.stringify(order))),
+      [],
+    );
   },
   async disconnect({ victim }) {
     const canceled = async (): Promise<number> =>

@@ -97,11 +97,14 @@ export interface Shop {
 /** Starts an instance for each data directory. */
 export async function startShop(
   project: Project,
-  { directories, env }: { readonly directories: readonly string[]; readonly env?: NodeJS.ProcessEnv },
+  {
+    directories,
+    lake = path.join(project.folder, "lake"),
+    env,
+  }: { readonly directories: readonly string[]; readonly lake?: string; readonly env?: NodeJS.ProcessEnv },
 ): Promise<Shop> {
   const free = await freePorts(4 * directories.length);
   const ports = directories.map(() => free.splice(0, 4));
-  const lake = path.join(project.folder, "lake");
   const members = ports.map((own) => ["127.0.0.1", ...own.slice(1)].join(":")).join();
   const common = { ...env, SHOP_LAKE: lake, SHOP_REPORT_MS: "15000", SHOP_MEMBERS: members };
   const instances = directories.map(
@@ -118,7 +121,7 @@ export async function startShop(
 }
 
 /** Waits until exactly one instance runs the streams, and returns it. */
-export function streamingInstance({ instances }: Shop): Promise<Instance> {
+export function streamingInstance({ instances }: Pick<Shop, "instances">): Promise<Instance> {
   return eventually(async () => {
     const metrics = await Promise.all(instances.map((one) => one.read("/metrics")));
     const found = instances.filter((_, index) => /^tutti_stream_query.*"orders"/m.test(metrics[index] ?? ""));

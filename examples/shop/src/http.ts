@@ -1,4 +1,5 @@
-import { createServer, type IncomingMessage, type Server } from "node:http";
+import { once } from "node:events";
+import { createServer, type IncomingMessage } from "node:http";
 import { logger, settings } from "./settings.ts";
 
 export interface Call {
@@ -12,7 +13,7 @@ export interface Call {
 export type Routes = Record<string, (call: Call) => Promise<Response> | Response>;
 
 /** Serves the routes that `routesOf` returns at the time of a request. */
-export function listen(routesOf: () => Routes): Server {
+export function listen(routesOf: () => Routes): { close(): Promise<void> } {
   const respond = async (request: IncomingMessage, signal: AbortSignal): Promise<Response> => {
     try {
       const { pathname, searchParams: query } = new URL(request.url ?? "/", "http://shop");
@@ -23,11 +24,18 @@ export function listen(routesOf: () => Routes): Server {
       return new Response("try again\n", { status: 503 });
     }
   };
-  return createServer((request, response) => {
+  const server = createServer((request, response) => {
     const client = new AbortController();
     response.once("close", () => client.abort());
-    void respond(request, client.signal).then(async (result) =>
-      response.writeHead(result.status, Object.fromEntries(result.headers)).end(await result.bytes()),
-    );
+    void respond(request, client.signal).then(async (result) => {
+      if (!server.listening) response.setHeader("connection", "close");
+      response.writeHead(result.status, Object.fromEntries(result.headers)).end(await result.bytes());
+    });
   }).listen(settings.SHOP_PORT, settings.SHOP_HOST);
+  return {
+    async close() {
+      setTimeout(() => server.closeAllConnections(), 5000).unref();
+      await once(server.close(), "close");
+    },
+  };
 }

@@ -1,7 +1,7 @@
 import { deltaTable } from "@tutti/connectors/delta";
 import { t, udf, type Context } from "@tutti/dataset";
 import { kafkaSource } from "@tutti/dataset/kafka";
-import { stream } from "@tutti/dataset/streaming";
+import { stream, type StreamOptions, type StreamSink } from "@tutti/dataset/streaming";
 import type { PortableTopics } from "@tutti/topics";
 import { z } from "zod";
 import { settings } from "./settings.ts";
@@ -44,33 +44,34 @@ export async function ingest(tutti: Context, servers: PortableTopics, signal: Ab
       (c) => c.timestamp.as("at"),
       (c) => parseOrder(c.value).as("parsed"),
     );
-  const outputs = {
-    orders: records
-      .filter((c) => c.parsed.field("id").isNotNull())
-      .select(
-        (c) => c.parsed.field("id").as("id"),
-        (c) => c.parsed.field("item").as("item"),
-        (c) => c.parsed.field("cents").as("cents"),
-        "at",
-      )
-      // A client sends an order again if it has no response.
-      .withWatermark("at", "10 minutes")
-      .dropDuplicatesWithinWatermark("id"),
-    dead_letters: records
-      .filter((c) => c.parsed.field("id").isNull())
-      .select("at", "value", (c) => c.parsed.field("problem").as("problem")),
+  const orders = records
+    .filter((c) => c.parsed.field("id").isNotNull())
+    .selectExpr("parsed.id", "parsed.item", "parsed.cents", "at");
+  const deadLetters = records
+    .filter((c) => c.parsed.field("id").isNull())
+    .selectExpr("at", "value", "coalesce(parsed.problem, 'no value') AS problem");
+  const table = deltaTable(`${settings.SHOP_LAKE}/orders`);
+  // A client sends an order again if it has no response. A watermark would limit how much later, and would trust the clocks.
+  const addNew: StreamSink = {
+    async write({ rows, signal: givenUp = signal }) {
+      await table.merge(rows.dropDuplicates("id"), {
+        on: ["id"],
+        whenNotMatched: [{ insert: "all" }],
+        signal: givenUp,
+      });
+    },
   };
-  const queries = [];
+  const optionsOf = (name: string): StreamOptions => ({
+    name,
+    signal,
+    checkpoint: `${settings.SHOP_LAKE}/checkpoints/${name}`,
+    trigger: { everyMs: 1000 },
+  });
+  const queries = [await orders.writeTo(addNew, optionsOf("orders"))];
   try {
-    for (const [name, frame] of Object.entries(outputs)) {
-      const options = {
-        name,
-        signal,
-        checkpoint: `${settings.SHOP_LAKE}/checkpoints/${name}`,
-        trigger: { everyMs: 1000 },
-      };
-      queries.push(await frame.writeTo(deltaTable(`${settings.SHOP_LAKE}/${name}`), options));
-    }
+    queries.push(
+      await deadLetters.writeTo(deltaTable(`${settings.SHOP_LAKE}/dead_letters`), optionsOf("dead_letters")),
+    );
     await Promise.all(queries.map((query) => query.finished));
   } finally {
     await Promise.allSettled(queries.map((query) => query.stop()));

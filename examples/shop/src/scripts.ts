@@ -21,7 +21,8 @@ export async function runScript(file: string, { session, signal, spark }: Script
       ? await connectSpark(spark, { sqlWritesFiles: true })
       : createContext({ logger, sqlReadsFiles: true, sqlWritesFiles: true });
     try {
-      await context.runSqlScript(script, { file, variables: { lake: settings.SHOP_LAKE }, signal: lease.signal });
+      const variables = { lake: settings.SHOP_LAKE, retention: `interval ${settings.SHOP_RETENTION}` };
+      await context.runSqlScript(script, { file, variables, signal: lease.signal, timeoutMs: 300_000 });
       logger.info(`ran ${file} ${spark ? "on Spark" : "in this process"}`);
     } finally {
       await context.close();

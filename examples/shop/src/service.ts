@@ -1,5 +1,4 @@
 // One instance of the shop.
-import { once } from "node:events";
 import { connect } from "@tutti/coord";
 import { createElection, startSchedule } from "@tutti/coord/recipes";
 import { createContext } from "@tutti/dataset";
@@ -16,15 +15,18 @@ const kafka = settings.KAFKA_BROKERS || (await startTopics());
 const members = [coord, kafka].filter((one) => typeof one !== "string");
 // A member has logged the error that stopped it. The supervisor starts the instance again.
 for (const { stopped } of members) void stopped.then((error) => error && process.exit(1));
-const tutti = createContext({ logger, engineMemoryBytesMax: 256 * 2 ** 20 });
+const tutti = createContext({ logger, sqlDialect: "spark", engineMemoryBytesMax: 256 * 2 ** 20 });
 
 // Listen first, so that the instance can say what it waits for.
 let shop: Routes | undefined;
+/** The times at which the streams have failed here, the latest first. */
+let failuresMs: readonly number[] = [];
 const monitoring: Routes = {
   "GET /health"() {
     const problems = [
       ...members.flatMap((member) => member.checkHealth().problem ?? []),
-      ...(shop ? [] : ["starting"]),
+      ...(!shop ? ["starting"] : session.state === "connected" ? [] : [`the session is ${session.state}`]),
+      ...((failuresMs[2] ?? 0) > Date.now() - 45_000 ? ["the streams keep failing"] : []),
     ];
     return new Response(`${problems.join("\n") || "ok"}\n`, { status: problems.length === 0 ? 200 : 503 });
   },
@@ -45,19 +47,20 @@ const id = String(settings.SHOP_ID);
 const schedule = startSchedule(session, "/shop/report", {
   id,
   intervalMs: settings.SHOP_REPORT_MS,
-  async run({ signal }) {
-    // In a plain directory, a commit of Spark can replace one of the streams. So Spark writes only the report.
-    await runScript("compact.sql", { session, signal });
-    await runScript("report.sql", { session, signal, spark: settings.SPARK_REMOTE });
-  },
-  onError: (error) => logger.warn(`the report failed: ${String(error)}`),
+  // In a plain directory, a commit of Spark can replace one of the streams. So Spark writes only the report.
+  run: ({ signal }) =>
+    runScript("report.sql", { session, signal, spark: settings.SPARK_REMOTE }).finally(() =>
+      runScript("compact.sql", { session, signal }),
+    ),
+  onError: (error) => logger.warn(`a script failed: ${String(error)}`),
 });
-await createElection(session, "/shop/ingest", { id }).run(
-  ({ signal }) =>
-    ingest(tutti, topics, signal).catch((error: unknown) => logger.warn(`the streams stopped: ${String(error)}`)),
-  { signal: shutdown.signal },
-);
+await createElection(session, "/shop/ingest", { id }).run(({ signal }) => ingest(tutti, topics, signal), {
+  signal: shutdown.signal,
+  onError(error) {
+    failuresMs = [Date.now(), ...failuresMs.slice(0, 2)];
+    logger.warn(`the streams stopped: ${String(error)}`);
+  },
+});
 
 // Each part needs those after it.
-await once(http.close(), "close");
-for (const part of [schedule, tutti, topics, session, ...members]) await part.close();
+for (const part of [schedule, http, tutti, topics, session, ...members]) await part.close();

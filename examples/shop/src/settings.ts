@@ -20,6 +20,10 @@ export const settings = z
     SHOP_DATA: directory.prefault("data"),
     SHOP_LAKE: directory,
     SHOP_REPORT_MS: z.coerce.number().positive().default(60_000),
+    SHOP_RETENTION: z
+      .string()
+      .regex(/^\d+ (minute|hour|day)s?$/)
+      .default("1 hour"),
     ZOOKEEPER: z.string().optional(),
     KAFKA_BROKERS: z.string().optional(),
     SPARK_REMOTE: z.string().optional(),
