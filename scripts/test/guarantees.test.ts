@@ -28,7 +28,10 @@ const resultWindow = consensus("driver/answer-table.property", "an older one is 
 const overload = consensus("core/open-proposals", "refuse further ones above the limit");
 const chaos = coord("chaos/chaos.long", "lose no acknowledged write and return no wrong data");
 const ownWrites = pipeline("a read waits only for writes of its own session");
-const killedWorker = dataset("rdd/cluster.long", "only the tasks of a killed worker run again");
+const killedWorker = dataset(
+  "rdd/cluster.long",
+  "only the tasks of a killed worker run again, and their accumulators count once",
+);
 const killedWriter = dataset("rdd/cluster.long", "the output is complete and without duplicates");
 const failedWrite: Evidence = [
   "dataset/test/rdd/bad-input.ts",
@@ -69,7 +72,8 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "The lock ends with its process": [directoryLock("until the owner is killed")],
   "If several hosts share the storage": [
     directoryLock("as long as it sends heartbeats"),
-    directoryLock("its last heartbeat is long ago"),
+    directoryLock("writes a heartbeat every two seconds"),
+    directoryLock("after ten seconds without a heartbeat"),
   ],
   "A replica with an empty or damaged disk": [
     conformance("a replica that lost its disk returns without a vote"),
@@ -90,6 +94,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   "A replica stops if": [
     failedDisk,
     consensus("driver/storage-failure", "an exception of the state machine stops the replica"),
+    consensus("core/zab-learner", "only at a position that it holds, and never applied ones"),
     foreignHistory,
   ],
   "`replica.stopped` has the reason": [failedDisk, foreignHistory],
@@ -142,6 +147,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   ],
   "Readers see all records of a transaction": [
     topics("client/topics", "a transaction appears as a whole, or not at all"),
+    contract("record", "a transaction appears as a whole when it resolves"),
   ],
   "With `commitRecord`": [
     contract("group", "each input has its effect once"),
@@ -150,7 +156,10 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
 
   // Jobs and data
   "An action returns the result that a single process would give": [killedWorker, failedWrite],
-  "The result does not depend on partitions": [killedWorker, dataset("rdd/rdd.contract.long", "testRddContract")],
+  "The result does not depend on partitions": [
+    killedWorker,
+    ["dataset/test/rdd/rdd-contract.ts", "does what arrays do", "rdd.contract.long.test.ts"],
+  ],
   "A difference causes a warning": [runtime("project/state.nightly", "each kind of lost state is reported once")],
   "A call that times out, exits or fills the heap": [runtime("calls/bad-calls.long", "a call that %s fails alone")],
   "If a task runs more than once": [

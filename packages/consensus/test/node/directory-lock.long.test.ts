@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, mkdtemp, readdir, rename, rm, utimes, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, utimes, writeFile } from "node:fs/promises";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { createFileDisk, createMemoryNetwork, type DiskLock, openReplica, seedStorage, zab } from "../../src/index.ts";
 import { Ledger } from "../conformance/ledger.ts";
 
@@ -17,6 +17,7 @@ beforeEach(async () => {
   directory = join(root, "data");
 });
 afterEach(async () => {
+  vi.useRealTimers();
   for (const child of children) child.kill("SIGKILL");
   children = [];
   await rm(root, { recursive: true });
@@ -123,6 +124,18 @@ describe("the owner of a directory on another host", () => {
     await beating;
   });
 
+  test("loses it after ten seconds without a heartbeat", async () => {
+    await mkdir(directory);
+    await write(100);
+    vi.useFakeTimers({ toFake: ["setTimeout", "Date"], now: 0 });
+    const taken = lock();
+    const nextTurn = (): Promise<"waiting"> => new Promise((resolve) => setImmediate(resolve, "waiting"));
+    while ((await Promise.race([taken, nextTurn()])) === "waiting") vi.advanceTimersToNextTimer();
+    expect(Date.now()).toBe(10_000);
+    await (await taken)?.release();
+    expect(await readdir(directory)).toEqual([]);
+  });
+
   test("loses it if its last heartbeat is long ago", async () => {
     await mkdir(directory);
     await write(100);
@@ -131,6 +144,16 @@ describe("the owner of a directory on another host", () => {
     await (await lock())?.release();
     expect(await readdir(directory)).toEqual([]);
   });
+});
+
+test("an owner writes a heartbeat every two seconds", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  const owner = await lock();
+  vi.advanceTimersByTime(6000);
+  vi.useRealTimers();
+  const claim = (await readdir(directory)).find((name) => !name.endsWith(".sock")) ?? "";
+  await expect.poll(() => readFile(join(directory, claim), "utf8")).toMatch(/"beats": +4\}/);
+  await owner?.release();
 });
 
 test("a replica refuses the directory of a running one, which stays unchanged", async () => {

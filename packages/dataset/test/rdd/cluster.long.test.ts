@@ -13,10 +13,13 @@ afterEach(async () => {
 const words = Array.from({ length: 3000 }, (_, index) => `w${index % 97} w${index % 11} w${index % 3}`);
 
 /** Counts the words of some lines. The result is sorted by word. */
-async function countWords(tutti: Context): Promise<(readonly [string, number])[]> {
+async function countWords(tutti: Context, lines = tutti.accumulator(0)): Promise<(readonly [string, number])[]> {
   return await tutti
     .parallelize(words, { partitionCount: 6 })
-    .flatMap((line) => line.split(" "))
+    .flatMap((line) => {
+      lines.add(1);
+      return line.split(" ");
+    })
     .map((word) => [word, 1] as const)
     .reduceByKey((a, b) => a + b, { partitionCount: 5 })
     .sortByKey()
@@ -47,7 +50,7 @@ test("three worker processes count words and fetch data from each other", async 
   expect(finished.reduce((sum, one) => sum + (one.fetchedBytes ?? 0), 0)).toBeGreaterThan(0);
 });
 
-test("only the tasks of a killed worker run again", async () => {
+test("only the tasks of a killed worker run again, and their accumulators count once", async () => {
   const expected = await countWords(createContext());
   cluster = await startTestCluster({ workerCount: 3 });
   const { processes, executor } = cluster;
@@ -55,7 +58,9 @@ test("only the tasks of a killed worker run again", async () => {
   const tutti = createContext({ executor, ownsExecutor: false });
   // The first stage is complete, so all three workers have outputs.
   executor.events.once("stageFinished", () => processes[0]?.kill("SIGKILL"));
-  expect(await countWords(tutti)).toEqual(expected);
+  const lines = tutti.accumulator(0);
+  expect(await countWords(tutti, lines)).toEqual(expected);
+  expect(lines.value()).toBe(words.length);
   expect(lost).toHaveLength(1);
   const runs = new Map<string, (string | undefined)[]>();
   for (const { stage, partition, worker } of finished) {
