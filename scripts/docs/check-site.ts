@@ -9,6 +9,8 @@ import { parseArgs } from "node:util";
 import { createTally, openBrowser, type BrowserPage, type Tally } from "@tutti/testkit";
 
 const site = path.resolve(import.meta.dirname, "../../docs/.vitepress/dist");
+/** The path for which the site was built. Nothing is served outside it. */
+const base = process.env["SITE_BASE"] ?? "/";
 const sizes = [
   { width: 1280, height: 900 },
   { width: 390, height: 844 },
@@ -36,7 +38,8 @@ if (!existsSync(site)) throw new Error("the site is not built: run `npm run docs
 
 const server = createServer((request, response) => {
   const { pathname } = new URL(request.url ?? "/", "http://site");
-  const name = pathname.endsWith("/") ? `${pathname}index.html` : pathname;
+  if (!pathname.startsWith(base)) return void response.writeHead(404).end();
+  const name = (pathname.endsWith("/") ? `${pathname}index.html` : pathname).slice(base.length);
   try {
     const file = path.extname(name) === "" ? `${name}.html` : name;
     const body = readFileSync(path.join(site, decodeURIComponent(file)));
@@ -65,8 +68,8 @@ try {
 
 async function show(page: BrowserPage, name: string): Promise<void> {
   if (!existsSync(path.join(site, name.replace(/#.*/, "")))) throw new Error(`the site has no page ${name}`);
-  await page.open(`${origin}/${name}`);
-  await page.until(`location.href === "${origin}/${name}" && document.readyState === "complete"`);
+  await page.open(`${origin}${base}${name}`);
+  await page.until(`location.href === "${origin}${base}${name}" && document.readyState === "complete"`);
   if (name.includes("#")) await page.until("scrollY > 0");
 }
 
@@ -84,7 +87,7 @@ async function checkSearch(page: BrowserPage, tally: Tally): Promise<void> {
         input.dispatchEvent(new Event("input"));
       })()`);
       await page.until(
-        `[...document.querySelectorAll("a.result")].slice(0, 3).some((one) => one.pathname === "/guide/${guide}.html")`,
+        `[...document.querySelectorAll("a.result")].slice(0, 3).some((one) => one.pathname === "${base}guide/${guide}.html")`,
       );
     });
   }
