@@ -8,23 +8,18 @@ const recipes = [
   page("Locks and semaphores", "recipes/lock"),
   page("Election", "recipes/election"),
   page("Scheduled tasks, cron jobs", "recipes/schedule"),
-  page("Counter", "recipes/counter"),
   page("Barriers", "recipes/barrier"),
   page("Queues", "recipes/queue"),
-  page("Groups and service discovery", "recipes/group"),
-  page("Caches", "recipes/cache"),
-  page("Partition assignment", "recipes/partitions"),
-  page("Shared value", "recipes/shared-value"),
-  page("Settings", "recipes/settings"),
+  page("Groups, discovery, partitions", "recipes/group"),
+  page("Settings, counters, caches", "recipes/settings"),
 ];
 
 export const comingFrom = [
-  page("ZooKeeper, Curator, kazoo", "from-zookeeper"),
+  page("ZooKeeper and its clients", "from-zookeeper"),
   page("etcd, Consul, Redis locks", "from-etcd"),
   page("Spark, PySpark, Streaming", "from-spark"),
   page("Kafka", "from-kafka"),
   page("Hadoop MapReduce", "mapreduce"),
-  page("node-zookeeper-client", "from-node-zookeeper-client"),
 ];
 
 export const packageGuides = [
@@ -74,8 +69,7 @@ export const packageGuides = [
       page("Shutdown", "shutdown"),
       page("Testing with faults", "testing"),
       page("Ensembles", "ensemble"),
-      page("Server", "server"),
-      page("Command line", "command-line"),
+      page("Server and command line", "server"),
     ],
   },
   {
