@@ -13,17 +13,19 @@ export interface ProgramCheck {
   readonly tally: Tally;
   /** Export conditions for the compiler and for Node.js. Default: none. */
   readonly conditions?: readonly string[];
+  /** Declaration files that the compiler cannot find by imports. Default: none. */
+  readonly declarations?: readonly string[];
   /** Default: this Node.js. */
   readonly node?: string;
 }
 
 /** Compiles programs, runs each in an empty folder, and compares what it prints. */
 export async function checkPrograms(programs: readonly DocumentProgram[], check: ProgramCheck): Promise<void> {
-  const { project, tally, conditions = [] } = check;
+  const { project, tally, conditions = [], declarations = [] } = check;
   project.write("show-value.ts", readFileSync(path.join(import.meta.dirname, "show-value.ts"), "utf8"));
   for (const program of programs) project.write(fileOf(program), program.code);
   await tally.check("the programs compile", () =>
-    compile(project, programs.map(fileOf), { customConditions: conditions }),
+    compile(project, [...programs.map(fileOf), ...declarations], { customConditions: conditions }),
   );
   const runnable = programs.filter(({ isRun }) => isRun);
   const queue = runnable.entries();

@@ -1,7 +1,7 @@
 // Compiles and runs the programs of the documents and doc comments on the installed tarballs, and compares what they print with their
 // `// => value` comments: npm run doctest [-- [--sources] DOCUMENT…]
 // `--sources` runs them on the sources instead, without a build.
-import { rmSync } from "node:fs";
+import { globSync, rmSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { createTally } from "@tutti/testkit";
@@ -17,7 +17,8 @@ const tally = createTally();
 if (values.sources) {
   const project = projectIn(path.join(root, "examples/doctest/.gen"));
   rmSync(project.folder, { recursive: true, force: true });
-  await checkPrograms(programs, { project, tally, conditions: [sourceCondition] });
+  const declarations = globSync("packages/*/src/**/*.d.ts", { cwd: root }).map((file) => path.join(root, file));
+  await checkPrograms(programs, { project, tally, conditions: [sourceCondition], declarations });
 } else {
   await checkPrograms(programs, { project: createProject(doctestPackages()), tally });
 }
