@@ -20,12 +20,12 @@ const { values } = parseArgs({
   },
 });
 const base = Number(values.seed ?? values.base);
+const plant = plants.find(({ name }) => name === values.plant);
+if (values.plant !== undefined && plant === undefined) throw new RangeError(`unknown mistake "${values.plant}"`);
 if (values.plants) {
   const missed = await tryPlants(Number(values.seeds));
   process.exit(missed === 0 ? 0 : 1);
 }
-const plant = plants.find(({ name }) => name === values.plant);
-if (values.plant !== undefined && plant === undefined) throw new RangeError(`unknown mistake "${values.plant}"`);
 const simulate = plant === undefined ? simulateServers : await simulateWith(plant);
 const count = values.seed === undefined ? Number(values.seeds) : 1;
 const counts: Record<string, number> = {};
@@ -75,7 +75,7 @@ process.exitCode = violations === 0 ? 0 : 1;
  */
 async function tryPlants(seedsMax: number): Promise<number> {
   let missed = 0;
-  for (const one of plants) {
+  for (const one of plant === undefined ? plants : [plant]) {
     const simulatePlanted = await simulateWith(one);
     const from = process.cpuUsage();
     let seed = base - 1;

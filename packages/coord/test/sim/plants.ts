@@ -87,7 +87,7 @@ export const plants: readonly CoordPlant[] = [
     "const others = [...this.#child.fired(path)].filter((watcher) => !own.has(watcher));",
     "const others = own.size > 0 ? [] : this.#child.fired(path);",
   ]),
-  planted(1, "a failed multi leaves its prepared changes", [prepare, "context.outstanding.rollback(mark);", ""]),
+  planted(2, "a failed multi leaves its prepared changes", [prepare, "context.outstanding.rollback(mark);", ""]),
   planted(1, "a failed multi applies the operations before the error", [
     prepare,
     "const before = ops.slice(0, index).map((): ErrorTxn => reject(errorCodes.ok));",
