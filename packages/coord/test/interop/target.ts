@@ -15,6 +15,8 @@ export interface Target {
 export const isOldTarget: boolean = process.env["TUTTI_TARGET"] === "apache old";
 
 const tickTimeMs = 50;
+/** With the default limit of 20 ticks, a short stall of the machine would disconnect every client. */
+const timing = { tickTimeMs, sessionTimeoutMsMax: 30_000 };
 
 /** The last release line without persistent watches. */
 const oldVersion = "3.5.10";
@@ -33,7 +35,7 @@ let apache: Promise<Servers> | undefined;
 async function startServers(): Promise<Servers> {
   const kind = process.env["TUTTI_TARGET"] ?? "standalone";
   if (kind === "ensemble") {
-    const ensemble = await startEnsemble({ tickTimeMs });
+    const ensemble = await startEnsemble(timing);
     const [first] = ensemble.servers;
     if (first?.server === undefined) throw new Error("the ensemble has no server");
     return { address: first.server.address, close: () => ensemble.close() };
@@ -44,7 +46,7 @@ async function startServers(): Promise<Servers> {
     const { address } = await apache;
     return { address, close: () => Promise.resolve() };
   }
-  const server = await startServer({ tickTimeMs });
+  const server = await startServer(timing);
   return { address: server.address, close: () => server.close() };
 }
 
