@@ -4,19 +4,18 @@ import { startServer } from "@tutti/coord/server";
 import { createContext } from "@tutti/dataset";
 import { connectCluster, startMaster, startWorker } from "@tutti/runtime/cluster";
 
-const server = await startServer({ tickTimeMs: 100 });
+const server = await startServer();
 const coord = `${server.connectString}/survivors`;
-const common = { coord, sessionTimeoutMs: 1000 };
 
 const elected = Promise.withResolvers<void>();
 const tellElected = (line: string): void => {
   if (line.startsWith("leads, ")) elected.resolve();
 };
-const first = await startMaster({ ...common, onEvent: tellElected });
+const first = await startMaster({ coord, onEvent: tellElected });
 await elected.promise;
-const second = await startMaster(common);
-const workers = [await startWorker({ ...common, slotCount: 1 }), await startWorker({ ...common, slotCount: 1 })];
-const executor = await connectCluster(coord, { sessionTimeoutMs: 1000, slotsMin: 2 });
+const second = await startMaster({ coord });
+const workers = [await startWorker({ coord, slotCount: 1 }), await startWorker({ coord, slotCount: 1 })];
+const executor = await connectCluster(coord, { slotsMin: 2 });
 
 const finished = new Map<string, number>();
 let adopted = 0;
