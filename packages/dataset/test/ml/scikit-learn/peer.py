@@ -1,7 +1,11 @@
 """Evaluates expressions with scikit-learn for main.ts. Reads one JSON object per line: {"code": "…", and the variables of the code}."""
 
 import json
+import os
 import sys
+
+# The threads of OpenMP spin while they wait for each other, which takes minutes on a busy machine.
+os.environ["OMP_NUM_THREADS"] = "1"
 
 import numpy as np
 import sklearn

@@ -96,7 +96,8 @@ async function withInput(
   use: (run: PreparedRun) => Promise<string | undefined>,
 ): Promise<string | undefined> {
   const directory = await mkdtemp(path.join(tmpdir(), "tutti-killed-"));
-  const server = options.sink === "znodes" ? await startServer() : undefined;
+  // The session of a paused query must not expire, because that would stop it without the fencing.
+  const server = options.sink === "znodes" ? await startServer({ sessionTimeoutMsMax: 600_000 }) : undefined;
   try {
     await mkdir(path.join(directory, "in"));
     let row = 0;

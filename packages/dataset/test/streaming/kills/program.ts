@@ -48,7 +48,7 @@ if (point === "half-stored" || point === "clearing") setInterval(watchState, 0).
 
 const tutti = createContext({ settings: { "spark.sql.warehouse.dir": path.join(directory, "warehouse") } });
 const fields = { id: t.long, row: t.long };
-const session = sink === "znodes" ? await connect(address) : undefined;
+const session = sink === "znodes" ? await connect(address, { sessionTimeoutMs: 600_000 }) : undefined;
 /** Notes the rows that a function of the program has seen. */
 const note = (number: number, ids: readonly number[]): void =>
   appendFileSync(path.join(directory, "seen.jsonl"), `${JSON.stringify([number, ids])}\n`);
