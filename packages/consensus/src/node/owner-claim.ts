@@ -94,8 +94,9 @@ export async function makeClaim(directory: string): Promise<Claim> {
     withdraw: async () => {
       clearInterval(timer);
       await beating;
-      await rm(path, { force: true });
-      await socket?.close();
+      // The directory may have become read-only. The next owner then removes the files, as after a kill.
+      await rm(path, { force: true }).catch(() => undefined);
+      await socket?.close().catch(() => undefined);
     },
   };
 }

@@ -50,6 +50,16 @@ const otherContainer = [
 const hasContainers = spawnSync(otherContainer[0] ?? "", [...otherContainer.slice(1), "true"]).status === 0;
 
 describe("a data directory has one owner", () => {
+  test("and a release succeeds even if the claim cannot be removed", async () => {
+    const first = await lock();
+    const [claim = ""] = (await readdir(directory)).sort();
+    // Permissions would not stop root.
+    await rm(join(directory, claim));
+    await mkdir(join(directory, claim));
+    await first?.release();
+    expect(await readdir(directory)).toEqual([claim]);
+  });
+
   test("within a process, until it is released", async () => {
     const first = await lock();
     await expect(lock()).rejects.toMatchObject({ code: "storage-in-use" });
