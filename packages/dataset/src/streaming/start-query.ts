@@ -75,6 +75,7 @@ async function start(
     checkpoint === undefined
       ? { id: randomUUID(), log: memoryBatchLog() }
       : await openCheckpoint(checkpoint, { session, plan, sources, runner }).catch(async (thrown: unknown) => {
+          session.streams.countFailedStart();
           await runner.close();
           throw thrown;
         });

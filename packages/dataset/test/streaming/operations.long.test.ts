@@ -89,6 +89,17 @@ test.each(["directory", "topic", "table"])("a %s that is older than its checkpoi
   expect(warnings).toEqual([expect.stringContaining("lacks the rows of batches 1 to 2")]);
 });
 
+test("a query that cannot open its checkpoint counts as failed", async () => {
+  await using own = createContext();
+  const folder = await newFolder(root);
+  const checkpoint = path.join(folder, "file");
+  await appendFile(checkpoint, "");
+  await expect(stream(own).text(path.join(folder, "in")).writeTo(memorySink(), { checkpoint })).rejects.toThrow(
+    checkpoint,
+  );
+  expect(await own.metrics()).toContain("tutti_stream_queries_failed_total 1");
+});
+
 test.each(["topic", "files", "tail"])(
   "a query on %s with a hanging sink reports its phase and a fresh lag",
   async (name) => {

@@ -31,6 +31,11 @@ export class ActiveStreams {
     return [...this.#queries.keys()];
   }
 
+  /** Counts a query that has failed before `add`. */
+  countFailedStart(): void {
+    this.#failedCount += 1;
+  }
+
   /** Lists a query until `finished` settles. Returns the function that takes its reports. */
   add(query: StreamQuery, finished: Promise<void>): (report: StreamProgress) => void {
     const label = streamLabel(query);
