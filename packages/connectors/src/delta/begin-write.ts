@@ -18,11 +18,20 @@ import { keptMetadata, newMetadata } from "./write-metadata.ts";
 export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOptions): Promise<FileWrite | undefined> {
   const { root } = log;
   const { mode, signal } = job;
-  const { mergeSchema = false, overwriteSchema = false, replaceWhere, partitionOverwriteMode, upsertKey } = options;
+  const {
+    mergeSchema = false,
+    overwriteSchema = false,
+    replaceWhere,
+    partitionOverwriteMode,
+    upsertKey,
+    uniqueKey,
+  } = options;
   const isDynamic = partitionOverwriteMode === "dynamic";
   for (const [name, isSet] of Object.entries({ overwriteSchema, replaceWhere, partitionOverwriteMode: isDynamic }))
     if (isSet && mode !== "overwrite")
       throw invalidArgument(`deltaTable: ${name} requires the mode overwrite, got ${mode}`);
+  if (uniqueKey !== undefined && mode === "overwrite")
+    throw invalidArgument("deltaTable: uniqueKey cannot be used with the mode overwrite; call dropDuplicates instead");
   const base = await log.latest(signal);
   if (base === undefined) await checkUnused(root, signal);
   else {
@@ -38,7 +47,9 @@ export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOpt
   const transaction = createTransaction({ log, job }, { base, metadata });
   const layout = layoutOf(metadata, root);
   if (base === undefined) await storage.makeDirectory(root, { signal });
-  if (upsertKey !== undefined && mode !== "overwrite") return beginUpsert(transaction, { upsertKey, mergeSchema });
+  const key = upsertKey ?? uniqueKey;
+  if (key !== undefined && mode !== "overwrite")
+    return beginUpsert(transaction, { key, updates: upsertKey !== undefined, mergeSchema });
   if (upsertKey !== undefined)
     warnOnce(`${root}: an overwrite ignores upsertKey, and replaces all rows; to upsert, use the mode append`);
   const { computed, checks } = rulesOf(metadata, job.schema);

@@ -26,6 +26,8 @@ export interface DeltaOptions {
   readonly partitionOverwriteMode?: "static" | "dynamic";
   /** The columns of a key. An appended row then replaces the values of the rows with the same key. NULL matches NULL. */
   readonly upsertKey?: readonly string[];
+  /** The columns of a key. An append then adds one row for each key that the table lacks, and skips the others. NULL matches NULL. */
+  readonly uniqueKey?: readonly string[];
   /** The first commit that a new stream reads. `latest`: the next one. Default: the stream starts with all rows of the table. */
   readonly startingVersion?: number | "latest";
   /** True if a stream skips the commits that change or remove rows, including the rows that they add. Default: it fails there. */
@@ -43,6 +45,7 @@ const names: OptionNames<DeltaOptions> = {
   replaceWhere: true,
   partitionOverwriteMode: true,
   upsertKey: true,
+  uniqueKey: true,
   startingVersion: true,
   skipChangeCommits: true,
   filesPerBatch: true,
@@ -60,7 +63,7 @@ const foreign = {
 export function checkDeltaOptions(options: DeltaOptions): void {
   checkStoreOptions("deltaTable", options, { names, foreign });
   const { version, timestamp, mergeSchema, overwriteSchema, replaceWhere, partitionOverwriteMode = "static" } = options;
-  const { upsertKey, startingVersion, skipChangeCommits, filesPerBatch } = options;
+  const { upsertKey, uniqueKey, startingVersion, skipChangeCommits, filesPerBatch } = options;
   const reject = (rule: string): Error => invalidArgument(`deltaTable: ${rule}`);
   for (const [name, value] of Object.entries({
     version,
@@ -73,6 +76,7 @@ export function checkDeltaOptions(options: DeltaOptions): void {
   checkConfiguration("deltaTable", options.initialProperties ?? {});
   checkCounts("deltaTable", { filesPerBatch });
   checkColumnNames("deltaTable: upsertKey", upsertKey);
+  checkColumnNames("deltaTable: uniqueKey", uniqueKey);
   if (replaceWhere !== undefined && (typeof replaceWhere !== "string" || replaceWhere.trim() === ""))
     throw reject(`replaceWhere must be a condition in Spark SQL, got ${showValue(replaceWhere)}`);
   if (!["static", "dynamic"].includes(partitionOverwriteMode))
@@ -82,6 +86,7 @@ export function checkDeltaOptions(options: DeltaOptions): void {
     replaceWhere,
     partitionOverwriteMode: partitionOverwriteMode === "dynamic",
     upsertKey,
+    uniqueKey,
   }).filter(([, isSet]) => isSet);
   if (ways.length > 1) throw reject(`${ways.map(([name]) => name).join(" and ")} cannot be used together`);
 }

@@ -48,7 +48,9 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
       return new DeltaStream(log, options);
     },
     lastBatch: async (queryId) => (await log.latest(undefined))?.transactions.get(queryId)?.version,
-    hasBatches: async () => ((await log.latest(undefined))?.transactions.size ?? 0) > 0,
+    // With a unique key, a stream that starts anew repeats no row.
+    hasBatches: async () =>
+      options.uniqueKey === undefined && ((await log.latest(undefined))?.transactions.size ?? 0) > 0,
     async begin(job) {
       checkLatest(options);
       return await beginWrite(log, job, options);

@@ -170,3 +170,17 @@ test("a variant is stored as its JSON, and one inside a struct is rejected", asy
   await tutti.sparkSql(`select parse_json('"x"') as v`).write.to(table);
   expect(await tutti.read.from(table).collect()).toEqual([{ v: '"x"' }]);
 });
+
+test("with uniqueKey, concurrent appends add each key once and change no row", async () => {
+  const table = deltaTable(path.join(root, "unique"), { uniqueKey: ["id"] });
+  const append = (by: string, ids: (string | null)[]) =>
+    tutti
+      .createDataFrame(ids.map((id) => ({ id, by })))
+      .write.mode("append")
+      .to(table);
+  await append("first", ["a", "a", null]);
+  await Promise.all([append("later", ["a", "b", "b", null]), append("later", ["b", "c"])]);
+  const rows = await tutti.read.from(table).collect();
+  expect(rows.map((row) => Object.values(row).join()).sort()).toEqual([",first", "a,first", "b,later", "c,later"]);
+  await expect(tutti.rangeFrame(1).write.mode("overwrite").to(table)).rejects.toThrow("uniqueKey cannot be used");
+});
