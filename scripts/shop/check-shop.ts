@@ -1,7 +1,7 @@
 // Runs examples/shop from the tarballs: npm run test:interop -- shop [--only page,apache] [--picture FILE]
 // `--picture` waits until the chart is full, and saves the page.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
@@ -60,6 +60,11 @@ async function page(): Promise<void> {
       await browser.until(`document.getElementById("${id}").textContent.includes("${item}")`, 60_000);
     }
   });
+  await tally.check("an order may come in chunks, but must be short and UTF-8", async () => {
+    const statusOf = async (part: string | Uint8Array<ArrayBuffer>): Promise<number> =>
+      (await fetch(`${url}/orders`, { method: "POST", body: new Blob([part]).stream(), duplex: "half" })).status;
+    assert.deepEqual(await Promise.all(["{}", "x".repeat(5000), Uint8Array.of(0xe9)].map(statusOf)), [202, 400, 400]);
+  });
   await tally.check("the link leads to a workbook with the report", async () => {
     const response = await fetch(await browser.evaluate<string>(`document.querySelector("a").href`));
     writeFileSync(path.join(project.folder, "report.xlsx"), await response.bytes());
@@ -110,6 +115,15 @@ async function apache(): Promise<void> {
   await tally.check("each order is in the table and in Spark's report once, after a takeover", async () =>
     console.log(`${await customers.settle()} orders`),
   );
+  await tally.check("an instance with another lake does not start", async () => {
+    const own = { ...env, SHOP_ID: "4", SHOP_PORT: String((await freePorts(1))[0]), SHOP_LAKE: "other" };
+    const { stderr } = spawnSync(process.execPath, ["src/service.ts"], {
+      cwd: project.folder,
+      env: own,
+      timeout: 120_000,
+    });
+    assert.match(String(stderr), /Error: all instances must share SHOP_LAKE/);
+  });
   await tally.check("Kafka has the orders", () => assert.ok(kafka.valuesIn(/orders/).length > 0));
 }
 

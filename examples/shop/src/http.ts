@@ -17,7 +17,8 @@ export function listen(routesOf: () => Routes): { close(): Promise<void> } {
   const respond = async (request: IncomingMessage, signal: AbortSignal): Promise<Response> => {
     try {
       const { pathname, searchParams: query } = new URL(request.url ?? "/", "http://shop");
-      const route = routesOf()[`${request.method} ${pathname}`] ?? routesOf()["*"];
+      const method = request.method === "HEAD" ? "GET" : request.method;
+      const route = routesOf()[`${method} ${pathname}`] ?? routesOf()["*"];
       return (await route?.({ request, query, signal })) ?? new Response("not found\n", { status: 404 });
     } catch (error) {
       if (!signal.aborted) logger.warn(`${request.method} ${request.url}: ${String(error)}`);

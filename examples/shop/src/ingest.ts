@@ -1,7 +1,7 @@
 import { deltaTable } from "@tutti/connectors/delta";
 import { t, udf, type Context } from "@tutti/dataset";
 import { kafkaSource } from "@tutti/dataset/kafka";
-import { stream, type StreamOptions, type StreamSink } from "@tutti/dataset/streaming";
+import { stream, type StreamOptions } from "@tutti/dataset/streaming";
 import type { PortableTopics } from "@tutti/topics";
 import { z } from "zod";
 import { settings } from "./settings.ts";
@@ -50,24 +50,15 @@ export async function ingest(tutti: Context, servers: PortableTopics, signal: Ab
   const deadLetters = records
     .filter((c) => c.parsed.field("id").isNull())
     .selectExpr("at", "value", "coalesce(parsed.problem, 'no value') AS problem");
-  const table = deltaTable(`${settings.SHOP_LAKE}/orders`);
   // A client sends an order again if it has no response. A watermark would limit how much later, and would trust the clocks.
-  const addNew: StreamSink = {
-    async write({ rows, signal: givenUp = signal }) {
-      await table.merge(rows.dropDuplicates("id"), {
-        on: ["id"],
-        whenNotMatched: [{ insert: "all" }],
-        signal: givenUp,
-      });
-    },
-  };
+  const table = deltaTable(`${settings.SHOP_LAKE}/orders`, { uniqueKey: ["id"] });
   const optionsOf = (name: string): StreamOptions => ({
     name,
     signal,
     checkpoint: `${settings.SHOP_LAKE}/checkpoints/${name}`,
     trigger: { everyMs: 1000 },
   });
-  const queries = [await orders.writeTo(addNew, optionsOf("orders"))];
+  const queries = [await orders.writeTo(table, optionsOf("orders"))];
   try {
     queries.push(
       await deadLetters.writeTo(deltaTable(`${settings.SHOP_LAKE}/dead_letters`), optionsOf("dead_letters")),

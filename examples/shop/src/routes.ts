@@ -1,5 +1,5 @@
+import { isUtf8 } from "node:buffer";
 import { readFile } from "node:fs/promises";
-import { text } from "node:stream/consumers";
 import { deltaTable } from "@tutti/connectors/delta";
 import type { Context, DataFrame } from "@tutti/dataset";
 import type { PortableTopics } from "@tutti/topics";
@@ -25,9 +25,12 @@ export async function openRoutes(tutti: Context, topics: PortableTopics): Promis
   return {
     "GET /": () => new Response(page, { headers: { "content-type": "text/html; charset=utf-8" } }),
     async "POST /orders"({ request }) {
-      if (!(Number(request.headers["content-length"]) <= orderBytesMax))
-        return new Response(`an order needs a content-length of at most ${orderBytesMax}\n`, { status: 413 });
-      await topic.send({ value: await text(request) });
+      let body = Buffer.alloc(0);
+      for await (const chunk of request)
+        if (body.length <= orderBytesMax) body = Buffer.concat([body, chunk as Buffer]);
+      if (body.length > orderBytesMax || !isUtf8(body))
+        return new Response(`an order must be at most ${orderBytesMax} bytes of UTF-8\n`, { status: 400 });
+      await topic.send({ value: new TextDecoder().decode(body) });
       return new Response("accepted\n", { status: 202 });
     },
     "GET /orders": json((query) => tutti.sparkSql`SELECT * FROM ${orders} WHERE id = ${query.get("id") ?? ""}`),

@@ -5,8 +5,7 @@ import { z } from "zod";
 const port = z.coerce.number<string>().int().min(1).max(65_535);
 const directory = z.string().transform((name) => path.resolve(name));
 
-/** The README describes the variables. */
-export const settings = z
+const parsed = z
   .object({
     SHOP_ID: z.coerce.number().int().positive(),
     SHOP_HOST: z.string().default("127.0.0.1"),
@@ -18,7 +17,10 @@ export const settings = z
       .default([]),
     SHOP_SECRET: z.string().optional(),
     SHOP_DATA: directory.prefault("data"),
-    SHOP_LAKE: directory,
+    SHOP_LAKE: directory.refine(
+      (name) => !name.includes("`"),
+      "must have no backtick, because it becomes a name in SQL",
+    ),
     SHOP_REPORT_MS: z.coerce.number().positive().default(60_000),
     SHOP_RETENTION: z
       .string()
@@ -28,7 +30,18 @@ export const settings = z
     KAFKA_BROKERS: z.string().optional(),
     SPARK_REMOTE: z.string().optional(),
   })
-  .parse(process.env);
+  .refine(
+    (all) => all.SHOP_ID <= all.SHOP_MEMBERS.length || (all.ZOOKEEPER && all.KAFKA_BROKERS),
+    "SHOP_ID must be a position in SHOP_MEMBERS",
+  )
+  .safeParse(Object.fromEntries(Object.entries(process.env).filter(([, value]) => value !== "")));
+if (!parsed.success) {
+  console.error(z.prettifyError(parsed.error));
+  process.exit(2);
+}
+
+/** The README describes the variables. */
+export const settings = parsed.data;
 
 export function loggerOf(part: string): Logger {
   const log = (level: string) => (message: string) =>
