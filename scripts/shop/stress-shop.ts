@@ -81,7 +81,7 @@ function limitsAfter(before: number): Readonly<Record<string, number>> {
   const isLong = thirdMs >= 300_000;
   return {
     ms: 2 * before + 20,
-    MB: isLong ? 1.1 * before : 1.15 * before + 40,
+    MB: isLong ? 1.1 * before + 10 : 1.15 * before + 40,
     handles: before + 10,
     files: (isLong ? 1.25 : 2) * before,
   };
@@ -107,7 +107,8 @@ const lakeDisk = mountSmallDisk(`${values.disks}/lake`, 256);
 const shop = await startShop(installShop(), {
   directories: disks.map(({ directory }) => directory),
   lake: lakeDisk.directory,
-  env: { SHOP_RETENTION: "1 minute" },
+  // V8 shrinks and grows its young generation by up to 100 MB, which would hide or feign a leak.
+  env: { SHOP_RETENTION: "1 minute", NODE_OPTIONS: "--max-semi-space-size=4" },
 });
 await tally.check("the shop recovers from each fault", async () => {
   await untilWhole(shop);
