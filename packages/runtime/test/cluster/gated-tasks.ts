@@ -24,6 +24,15 @@ export async function gatedSplit(context: TaskContext): Promise<TaskOutput> {
   };
 }
 
+/** The same, but it notices a stop only after two seconds, like a thread that loads modules. Then it creates the file `loaded`. */
+export async function loadingSplit(context: TaskContext): Promise<TaskOutput> {
+  return await gatedSplit(context).catch(async (thrown: unknown) => {
+    await delay(2000);
+    appendFileSync(path.join((context.args as GateArgs).directory, "loaded"), "");
+    throw thrown;
+  });
+}
+
 /** Waits for the gate, then adds the rows. */
 export async function gatedSum(context: TaskContext): Promise<TaskOutput> {
   const rows = await pass(context);

@@ -171,6 +171,17 @@ test("a slow task gets a speculative attempt on another worker, and is stopped w
   await local.close();
 });
 
+test("a new thread whose first task is overtaken may finish loading", async () => {
+  const local = await startLocalCluster({ master: { speculation: { quantile: 0.5 } } });
+  const { directory } = local;
+  const job = gatedJob(directory);
+  const [split, sum] = job.stages;
+  const slow = { ...split!, exportName: "loadingSplit", args: { directory, gate: "never", slowPartition: 0 } };
+  expect((await (await local.comeBack()).run({ ...job, stages: [slow, sum!] })).partitions).toEqual(sums);
+  await expect.poll(() => existsSync(path.join(directory, "loaded")), { timeout: 15_000 }).toBe(true);
+  await local.close();
+});
+
 describe("lost workers", () => {
   test("only the outputs of the killed worker are recomputed", async () => {
     const { executor, directory, workers, open, began } = await start();

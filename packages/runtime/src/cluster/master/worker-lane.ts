@@ -104,7 +104,7 @@ export function openClusterLane(job: CapturedJob, options: ClusterLaneOptions): 
   ): Promise<AttemptOutput<ClusterBlock>> => {
     running.add(asked);
     const stopper = stoppers.get(attemptOf(task));
-    const stop = (): void => worker.channel.send({ kind: "cancel", ids: [id] });
+    const stop = (): void => worker.channel.send({ kind: "cancel", ids: [id], isOvertaken: !isOver });
     if (stopper !== undefined) stopper.onStop = stop;
     if (stopper?.reason !== undefined) stop();
     try {

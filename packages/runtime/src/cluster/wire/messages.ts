@@ -59,8 +59,8 @@ export type ToWorker =
   | { readonly kind: "forget"; readonly keys: readonly string[] }
   /** A driver has closed, so the values of `perThread` are disposed. Answered by `called`. */
   | { readonly kind: "dispose"; readonly id: string }
-  /** Cancels calls. */
-  | { readonly kind: "cancel"; readonly ids: readonly string[] }
+  /** Cancels calls or tasks. `isOvertaken`: their job goes on with the result of another attempt. */
+  | { readonly kind: "cancel"; readonly ids: readonly string[]; readonly isOvertaken?: boolean }
   /** Stops the tasks of these stages and deletes their outputs. */
   | { readonly kind: "dropStages"; readonly stageKeys: readonly string[] }
   | { readonly kind: "dropFiles"; readonly files: readonly string[] };

@@ -31,6 +31,8 @@ import { createWorkerCode } from "./worker-code.ts";
 
 /** A task that does not notice the end of its job within this time loses its thread. */
 const stopGraceMs = 1_000;
+/** The same for an overtaken task on a new thread. That may still load modules, and each replacement would be overtaken, too. */
+const warmUpGraceMs = 30_000;
 
 const filePrefix = "task-";
 
@@ -92,6 +94,9 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
   const running = new Map<string, Running>();
   /** Outputs of finished tasks, until they are dropped. */
   const held = new Map<string, TaskDone>();
+
+  /** The threads that have finished a task. */
+  const warm = new WeakSet<Thread>();
 
   const endLargest = async (residentBytes: number): Promise<void> => {
     const holders = [...running].flatMap(([id, { thread }]) => (thread === undefined ? [] : [{ id, thread }]));
@@ -183,6 +188,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
         await turn.leave();
         end = await onThread({ id }, one, runOn);
       }
+      if (one.thread !== undefined) warm.add(one.thread);
       const { slices, rowCount, sliceRows, notes, inputBytes, spilledBytes, ranMs } = end;
       if (isOver(one)) throw new RuntimeError("canceled", "the job has ended");
       const done = {
@@ -234,11 +240,12 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
     }
   };
 
-  const stop = (id: string): void => {
+  const stop = (id: string, isOvertaken: boolean = false): void => {
     const one = running.get(id);
-    if (one === undefined) return;
+    if (one === undefined || isOver(one)) return;
     Atomics.store(one.jobIsOver, 0, 1);
-    setTimeout(() => running.get(id) === one && void one.thread?.terminate(), stopGraceMs).unref();
+    const graceMs = isOvertaken && one.thread !== undefined && !warm.has(one.thread) ? warmUpGraceMs : stopGraceMs;
+    setTimeout(() => running.get(id) === one && void one.thread?.terminate(), graceMs).unref();
   };
 
   const removeFile = (file: string): void => rmSync(path.join(directory, path.basename(file)), { force: true });
@@ -284,7 +291,7 @@ export function createWorkerTasks(parts: WorkerTasksParts): WorkerTasks {
           turns.forget(message.keys);
           break;
         case "cancel":
-          for (const id of message.ids) stop(id);
+          for (const id of message.ids) stop(id, message.isOvertaken);
           break;
         case "dropFiles":
           dropFiles(message.files);
