@@ -140,6 +140,7 @@ export async function startApache(
 export async function startApacheEnsemble(
   classPath: string,
   tickTimeMs: number,
+  { lines = [] }: Pick<ApacheOptions, "lines"> = {},
 ): Promise<ApacheServer & { readonly ports: readonly number[] }> {
   const root = mkdtempSync(path.join(tmpdir(), "tutti-apache-"));
   const ids = [1, 2, 3];
@@ -155,7 +156,7 @@ export async function startApacheEnsemble(
     const directory = path.join(root, String(id));
     mkdirSync(directory);
     writeFileSync(path.join(directory, "myid"), `${id}\n`);
-    return startProcess(classPath, { directory, port, lines: [...limits, ...members] });
+    return startProcess(classPath, { directory, port, lines: [...limits, ...members, ...lines] });
   });
   await Promise.all(processes.map(({ serving }) => serving()));
   return {

@@ -42,7 +42,9 @@ async function startServers(): Promise<Servers> {
   }
   if (kind.startsWith("apache")) {
     const classPath = isOldTarget ? apacheClassPath(oldVersion) : apacheClassPath();
-    apache ??= (kind === "apache ensemble" ? startApacheEnsemble : startApache)(classPath, tickTimeMs);
+    apache ??= (kind === "apache ensemble" ? startApacheEnsemble : startApache)(classPath, tickTimeMs, {
+      lines: [`maxSessionTimeout=${timing.sessionTimeoutMsMax}`],
+    });
     const { address } = await apache;
     return { address, close: () => Promise.resolve() };
   }
