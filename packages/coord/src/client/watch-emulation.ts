@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import type { WatchEvent } from "../core/client/watch-registry.ts";
 import { childPath } from "../core/zookeeper-path.ts";
@@ -138,7 +139,11 @@ class Emulation implements Disposable {
     } catch (thrown) {
       // The data watch reports the deletion.
       if (thrown instanceof CoordError && thrown.code === "no-node") return;
-      throw thrown;
+      if (!(thrown instanceof CoordError) || thrown.code !== "no-auth" || path === this.#parts.path) throw thrown;
+      // An unreadable node does not end a persistent watch, either.
+      if ((this.#known.get(path)?.numChildren ?? 0) > 0)
+        warnOnce(`the watch of ${this.#parts.path} misses the children of nodes that this session may not read`);
+      return;
     }
     if (this.#isDisposed) return this.#session.unwatch(path, this.#onChildren);
     this.#watched.add(path);
