@@ -21,7 +21,8 @@ async function createTable(name: string): Promise<string> {
   return root;
 }
 
-const append = (id: string, sink: ReturnType<typeof deltaTable>) => tutti.createDataFrame([{ id }]).write.mode("append").to(sink);
+const append = (id: string, sink: ReturnType<typeof deltaTable>) =>
+  tutti.createDataFrame([{ id }]).write.mode("append").to(sink);
 const skipTwoHours = () => vi.setSystemTime(Date.now() + 7_200_000);
 
 test("CREATE TABLE stores its properties in the first commit", async () => {
