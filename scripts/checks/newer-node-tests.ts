@@ -2,8 +2,8 @@
 export const newerNodeTests: readonly string[] = [
   "test/kafka/client.test.ts",
   "test/remote/connect.test.ts",
-  "test/files/http-download.test.ts",
-  "test/remote/hdfs.test.ts",
+  "test/files/http/http-download.test.ts",
+  "test/files/hdfs/hdfs.test.ts",
   "test/client/changed-topics.test.ts",
   "test/client/codecs.test.ts",
   "test/client/untyped-calls.test.ts",

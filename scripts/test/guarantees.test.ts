@@ -169,17 +169,17 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
   ],
   "A new output directory appears complete": [killedWriter, failedWrite],
   "A query that fails after its first rows": [
-    dataset("frame/failed-queries.long", "if the query fails after its first rows"),
+    dataset("frame/session/failed-queries.long", "if the query fails after its first rows"),
   ],
   "So does a compressed file": [
-    dataset("frame/failed-queries.long", "that is cut in half is an error for all readers"),
+    dataset("frame/session/failed-queries.long", "that is cut in half is an error for all readers"),
   ],
   "A timeout, an abort signal or `close()`": [
-    dataset("endings/endings.long", "is ended by its timeout, and the process lives on"),
+    dataset("duckdb/connection/endings.long", "is ended by its timeout, and the process lives on"),
     runtime("calls/calls.contract.long", "a signal ends running calls at once"),
     runtime("calls/calls.contract.long", "and close does not wait"),
   ],
-  "A process that ends during queries": [dataset("endings/endings.long", "ends the process with its status")],
+  "A process that ends during queries": [dataset("duckdb/connection/endings.long", "ends the process with its status")],
 
   // Streams
   "With a checkpoint and a source": [killedStream],

@@ -13,7 +13,7 @@ const onWorkers = (feature: string): readonly Evidence[] => [
   [places, "runs on workers"],
 ];
 const machines: Evidence = [
-  "dataset/test/launch/namespaces.ts",
+  "dataset/test/rdd/launch/namespaces.ts",
   "right results while a worker is killed",
   "namespaces",
 ];

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { avg, count, explode, split, sum, type Context, type ContextOptions } from "../src/index.ts";
-import { fetchSparkTests } from "../test/spark-sql/spark-tests.ts";
-import { makeTpcdsTables, tablesIn } from "../test/spark-sql/tpcds-tables.ts";
+import { fetchSparkTests } from "../test/conformance/spark-sql/spark-tests.ts";
+import { makeTpcdsTables, tablesIn } from "../test/conformance/spark-sql/tpcds-tables.ts";
 import { queries } from "../test/tpch/queries.ts";
 import { officialQueries } from "../test/tpch/reference.ts";
 import { openTables, type Tables } from "../test/tpch/tables.ts";

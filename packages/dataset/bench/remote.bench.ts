@@ -3,8 +3,8 @@ import { once } from "node:events";
 import type { Benchmark, BenchmarkCase } from "@tutti/testkit";
 import { createContext, sum, col } from "../src/index.ts";
 import { chunksOfWhole } from "../src/files/read-file.ts";
-import { startHdfs } from "../test/remote/start-hdfs.ts";
-import { startS3 } from "../test/remote/start-s3.ts";
+import { startHdfs } from "../test/files/hdfs/start-hdfs.ts";
+import { startS3 } from "../test/files/s3/start-s3.ts";
 import { openHttpfs } from "./open-httpfs.ts";
 
 /** With four columns of 8 bytes: a file of 1 GB. */

@@ -10,7 +10,7 @@ import { parseArgs } from "node:util";
 import { createContext } from "@tutti/dataset";
 import { contractColumns, type ContractRow } from "@tutti/dataset/tables";
 import { createTally } from "@tutti/testkit";
-import { startS3 } from "../../../dataset/test/remote/start-s3.ts";
+import { startS3 } from "../../../dataset/test/files/s3/start-s3.ts";
 import { deltaTable } from "../../src/delta/index.ts";
 import { checkStore } from "../interop/check-store.ts";
 import { checkReads } from "./check-reads.ts";

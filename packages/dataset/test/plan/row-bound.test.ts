@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "vitest";
 import { count, createContext, sum } from "../../src/index.ts";
 import { planOf } from "../../src/frame/frame-plan.ts";
 import { rowsMaxOf } from "../../src/plan/row-bound.ts";
-import { openSession } from "../rules/check-plans.ts";
+import { openSession } from "./rules/check-plans.ts";
 import type { AnyFrame } from "../../src/frame/columns/column-types.ts";
 
 const tutti = createContext();

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { stream } from "../../src/streaming/index.ts";
 import { createContext, t, udf, type Context } from "../../src/index.ts";
 import { connectSpark } from "../../src/spark/index.ts";
-import { randomStatements } from "../jobs/random-statements.ts";
+import { randomStatements } from "../warehouse/random-statements.ts";
 
 /** Returns the sorted rows of a statement, or its error. */
 async function outcomeOf(context: Context, text: string): Promise<string[] | Error> {

@@ -5,8 +5,8 @@ import { PassThrough } from "node:stream";
 import { runShell } from "../../src/shell/run-shell.ts";
 import type { Spark } from "../../src/spark/index.ts";
 import { createContext } from "../../src/index.ts";
-import { differenceOf, resultOf, type TextResult } from "../spark-sql/text-result.ts";
-import { statements, views } from "../sql/statements.ts";
+import { differenceOf, resultOf, type TextResult } from "../conformance/spark-sql/text-result.ts";
+import { statements, views } from "../plan/sql/statements.ts";
 
 type Checks = Record<string, () => Promise<void>>;
 
@@ -15,7 +15,7 @@ export function sqlChecks(
   spark: Spark,
   { address, records }: { readonly address: string; readonly records: boolean },
 ): Checks {
-  const file = new URL("../sql/expected.json", import.meta.url);
+  const file = new URL("../plan/sql/expected.json", import.meta.url);
   const recorded = JSON.parse(readFileSync(file, "utf8")) as Record<string, TextResult>;
   const definitions = views.map((view) => view.replace(/^.*? view (\w+) as ([^]*)$/, "$1 as ($2)")).join(", ");
   const checks: Checks = {};

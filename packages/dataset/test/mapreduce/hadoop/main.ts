@@ -8,7 +8,7 @@ import { createPrng } from "@tutti/stdx";
 import { createTally } from "@tutti/testkit";
 import { createContext } from "../../../src/index.ts";
 import { mapReduce, type Emit } from "../../../src/mapreduce/index.ts";
-import { fetchHadoop } from "../../remote/start-hdfs.ts";
+import { fetchHadoop } from "../../files/hdfs/start-hdfs.ts";
 
 const fetched = fetchHadoop();
 const directory = await mkdtemp(path.join(tmpdir(), "tutti-hadoop-"));

@@ -1,0 +1,35 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { createContext } from "../../../src/index.ts";
+
+const warnings: string[] = [];
+const ignore = (): void => undefined;
+const tutti = createContext({
+  logger: { debug: ignore, info: ignore, error: ignore, warn: (text: string) => void warnings.push(text) },
+});
+const directory = await mkdtemp(path.join(tmpdir(), "tutti-"));
+
+afterAll(async () => {
+  await tutti.close();
+  await rm(directory, { recursive: true });
+});
+
+test("a frame warns if its file has been replaced by one with another type", async () => {
+  const file = path.join(directory, "prices");
+  await tutti.sparkSql("SELECT 1.5 AS price").write.parquet(file);
+  const prices = tutti.read.parquet(file);
+  await prices.collect();
+  await tutti.sparkSql("SELECT 1.257 AS price").write.mode("overwrite").parquet(file);
+  await prices.collect();
+  expect(warnings.join()).toMatch(/"price".*decimal\(4,3\).*decimal\(2,1\)/);
+});
+
+test("queries that meet mixed line ends at the same time all succeed", async () => {
+  const file = path.join(directory, "mixed.csv");
+  await writeFile(file, `id,name\n${`1,${"a".repeat(100)}\n`.repeat(6000)}2,b\r\n3,c\n`);
+  const rows = tutti.read.csv(file);
+  await rows.schema();
+  expect(await Promise.all([1, 2, 3].map(() => rows.count()))).toEqual([6002, 6002, 6002]);
+});

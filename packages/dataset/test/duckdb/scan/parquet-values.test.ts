@@ -1,0 +1,50 @@
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { createContext } from "../../../src/index.ts";
+
+const tutti = createContext({ sqlReadsFiles: true });
+const directory = await mkdtemp(path.join(tmpdir(), "tutti-parquet-"));
+afterAll(() => Promise.all([tutti.close(), rm(directory, { recursive: true })]));
+
+const file = path.join(import.meta.dirname, "nanos-and-nan.parquet");
+const rows = tutti.read.parquet(file);
+
+test("nanoseconds are cut, not rounded to the next day, also in nested values", async () => {
+  const query = tutti.sql`
+    select [epoch_us(instant), epoch_us(local), epoch_us(list[1]), epoch_us(struct.at), epoch_us(map['at'])] as micros,
+      time, [list is null, struct is null, map is null] as nulls
+    from ${rows}`;
+  expect(await query.collect()).toEqual([
+    { micros: Array(5).fill(1_704_153_599_999_999n), time: "23:59:59.999999", nulls: [false, false, false] },
+    { micros: Array(5).fill(null), time: null, nulls: [true, true, true] },
+  ]);
+});
+
+test("an RDD reads an instant that is stored in nanoseconds as a Date", async () => {
+  expect(await tutti.parquetRows(file, { columns: ["whole"] }).collect()).toEqual([
+    { whole: new Date("2024-01-01T00:00:00.123Z") },
+    { whole: null },
+  ]);
+});
+
+test("NaN counts although the statistics of its file leave it out", async () => {
+  const query = tutti.sql`select max(number) as most, count(*) filter (isnan(number)) as count from ${rows}`;
+  expect(await query.collect()).toEqual([{ most: Number.NaN, count: 1n }]);
+  const output = path.join(directory, "numbers.json");
+  await rows.select("number").write.json(output, { singleFile: true });
+  expect(await readFile(output, "utf8")).toBe('{"number":"NaN"}\n{"number":1.5}\n');
+});
+
+test("written columns are optional even without NULL, so that all files of an output have one schema", async () => {
+  const output = path.join(directory, "filled.parquet");
+  await tutti.sql`select range as id, 'a' as text, [1] as list from range(3)`.write.parquet(output, {
+    singleFile: true,
+  });
+  const kinds = tutti.sql(
+    `select distinct repetition_type as kind from parquet_schema('${output}') where name in ('id', 'text')`,
+    {},
+  );
+  expect(await kinds.collect()).toEqual([{ kind: "OPTIONAL" }]);
+});

@@ -1,0 +1,124 @@
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { getCACertificates, setDefaultCACertificates } from "node:tls";
+import { hasOpenssl, makeCertificate } from "@tutti/testkit";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { openWriter } from "../../../src/files/read-file.ts";
+import { openWithFolder } from "../../open-with-folder.ts";
+import { serveHdfs, type HdfsServer } from "./serve-hdfs.ts";
+
+const { tutti, directory } = await openWithFolder();
+let hdfs: HdfsServer;
+
+async function start(certificate?: Parameters<typeof serveHdfs>[0]): Promise<void> {
+  hdfs = await serveHdfs(certificate);
+  vi.stubEnv("TUTTI_HDFS_HOSTS", `datanode-1:9864=127.0.0.1:${hdfs.port}`);
+}
+async function write(name: string, text: string): Promise<void> {
+  const writer = await openWriter(name);
+  await writer.append(text);
+  await writer.close();
+}
+
+beforeEach(async () => {
+  vi.stubEnv("HADOOP_USER_NAME", "ada");
+  await start();
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+  hdfs.close();
+});
+
+test("data nodes behind NAT are reached at the addresses that TUTTI_HDFS_HOSTS lists", async () => {
+  expect(await tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).collect()).toEqual(["one", "two"]);
+  await write(`webhdfs://${hdfs.address}/b.txt`, "three");
+  expect(hdfs.files.get("/b.txt")?.toString()).toBe("three");
+  vi.stubEnv("TUTTI_HDFS_HOSTS", "datanode-1");
+  await expect(tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).count()).rejects.toThrow(
+    /TUTTI_HDFS_HOSTS has the invalid entry/,
+  );
+});
+
+test.runIf(hasOpenssl)("a cluster with TLS is read and written by swebhdfs", async () => {
+  hdfs.close();
+  const certificate = makeCertificate();
+  const before = getCACertificates("default");
+  setDefaultCACertificates([...before, certificate.cert]);
+  try {
+    await start(certificate);
+    expect(await tutti.textFile(`swebhdfs://${hdfs.address}/a.txt`).collect()).toEqual(["one", "two"]);
+    await write(`swebhdfs://${hdfs.address}/b.txt`, "three");
+    expect(hdfs.files.get("/b.txt")?.toString()).toBe("three");
+  } finally {
+    setDefaultCACertificates(before);
+  }
+});
+
+/** Files that Hadoop's `Credentials` wrote in both forms, with tokens of two clusters and of YARN. The second is for `lake`. */
+const tokenFiles = {
+  writable:
+    "SERUUwADAWGPggcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcJcGFzcy13b3JkFUhERlNfREVMRUdBVElPTl9UT0tFTg4xMjcuMC4wLjE6ODAyMAFiAmlkAnB3FUhERlNfREVMRUdBVElPTl9UT0tFTgxoYS1oZGZzOmxha2UBYwR5YXJuAnB3E1JNX0RFTEVHQVRJT05fVE9LRU4OMTI3LjAuMC4xOjgwMzIBAWsGc2VjcmV0",
+  protobuf:
+    "SERUUwG3Agq9AQoBYRK3AQqCAQcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcSCXBhc3Mtd29yZBoVSERGU19ERUxFR0FUSU9OX1RPS0VOIg4xMjcuMC4wLjE6ODAyMAoyCgFiEi0KAmlkEgJwdxoVSERGU19ERUxFR0FUSU9OX1RPS0VOIgxoYS1oZGZzOmxha2UKNAoBYxIvCgR5YXJuEgJwdxoTUk1fREVMRUdBVElPTl9UT0tFTiIOMTI3LjAuMC4xOjgwMzISCwoBaxoGc2VjcmV0",
+};
+const tokens = {
+  local:
+    "j4IHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHCXBhc3Mtd29yZBVIREZTX0RFTEVHQVRJT05fVE9LRU4OMTI3LjAuMC4xOjgwMjA",
+  lake: "AmlkAnB3FUhERlNfREVMRUdBVElPTl9UT0tFTgxoYS1oZGZzOmxha2U",
+};
+
+test.each(Object.entries(tokenFiles))(
+  "the delegation token for a cluster comes from Hadoop's token file: %s",
+  async (_, content) => {
+    const file = path.join(directory, "tokens");
+    await writeFile(file, Buffer.from(content, "base64"));
+    vi.stubEnv("HADOOP_TOKEN_FILE_LOCATION", file);
+    expect(await tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).count()).toBe(2);
+    for (const query of hdfs.asked) {
+      expect(query.get("delegation")).toBe(tokens.local);
+      expect(query.has("user.name")).toBe(false);
+    }
+  },
+);
+
+test("a token is not sent to another cluster than its own", async () => {
+  vi.stubEnv("HADOOP_TOKEN", tokens.lake);
+  expect(await tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).count()).toBe(2);
+  expect(hdfs.asked.some((query) => query.has("delegation"))).toBe(false);
+  vi.stubEnv("HADOOP_TOKEN", "no-token");
+  const error = await tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).count().then(String, String);
+  expect(error).toMatch(/\[unreadable\] HADOOP_TOKEN does not contain Hadoop delegation tokens/);
+  expect(error).not.toContain("no-token");
+});
+
+test("a cluster with Kerberos is refused with the remedy", async () => {
+  hdfs.refuse = (_, response) => {
+    response.writeHead(401, { "www-authenticate": "Negotiate" }).end();
+    return true;
+  };
+  await expect(tutti.textFile(`webhdfs://${hdfs.address}/a.txt`).count()).rejects.toThrow(
+    /\[unreadable\].*Kerberos.*fetchdt/,
+  );
+});
+
+test("a job goes on when another NameNode becomes active", async () => {
+  const configuration = `<configuration><property><name>dfs.ha.namenodes.lake</name><value>a,b</value></property>${[
+    "a",
+    "b",
+  ]
+    .map(
+      (node) =>
+        `<property><name>dfs.namenode.http-address.lake.${node}</name><value>${hdfs.address}</value></property>`,
+    )
+    .join("")}</configuration>`;
+  await writeFile(path.join(directory, "hdfs-site.xml"), configuration);
+  vi.stubEnv("HADOOP_CONF_DIR", directory);
+  let refusals = 0;
+  hdfs.refuse = (_, response) => {
+    refusals += 1;
+    if (refusals > 5) return false;
+    response.writeHead(403).end('{"RemoteException":{"exception":"StandbyException"}}');
+    return true;
+  };
+  expect(await tutti.textFile("hdfs://lake/a.txt").collect()).toEqual(["one", "two"]);
+});

@@ -1,0 +1,143 @@
+import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import path from "node:path";
+import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
+import { findAwsSettings } from "../../../src/files/s3/aws-settings.ts";
+import { openWithFolder } from "../../open-with-folder.ts";
+
+const { directory } = await openWithFolder();
+const inDirectory = (name: string): string => path.join(directory, name);
+
+/** A token service that knows one token. Each answer has other credentials, which end after `lifeMs`. */
+let lifeMs = 3_600_000;
+let count = 0;
+const tokenService = createServer((request, response) => {
+  const chunks: Buffer[] = [];
+  request.on("data", (chunk: Buffer) => chunks.push(chunk));
+  request.on("end", () => {
+    const form = new URLSearchParams(Buffer.concat(chunks).toString());
+    const isKnown =
+      form.get("WebIdentityToken") === "signed-token" && form.get("RoleArn") === "arn:aws:iam::1:role/reader";
+    if (!isKnown) {
+      const error = "<Error><Code>InvalidIdentityToken</Code><Message>The token is not valid</Message></Error>";
+      response.writeHead(400).end(error);
+      return;
+    }
+    count += 1;
+    const expiration = new Date(Date.now() + lifeMs).toISOString();
+    const keys = `<AccessKeyId>id-${count}</AccessKeyId><SecretAccessKey>role&amp;secret</SecretAccessKey>`;
+    const rest = `<SessionToken>session</SessionToken><Expiration>${expiration}</Expiration>`;
+    response.end(`<Response><Credentials>${keys}${rest}</Credentials></Response>`);
+  });
+});
+tokenService.listen(0, "127.0.0.1");
+await once(tokenService, "listening");
+
+beforeEach(async () => {
+  await writeFile(
+    inDirectory("config"),
+    `[default]
+region = eu-north-1
+[profile lake]
+region=eu-central-1
+endpoint_url = http://127.0.0.1:9000/
+[profile pod]
+role_arn = arn:aws:iam::1:role/reader
+web_identity_token_file = ${inDirectory("token")}
+[profile other-role]
+role_arn = arn:aws:iam::1:role/writer
+source_profile = lake
+`,
+  );
+  await writeFile(
+    inDirectory("credentials"),
+    "[default]\naws_access_key_id = home\naws_secret_access_key = home-secret\n\n[lake]\naws_access_key_id=lake\naws_secret_access_key=lake-secret\n",
+  );
+  await writeFile(inDirectory("token"), "signed-token\n");
+  for (const name of Object.keys(process.env)) if (name.startsWith("AWS_")) vi.stubEnv(name, undefined);
+  vi.stubEnv("AWS_CONFIG_FILE", inDirectory("config"));
+  vi.stubEnv("AWS_SHARED_CREDENTIALS_FILE", inDirectory("credentials"));
+  vi.stubEnv("AWS_ENDPOINT_URL_STS", `http://127.0.0.1:${(tokenService.address() as AddressInfo).port}`);
+  vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
+  count = 0;
+  lifeMs = 3_600_000;
+});
+afterEach(() => vi.unstubAllEnvs());
+afterAll(() => {
+  tokenService.closeAllConnections();
+  tokenService.close();
+});
+
+test("the environment wins over the default profile, and a profile in the name over both", async () => {
+  const home = await findAwsSettings(undefined);
+  expect(home.region).toBe("eu-north-1");
+  expect(await home.credentials()).toMatchObject({ accessKeyId: "home", secretAccessKey: "home-secret" });
+
+  vi.stubEnv("AWS_PROFILE", "lake");
+  expect(await (await findAwsSettings(undefined)).credentials()).toMatchObject({ accessKeyId: "lake" });
+
+  vi.stubEnv("AWS_ACCESS_KEY_ID", "shell");
+  vi.stubEnv("AWS_SECRET_ACCESS_KEY", "shell-secret");
+  vi.stubEnv("AWS_SESSION_TOKEN", "shell-token");
+  vi.stubEnv("AWS_REGION", "us-west-2");
+  const shell = await findAwsSettings(undefined);
+  expect(shell).toMatchObject({ region: "us-west-2", endpoint: "http://127.0.0.1:9000" });
+  expect(await shell.credentials()).toMatchObject({ accessKeyId: "shell", sessionToken: "shell-token" });
+
+  const lake = await findAwsSettings("lake");
+  expect(lake).toMatchObject({ region: "eu-central-1", endpoint: "http://127.0.0.1:9000" });
+  expect(await lake.credentials()).toMatchObject({ accessKeyId: "lake", secretAccessKey: "lake-secret" });
+});
+
+test("a web identity gives the credentials of its role, which are renewed before they end", async () => {
+  vi.stubEnv("AWS_SHARED_CREDENTIALS_FILE", inDirectory("none"));
+  vi.stubEnv("AWS_ROLE_ARN", "arn:aws:iam::1:role/reader");
+  vi.stubEnv("AWS_WEB_IDENTITY_TOKEN_FILE", inDirectory("token"));
+  const pod = await findAwsSettings(undefined);
+  const first = { accessKeyId: "id-1", secretAccessKey: "role&secret", sessionToken: "session" };
+  expect(await pod.credentials()).toMatchObject(first);
+  expect(await pod.credentials()).toMatchObject(first);
+
+  lifeMs = 30_000;
+  const profile = await findAwsSettings("pod");
+  expect(await profile.credentials()).toMatchObject({ accessKeyId: "id-2" });
+  expect(await profile.credentials()).toMatchObject({ accessKeyId: "id-3" });
+});
+
+test("the token service is at AWS_ENDPOINT_URL if it has no address of its own", async () => {
+  vi.stubEnv("AWS_ENDPOINT_URL", process.env["AWS_ENDPOINT_URL_STS"]);
+  vi.stubEnv("AWS_ENDPOINT_URL_STS", undefined);
+  expect(await (await findAwsSettings("pod")).credentials()).toMatchObject({ accessKeyId: "id-1" });
+});
+
+test("a refused or missing token is an error that names the role, and no secret", async () => {
+  await writeFile(inDirectory("token"), "forged-token");
+  const { credentials } = await findAwsSettings("pod");
+  const error = await credentials().then(String, String);
+  expect(error).toMatch(
+    /\[unreadable\].*role\/reader was rejected:.* 400 InvalidIdentityToken: The token is not valid/,
+  );
+  expect(error).not.toContain("forged");
+  await writeFile(inDirectory("token"), "signed-token");
+  expect(await credentials()).toMatchObject({ accessKeyId: "id-1" });
+});
+
+test("a role that another profile gives needs the library of AWS, and does not use the keys of that profile", async () => {
+  await expect((await findAwsSettings("other-role")).credentials()).rejects.toThrow(
+    /install @aws-sdk\/credential-provider-node/,
+  );
+});
+
+test("empty variables count as missing, and names in a profile may have capitals", async () => {
+  for (const name of ["PROFILE", "REGION", "ENDPOINT_URL", "ACCESS_KEY_ID", "SECRET_ACCESS_KEY"])
+    vi.stubEnv(`AWS_${name}`, "");
+  await writeFile(
+    inDirectory("credentials"),
+    "[default]\r\nAWS_ACCESS_KEY_ID=home\r\nAWS_SECRET_ACCESS_KEY=home-secret\r\n",
+  );
+  const home = await findAwsSettings(undefined);
+  expect(home).toMatchObject({ region: "eu-north-1", endpoint: undefined });
+  expect(await home.credentials()).toMatchObject({ accessKeyId: "home", secretAccessKey: "home-secret" });
+});

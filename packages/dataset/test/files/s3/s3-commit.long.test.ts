@@ -1,0 +1,121 @@
+import { expect, test } from "vitest";
+import { openWithFolder } from "../../open-with-folder.ts";
+import type { ObjectRequest } from "./serve-objects.ts";
+import { stubS3 } from "./stub-s3.ts";
+
+const { tutti, directory } = await openWithFolder();
+const store = await stubS3(directory);
+const numbers = tutti.range(0, 6, { partitionCount: 3 });
+const claim = "lake/out/_tutti_publishing";
+const hourMs = 3_600_000;
+
+function names(): string[] {
+  return [...store.objects.keys()].sort();
+}
+
+function isCopy({ headers }: ObjectRequest): boolean {
+  return headers["x-amz-copy-source"] !== undefined;
+}
+
+test("an output whose files cannot be copied leaves nothing, and can be written again", async () => {
+  store.fail = (request) => (isCopy(request) && request.key.endsWith("part-00001") ? 403 : undefined);
+  await expect(numbers.saveAsTextFile("s3://lake/out")).rejects.toThrow(/\[write-failed\].*403/);
+  expect(names()).toEqual([]);
+  store.fail = () => undefined;
+  await numbers.saveAsTextFile("s3://lake/out");
+  expect(await tutti.textFile("s3://lake/out").count()).toBe(6);
+  expect(names()).toEqual(["_SUCCESS", "part-00000", "part-00001", "part-00002"].map((name) => `lake/out/${name}`));
+});
+
+test.each(["overwrite", "append"] as const)("a failed %s leaves the output as it was", async (mode) => {
+  await tutti.rangeFrame(5).write.csv("s3://lake/out");
+  const before = names();
+  store.fail = (request) => (isCopy(request) ? 403 : undefined);
+  await expect(tutti.rangeFrame(7).write.mode(mode).csv("s3://lake/out")).rejects.toThrow(/403/);
+  expect(names()).toEqual(before);
+  expect(await tutti.read.csv("s3://lake/out").count()).toBe(5);
+  store.fail = () => undefined;
+  await tutti.rangeFrame(7).write.mode(mode).csv("s3://lake/out");
+  expect(await tutti.read.csv("s3://lake/out").count()).toBe(mode === "append" ? 12 : 7);
+});
+
+/** Ends a job as if its process was killed: from this request on, the store answers nothing that changes it. */
+function killAt(isLast: (request: ObjectRequest) => boolean): void {
+  let isDead = false;
+  store.fail = (request) => {
+    isDead ||= isLast(request);
+    return isDead && ["PUT", "DELETE"].includes(request.method) ? 403 : undefined;
+  };
+}
+
+test("after a writer that was killed, readers get a message with the remedy, and a later writer repairs the output", async () => {
+  killAt((request) => isCopy(request) && request.key.endsWith("part-00002"));
+  await expect(numbers.saveAsTextFile("s3://lake/out")).rejects.toThrow(/403/);
+  store.fail = () => undefined;
+  expect(names()).toContain(claim);
+  await expect(tutti.textFile("s3://lake/out").count()).rejects.toThrow(
+    /being committed, or .*write it again after 20/,
+  );
+  await expect(numbers.saveAsTextFile("s3://lake/out")).rejects.toThrow(
+    /\[output-exists\].*write the output again after 20/,
+  );
+  store.age(hourMs);
+  await tutti.range(0, 2, { partitionCount: 1 }).saveAsTextFile("s3://lake/out");
+  expect(await tutti.textFile("s3://lake/out").collect()).toEqual(["0", "1"]);
+  expect(names().filter((name) => name.startsWith("lake/out"))).toEqual(["lake/out/_SUCCESS", "lake/out/part-00000"]);
+});
+
+test("an output has its old or its new rows wherever the process that replaces it is killed", async () => {
+  const counts = new Set<number>();
+  let isWhole = false;
+  for (let step = 1; !isWhole; step += 1) {
+    store.objects.clear();
+    store.fail = () => undefined;
+    await tutti.rangeFrame(5).write.csv("s3://lake/out");
+    let changes = 0;
+    killAt(({ method, key }) => method !== "GET" && key.startsWith("lake/out/") && (changes += 1) === step);
+    isWhole = await tutti
+      .rangeFrame(7)
+      .write.mode("overwrite")
+      .csv("s3://lake/out")
+      .then(
+        () => true,
+        () => false,
+      );
+    store.fail = () => undefined;
+    const count = await tutti.read.csv("s3://lake/out").count();
+    expect([5, 7]).toContain(count);
+    counts.add(count);
+    store.age(hourMs);
+    await tutti.rangeFrame(1).write.mode("append").csv("s3://lake/out");
+    expect(await tutti.read.csv("s3://lake/out").count()).toBe(count + 1);
+    expect(names()).toContain("lake/out/_SUCCESS");
+    expect(names()).not.toContain(claim);
+  }
+  expect(counts).toEqual(new Set([5, 7]));
+});
+
+test("a claim that meets another request is repeated, but not forever", async () => {
+  let conflicts = 0;
+  store.fail = ({ headers, key }) => {
+    if (headers["if-none-match"] === undefined || key !== claim) return undefined;
+    conflicts += 1;
+    return conflicts < 3 ? 409 : undefined;
+  };
+  await numbers.saveAsTextFile("s3://lake/out");
+  expect(conflicts).toBe(3);
+  store.fail = ({ headers }) => (headers["if-none-match"] === undefined ? undefined : 409);
+  await expect(numbers.saveAsTextFile("s3://lake/other")).rejects.toThrow(/409/);
+});
+
+test("a writer recognizes its own claim if the store was too busy to confirm it", async () => {
+  let isConfused = false;
+  store.confuse = ({ key }) => {
+    if (key !== claim || isConfused) return undefined;
+    isConfused = true;
+    return 500;
+  };
+  await numbers.saveAsTextFile("s3://lake/out");
+  expect(isConfused).toBe(true);
+  expect(await tutti.textFile("s3://lake/out").count()).toBe(6);
+});

@@ -1,0 +1,73 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import fc from "fast-check";
+import { expect } from "vitest";
+import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
+import { planOf } from "../../../src/frame/frame-plan.ts";
+import { createContext, DatasetError, type DataFrame } from "../../../src/index.ts";
+import type { ResolvedPlan } from "../../../src/plan/resolved-plan.ts";
+import type { Statistics } from "../../../src/plan/rewrites/estimate.ts";
+import { mayRewrite, rewritePlan } from "../../../src/plan/rewrites/rewrite-plan.ts";
+import { optimize } from "../../../src/plan/rules/optimize.ts";
+import type { PlanRuns } from "../rules/check-plans.ts";
+import { queries, tableRows } from "./random-queries.ts";
+
+/** Claims that the tables are large. A rewrite must be right whatever the statistics say. */
+const statistics: Statistics = ({ scan, columns }) => ({
+  rowCount: scan.paths[0]?.endsWith("sales") === true ? 1e8 : 30,
+  columns: columns.map(() => ({ distinctCount: 30, isClustered: false })),
+});
+
+const runsPerTables = 10;
+
+/** Runs `numRuns` random queries for each rewrite, as written and rewritten, and compares them. Returns how many queries each has changed. */
+export async function checkRewrites({ numRuns, seed = Date.now() }: PlanRuns): Promise<ReadonlyMap<string, number>> {
+  const directory = await mkdtemp(path.join(tmpdir(), "tutti-rewrites-"));
+  await using tutti = createContext();
+  const fired = new Map(Object.keys(queries).map((name) => [name, 0]));
+  try {
+    for (const [round, tables] of fc
+      .sample(tableRows, { seed, numRuns: Math.ceil(numRuns / runsPerTables) })
+      .entries()) {
+      for (const [name, rows] of Object.entries(tables)) {
+        const place = path.join(directory, String(round), name);
+        await tutti.sparkSql(rows).write.parquet(place);
+        tutti.read.parquet(place).createOrReplaceTempView(name);
+      }
+      for (const text of Object.values(queries).flatMap((one) =>
+        fc.sample(one, { seed: seed + round, numRuns: runsPerTables }),
+      )) {
+        const frame = tutti.sparkSql(text);
+        const written = await sessionOf(frame).analyze(planOf("test", frame));
+        const optimized = optimize(written);
+        const names = new Set<string>();
+        const rewritten = rewritePlan(optimized, statistics, (name) => names.add(name));
+        if (names.size === 0) continue;
+        for (const name of names) fired.set(name, (fired.get(name) ?? 0) + 1);
+        const about = `seed ${seed}, round ${round}: ${text}`;
+        expect(mayRewrite(optimized), about).toBe(true);
+        expect(await outcomeOf(rewritten, frame), about).toEqual(await outcomeOf(written, frame));
+      }
+    }
+    return fired;
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+}
+
+/** Returns the sorted rows of a plan as texts, or reports an overflow. */
+async function outcomeOf(plan: ResolvedPlan, frame: DataFrame): Promise<readonly string[] | string> {
+  const engine = await sessionOf(frame).host.engine();
+  const rows: string[] = [];
+  try {
+    for await (const { columns, rowCount } of engine.run(plan, { local: sessionOf(frame).presentRowsOf(plan) }))
+      for (let row = 0; row < rowCount; row += 1)
+        rows.push(columns.map((column) => `${typeof column[row]} ${String(column[row])}`).join());
+  } catch (thrown) {
+    if (thrown instanceof DatasetError && ["overflow", "invalid-cast", "division-by-zero"].includes(thrown.code))
+      return "failed";
+    throw thrown;
+  }
+  return rows.sort();
+}

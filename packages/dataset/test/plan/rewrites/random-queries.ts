@@ -1,0 +1,118 @@
+import fc from "fast-check";
+import type { RewriteName } from "../../../src/plan/rewrites/rewrite-plan.ts";
+
+type Text = fc.Arbitrary<string>;
+
+const pick = (...choices: (string | Text)[]): Text =>
+  fc.oneof(...choices.map((one) => (typeof one === "string" ? fc.constant(one) : one)));
+const sql = (parts: TemplateStringsArray, ...holes: Text[]): Text =>
+  fc.tuple(...holes).map((texts) => String.raw({ raw: parts }, ...texts));
+/** Mostly `usual`. The others are near misses, to which a rewrite must not apply in the same way. */
+const mostly = (usual: string | Text, ...others: (string | Text)[]): Text =>
+  fc.oneof({ arbitrary: pick(usual), weight: 7 }, { arbitrary: pick(...others), weight: 1 });
+const list = (item: Text, minLength: number, maxLength: number) => fc.array(item, { minLength, maxLength });
+const named = (items: fc.Arbitrary<string[]>): Text =>
+  items.map((all) => all.map((one, at) => `${one} AS r${at}`).join(", "));
+
+const small = pick("0", "1", "2", "3");
+const key = mostly(pick(small, "4"), "NULL");
+const word = pick("'a'", "'b'", "''", "NULL");
+const rowsOf = (row: Text, columns: string): Text =>
+  fc
+    .array(row, { minLength: 1, maxLength: 30, size: "max" })
+    .map((rows) => `SELECT ${columns} FROM VALUES ${rows.join(", ")}`);
+const lookupRows = rowsOf(
+  sql`(${mostly(pick("0", "1", "2", "7"), "NULL")}, ${word}, ${key})`,
+  "int(col1) id, string(col2) name, int(col3) n",
+);
+
+/** The rows of three tables. Keys repeat, are NULL and lack partners, and some sums overflow. */
+export const tableRows = fc.record({
+  sales: rowsOf(
+    sql`(${key}, ${key}, ${key}, ${pick("1.25", "-0.01", "99999.99", "NULL")},
+      ${mostly(pick("'0.5'", "'-0.0'", "'0'", "'2'", "NULL"), "'NaN'")}, ${mostly(small, "9223372036854775807", "-9223372036854775807")}, ${word})`,
+    "int(col1) item, int(col2) shop, int(col3) v, cast(col4 AS decimal(7,2)) price, double(col5) x, bigint(col6) big, string(col7) s",
+  ),
+  items: lookupRows,
+  shops: lookupRows,
+});
+
+const test = pick(
+  sql`v ${pick("<", "=", ">=", "<>")} ${small}`,
+  "v IS NULL",
+  "s = 'a'",
+  "price > 0",
+  "(v < shop OR x > 0)",
+);
+const value = mostly(pick("v", "price", "x"), "coalesce(v, 1)", "price * v", "1", "6 / (item - 4)");
+const measure = pick(
+  sql`${pick("sum", "avg", "min", "max", "count")}(${value})`,
+  pick("count(*)", "max(s)", "sum(big)", "sum(v) + count(price)"),
+  mostly(
+    sql`${pick("count(*)", "avg(price)")} FILTER (WHERE ${test})`,
+    "median(v)",
+    "sum(DISTINCT v)",
+    "count(DISTINCT v)",
+    "sum(big + 1)",
+  ),
+);
+
+const how = pick("JOIN", "JOIN", "LEFT JOIN", "RIGHT JOIN");
+const on = sql`ON item = i.id ${mostly("", sql`AND ${test}`, "AND i.n > 1", "AND v < i.n")}`;
+const star = sql`${pick(
+  sql`sales ${how} items i ${on}`,
+  sql`items i ${how} sales ${on}`,
+  sql`sales JOIN items i ${on} ${mostly("JOIN", how)} shops p ON ${pick("shop", "i.n")} = p.id`,
+  sql`(SELECT * FROM sales UNION ALL SELECT * FROM sales WHERE ${test}) ${how} (SELECT * FROM items UNION ALL SELECT * FROM shops) i ${on}`,
+)} ${mostly("", sql`WHERE ${test}`, "WHERE i.n IS NULL")}`;
+const lateTest = pick("i.name = 'a'", "i.n IS NULL");
+const joinMeasure = pick(
+  measure,
+  sql`${pick("sum", "count", "avg", "min")}(CASE WHEN ${lateTest} THEN ${value} ${mostly("", "ELSE NULL", "ELSE 0")} END)`,
+  mostly(sql`${pick("count(*)", "count(v)", "sum(price)")} FILTER (WHERE ${lateTest})`, "sum(i.n)"),
+);
+const groups = fc
+  .tuple(
+    pick("i.name", "i.id", "i.name, shop", "upper(i.name), i.n"),
+    named(list(joinMeasure, 1, 3)),
+    star,
+    pick("", "", "ROLLUP", "CUBE"),
+  )
+  .map(([keys, measures, from, sets]) =>
+    sets === ""
+      ? `SELECT ${keys}, ${measures} FROM ${from} GROUP BY ${keys}`
+      : `SELECT ${keys}, grouping_id(), ${measures} FROM ${from} GROUP BY ${sets} (${keys})`,
+  );
+
+const totalsOf = (from: Text): Text => sql`SELECT ${named(list(sql`(SELECT ${measure} FROM ${from})`, 4, 6))}`;
+
+const comparison = pick("<>", "<>", "<", ">=", ">");
+const search = sql`${pick("", "NOT")} EXISTS (SELECT * FROM sales b WHERE ${mostly(pick("b.item = a.item", "a.item = b.item"), "b.shop = a.item")}
+  AND ${mostly(pick(sql`b.v ${comparison} a.v`, sql`a.shop ${comparison} b.v`, sql`b.s ${comparison} a.s`), "b.v = a.v", "b.x <> a.x")}
+  ${pick("", sql`AND ${test}`)})`;
+
+/** Queries in Spark SQL, by the rewrite that most of them reach. */
+export const queries: Readonly<Record<RewriteName, Text>> = {
+  aggregateBeforeJoin: pick(
+    groups,
+    groups,
+    pick(
+      sql`SELECT DISTINCT i.name, shop FROM ${star}`,
+      sql`SELECT i.name, i.n FROM ${star} ${pick("UNION", "INTERSECT", "EXCEPT", "EXCEPT ALL")} SELECT i.name, shop FROM ${star}`,
+      sql`SELECT * FROM (SELECT i.name, i.n, v FROM ${star}) PIVOT (${pick("count", "sum")}(v) FOR name IN ('a', 'b'))`,
+    ),
+  ),
+  mergeTotals: pick(
+    totalsOf(sql`sales WHERE ${mostly(sql`${pick("v", "shop")} > ${small}`, test)}`),
+    totalsOf(sql`sales WHERE shop > 0 AND v < ${small}`),
+    totalsOf(pick("sales WHERE shop = 3")),
+    totalsOf(sql`sales JOIN items i ON item = i.id WHERE ${mostly(sql`i.n = ${small}`, lateTest, test)}`),
+  ),
+  shareSubqueryScan: sql`SELECT a.*, i.name FROM sales a ${mostly("JOIN", how)} items i ON a.item = i.id AND i.n = ${small}
+    WHERE ${pick("true", test)} AND a.v ${comparison} (SELECT ${pick("avg(v)", "count(*) - 2", "0.5 * max(v)")} FROM sales b
+    WHERE ${mostly(pick("b.item = a.item", "i.id = b.item"), "b.item = a.shop", "b.shop = a.item")} AND ${pick("true", test, "b.shop = a.shop")})`,
+  mergeExists: sql`SELECT * FROM sales a WHERE a.shop = ${small} AND ${search} ${mostly("AND", "OR")} ${search}`,
+  filterBeforeRank: sql`SELECT * FROM (SELECT *, ${mostly("rank()", "dense_rank()")} OVER (${pick("", "PARTITION BY shop", "PARTITION BY s, shop")}
+    ORDER BY ${pick("v", "price", "x", "s", "price * v")} ${pick("ASC", "DESC")} NULLS ${pick("FIRST", "LAST")} ${pick("", ", item")}) AS place
+    ${mostly("", ", count(*) OVER () AS total")} FROM sales) WHERE place ${mostly(pick("<=", "<", "="), ">")} ${pick("1", "2", "3", "9")}`,
+};

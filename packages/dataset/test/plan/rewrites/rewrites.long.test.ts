@@ -1,0 +1,102 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
+import { planOf } from "../../../src/frame/frame-plan.ts";
+import { createContext, expr } from "../../../src/index.ts";
+import { restrictedColumns } from "../../../src/plan/rewrites/restricted-columns.ts";
+import { checkRewrites } from "./check-rewrites.ts";
+
+const tutti = createContext();
+const directory = await mkdtemp(path.join(tmpdir(), "tutti-"));
+
+async function createTable(name: string, query: string): Promise<void> {
+  await tutti.sparkSql(query).write.parquet(path.join(directory, name));
+  tutti.read.parquet(path.join(directory, name)).createOrReplaceTempView(name);
+}
+
+beforeAll(async () => {
+  await createTable("sales", "SELECT id % 100 AS item, id div 10000 AS day, rand(1) AS x FROM range(600000)");
+  await createTable("items", "SELECT id, concat('kind ', id % 2) AS kind FROM range(100)");
+  await createTable("few", "SELECT * FROM items WHERE id < 3");
+});
+
+afterAll(async () => {
+  await tutti.close();
+  await rm(directory, { recursive: true });
+});
+
+async function countInSql(query: string, text: string): Promise<number> {
+  return (await tutti.sparkSql(query).explain({ sql: true })).split(text).length - 1;
+}
+
+test("random queries return the same rows with and without each rewrite", async () => {
+  for (const [name, times] of await checkRewrites({ numRuns: 10, seed: 1 })) expect(times, name).toBeGreaterThan(0);
+});
+
+test("a large file is grouped before a lookup, but not before a join or a filter that drops rows", async () => {
+  const byKind = (table: string): string =>
+    `SELECT kind, count(*) AS n FROM sales JOIN ${table} ON item = id GROUP BY 1 ORDER BY 1`;
+  expect(await countInSql(byKind("items"), "GROUP BY")).toBe(2);
+  expect(await countInSql(byKind("few"), "GROUP BY")).toBe(1);
+  expect(await countInSql(`SELECT * FROM (${byKind("items")}) WHERE kind = 'kind 0'`, "GROUP BY")).toBe(1);
+  expect(await tutti.sparkSql(byKind("items")).collect()).toEqual([
+    { kind: "kind 0", n: 300_000n },
+    { kind: "kind 1", n: 300_000n },
+  ]);
+});
+
+test("a window among the aggregates runs over the groups", async () => {
+  const groups = tutti.sparkSql("SELECT * FROM sales JOIN items ON item = id").groupBy("kind");
+  expect(await groups.agg(() => ({ n: expr("count(*) OVER ()") })).collect()).toMatchObject([{ n: 2n }, { n: 2n }]);
+});
+
+test.each(["double('1x')", "CAST(99.9 AS decimal(2,0))", "tinyint(300)", "date('2023-02-30')"])(
+  "%s does not fail in a branch that no row takes",
+  async (value) => {
+    const query = `SELECT max(CASE WHEN kind = '' THEN ${value} END) AS n FROM sales JOIN items ON item = id GROUP BY kind`;
+    expect(await tutti.sparkSql(query).collect()).toEqual([{ n: null }, { n: null }]);
+  },
+);
+
+test("a node that a plan reads many times lists each restricted column once", async () => {
+  let frame = tutti.sparkSql("SELECT item, day FROM sales");
+  for (let round = 0; round < 5; round += 1) frame = frame.union(frame).distinct();
+  const plan = await sessionOf(frame).analyze(planOf("test", frame.filter(expr("item > day"))));
+  expect(Math.max(...Array.from(restrictedColumns(plan).values(), ({ length }) => length))).toBe(2);
+});
+
+test("rows are filtered before a rank only if few values must stay in memory", async () => {
+  const best = (count: number): string => `SELECT * FROM (SELECT rank() OVER (PARTITION BY item ORDER BY x) AS place
+    FROM (SELECT * FROM sales UNION ALL SELECT * FROM sales)) WHERE place <= ${count}`;
+  expect(await countInSql(best(10), "MATERIALIZED")).toBe(1);
+  expect(await countInSql(best(250), "MATERIALIZED")).toBe(0);
+});
+
+test("totals share a scan, unless each can skip row groups", async () => {
+  const totals = (column: string): string =>
+    `SELECT ${[1, 2, 3, 4].map((value) => `(SELECT sum(x) FROM sales WHERE ${column} = ${value}) AS s${value}`).join(", ")}`;
+  expect(await countInSql(totals("item"), "read_parquet(")).toBe(1);
+  expect(await countInSql(totals("day"), "read_parquet(")).toBe(4);
+});
+
+test("an aggregate does not fail on rows that its join drops", async () => {
+  await createTable("lines", "SELECT id % 9 AS item FROM range(1000)");
+  await writeFile(path.join(directory, "kinds.csv"), "id,kind\n1,a\n2,a\n");
+  const kinds = tutti.read.csv(path.join(directory, "kinds.csv"));
+  const sums = tutti.sparkSql`SELECT kind, sum(2 / item) AS s FROM lines JOIN ${kinds} ON item = id GROUP BY 1`;
+  expect(await sums.collect()).toEqual([{ kind: "a", s: 333 }]);
+});
+
+test("a window among the aggregates runs over the groups of all partitions", async () => {
+  await using parts = createContext({ partitionedPlans: "always" });
+  const groups = parts.sparkSql("SELECT id % 8 AS k FROM range(100)").groupBy("k");
+  expect(
+    await groups
+      .agg(() => ({ n: expr("sum(count(*)) OVER ()") }))
+      .select("n")
+      .distinct()
+      .collect(),
+  ).toEqual([{ n: 100n }]);
+});
