@@ -9,7 +9,8 @@ const conditions = ["@tutti/source"];
 const packages = ["stdx", "link", "testkit", "consensus", "coord", "topics", "runtime", "dataset", "connectors"];
 /** Tests that `npm test` leaves to other scripts, because it must be quick. */
 const long = "packages/*/test/**/*.long.test.ts";
-const nightly = "packages/*/test/**/*.nightly.test.ts";
+/** Long tests that need a process of their own, because they replace a module or measure the heap. */
+const isolated = "packages/*/test/**/*.isolated.test.ts";
 const plants = "packages/*/test/**/*.plants.test.ts";
 /** Ends a test that hangs. A slow or busy machine never reaches it. */
 const hangMs = 600_000;
@@ -41,6 +42,7 @@ export default defineConfig({
   ssr: { resolve: { conditions } },
   test: {
     pool: "forks",
+    setupFiles: [fileURLToPath(new URL("scripts/checks/reset-process.ts", import.meta.url))],
     ...(forbidsSkips ? { reporters: [...configDefaults.reporters, createNoSkipsReporter(inapplicable)] } : {}),
     // More than there are cores, because many tests wait for other processes.
     maxWorkers: availableParallelism() + 1,
@@ -54,16 +56,15 @@ export default defineConfig({
           name,
           root: `packages/${name}`,
           include: ["test/**/*.test.ts"],
-          exclude: ["**/*.{long,nightly,plants}.test.ts", ...otherTargets, ...otherNodes],
-          // Saves a third of the time. Tests of settings that apply to a whole process belong to the long ones. Servers of others are
-          // started once for each process, and end with its file.
+          exclude: ["**/*.{long,isolated,plants}.test.ts", ...otherTargets, ...otherNodes],
+          // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.
           isolate: target !== undefined,
         },
       })),
       { extends: true as const, test: { name: "scripts", root: "scripts", include: ["test/*.test.ts"] } },
       { extends: true as const, test: { name: "tidy", root: "tidy", include: ["*.test.ts"] } },
-      { extends: true as const, test: { name: "long", include: [long] } },
-      { extends: true as const, test: { name: "nightly", include: [nightly] } },
+      { extends: true as const, test: { name: "long", include: [long], isolate: false } },
+      { extends: true as const, test: { name: "isolated", include: [isolated] } },
       { extends: true as const, test: { name: "plants", include: [plants] } },
     ],
     // With `--project`, the pattern is relative to the folder of the package.

@@ -16,6 +16,8 @@ export const defaultGroups: readonly string[] = ["quick", "long", "packages", "s
 /** The groups of `.ci/run nightly`. Each is a job of .github/workflows/nightly.yml. */
 export const nightlyGroups: readonly string[] = ["interop", "stress", "sim", "extras", "node22"];
 
+const longTools: readonly Tool[] = ["javac", "mvn", "openssl"];
+
 function script(name: string, flags: string = ""): readonly string[] {
   return ["npm", "run", "--silent", name, "--", ...flags.split(" ").filter((flag) => flag !== "")];
 }
@@ -46,13 +48,18 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     { name: "format", group: "quick", commands: [script("format", "--check")] },
     { name: "tidy", group: "quick", commands: [script("tidy")] },
     { name: "api", group: "quick", commands: [script("api")] },
-    { name: "long", group: "long", commands: [script("test:long")], tools: ["javac", "mvn", "openssl"] },
+    { name: "long", group: "long", commands: [script("test:long")], tools: longTools },
     { name: "tarballs", group: "packages", commands: [script("check:packages")] },
     { name: "doctest", group: "packages", commands: [script("doctest")] },
     { name: "start", group: "packages", commands: [script("start")] },
     ...samples,
     ...nightly,
-    { name: "longest", group: "extras", commands: [script("test:nightly")] },
+    {
+      name: "scaled",
+      group: "extras",
+      commands: ["test", "test:long"].map((name) => ["env", `TUTTI_SCALE=${isShort ? 2 : 10}`, ...script(name)]),
+      tools: longTools,
+    },
     { name: "plants", group: "extras", commands: [script("test:plants")] },
     { name: "examples", group: "extras", commands: [script("examples")] },
     {

@@ -47,6 +47,8 @@ interface Result {
 
 async function runAll(): Promise<void> {
   const results: Result[] = [];
+  // If a source does not load, its tests report that.
+  await runCommand(["node", "--conditions=@tutti/source", "scripts/checks/fill-compile-cache.ts"]);
   for (const check of chosen) {
     console.log(`── ${check.name}`);
     const startedMs = performance.now();

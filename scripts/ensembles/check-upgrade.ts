@@ -1,4 +1,4 @@
-// Upgrades ensembles of the last release to today's tarballs, one server at a time under load. The release runs from its
+// Upgrades ensembles of the last two releases to today's tarballs, one server at a time under load. A release runs from its
 // sources in the history: npm run test:interop -- upgrade [--only coord,topics]
 import assert from "node:assert/strict";
 import { mkdirSync, realpathSync, symlinkSync } from "node:fs";
@@ -7,27 +7,35 @@ import { parseArgs } from "node:util";
 import { chooseNames, createTally, eventually } from "@tutti/testkit";
 import { createProject } from "../installed/project.ts";
 import { releaseTree } from "../installed/release-tree.ts";
+import { releases } from "../installed/releases.ts";
 import { tarballs } from "../installed/tarballs.ts";
 import { type ServerKind, serverKinds, ServerProcesses } from "./server-processes.ts";
 import { SteadyLoad } from "./steady-load.ts";
 
-const release = "806f5c3e";
 const { values } = parseArgs({ options: { only: { type: "string" } } });
 const installed = createProject(tarballs().filter((file) => /consensus|coord|topics/.test(path.basename(file))));
-const { folder } = releaseTree(release);
-mkdirSync(path.join(folder, "node_modules/@tutti"), { recursive: true });
-for (const name of ["stdx", "link", "consensus", ...serverKinds])
-  symlinkSync(path.join(folder, "packages", name), path.join(folder, "node_modules/@tutti", name));
-symlinkSync(
-  realpathSync(path.join(installed.folder, "node_modules/eventemitter3")),
-  path.join(folder, "node_modules/eventemitter3"),
-);
+
+/** Returns a folder in which the servers of a release run from their sources. */
+function installRelease(release: string): string {
+  const { folder } = releaseTree(release);
+  mkdirSync(path.join(folder, "node_modules/@tutti"), { recursive: true });
+  for (const name of ["stdx", "link", "consensus", ...serverKinds])
+    symlinkSync(path.join(folder, "packages", name), path.join(folder, "node_modules/@tutti", name));
+  symlinkSync(
+    realpathSync(path.join(installed.folder, "node_modules/eventemitter3")),
+    path.join(folder, "node_modules/eventemitter3"),
+  );
+  return folder;
+}
 
 /** With equal logs the highest id leads, so the two orders upgrade the first leader last and first. */
 async function upgrade(
   servers: ServerProcesses,
-  [first, second, last]: readonly [number, number, number],
+  { release, order }: { readonly release: string; readonly order: readonly [number, number, number] },
 ): Promise<void> {
+  const [first, second, last] = order;
+  const folder = installRelease(release);
+  const lacksHistories = release === "0.1.2";
   const { kind } = servers;
   const old = ["--conditions=@tutti/source", path.join(folder, "packages", kind, "src/cli/main.ts")];
   const run = (command: string): ReturnType<ServerProcesses["shell"]> =>
@@ -48,14 +56,16 @@ async function upgrade(
     await load.untilProgress(120);
     servers.start(last, old);
     await servers.untilServing();
-    assert.deepEqual(await histories(), new Set([null]));
+    if (lacksHistories) assert.deepEqual(await histories(), new Set([null]));
     await servers.restart(last);
     await eventually(async () => assert.match([...(await histories())].join(), /^[\da-f]{16}$/));
     const compared = await run("compare");
     assert.ok(compared.isOk, compared.output);
-    await servers.stop([last]);
-    servers.start(last, old);
-    await eventually(() => assert.match(servers.logOf(first), new RegExp(`upgrade member ${last}`)));
+    if (lacksHistories) {
+      await servers.stop([last]);
+      servers.start(last, old);
+      await eventually(() => assert.match(servers.logOf(first), new RegExp(`upgrade member ${last}`)));
+    }
     await load.untilProgress();
     await servers.stop(servers.settings.listed, "SIGKILL");
     for (const id of servers.settings.listed) servers.start(id);
@@ -65,13 +75,14 @@ async function upgrade(
 }
 
 const tally = createTally();
-for (const kind of chooseNames(serverKinds, values.only)) {
-  for (const order of [
-    [1, 2, 3],
-    [3, 2, 1],
-  ] as const)
-    await tally.check(`${kind} upgrades from ${release} in the order ${order.join(", ")}`, () =>
-      ServerProcesses.use(kind as ServerKind, installed, (servers) => upgrade(servers, order)),
-    );
-}
+for (const release of Object.keys(releases).slice(-2))
+  for (const kind of chooseNames(serverKinds, values.only)) {
+    for (const order of [
+      [1, 2, 3],
+      [3, 2, 1],
+    ] as const)
+      await tally.check(`${kind} upgrades from ${release} in the order ${order.join(", ")}`, () =>
+        ServerProcesses.use(kind as ServerKind, installed, (servers) => upgrade(servers, { release, order })),
+      );
+  }
 process.exitCode = tally.finish();

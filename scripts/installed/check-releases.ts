@@ -1,15 +1,16 @@
 // Runs the documented programs and the examples of each release on today's tarballs. They come from the history, so the clone must
-// not be shallow: npm run test:interop -- releases [--only COMMIT,…]
+// not be shallow: npm run test:interop -- releases [--only 0.1.0,…]
+//   --sample   compiles all programs, but runs only every tenth, and those of the last release that doctest does not run
 import { parseArgs } from "node:util";
 import { chooseNames, createTally } from "@tutti/testkit";
 import { checkPrograms } from "../docs/check-programs.ts";
-import { documentPrograms } from "../docs/document-programs.ts";
+import { documentPrograms, type DocumentProgram } from "../docs/document-programs.ts";
+import { root } from "../release/published-packages.mjs";
 import { createProject } from "./project.ts";
 import { releaseTree } from "./release-tree.ts";
+import { releases } from "./releases.ts";
 import { exampleFolders, runExamples } from "./run-examples.ts";
 import { doctestPackages } from "./tarballs.ts";
-
-const releases = ["812b837", "e5ff32e", "806f5c3e"];
 
 /** Lines that a release printed, and what they are today. Only a reworded message or a corrected result may stand here. */
 const changedLines = new Map([
@@ -20,24 +21,29 @@ const changedLines = new Map([
   ['the text "31/04/2024" is no date', 'cannot parse "31/04/2024" as date'],
   // A rounding error of kurtosis.
   ["-1.4999999999999787", "-1.5"],
-  // 806f5c3e itself prints 37 %, unlike its expected.txt.
+  // 0.1.2 itself prints 37 %, unlike its expected.txt.
   ["  23   43 %   36 %", "  23   43 %   37 %"],
 ]);
 
-const { values } = parseArgs({ options: { only: { type: "string" } } });
+const { values } = parseArgs({ options: { only: { type: "string" }, sample: { type: "boolean" } } });
+const versions = Object.keys(releases);
+const ofDoctest = new Set(documentPrograms(root).map(({ code }) => code));
 const project = createProject(doctestPackages());
 const tally = createTally();
-for (const release of chooseNames(releases, values.only)) {
+for (const release of chooseNames(versions, values.only)) {
   console.log(`── release ${release}`);
   const tree = releaseTree(release);
-  const programs = documentPrograms(tree.folder).map((program) => ({
+  const isChosen = ({ code }: DocumentProgram, index: number): boolean =>
+    !values.sample || index % 10 === 0 || (release === versions.at(-1) && !ofDoctest.has(code));
+  const programs = documentPrograms(tree.folder).map((program, index) => ({
     ...program,
+    isRun: program.isRun && isChosen(program, index),
     expected: program.expected.map(({ source, printed }) => ({
       source,
       printed: changedLines.get(printed) ?? printed,
     })),
   }));
   await checkPrograms(programs, { project, tally });
-  await runExamples(exampleFolders(tree.folder), { tally, changedLines });
+  if (!values.sample) await runExamples(exampleFolders(tree.folder), { tally, changedLines });
 }
 process.exitCode = tally.finish();

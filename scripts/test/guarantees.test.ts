@@ -38,10 +38,7 @@ const failedWrite: Evidence = [
   "a job that fails while writing leaves no files",
   "bad-input.long.test.ts",
 ];
-const killedStream = dataset(
-  "streaming/kills.nightly",
-  "a query that is killed continues without lost or repeated rows",
-);
+const killedStream = dataset("streaming/kills.long", "a query that is killed continues without lost or repeated rows");
 const harmfulOption = datasetOption("an option that would lose data or change a result throws");
 const unknownOption = optionRule("unknown options cause one warning that names the nearest option, also in a loop");
 const topicsOption = topics("options", "is rejected, because records would stay in memory");
@@ -160,7 +157,7 @@ const evidence: Readonly<Record<string, readonly [Evidence, ...Evidence[]]>> = {
     killedWorker,
     ["dataset/test/rdd/rdd-contract.ts", "does what arrays do", "rdd.contract.long.test.ts"],
   ],
-  "A difference causes a warning": [runtime("project/state.nightly", "each kind of lost state is reported once")],
+  "A difference causes a warning": [runtime("project/lost-state.long", "each kind of lost state is reported once")],
   "A call that times out, exits or fills the heap": [runtime("calls/bad-calls.long", "a call that %s fails alone")],
   "If a task runs more than once": [
     killedWorker,

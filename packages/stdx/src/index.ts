@@ -12,6 +12,6 @@ export { processClock, type ProcessClock } from "./process-clock.ts";
 export { prometheusMetric, type MetricSample } from "./prometheus-metric.ts";
 export { createBackoff, retry, type Backoff, type RetryPolicy } from "./retry.ts";
 export { showValue } from "./show-value.ts";
-export { warningSinks, warnOnce, type WithWarningSinks } from "./warn-once.ts";
+export { forgetWarnings, warningSinks, warnOnce, type WithWarningSinks } from "./warn-once.ts";
 export { withValidCallback } from "./with-valid-callback.ts";
 export { withoutCode } from "./without-code.ts";

@@ -18,3 +18,8 @@ export function warnOnce(message: string): void {
   warned.add(message);
   process.emitWarning(message, "TuttiWarning");
 }
+
+/** Lets `warnOnce` emit each message again, for tests that share a process. */
+export function forgetWarnings(): void {
+  warned.clear();
+}

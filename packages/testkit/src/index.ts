@@ -21,5 +21,6 @@ export { runJson } from "./run-json.ts";
 export { runTool } from "./run-tool.ts";
 export { mountSmallDisk, runWithOwnMounts, type SmallDisk } from "./small-disk.ts";
 export { createTally, type Tally } from "./tally.ts";
+export { scaled, scaledSample, scaledSeeds } from "./test-scale.ts";
 export { collectUncaughtErrors, type UncaughtErrors } from "./uncaught-errors.ts";
 export { unpackStored } from "./stored-directory.ts";

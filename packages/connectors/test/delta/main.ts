@@ -9,7 +9,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { createContext } from "@tutti/dataset";
 import { contractColumns, type ContractRow } from "@tutti/dataset/tables";
-import { createTally } from "@tutti/testkit";
+import { chooseNames, createTally } from "@tutti/testkit";
 import { startS3 } from "../../../dataset/test/files/s3/start-s3.ts";
 import { deltaTable } from "../../src/delta/index.ts";
 import { checkStore } from "../interop/check-store.ts";
@@ -90,7 +90,7 @@ const parts: Readonly<Record<string, (trial: DeltaTrial) => Promise<void>>> = {
   },
 };
 try {
-  for (const [name, run] of Object.entries(parts)) if (values.only?.split(",").includes(name) ?? true) await run(trial);
+  for (const name of chooseNames(Object.keys(parts), values.only)) await parts[name]?.(trial);
 } finally {
   close();
   await tutti.close();

@@ -9,7 +9,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { createContext } from "@tutti/dataset";
 import { contractColumns } from "@tutti/dataset/tables";
-import { createTally } from "@tutti/testkit";
+import { chooseNames, createTally } from "@tutti/testkit";
 import { postgresTable } from "../../src/postgres/index.ts";
 import { checkStore } from "../interop/check-store.ts";
 import { checkFaults } from "./check-faults.ts";
@@ -76,7 +76,7 @@ const parts: Readonly<Record<string, (trial: PostgresTrial) => Promise<void>>> =
     }),
 };
 try {
-  for (const [name, run] of Object.entries(parts)) if (values.only?.split(",").includes(name) ?? true) await run(trial);
+  for (const name of chooseNames(Object.keys(parts), values.only)) await parts[name]?.(trial);
 } finally {
   await tutti.close();
   await server.close();

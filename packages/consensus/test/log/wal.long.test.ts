@@ -1,5 +1,5 @@
-import { env } from "node:process";
 import { createPrng } from "@tutti/stdx";
+import { scaled } from "@tutti/testkit";
 import { describe, expect, test } from "vitest";
 import type { Epochs, Write } from "../../src/core/effects.ts";
 import type { Entry, Snapshot } from "../../src/core/entry.ts";
@@ -9,8 +9,7 @@ import { recover, segmentName } from "../../src/log/recover.ts";
 import { createSimDisk, type SimDisk } from "../../src/sim/sim-disk.ts";
 
 const segmentBytes = 4096;
-/** The number of random runs. Set SEEDS=500 for a long test. */
-const seedCount = Math.min(1000, Number(env["SEEDS"] ?? 6));
+const seedCount = scaled(6, 1000);
 
 function entry(epoch: number, counter: number, payloadBytes: number = 40): Entry {
   const payload = new Uint8Array(payloadBytes).fill(counter & 0xff);

@@ -1,13 +1,8 @@
-import { env } from "node:process";
+import { scaledSeeds } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { simulate, type SimProtocol, type SimulationReport } from "../../src/sim/index.ts";
 
-/** SEED=13 repeats one run, and SEEDS=5000 starts that many. Without them, a few runs start. */
-function seeds(): readonly number[] {
-  if (env["SEED"] !== undefined) return [Number(env["SEED"])];
-  const base = Number(env["BASE"] ?? 1);
-  return Array.from({ length: Number(env["SEEDS"] ?? 3) }, (_, index) => base + index);
-}
+const seeds = scaledSeeds(3);
 
 function explain(report: SimulationReport, protocol: SimProtocol): string {
   const replay = simulate({ seed: report.seed, protocol, trace: true });
@@ -21,7 +16,7 @@ test.each(protocols)(
   (protocol) => {
     const faults = new Map<string, number>();
     let commits = 0;
-    for (const seed of seeds()) {
+    for (const seed of seeds) {
       const report = simulate({ seed, protocol });
       if (report.violation !== undefined) expect.fail(explain(report, protocol));
       commits += report.commits;
@@ -29,7 +24,7 @@ test.each(protocols)(
     }
     expect(commits).toBeGreaterThan(0);
     // A fault that never occurs proves nothing.
-    if (seeds().length >= 40) for (const [kind, count] of faults) expect(count, kind).toBeGreaterThanOrEqual(10);
+    if (seeds.length >= 40) for (const [kind, count] of faults) expect(count, kind).toBeGreaterThanOrEqual(10);
   },
 );
 
@@ -37,7 +32,7 @@ test.each(["zab", "paxos", "slot-paxos"] as const)(
   "%s: the same holds while voters and observers change",
   (protocol) => {
     let configurations = 0;
-    for (const seed of seeds()) {
+    for (const seed of seeds) {
       const report = simulate({ seed, protocol, reconfigures: true });
       if (report.violation !== undefined) expect.fail(`SEED=${report.seed}: ${report.violation}`);
       configurations += report.configurations;
@@ -64,7 +59,7 @@ test("an epoch without free positions ends with a new epoch, and no request is l
 });
 
 test.each(protocols)("%s is correct with a small limit for the bytes in flight", (protocol) => {
-  for (const seed of seeds()) {
+  for (const seed of seeds) {
     const { violation } = simulate({ seed, protocol, zab: { outstandingBytesMax: 20 } });
     expect(violation, `SEED=${seed}`).toBeUndefined();
   }

@@ -1,16 +1,9 @@
-import { env } from "node:process";
+import { scaled, scaledSeeds } from "@tutti/testkit";
 import { describe, expect, test } from "vitest";
 import { simulateStack, type SimProtocol, type StackReport } from "../../src/sim/index.ts";
 
-/** SEED=13 repeats one run, and SEEDS=500 starts that many. Without them, a few runs start. */
-function seeds(): readonly number[] {
-  if (env["SEED"] !== undefined) return [Number(env["SEED"])];
-  const base = Number(env["BASE"] ?? 1);
-  return Array.from({ length: Number(env["SEEDS"] ?? 2) }, (_, index) => base + index);
-}
-
-/** Runs are shorter if only a few start. */
-const durationMs = env["SEED"] === undefined && env["SEEDS"] === undefined ? 1500 : 4000;
+const seeds = scaledSeeds(2);
+const durationMs = scaled(1500, 4000);
 
 async function explain(report: StackReport, protocol: SimProtocol): Promise<string> {
   const replay = await simulateStack({ seed: report.seed, protocol, durationMs, trace: true });
@@ -21,7 +14,7 @@ const protocols: readonly SimProtocol[] = ["zab", "paxos", "slot-paxos"];
 
 describe("complete replicas on simulated machines", () => {
   test.each(protocols)("%s: they always agree, lose nothing, answer correctly, and recover", async (protocol) => {
-    for (const seed of seeds()) {
+    for (const seed of seeds) {
       const report = await simulateStack({ seed, protocol, durationMs });
       if (report.violation !== undefined) expect.fail(await explain(report, protocol));
       expect(report.commits).toBeGreaterThan(0);
@@ -41,7 +34,7 @@ describe("complete replicas on simulated machines", () => {
 test.each(protocols)(
   "%s: the same holds while members change, even if some start with wrong member lists",
   async (protocol) => {
-    for (const seed of seeds().slice(0, 1)) {
+    for (const seed of seeds.slice(0, 1)) {
       const report = await simulateStack({ seed, protocol, durationMs, reconfigures: true });
       if (report.violation !== undefined) expect.fail(`SEED=${seed}: ${report.violation}`);
     }

@@ -1,13 +1,12 @@
 import { createPrng } from "@tutti/stdx";
+import { scaled } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { CoordError, type Session } from "../../src/index.ts";
 import { createElection, createLock, type Lease } from "../../src/recipes/index.ts";
 import type { FaultProxy } from "../../src/testing/index.ts";
 import { World } from "./world.ts";
 
-// `CHAOS_ROUNDS=1000 SEED=3 npx vitest run --project long packages/coord/test/recipes` sets the number of leases and
-// the seed.
-const roundCount = Number(process.env["CHAOS_ROUNDS"] ?? 25);
+const roundCount = scaled(25);
 const seed = Number(process.env["SEED"] ?? 1);
 const sessionTimeoutMs = 250;
 const contenderCount = 4;

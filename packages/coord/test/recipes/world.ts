@@ -1,17 +1,12 @@
-import { afterAll, afterEach } from "vitest";
+import { afterAll, onTestFinished } from "vitest";
 import { connect, type ConnectOptions, type Session, type SessionState } from "../../src/index.ts";
 import { type FaultProxy, startFaultProxy } from "../../src/testing/index.ts";
 import { closeApache, openTarget, type Target } from "../interop/target.ts";
 
-const closers: (() => Promise<void> | void)[] = [];
-afterEach(async () => {
-  for (const close of closers.splice(0).toReversed()) await close();
-});
-
 afterAll(closeApache);
 
 export function atEnd(close: () => Promise<void> | void): void {
-  closers.push(close);
+  onTestFinished(close);
 }
 
 /** A server, and clients with their own fault proxies. */
@@ -24,25 +19,25 @@ export class World {
 
   static async open(): Promise<World> {
     const target = await openTarget();
-    closers.push(() => target.close());
+    onTestFinished(() => target.close());
     return new World(target);
   }
 
   async session(options: ConnectOptions = {}): Promise<Session> {
     const session = await this.target.connect(options);
-    closers.push(() => session.close());
+    onTestFinished(() => session.close());
     return session;
   }
 
   async link(options: ConnectOptions = {}): Promise<{ readonly session: Session; readonly proxy: FaultProxy }> {
     const proxy = await startFaultProxy(this.target.address);
-    closers.push(() => proxy.close());
+    onTestFinished(() => proxy.close());
     const session = await connect(`${proxy.connectString}${this.target.chroot}`, {
       sessionTimeoutMs: 400,
       backoffMs: 5,
       ...options,
     });
-    closers.push(() => session.close());
+    onTestFinished(() => session.close());
     return { session, proxy };
   }
 }

@@ -1,8 +1,9 @@
+import { scaledSeeds } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { simulateServers } from "./simulate-servers.ts";
 
 /** `npm run sim -- coord` runs more seeds. */
-const seeds = Array.from({ length: 5 }, (_, index) => index + 1);
+const seeds = scaledSeeds(5);
 
 test("servers and clients with all faults keep ZooKeeper's guarantees, and recover afterwards", async () => {
   const violations: string[] = [];

@@ -1,8 +1,6 @@
+import { scaled } from "@tutti/testkit";
 import { testRoundTrips } from "./round-trips.ts";
 
-await testRoundTrips({
-  timeZone: "America/New_York",
-  seed: 3,
-  nestedCount: 1,
-  paths: /^(excel|arrow|avro|write.json and readKafka)$/,
-});
+const timeZones = ["America/New_York", "UTC"].slice(0, scaled(1));
+for (const [index, timeZone] of timeZones.entries())
+  await testRoundTrips({ timeZone, seed: 2 - index, nestedCount: scaled(1, 2) });

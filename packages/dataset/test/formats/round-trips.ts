@@ -152,7 +152,6 @@ interface Coverage {
   readonly seed: number;
   /** Number of nested types around each scalar type. */
   readonly nestedCount: number;
-  readonly paths?: RegExp;
 }
 
 const warnings: string[] = [];
@@ -160,12 +159,12 @@ process.on("warning", ({ message }) => void warnings.push(message));
 const guide = readFileSync(new URL("../../../../docs/guide/formats.md", import.meta.url), "utf8");
 
 /** Defines a test for each path. The types without limits share one frame, because a query costs more than a column. */
-export async function testRoundTrips({ timeZone, seed, nestedCount, paths = /./ }: Coverage): Promise<void> {
+export async function testRoundTrips({ timeZone, seed, nestedCount }: Coverage): Promise<void> {
   const types = scalarTypes.flatMap((leaf, index) => [
     leaf,
     ...fc.sample(nestedAround(leaf), { seed: seed * 100 + index, numRuns: nestedCount }),
   ]);
-  for (const [name, run] of Object.entries(await openPaths(timeZone)).filter(([one]) => paths.test(one))) {
+  for (const [name, run] of Object.entries(await openPaths(timeZone))) {
     const limitsOf = (type: DataType): typeof limits =>
       limits.filter(([where, isOf]) => where.test(name) && someType(type, isOf));
     const faultsOf = async (

@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { fromEngine } from "../../src/duckdb/connection/engine-error.ts";
 import { afterAll, expect, test } from "vitest";
@@ -131,7 +132,7 @@ test("names and values never become text of a query", async () => {
       expect(rows).toEqual([{ [`${name}!`]: value, n: 1n, [`${name}?`]: 1n }]);
       expect(await tutti.sql`select ${value} as v`.collect()).toEqual([{ v: value }]);
     }),
-    { numRuns: 20 },
+    { numRuns: scaled(20) },
   );
 });
 

@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { createContext } from "../../src/index.ts";
@@ -29,7 +30,7 @@ test("a shuffle returns odd keys and values exactly", async () => {
     const expected = pairs.toSorted(([left], [right]) => (hashKey(left) % 3) - (hashKey(right) % 3));
     expect(await rdd.partitionBy(3).collect()).toStrictEqual(expected);
   });
-  await fc.assert(property, { numRuns: 60, seed: 1 });
+  await fc.assert(property, { numRuns: scaled(60), seed: 1 });
 });
 
 test("a shuffle keeps the named properties of pairs and the lengths of arrays", async () => {

@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { TextTable } from "../../src/rdd/text-table.ts";
@@ -25,7 +26,7 @@ test("texts are counted as by a Map, in the same order", () => {
     fc.property(fc.array(text, { maxLength: 3000, size: "max" }), (texts) => {
       expect([...count(texts).pairs()]).toEqual(countByMap(texts));
     }),
-    { seed: 7, numRuns: 12 },
+    { seed: 7, numRuns: scaled(12) },
   );
 });
 

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import {
@@ -120,7 +121,7 @@ test.each(Object.entries(queries))("a stream emits the rows of a single run: %s"
       await running.stop();
       await expectSingleRun(query, batches, sink.rows);
     }),
-    { numRuns: 6, seed: 11 },
+    { numRuns: scaled(6), seed: 11 },
   );
 });
 
@@ -150,7 +151,7 @@ test.each(Object.entries(queries))(
         await rm(checkpoint, { recursive: true });
         await expectSingleRun(query, batches, sink.rows);
       }),
-      { numRuns: 2, seed: 5 },
+      { numRuns: scaled(2), seed: 5 },
     );
   },
 );

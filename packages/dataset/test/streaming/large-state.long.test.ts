@@ -1,6 +1,7 @@
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { count, createContext, struct, t, type DataFrame } from "../../src/index.ts";
@@ -83,6 +84,6 @@ test("merges write each row a few times, and keep few segments", () => {
       const changed = changes.reduce((sum, one) => sum + one, 0);
       expect(written / changed).toBeLessThan(5);
     }),
-    { numRuns: 5, seed: 3 },
+    { numRuns: scaled(5), seed: 3 },
   );
 });

@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { createContext, struct, t, type TableFilter, type TableSource } from "../../src/index.ts";
@@ -77,6 +78,6 @@ test("a source that applies all hints gives the result of one that applies none"
     );
     expect(found).toEqual(wanted);
   });
-  await fc.assert(property, { numRuns: 40, seed: 49 });
+  await fc.assert(property, { numRuns: scaled(40), seed: 49 });
   expect(droppedCount).toBeGreaterThan(100);
 });

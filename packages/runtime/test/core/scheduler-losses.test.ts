@@ -1,4 +1,5 @@
 import { createPrng, type Prng } from "@tutti/stdx";
+import { scaledSeeds } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import type { JobGraph, Stage, StageInput, TaskAttempt } from "../../src/core/job.ts";
 import {
@@ -8,11 +9,7 @@ import {
   type SchedulerInput,
 } from "../../src/core/scheduler.ts";
 
-/** `SEED=13` repeats one run. */
-const seeds =
-  process.env["SEED"] === undefined
-    ? Array.from({ length: Number(process.env["SEEDS"] ?? 2_000) }, (_, seed) => seed)
-    : [Number(process.env["SEED"])];
+const seeds = scaledSeeds(2000);
 
 function randomJob(prng: Prng): JobGraph {
   const stages: Stage[] = [];

@@ -1,15 +1,12 @@
+import { scaledSeeds } from "@tutti/testkit";
 import { test } from "vitest";
 import { simulateConsumerGroup } from "./simulate-consumer-group.ts";
 import { simulateGroup } from "./simulate-group.ts";
 import { simulateMembers } from "./simulate-members.ts";
 import { simulateTopics } from "./simulate-topics.ts";
 
-/** `SEED=13` replays one run, `SEEDS=5000` runs more. */
-const first = Number(process.env["SEED"] ?? 1);
-const count = Number(process.env["SEEDS"] ?? (process.env["SEED"] === undefined ? 60 : 1));
-
 test("power cuts and full disks lose nothing that was acknowledged", async () => {
-  for (let seed = first; seed < first + count; seed += 1) {
+  for (const seed of scaledSeeds(60)) {
     await simulateTopics(seed).catch((cause: unknown) => {
       throw new Error(`SEED=${seed}: ${String(cause)}`, { cause });
     });
@@ -17,7 +14,7 @@ test("power cuts and full disks lose nothing that was acknowledged", async () =>
 });
 
 test("members of an ensemble keep the same records while machines, disks and the network fail", async () => {
-  for (let seed = first; seed < first + Math.ceil(count / 6); seed += 1) {
+  for (const seed of scaledSeeds(10)) {
     await simulateMembers(seed).catch((cause: unknown) => {
       throw new Error(`SEED=${seed}: ${String(cause)}`, { cause });
     });
@@ -25,7 +22,7 @@ test("members of an ensemble keep the same records while machines, disks and the
 });
 
 test("members of a group agree after they came, left and fell silent at random", () => {
-  for (let seed = first; seed < first + 5 * count; seed += 1) {
+  for (const seed of scaledSeeds(300)) {
     try {
       simulateGroup(seed);
     } catch (cause) {
@@ -35,7 +32,7 @@ test("members of a group agree after they came, left and fell silent at random",
 });
 
 test("members with the protocol of Kafka 4 never share a partition, and end with a balanced assignment", () => {
-  for (let seed = first; seed < first + count; seed += 1) {
+  for (const seed of scaledSeeds(60)) {
     try {
       simulateConsumerGroup(seed);
     } catch (cause) {

@@ -1,4 +1,4 @@
-// The functions and operators that both dialects have, with different results. `test/duckdb/dialect/default-dialect.nightly.test.ts` finds
+// The functions and operators that both dialects have, with different results. `test/duckdb/dialect/differing-functions.long.test.ts` finds
 // missing entries, and lists the differences that are too rare for a warning.
 import { unknownOperand, type Operand, type OperandKind } from "./operand-types.ts";
 

@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readFile, readdir, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { gzipSync, zstdCompressSync } from "node:zlib";
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createContext } from "../../../src/index.ts";
@@ -35,7 +36,7 @@ test("however a file is cut, its lines are read once each, in order, and whole",
       expect(read).toEqual(linesOf(text));
     },
   );
-  await fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: scaled(200) });
 });
 
 test("lines that are longer than a chunk, and files of many chunks, are read whole", async () => {

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { collectWarnings } from "@tutti/testkit";
+import { collectWarnings, scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { col, createContext, expr, struct, t, type Type } from "../../../src/index.ts";
@@ -48,7 +48,7 @@ test("a number with an exponent becomes the nearest decimal in casts, CSV and JS
       expect(found).toEqual(numbers.map((text) => digitsOf(text, precision, scale)));
     }
   });
-  await fc.assert(property, { numRuns: 20, seed: 53, endOnFailure: true });
+  await fc.assert(property, { numRuns: scaled(20), seed: 53, endOnFailure: true });
 });
 
 test.each([

@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { createDecimal } from "../../../src/frame/rows/values.ts";
@@ -43,7 +44,7 @@ test("quotients of decimals are exact, and rounded half up, whatever their preci
     const fitting = pairs.filter((pair) => sizeOf(exact(pair)) < 10n ** BigInt(precision));
     expect((await quotients(fitting).collect()).map(({ q }) => q?.unscaled)).toEqual(fitting.map(exact));
   });
-  await fc.assert(property, { numRuns: 250, seed: 51, endOnFailure: true });
+  await fc.assert(property, { numRuns: scaled(250), seed: 51, endOnFailure: true });
 });
 
 test.each([
@@ -127,7 +128,7 @@ test("bround of a decimal is exact, whatever its precision", async () => {
     const found = await frame.select(expr(`bround(x, ${scale - cut})`).as("even")).collect();
     expect(found.map((row) => row.even)).toMatchObject(all.map((digits) => ({ unscaled: even(digits) })));
   });
-  await fc.assert(property, { numRuns: 60, seed: 52, endOnFailure: true });
+  await fc.assert(property, { numRuns: scaled(60), seed: 52, endOnFailure: true });
 });
 
 test.each([

@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { scaledSample } from "@tutti/testkit";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   avg,
@@ -256,7 +257,7 @@ export const text = (row: unknown): string =>
   );
 
 /** Runs all queries in each context, and compares with the result as a whole. */
-export function testSameAnswers(contexts: () => readonly Context[]): void {
+export function testSameAnswers(contexts: () => readonly Context[], sample = { stride: 1, offset: 0 }): void {
   const whole = createContext({ partitionedPlans: "never" });
   beforeAll(writeFiles);
   afterAll(async () => {
@@ -265,14 +266,14 @@ export function testSameAnswers(contexts: () => readonly Context[]): void {
   });
   expectExchangeBetweenWorkers(contexts);
 
-  test.each(queries)("same result in parts: %s", async (_, query) => {
+  test.each(scaledSample(queries, sample))("same result in parts: %s", async (_, query) => {
     const expected = (await query(open(whole)).collect()).map(text).toSorted();
     for (const tutti of contexts()) {
       expect((await query(open(tutti)).collect()).map(text).toSorted()).toEqual(expected);
     }
   });
 
-  test.each(ordered)("same result and order in parts: %s", async (_, query) => {
+  test.each(scaledSample(ordered, sample))("same result and order in parts: %s", async (_, query) => {
     const expected = (await query(open(whole)).collect()).map(text);
     for (const tutti of contexts()) expect((await query(open(tutti)).collect()).map(text)).toEqual(expected);
   });

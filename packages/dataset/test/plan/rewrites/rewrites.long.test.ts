@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { scaled } from "@tutti/testkit";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
@@ -32,7 +33,8 @@ async function countInSql(query: string, text: string): Promise<number> {
 }
 
 test("random queries return the same rows with and without each rewrite", async () => {
-  for (const [name, times] of await checkRewrites({ numRuns: 10, seed: 1 })) expect(times, name).toBeGreaterThan(0);
+  for (const [name, times] of await checkRewrites({ numRuns: scaled(10), seed: 1 }))
+    expect(times, name).toBeGreaterThan(0);
 });
 
 test("a large file is grouped before a lookup, but not before a join or a filter that drops rows", async () => {

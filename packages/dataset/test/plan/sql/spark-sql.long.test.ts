@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { createContext, DatasetError } from "../../../src/index.ts";
@@ -121,5 +122,5 @@ test("a statement with changed tokens is accepted, or rejected with a position",
       }
     },
   );
-  fc.assert(property, { seed: 1, numRuns: Number(process.env["SQL_FUZZ_RUNS"] ?? 1000) });
+  fc.assert(property, { seed: 1, numRuns: scaled(1000) });
 });

@@ -7,6 +7,7 @@ describe("with both sides of joins shuffled", () => {
     open: (options) => Promise.resolve(createContext({ ...options, partitionCount: 2 })),
     scale: 0.01,
     broadcastBytesMax: 0,
+    offset: 0,
   });
 });
 
@@ -15,5 +16,6 @@ describe("with small sides of joins broadcast", () => {
     open: (options) => Promise.resolve(createContext({ ...options, partitionCount: 2 })),
     scale: 0.01,
     broadcastBytesMax: 200_000,
+    offset: 1,
   });
 });

@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import { test } from "vitest";
 import { checkPlans } from "../rules/check-plans.ts";
 import { planPlaces } from "./plan-places.ts";
@@ -8,7 +9,7 @@ test.each(Object.entries(planPlaces).filter(([name]) => name.startsWith("in part
   async (_, open) => {
     const { place, close } = await open();
     try {
-      await checkPlans(place, { numRuns: 10 });
+      await checkPlans(place, { numRuns: scaled(4), seed: 1 });
     } finally {
       await close();
     }

@@ -6,4 +6,5 @@ testPartitionedQueries({
   open: (options) => createContextOnWorkers({ ...options, skewedRowsMin: 0 }),
   scale: 0.01,
   broadcastBytesMax: 0,
+  offset: 3,
 });

@@ -5,4 +5,5 @@ testPartitionedQueries({
   open: (options) => Promise.resolve(createContext({ ...options, threads: 2 })),
   scale: 0.01,
   broadcastBytesMax: 0,
+  offset: 2,
 });

@@ -1,11 +1,14 @@
 import { spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";
+import { scaled } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { stubS3 } from "../files/s3/stub-s3.ts";
 import { openWarehouse } from "./open-warehouse.ts";
 
 const store = await stubS3(tmpdir());
 const creation = "create table t (n int) partitioned by (p string); insert into t values (1, 'a'), (1, 'b')";
+/** The distance of the steps at which a process is killed. */
+const stride = Math.ceil(3 / scaled(1));
 const rows = "values (2, 'b'), (2, 'c') v(n, p)";
 
 test.each([
@@ -16,7 +19,7 @@ test.each([
   { timeout: 900_000 },
   async (text, query, after) => {
     const seen = new Set<string>();
-    for (let count = 1; ; count += 1) {
+    for (let count = 1; ; count += stride) {
       const { run, directory } = openWarehouse({ sqlReadsFiles: true });
       await run(creation);
       const { signal, status, stderr } = spawnSync(process.execPath, [

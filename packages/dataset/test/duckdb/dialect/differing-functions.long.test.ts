@@ -1,3 +1,4 @@
+import { scaledSample } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 import { createContext } from "../../../src/index.ts";
 import { dialectCases, isSameValue, outcomeOf } from "./dialect-cases.ts";
@@ -28,7 +29,9 @@ test(
     const silent: string[] = [];
     const used = new Set<string>();
     let comparedCount = 0;
-    for (const one of dialectCases()) {
+    const all = dialectCases();
+    const cases = scaledSample(all, { stride: 10 });
+    for (const one of cases) {
       const { values: result, warnings = [] } = (await outcomeOf(tutti, one)) ?? {};
       if (result === undefined) continue;
       comparedCount += 1;
@@ -41,7 +44,7 @@ test(
         );
     }
     expect(silent).toEqual([]);
-    expect(tolerated.filter(([reason]) => !used.has(reason))).toEqual([]);
-    expect(comparedCount).toBeGreaterThan(13_000);
+    if (cases.length === all.length) expect(tolerated.filter(([reason]) => !used.has(reason))).toEqual([]);
+    expect(comparedCount).toBeGreaterThan((13_000 * cases.length) / all.length);
   },
 );

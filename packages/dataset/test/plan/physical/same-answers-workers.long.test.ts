@@ -9,4 +9,4 @@ beforeAll(async () => {
 });
 afterAll(() => tutti.close());
 
-testSameAnswers(() => [tutti]);
+testSameAnswers(() => [tutti], { stride: 2, offset: 1 });

@@ -6,4 +6,4 @@ import { testSameAnswers } from "./same-answers.ts";
 const tutti = createContext({ partitionedPlans: "always", partitionCount: 2 });
 afterAll(() => tutti.close());
 
-testSameAnswers(() => [tutti]);
+testSameAnswers(() => [tutti], { stride: 2, offset: 0 });

@@ -1,3 +1,4 @@
+import { scaledSample } from "@tutti/testkit";
 import { describe, expect, test } from "vitest";
 import { openWithFolder } from "../../open-with-folder.ts";
 import { stubS3 } from "../../files/s3/stub-s3.ts";
@@ -18,7 +19,8 @@ describe.each([
     const cases = partitionings.flatMap((names) =>
       (["none", "gzip", "zstd"] as const).map((compression) => ({ names, compression })),
     );
-    test.each(cases)(
+    // This stride gives each partitioning and each compression once.
+    test.each(scaledSample(cases, { stride: 4 }))(
       "each save mode reads back its rows: partitionBy $names, $compression",
       async ({ names, compression }) => {
         const output = `${root}/${format}-${names.length}-${compression}`;

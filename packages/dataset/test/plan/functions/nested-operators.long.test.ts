@@ -1,3 +1,4 @@
+import { scaledSample } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 import { createContext, expr, type DataFrame, type Struct } from "../../../src/index.ts";
 
@@ -22,18 +23,17 @@ const stringsOf = async (frame: DataFrame, expressions: readonly string[]): Prom
   return Object.fromEntries(operators.map((text, index) => [text, row?.[`c${index}`]]));
 };
 
-test.each(["int", "double", "decimal(6,2)"])(
-  "an operator on %s gives the same inside another one as in a column of its own",
-  async (type) => {
-    const input = tutti.sparkSql(
-      `select cast(x as ${type}) as x, cast(y as ${type}) as y from values (11, 7) given(x, y)`,
-    );
-    for (const operator of operators) {
-      const inner = operator.replaceAll("#", "x");
-      const step = input.select(expr(inner).as("z"), "y");
-      const stored = tutti.createDataFrame(await step.collect(), { schema: await step.schema() } as Struct<never>);
-      const [nested, staged] = [inner, "z"].map((value) => operators.map((outer) => outer.replaceAll("#", value)));
-      expect(await stringsOf(input, nested ?? []), inner).toEqual(await stringsOf(stored as never, staged ?? []));
-    }
-  },
-);
+const types = ["int", "double", "decimal(6,2)"];
+
+test.each(types)("an operator on %s gives the same inside another one as in a column of its own", async (type) => {
+  const input = tutti.sparkSql(
+    `select cast(x as ${type}) as x, cast(y as ${type}) as y from values (11, 7) given(x, y)`,
+  );
+  for (const operator of scaledSample(operators, { stride: types.length, offset: types.indexOf(type) })) {
+    const inner = operator.replaceAll("#", "x");
+    const step = input.select(expr(inner).as("z"), "y");
+    const stored = tutti.createDataFrame(await step.collect(), { schema: await step.schema() } as Struct<never>);
+    const [nested, staged] = [inner, "z"].map((value) => operators.map((outer) => outer.replaceAll("#", value)));
+    expect(await stringsOf(input, nested ?? []), inner).toEqual(await stringsOf(stored as never, staged ?? []));
+  }
+});

@@ -1,0 +1,7 @@
+/** The commit or tag of each release, oldest first. */
+export const releases: Readonly<Record<string, string>> = {
+  "0.1.0": "812b837",
+  "0.1.1": "e5ff32e",
+  "0.1.2": "806f5c3e",
+  "0.1.3": "516805dd",
+};
