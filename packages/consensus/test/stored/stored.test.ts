@@ -1,7 +1,7 @@
-import { rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import path from "node:path";
 import { unpackStored } from "@tutti/testkit";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import {
   createFileDisk,
   createMemoryNetwork,
@@ -33,16 +33,45 @@ class Bytes implements Machine {
   }
 }
 
-test.each([
+const protocols = [
   ["zab", zab()],
   ["paxos", paxos()],
   ["slotPaxos", slotPaxos()],
-])("a log that release 0.1.0 wrote with %s is read completely and accepts new entries", async (name, protocol) => {
-  const machine = new Bytes();
-  const storage = createFileDisk(path.join(stored, `consensus-${name}`));
-  const { transport } = createMemoryNetwork();
-  const replica = await openReplica({ id: 1, members: [1], protocol, machine, storage, transport });
-  await replica.propose(Uint8Array.of(20));
-  await replica.close();
-  expect(machine.values).toEqual(Array.from({ length: 21 }, (_, index) => index));
-});
+] as const;
+
+test.each(protocols)(
+  "a log that release 0.1.0 wrote with %s is read completely and accepts new entries",
+  async (name, protocol) => {
+    const machine = new Bytes();
+    const storage = createFileDisk(path.join(stored, `consensus-${name}`));
+    const { transport } = createMemoryNetwork();
+    const replica = await openReplica({ id: 1, members: [1], protocol, machine, storage, transport });
+    await replica.propose(Uint8Array.of(20));
+    await replica.close();
+    expect(machine.values).toEqual(Array.from({ length: 21 }, (_, index) => index));
+  },
+);
+
+test.each(protocols)(
+  "a log that release 0.1.3 wrote with %s keeps its history, members and results",
+  async (name, protocol) => {
+    const directory = await unpackStored(new URL("0.1.3.json", import.meta.url));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    const histories = JSON.parse(await readFile(path.join(directory, "histories.json"), "utf8")) as Record<
+      string,
+      string
+    >;
+    const machine = new Bytes();
+    const storage = createFileDisk(path.join(directory, `consensus-${name}`));
+    const { transport } = createMemoryNetwork();
+    await using replica = await openReplica({ id: 1, members: [1], protocol, machine, storage, transport });
+    // The first request is in the snapshot, the second one is in the log, and the third one is new.
+    for (const sequence of [1, 20, 21]) {
+      const { answer } = await replica.propose(Uint8Array.of(sequence - 1), { request: { client: 7n, sequence } });
+      expect([...answer]).toEqual([sequence]);
+    }
+    expect(machine.values).toEqual(Array.from({ length: 21 }, (_, index) => index));
+    expect(replica.status().historyId).toBe(histories[name]);
+    expect(replica.config()).toMatchObject({ voters: [1], observers: [2] });
+  },
+);
