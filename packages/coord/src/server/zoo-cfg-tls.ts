@@ -95,22 +95,25 @@ function isOn(value: string | undefined): boolean {
   return value?.toLowerCase() === "true";
 }
 
-function filesOf(given: ReadonlyMap<string, string>, prefix: string, problems: string[]): TlsFiles {
-  const crl = given.get("tutti.crlFile");
+/** Rejects the revocation checks that Node.js lacks. They matter only on a port that asks its peers for certificates. */
+function checkRevocation(given: ReadonlyMap<string, string>, prefix: string, problems: string[]): void {
   if (isOn(given.get(`${prefix}.ocsp`))) {
     problems.push(`${prefix}.ocsp=true: OCSP checks of client certificates are not supported; use tutti.crlFile`);
   }
-  if (isOn(given.get(`${prefix}.crl`)) && crl === undefined) {
+  if (isOn(given.get(`${prefix}.crl`)) && !given.has("tutti.crlFile")) {
     problems.push(
       `${prefix}.crl=true: downloading revocation lists is not supported; set tutti.crlFile to a PEM file of them`,
     );
   }
+}
+
+function filesOf(given: ReadonlyMap<string, string>, prefix: string): TlsFiles {
   return {
     keyStore: given.get(`${prefix}.keyStore.location`) ?? "",
     keyStorePassword: given.get(`${prefix}.keyStore.password`),
     keyStorePasswordFile: given.get(`${prefix}.keyStore.passwordPath`),
     trustStore: given.get(`${prefix}.trustStore.location`),
-    crl,
+    crl: given.get("tutti.crlFile"),
   };
 }
 
@@ -122,8 +125,9 @@ export function secureOf(
 ): SecurePart | undefined {
   const port = given.get("secureClientPort");
   if (port === undefined) return undefined;
-  const files = filesOf(given, "ssl", problems);
+  const files = filesOf(given, "ssl");
   const clientAuth = (given.get("ssl.clientAuth") ?? "need").toLowerCase();
+  if (clientAuth !== "none") checkRevocation(given, "ssl", problems);
   if (files.keyStore === "") {
     problems.push("secureClientPort requires ssl.keyStore.location, a PEM file with the certificate and key");
   }
@@ -148,20 +152,22 @@ export function secureOf(
 export function adminSecureOf(given: ReadonlyMap<string, string>, problems: string[]): AdminSecurePart | undefined {
   if (!isOn(given.get("admin.forceHttps"))) return undefined;
   const prefix = given.has("ssl.quorum.keyStore.location") ? "ssl.quorum" : "ssl";
-  const files = filesOf(given, prefix, problems);
+  const files = filesOf(given, prefix);
   if (files.keyStore === "") {
     problems.push(
       "admin.forceHttps=true requires ssl.quorum.keyStore.location, a PEM file with the certificate and key",
     );
   }
   const needClientAuth = isOn(given.get("admin.needClientAuth"));
+  if (needClientAuth) checkRevocation(given, prefix, problems);
   return { ...files, needClientAuth, policy: policyOf(given, prefix, problems) };
 }
 
 /** Returns the TLS settings for links; undefined without `sslQuorum`. Both ends always need a certificate. */
 export function linkSecureOf(given: ReadonlyMap<string, string>, problems: string[]): LinkSecurePart | undefined {
   if (!isOn(given.get("sslQuorum"))) return undefined;
-  const files = filesOf(given, "ssl.quorum", problems);
+  const files = filesOf(given, "ssl.quorum");
+  checkRevocation(given, "ssl.quorum", problems);
   if (files.keyStore === "" || files.trustStore === undefined)
     problems.push(
       "sslQuorum=true requires ssl.quorum.keyStore.location and ssl.quorum.trustStore.location, both PEM files",
