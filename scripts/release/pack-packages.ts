@@ -39,8 +39,8 @@ function stagePackage(published: PublishedPackage, stage: string, repository: st
   for (const name of manifest.files) cpSync(path.join(source, name), path.join(stage, name), { recursive: true });
   writeFileSync(path.join(stage, "package.json"), publishedManifest(published, repository));
   if (repository === undefined) return;
-  const readme = readFileSync(path.join(source, "README.md"), "utf8");
-  writeFileSync(path.join(stage, "README.md"), linkToRepository(readme, folder, `${repository}/blob/HEAD`));
+  for (const name of ["README.md", "CHANGELOG.md"])
+    writeFileSync(path.join(stage, name), linkToRepository(`${folder}/${name}`, `${repository}/blob/HEAD`));
 }
 
 /** The manifest without the source condition and the development part, and with the addresses of the repository. */
@@ -57,13 +57,13 @@ function publishedManifest({ folder, manifest }: PublishedPackage, repository: s
   return JSON.stringify(fields, (key, value: unknown) => (key === sourceCondition ? undefined : value), 2);
 }
 
-/** Makes relative links absolute, because the registry shows the README outside the repository. */
-function linkToRepository(markdown: string, folder: string, base: string): string {
+/** Returns a document with absolute links, because users read it outside the repository. */
+function linkToRepository(document: string, base: string): string {
+  const markdown = readFileSync(path.join(root, document), "utf8");
   return markdown.replaceAll(/\]\((?![a-z]+:|#)([^)]+)\)/g, (_, link: string) => {
-    const target = path.posix.join(folder, link);
+    const target = path.posix.join(path.posix.dirname(document), link);
     const [file = ""] = target.split("#");
-    if (!existsSync(path.join(root, file)))
-      throw new Error(`${folder}/README.md links to ${link}, which does not exist`);
+    if (!existsSync(path.join(root, file))) throw new Error(`${document} links to ${link}, which does not exist`);
     return `](${base}/${target})`;
   });
 }

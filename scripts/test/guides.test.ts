@@ -21,7 +21,7 @@ test("each guide is in the sidebar and in a list of guides", () => {
 test("links between documents lead to a file, and to a heading in it", () => {
   // GitHub and VitePress differ in punctuation only.
   const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
-  const documents = ["*.md", "docs/index.md", "docs/{guide,contributing}/**/*.md", "{packages,examples}/*/README.md"];
+  const documents = ["*.md", "docs/index.md", "docs/{guide,contributing}/**/*.md", "{packages,examples}/*/*.md"];
   const broken = globSync(documents, { cwd: root }).flatMap((document) =>
     [...withoutCode(document).matchAll(/\]\(([\w./-]+\.md)?(?:#([\w-]+))?\)/g)].flatMap(([link, file, anchor]) => {
       const target = file === undefined ? document : path.join(path.dirname(document), file);
