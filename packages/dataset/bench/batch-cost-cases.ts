@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import type { BenchmarkCase } from "@tutti/testkit";
 
-const release = "806f5c3e";
+const release = { version: "0.1.2", commit: "806f5c3e" };
 const packages = path.resolve(import.meta.dirname, "../..");
 const stepCount = 64;
 
@@ -52,10 +52,10 @@ export function batchCostCases(directory: string, adopt: (child: ChildProcess) =
       {
         name: "CPU for one record: a window from a topic, with a checkpoint",
         unit: "records",
-        reference: `Tutti ${release}`,
+        reference: `Tutti ${release.version}`,
         targetRatioMax: 0.3,
       },
-      () => [[packages], [unpackRelease(path.join(directory, release))]],
+      () => [[packages], [unpackRelease(path.join(directory, release.version))]],
     ),
     caseOf(
       {
@@ -75,7 +75,7 @@ export function batchCostCases(directory: string, adopt: (child: ChildProcess) =
 /** Returns the packages of the release, with the dependencies of this checkout. The clone must not be shallow. */
 function unpackRelease(tree: string): string {
   mkdirSync(path.join(tree, "node_modules"), { recursive: true });
-  execFileSync("git", ["archive", "--output", path.join(tree, "tree.tar"), release, "packages"], {
+  execFileSync("git", ["archive", "--output", path.join(tree, "tree.tar"), release.commit, "packages"], {
     cwd: path.dirname(packages),
   });
   execFileSync("tar", ["-xf", "tree.tar"], { cwd: tree });

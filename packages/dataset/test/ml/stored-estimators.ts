@@ -1,6 +1,6 @@
 import type * as library from "../../src/ml/index.ts";
 
-/** The rows on which the release e5ff32e fitted the models of stored-models.json. That file has its results for the first eight. */
+/** The rows on which release 0.1.1 fitted the models of stored-models.json. That file has its results for the first eight. */
 export const storedRows = Array.from({ length: 40 }, (_, a) => ({
   a,
   b: (a * 7) % 11,

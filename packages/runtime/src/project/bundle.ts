@@ -26,7 +26,7 @@ export interface PackedProject {
   readonly tsconfig: string | undefined;
 }
 
-/** The source files of one function, as releases up to 806f5c3e sent and stored them. */
+/** The source files of one function, as releases up to 0.1.2 sent and stored them. */
 export interface LegacyBundle {
   readonly hash: string;
   readonly base: string;

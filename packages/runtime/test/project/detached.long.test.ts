@@ -17,7 +17,7 @@ import { startLocalCluster } from "../cluster/local-cluster.ts";
 import { writeFolder } from "./write-folder.ts";
 
 /** The body of a job whose function imports two files of its driver. */
-const stored = decodeBody(readFileSync(new URL("detached-806f5c3e.bin", import.meta.url)));
+const stored = decodeBody(readFileSync(new URL("detached-0.1.2.bin", import.meta.url)));
 
 const tasks = {
   "tasks.mjs": "export const task = ({ closures: [fn], partition }) => ({ slices: [[fn(partition)]], rowCount: 1 });",
@@ -28,7 +28,7 @@ function graphIn(folder: string, closures: readonly AnyFunction[]): JobGraph {
   return { ...stored.graph, stages: stored.graph.stages.map((stage) => ({ ...stage, module, closures })) };
 }
 
-test("a detached job that 806f5c3e has stored still runs", async () => {
+test("a detached job that 0.1.2 has stored still runs", async () => {
   const emitter = createJobEmitter();
   const pool = createWorkerPool({ emitter, workerWaitMs: 30_000, workerGraceMs: 1_000 });
   const server = await listenForLinks(defaultListen, {

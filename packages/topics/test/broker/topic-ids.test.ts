@@ -29,7 +29,7 @@ test("a topic keeps its id after a change and a restart, and never gets an earli
 });
 
 test("topics that were stored without ids get distinct ids that stay the same", async () => {
-  const directory = await unpackStored(new URL("../stored/0.1.0.json", import.meta.url));
+  const directory = await unpackStored(new URL("../stored/0.1.1.json", import.meta.url));
   onTestFinished(() => rm(directory, { recursive: true }));
   const ids = await idsAfter(directory, (topics) => topics.alterTopic("orders", { settings: { "retention.ms": -1 } }));
   expect(new Set(ids).size).toBe(2);

@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 import { startKafkaMember } from "../../src/server/index.ts";
 import { drawServers } from "../cluster/draw-servers.ts";
 
-test("a member opens what release 0.1.0 stored: a snapshot, a later record and a later deletion of a topic", async () => {
-  const directory = await unpackStored(new URL("0.1.0-ensemble.json", import.meta.url));
+test("a member opens what release 0.1.1 stored: a snapshot, a later record and a later deletion of a topic", async () => {
+  const directory = await unpackStored(new URL("0.1.1-ensemble.json", import.meta.url));
   // The records are older than the time of retention.
   const member = await startKafkaMember({ id: 1, servers: await drawServers(1), directory, cleanEveryMs: 3_600_000 });
   const kafka = new Kafka({ brokers: [member.address], logLevel: logLevel.NOTHING });

@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 import { openTopics } from "../../src/index.ts";
 import { readAll } from "../read-all.ts";
 
-test("topics that release 0.1.0 stored are opened, although its process was killed in a transaction", async () => {
-  const directory = await unpackStored(new URL("0.1.0.json", import.meta.url));
+test("topics that release 0.1.1 stored are opened, although its process was killed in a transaction", async () => {
+  const directory = await unpackStored(new URL("0.1.1.json", import.meta.url));
   const expected: unknown = JSON.parse(await readFile(path.join(directory, "expected.json"), "utf8"));
   const topics = await openTopics({ directory, onWarning: (message) => expect.fail(message) });
   const [orders, latest] = [await topics.openTopic("orders"), await topics.openTopic("latest")];

@@ -1,4 +1,4 @@
-// The sample was written by commit e5ff32e, which stored batches without checking their records. `times` has 12 records
+// The sample was written by release 0.1.1, which stored batches without checking their records. `times` has 12 records
 // from 2026-01-01 on, a second apart, in idempotent batches whose greatest timestamp is -1. `malformed` has a batch that
 // announces three records and has one.
 import { rm } from "node:fs/promises";
@@ -13,7 +13,7 @@ import { readAll, valuesOf } from "../read-all.ts";
 const startMs = Date.UTC(2026, 0, 1);
 let directory: string;
 beforeEach(async () => {
-  directory = await unpackStored(new URL("0.1.0-unchecked-batches.json", import.meta.url));
+  directory = await unpackStored(new URL("0.1.1-unchecked-batches.json", import.meta.url));
 });
 afterEach(() => rm(directory, { recursive: true }));
 
