@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { scaled } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 import { count, createContext, struct, t, timeWindow } from "../../src/index.ts";
 import { stream } from "../../src/streaming/index.ts";
@@ -17,7 +18,7 @@ afterAll(async () => {
 setFlagsFromString("--expose_gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-const hours = 5;
+const hours = scaled(3, 5);
 const batchesPerHour = 60;
 const rowsPerBatch = 100;
 
@@ -35,7 +36,7 @@ async function sizeOf(checkpoint: string): Promise<Size> {
   return { heapBytes: process.memoryUsage().heapUsed, files: names.length, bytes };
 }
 
-test("five hours of traffic leave the memory and the checkpoint as they were after two", async () => {
+test("more hours of traffic leave the memory and the checkpoint as they were after two", async () => {
   const incoming = path.join(directory, "in");
   const checkpoint = path.join(directory, "checkpoint");
   await mkdir(incoming);
