@@ -426,13 +426,13 @@ importers:
       '@bufbuild/protobuf':
         specifier: 2.17.0
         version: 2.17.0
-      '@tutti/dataset':
-        specifier: workspace:*
-        version: link:../dataset
     devDependencies:
       '@tutti/coord':
         specifier: workspace:*
         version: link:../coord
+      '@tutti/dataset':
+        specifier: workspace:*
+        version: link:../dataset
       '@tutti/runtime':
         specifier: workspace:*
         version: link:../runtime
