@@ -1,6 +1,6 @@
 // Builds the published packages and packs each into a tarball, as it goes to the registry.
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { publishedPackages, root, sourceCondition, type PublishedPackage } from "./published-packages.mjs";
@@ -30,7 +30,16 @@ export function packPackages(target: string, repository: string | undefined): re
   } finally {
     rmSync(stage, { recursive: true, force: true });
   }
+  removeOtherVersions(target);
   return packages.map(({ tarballName }) => path.join(target, tarballName));
+}
+
+/** Removes our tarballs of other versions, so that `npm install packs/*.tgz` and outdated overrides cannot install them. */
+export function removeOtherVersions(folder: string): void {
+  for (const { name, tarballName } of publishedPackages()) {
+    const found = globSync(`tutti-${name}-[0-9]*.tgz`, { cwd: folder });
+    for (const other of found.filter((file) => file !== tarballName)) rmSync(path.join(folder, other));
+  }
 }
 
 function stagePackage(published: PublishedPackage, stage: string, repository: string | undefined): void {
