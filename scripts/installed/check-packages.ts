@@ -11,8 +11,9 @@ import { checkPrograms } from "../docs/check-programs.ts";
 import { documentPrograms, type DocumentProgram } from "../docs/document-programs.ts";
 import { publishedPackages, root, type PublishedPackage } from "../release/published-packages.mjs";
 import { run } from "../release/run.mjs";
-import { checkJobs } from "./check-jobs.ts";
+import { checkJobs, mainPrograms } from "./check-jobs.ts";
 import { compile } from "./compile.ts";
+import { distantWorkerCommand, workerArguments } from "./distant-worker.ts";
 import { inferringLibrary } from "./inferring-library.ts";
 import { createProject, installation, type Project } from "./project.ts";
 import { doctestPackages, packsFolder, tarballs } from "./tarballs.ts";
@@ -55,7 +56,10 @@ const parts = {
     compile(project, emitted, { skipLibCheck: false });
   },
 
-  jobs: () => checkJobs(tally),
+  async jobs(): Promise<void> {
+    const [driver, worker] = [createProject(tarballs()), createProject(tarballs())];
+    await checkJobs(driver, { tally, workerCommand: distantWorkerCommand(driver, worker) });
+  },
 
   async readme(): Promise<void> {
     const [, commands] =
@@ -85,19 +89,20 @@ process.exitCode = tally.finish();
 async function checkInstallation(project: Project): Promise<void> {
   console.log(`installed with Node.js ${project.run(["node", "--version"], { env: hostEnv }).trim()}`);
   for (const one of packages) checkEntries(project, one);
-  await checkOnEachNode(project, documentPrograms(root, ["README.md", "docs/guide/mapreduce.md"]));
+  const programs = [...documentPrograms(root, ["README.md", "docs/guide/mapreduce.md"]), ...mainPrograms()];
+  await checkOnEachNode(project, programs);
+  await checkJobs(project, { tally, workerCommand: [process.execPath, ...workerArguments] });
 }
 
 /** Installs a package without its optional peers. Its dependencies are nested, so that the project cannot import them, as with pnpm. */
 async function checkAlone(published: PublishedPackage): Promise<void> {
-  const { name, folder, manifest } = published;
+  const { folder, manifest } = published;
   const packs = packsFolder();
   const overrides = Object.fromEntries(
     packages.map((one) => [one.manifest.name, `file:${path.join(packs, one.tarballName)}`]),
   );
-  // A program with connectors also imports dataset.
-  const direct = name === "connectors" ? [manifest.name, "@tutti/dataset"] : [manifest.name];
-  const dependencies = Object.fromEntries(direct.map((one) => [one, overrides[one]]));
+  // A program with connectors also imports dataset. It finds dataset only because that is a peer, which npm never nests.
+  const dependencies = { [manifest.name]: overrides[manifest.name] };
   const project = createProject();
   project.write("package.json", JSON.stringify({ private: true, type: "module", dependencies, overrides }));
   project.run([...installation, "--install-strategy=shallow"]);
