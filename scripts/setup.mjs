@@ -1,7 +1,7 @@
 // Installs the dependencies of the workspace. Does nothing if the lockfile has not changed.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { pnpm } from "./pnpm.mjs";
 
@@ -32,9 +32,14 @@ if (!calledByPnpm && !installed) {
   writeFileSync(stamp, lockfileHash);
 }
 
-// Only Linux with glibc gets a Node.js with the dependencies. An older one would fail at the first TypeScript file.
+// Linux gets a Node.js with the dependencies, but it starts only with glibc. With musl, its link would hide the host's Node.js.
+const ownNode = fileURLToPath(new URL("node_modules/.bin/node", root));
+const probe = spawnSync(ownNode, ["--version"]);
+if (probe.error?.code === "ENOENT" || probe.status > 0) rmSync(ownNode, { force: true });
+
+// An older Node.js would fail at the first TypeScript file.
 const isOld = process.versions.node.localeCompare("22.18", "en", { numeric: true }) < 0;
-if (isOld && spawnSync(fileURLToPath(new URL("node_modules/.bin/node", root)), ["--version"]).status !== 0) {
+if (isOld && !existsSync(ownNode)) {
   console.error(`Tutti requires Node.js 22.18 or newer on this system, got ${process.versions.node}`);
   process.exit(1);
 }
