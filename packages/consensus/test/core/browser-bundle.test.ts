@@ -1,3 +1,4 @@
+import { fileURLToPath } from "node:url";
 import { runInNewContext } from "node:vm";
 import { build } from "esbuild";
 import { expect, test } from "vitest";
@@ -15,7 +16,7 @@ test("the cores of all protocols run in a browser bundle and give the same trace
           (protocol) => simulate({ seed: 7, protocol, durationMs: 1000 }).traceHash,
         );
       `,
-      resolveDir: new URL("../../src/sim", import.meta.url).pathname,
+      resolveDir: fileURLToPath(new URL("../../src/sim", import.meta.url)),
     },
     bundle: true,
     write: false,

@@ -13,6 +13,7 @@ test("a secret file is accepted on Windows, where Node.js reports mode 666 for e
     writeFileSync(file, secret);
     chmodSync(file, 0o666);
     const read = (): unknown => readArguments(["jobs"], { TUTTI_SECRET_FILE: file }).secret;
+    Object.defineProperty(process, "platform", { ...platform, value: "linux" });
     expect(read).toThrow(/mode 600/);
     Object.defineProperty(process, "platform", { ...platform, value: "win32" });
     expect(Buffer.from(read() as Uint8Array).toString()).toBe(secret);
