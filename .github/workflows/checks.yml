@@ -10,7 +10,7 @@ on:
       minutes:
         description: The time limit of each job
         type: number
-        default: 30
+        default: 45
 permissions:
   contents: read
 jobs:

@@ -1,5 +1,5 @@
-# Publishes what `changeset version` has prepared, with provenance: npm shows which commit and workflow a package came from.
-# CONTRIBUTING.md has the steps of a release.
+# Publishes what `changeset version` has prepared, by trusted publishing: npm accepts the identity of the job instead of a token.
+# The settings of each package on npm name this file and the environment. CONTRIBUTING.md has the steps of a release.
 name: release
 on:
   push:
@@ -8,9 +8,7 @@ permissions:
   contents: read
 jobs:
   checks:
-    uses: ./.github/workflows/checks.yml
-    with:
-      groups: '["quick", "long", "packages", "samples", "node22"]'
+    uses: ./.github/workflows/ci.yml
   publish:
     needs: checks
     runs-on: ubuntu-24.04
@@ -21,11 +19,11 @@ jobs:
       id-token: write
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      # Trusted publishing needs npm 11.5.1 or newer, which this Node.js includes.
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           registry-url: https://registry.npmjs.org
+          package-manager-cache: false
       - run: npm run pack
       - run: node scripts/release/publish.ts "$GITHUB_REF_NAME"
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}

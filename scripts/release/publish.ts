@@ -33,7 +33,8 @@ for (const { manifest, tarball } of packages) {
   }
   // Without --force, a dry run fails for a version that is already published.
   const dryRun = isDryRun ? ["--dry-run", "--force"] : [];
-  run(["npm", "publish", tarball, "--provenance", ...dryRun]);
+  // Trusted publishing adds provenance by itself. A person who publishes needs the terminal for the second factor.
+  run(["npm", "publish", tarball, ...dryRun], { stdio: isDryRun ? "pipe" : "inherit" });
   console.log(`${isDryRun ? "would publish" : "published"} ${title}`);
 }
 

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { publishedPackages } from "../release/published-packages.mjs";
+import { publishedPackages, root } from "../release/published-packages.mjs";
 
 const program = path.join(import.meta.dirname, "../release/publish.ts");
 const version = publishedPackages()[0]?.manifest.version ?? "";
@@ -30,16 +30,23 @@ esac
 
 test("a dry run passes each tarball to npm after its dependencies", () => {
   const { calls } = publish([`v${version}`, "--dry-run"]);
-  expect(calls).toEqual(inOrder.map((name) => `publish ${tarballOf(name)} --provenance --dry-run --force`));
+  expect(calls).toEqual(inOrder.map((name) => `publish ${tarballOf(name)} --dry-run --force`));
 });
 
 test("a release leaves out the packages that are already published", () => {
   const { calls } = publish([`v${version}`]);
-  expect(calls).toEqual(inOrder.slice(1).map((name) => `publish ${tarballOf(name)} --provenance`));
+  expect(calls).toEqual(inOrder.slice(1).map((name) => `publish ${tarballOf(name)}`));
 });
 
 test("a tag that is not the version publishes nothing", () => {
   const { status, stderr, calls } = publish(["v99.0.0"]);
   expect([status, calls]).toEqual([1, []]);
   expect(stderr).toContain(`the tag must be v${version}`);
+});
+
+test("a release waits for the workflow ci, which tests every package on the other systems", () => {
+  const workflow = (name: string): string => readFileSync(path.join(root, `.github/workflows/${name}.yml`), "utf8");
+  expect(workflow("release")).toMatch(/checks:\s+uses: \S+\/ci\.yml\s+publish:\s+needs: checks/);
+  const tested = workflow("ci").match(/(?<=--project=)\w+/g);
+  expect(new Set(tested)).toEqual(new Set(readdirSync(path.join(root, "packages")).filter((name) => name[0] !== ".")));
 });

@@ -27,7 +27,6 @@ test("every check has a unique name, and its group is a job of a workflow", () =
     return JSON.parse(/groups: '(.*)'/.exec(text)?.[1] ?? "[]");
   };
   expect(groupsOf("ci")).toEqual([...defaultGroups, "node22"]);
-  expect(groupsOf("release")).toEqual([...defaultGroups, "node22"]);
   expect(groupsOf("nightly")).toEqual(nightlyGroups);
 });
 
