@@ -20,6 +20,7 @@ const tools = {
   openssl: { probe: ["openssl", "version"], debian: "openssl" },
   strace: { probe: ["strace", "-V"], debian: "strace" },
   venv: { probe: ["python3", "-c", "import ensurepip, venv"], debian: "python3-venv" },
+  wine: { probe: ["test", "-x", "/usr/lib/wine/wine64"], debian: "wine" },
   zkCli: { probe: ["test", "-x", "/usr/share/zookeeper/bin/zkCli.sh"], debian: "zookeeper" },
 } as const;
 

@@ -282,6 +282,14 @@ export const suites: readonly Suite[] = [
   },
   {
     kind: "interop",
+    name: "windows",
+    about: "the main job of each package from the tarballs, on Node.js for Windows under Wine",
+    program: "scripts/installed/check-windows.ts",
+    tools: ["wine"],
+    nightly: "",
+  },
+  {
+    kind: "interop",
     name: "shop",
     about: "the shop example by npm start, with its page in Chromium, and on Apache ZooKeeper, Kafka and Spark",
     program: "scripts/shop/check-shop.ts",
