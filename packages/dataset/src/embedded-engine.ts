@@ -1,6 +1,6 @@
 /**
  * The engine that is built in. No other file imports `duckdb/`, so that another engine can take its place. Loads it when it
- * is first needed, because it takes 70 MB.
+ * is first needed, because it is large.
  *
  * @module
  */
