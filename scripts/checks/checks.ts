@@ -48,6 +48,12 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
     { name: "format", group: "quick", commands: [script("format", "--check")] },
     { name: "tidy", group: "quick", commands: [script("tidy")] },
     { name: "api", group: "quick", commands: [script("api")] },
+    {
+      name: "workflows",
+      group: "quick",
+      commands: [["node", "scripts/release/check-workflows.ts"]],
+      tools: ["micromamba"],
+    },
     { name: "long", group: "long", commands: [script("test:long")], tools: longTools },
     { name: "tarballs", group: "packages", commands: [script("check:packages")] },
     { name: "doctest", group: "packages", commands: [script("doctest")] },
