@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { commonType } from "../../plan/coercion.ts";
-import { typeText, type DataType, type Schema } from "../../plan/data-type.ts";
+import { asDecimal, commonType } from "../../plan/coercion.ts";
+import { isNumeric, typeText, type DataType, type Schema } from "../../plan/data-type.ts";
 import { mergeTypes } from "../../plan/merge-types.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { readError } from "./read-error.ts";
@@ -20,6 +20,8 @@ export interface ParquetLeaf {
   readonly types: readonly string[];
   /** The first file with each of the types. */
   readonly files: readonly string[];
+  /** The leaf as each schema of the files stores it. */
+  readonly nodes: readonly StoredNode[];
   /** True if the first file of the scan has it. */
   readonly isInFirst: boolean;
   /** True if all files have it, and spell a nested name in the same case. */
@@ -38,11 +40,13 @@ export interface FooterGroup {
 export function leavesOf(groups: readonly FooterGroup[]): readonly ParquetLeaf[] {
   const fields = groups.flatMap(({ columns, path: file }) =>
     columns.flatMap((column) =>
-      leavesOfNode(column).map(({ name, engineType, isInt96, isNull, units }) => {
+      leavesOfNode(column).map((node) => {
+        const { name, engineType, isInt96, isNull, units } = node;
         const type = isInt96 === true ? "INT96" : units === undefined ? String(engineType) : "INTERVAL";
         return {
           name,
           type: isNull === true ? nullType : type,
+          node,
           file,
           column: column.name,
           isNested: column.kind !== "leaf",
@@ -70,13 +74,14 @@ export function leavesOf(groups: readonly FooterGroup[]): readonly ParquetLeaf[]
         isNested,
         types: [...filesByType.keys()],
         files: [...filesByType.values()],
+        nodes: named.map(({ node }) => node),
         isInFirst: named.some(({ file }) => file === groups[0]?.path),
         isInAll: byFile.size === fileCount && (!isNested || named.every((field) => field.name === name)),
       };
     });
 }
 
-/** Types that hold all values of the types before them. */
+/** Types that hold all values of the types before them, and that the engine widens by itself. */
 const widenings: readonly (readonly string[])[] = [
   ["TINYINT", "SMALLINT", "INTEGER", "BIGINT"],
   ["TINYINT", "SMALLINT", "INTEGER", "DOUBLE"],
@@ -96,9 +101,8 @@ const nullType = '"NULL"';
 export function hasSeveralTypes({ schema, paths }: ScanNode, leaves: readonly ParquetLeaf[]): boolean {
   for (const leaf of schema === undefined ? leaves : []) {
     const { name, types, files } = leaf;
-    const typed = typesOfValues(leaf);
-    if (typed.length < 2 || widenings.some((wide) => typed.every((type) => wide.includes(type)))) continue;
-    const [one, other] = typed.map((type) => `${type} in ${files[types.indexOf(type)]}`);
+    if (!needsConversion(leaf) || hasExactNumberType(leaf)) continue;
+    const [one, other] = typesOfValues(leaf).map((type) => `${type} in ${files[types.indexOf(type)]}`);
     throw new DatasetError(
       "schema-mismatch",
       `${paths.join(", ")}, column ${JSON.stringify(name)}\nthe type is ${one}, and ${other}\ndeclare a type that fits both with read.schema`,
@@ -107,13 +111,30 @@ export function hasSeveralTypes({ schema, paths }: ScanNode, leaves: readonly Pa
   return leaves.some(({ types }) => types.length > 1);
 }
 
+/** True if the files have different types for a leaf, and the engine's union of them might round values. */
+function needsConversion(leaf: ParquetLeaf): boolean {
+  const typed = typesOfValues(leaf);
+  return typed.length > 1 && !widenings.some((wide) => typed.every((type) => wide.includes(type)));
+}
+
+/** True if all files store numbers in a leaf, and one type holds all their digits. */
+function hasExactNumberType({ nodes, types: engineTypes }: ParquetLeaf): boolean {
+  // Columns of one file whose names differ only in case must not become one column.
+  if (engineTypes.some((type) => type.includes(", "))) return false;
+  const types = nodes.filter(({ isNull }) => isNull !== true).map(typeOfNode);
+  const common = types.reduce<DataType | undefined>((all, type) => all && losslessType(all, type), types[0]);
+  if (common === undefined || !isNumeric(common)) return false;
+  // Beyond 38 digits, the common type drops digits of the fraction.
+  return common.kind !== "decimal" || types.every((type) => asDecimal(type).scale <= common.scale);
+}
+
 function typesOfValues({ types }: ParquetLeaf): readonly string[] {
   return types.filter((type) => type !== nullType);
 }
 
 /**
- * Returns the columns that are converted file by file: declared ones whose types differ between files, and those whose trees differ in
- * ways that the engine does not see.
+ * Returns the columns that are converted file by file: declared ones whose types differ between files, those that the engine might
+ * round, and those whose trees differ in ways that the engine does not see.
  */
 export function driftingFields(
   { schema, paths }: ScanNode,
@@ -121,6 +142,7 @@ export function driftingFields(
   groups: readonly FooterGroup[],
 ): Schema {
   const drifting = columnNames(leaves.filter((leaf) => typesOfValues(leaf).length > 1));
+  const converted = columnNames(leaves.filter(needsConversion));
   const names = columnNames(leaves);
   const byName = Map.groupBy(
     groups.flatMap(({ columns }) => columns),
@@ -131,7 +153,7 @@ export function driftingFields(
       names.has(name) && nodes.some(needsFooter) && nodes.some((node) => !isDeepStrictEqual(node, nodes[0]));
     if (schema !== undefined)
       return differs || drifting.has(name) ? schema.filter((field) => field.name.toLowerCase() === name) : [];
-    return differs
+    return differs || converted.has(name)
       ? {
           name,
           type: mergedType(nodes.map(typeOfNode), `${paths.join(", ")}, column ${JSON.stringify(name)}`),
