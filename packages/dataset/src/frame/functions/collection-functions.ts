@@ -1,3 +1,5 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { shorten } from "../../base/shorten.ts";
 import type { NullIn, Numeric, Valued } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
 import type { Int } from "../columns/schema.ts";
@@ -95,18 +97,21 @@ export const arrayCompact: <V extends readonly unknown[] | null = never>(array: 
   define("array_compact");
 /**
  * The sorted array, NULLs last. A comparator returns a negative number if its first argument comes first, and never NULL.
+ * Its type includes columns only so that `arraySort` can be the callback of `transform` or `zipWith`.
  * @example arraySort(array(3, 1, 2)) // => [1, 2, 3]
  * @spark array_sort
  * @function
  */
-export const arraySort: {
-  <V extends readonly unknown[] | null = never>(
-    array: ColumnOrName<V>,
-    compare: (a: Column<ElementOf<V>>, b: Column<ElementOf<V>>) => Valued<Numeric | null>,
-  ): Column<V>;
-  <V extends readonly unknown[] | null = never>(array: ColumnOrName<V>): Column<V>;
-} = (array: unknown, compare?: (...elements: never[]) => Valued<unknown>): Column<never> =>
-  callWithNames("array_sort", array, ...(compare === undefined ? [] : [lambda(compare, 2)]));
+export const arraySort: <V extends readonly unknown[] | null = never>(
+  array: ColumnOrName<V>,
+  compare?: ((a: Column<ElementOf<V>>, b: Column<ElementOf<V>>) => Valued<Numeric | null>) | Valued<unknown>,
+) => Column<V> = (array: unknown, ...[compare]: readonly unknown[]): Column<never> => {
+  // The comparator is a rest parameter, because `transform` passes the index to a callback that declares two parameters.
+  if (compare === undefined) return callWithNames("array_sort", array);
+  if (typeof compare !== "function")
+    throw new DatasetError("invalid-argument", `arraySort: the comparator must be a function, got ${shorten(compare)}`);
+  return callWithNames("array_sort", array, lambda(compare as never, 2));
+};
 
 /**
  * The array or the text in reverse order.

@@ -1,5 +1,6 @@
 import type { DataType, Schema } from "../../plan/data-type.ts";
 import type { Valued } from "../columns/column-types.ts";
+import { isColumn } from "../columns/column-handle.ts";
 import type { Column } from "../columns/column.ts";
 import { dataTypeOf, type Int, type Struct, type Type } from "../columns/schema.ts";
 import { call } from "./core-functions.ts";
@@ -68,15 +69,16 @@ function optionMap(options: JsonFormats | undefined): readonly Column<unknown>[]
 }
 
 /**
- * Converts a value or a variant to JSON.
+ * Converts a value or a variant to JSON. As the callback of `transform`, it ignores the index.
  * @example toJson(namedStruct({ a: lit(1), b: lit("x") })) // => "{\"a\":1,\"b\":\"x\"}"
  * @spark to_json
  */
 export function toJson<const X extends Arg<object> | Valued<string | null>>(
   value: X,
-  options?: ToJsonOptions,
+  options?: ToJsonOptions | Valued<unknown>,
 ): Column<string | NullOf<X, object>> {
-  return call("to_json", typeof value === "string" ? columnOf(value) : value, ...optionMap(options));
+  const formats = isColumn(options) ? [] : optionMap(options as ToJsonOptions | undefined);
+  return call("to_json", typeof value === "string" ? columnOf(value) : value, ...formats);
 }
 
 /**
