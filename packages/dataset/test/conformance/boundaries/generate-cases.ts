@@ -29,7 +29,7 @@ const typesOf: Partial<Record<Accepts, readonly Values[]>> = {
 };
 
 /** Returns a form for each number of arguments and each type that the signature accepts. */
-function formsOf({ name, params, kind }: FunctionEntry): readonly Form[] {
+export function formsOf({ name, params, kind }: FunctionEntry): readonly Form[] {
   const required = params.filter(({ count }) => count === "one").length;
   return Array.from({ length: params.length - required + 1 }, (_, more) => params.slice(0, required + more)).flatMap(
     (used) => {

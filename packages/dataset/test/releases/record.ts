@@ -1,0 +1,87 @@
+// Records the results of a release. Its code comes from the history, never from the working tree:
+//
+//   node --conditions=@tutti/source --no-warnings packages/dataset/test/releases/record.ts COMMIT
+import assert from "node:assert/strict";
+import { globSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { releaseTree } from "../../../../scripts/installed/release-tree.ts";
+import { callText, resultText, type Call, type RecordedCall } from "./call.ts";
+import { generateCandidates, type Candidates } from "./candidates.ts";
+import { createEvaluator, type Outcomes } from "./evaluator.ts";
+import { timeZone, type Api } from "./operands.ts";
+import { formatRecord, parseRecord, readRecords, recordFolder } from "./record-file.ts";
+
+/** A value costs far more than a type. This bounds the values of the calls that have the same form and result type. */
+const valueCountMax = 4;
+
+/** Functions and methods that compute no value of their own, or need a second frame. */
+const unrecorded = /^(expr|exists|ud[at]?f|\.(constructor|expression|as|outer|(asc|desc)\w*))$/;
+
+const [release = ""] = process.argv.slice(2);
+assert.match(release, /^[\da-f]{7,40}$/, `the argument must be the commit of a release, got "${release}"`);
+const tree = releaseTree(release);
+tree.run([process.execPath, "scripts/setup.mjs"]);
+const sources = path.join(tree.folder, "packages/dataset/src");
+const load = (file: string): Promise<object> => import(pathToFileURL(path.join(sources, file)).href) as Promise<object>;
+const api = (await load("index.ts")) as Api;
+const { functionNames } = (await load("plan/functions/registry.ts")) as { functionNames: readonly string[] };
+const modules = await Promise.all(globSync("frame/functions/*.ts", { cwd: sources }).map(load));
+const columnFunctions = [
+  ...Object.keys(api).filter((name) => modules.some((module) => name in module)),
+  ...Object.getOwnPropertyNames(Object.getPrototypeOf(api.col("n"))).map((name) => `.${name}`),
+].filter((name) => !unrecorded.test(name));
+
+const tutti = api.createContext({ timeZone, engineThreads: 1 });
+const evaluator = createEvaluator(api, tutti);
+const earlier = readRecords(release);
+const known = new Set(earlier.map(callText));
+const missing = new Set([...functionNames.map((name) => `SQL's ${name}`), ...columnFunctions]);
+const blocks: string[] = [];
+for (const candidates of generateCandidates(api, columnFunctions)) {
+  const accepted = await acceptedCalls(candidates);
+  for (const { entryPoint, template } of new Set(accepted.map(({ form }) => form))) {
+    const names = entryPoint === "columns" ? template.match(/\.?\w+(?=\()/g) : [`SQL's ${candidates.name}`];
+    for (const name of names ?? []) missing.delete(name);
+  }
+  const added = accepted.filter((call) => !known.has(callText(call)));
+  for (const call of added) known.add(callText(call));
+  const text = formatRecord(added);
+  assert.deepEqual(linesOf(parseRecord(text)), linesOf(added), `the record of ${candidates.name} can be read back`);
+  blocks.push(text);
+  if (blocks.length % 100 === 0) console.log(`${known.size} calls, up to ${candidates.name}`);
+}
+await tutti.close();
+assert.equal(missing.size, 0, `each function needs a valid call; add to extra-forms.ts: ${[...missing].join(", ")}`);
+writeFileSync(path.join(recordFolder, `${release}.txt`), blocks.join("").slice(0, -1));
+
+/** Returns the calls that the analyzer accepts. A call that fails for the input's values has only a type. */
+async function acceptedCalls({ forms, argLists, isRepeatable }: Candidates): Promise<readonly RecordedCall[]> {
+  const byArgs = argLists.map((args) => forms.map((form) => ({ form, args })));
+  const types = await evaluator.typesOf(byArgs.flat(), 1);
+  const alike = Map.groupBy(byArgs, (calls) => calls.map((call) => textOf(types, call)).join(";"));
+  // Other functions build on casts, and programs store hashes, so each of these calls has a value.
+  const isComplete = forms.some(({ template }) => /^(cast|try_cast)\(|^(hash|xxhash64)\(\$a\)/.test(template));
+  const sample = (isComplete ? byArgs : [...alike.values()].flatMap(spread)).flat();
+  const values = await evaluator.valuesOf(sample.filter((call) => isRepeatable && textOf(types, call) !== undefined));
+  // No program depends on a form that always fails, such as `ntile(0)`.
+  if (isRepeatable && sample.every((call) => textOf(values, call) === undefined)) return [];
+  return byArgs.flat().flatMap((call) => {
+    const type = textOf(types, call);
+    return type === undefined ? [] : { ...call, type, value: textOf(values, call) };
+  });
+}
+
+/** Returns the first item, and others at even distances. */
+function spread<T>(items: readonly T[]): readonly T[] {
+  return items.filter((_, index) => (index * valueCountMax) % items.length < valueCountMax);
+}
+
+function textOf(outcomes: Outcomes, call: Call): string | undefined {
+  const outcome = outcomes.get(call);
+  return typeof outcome === "string" ? outcome : undefined;
+}
+
+function linesOf(calls: readonly RecordedCall[]): readonly string[] {
+  return calls.map((call) => `${callText(call)} ${resultText(call)}`).sort();
+}
