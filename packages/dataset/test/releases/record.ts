@@ -1,11 +1,12 @@
 // Records the results of a release. Its code comes from the history, never from the working tree:
 //
-//   node --conditions=@tutti/source --no-warnings packages/dataset/test/releases/record.ts COMMIT
+//   node --conditions=@tutti/source --no-warnings packages/dataset/test/releases/record.ts VERSION
 import assert from "node:assert/strict";
 import { globSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { releaseTree } from "../../../../scripts/installed/release-tree.ts";
+import { releases } from "../../../../scripts/installed/releases.ts";
 import { callText, resultText, type Call, type RecordedCall } from "./call.ts";
 import { generateCandidates, type Candidates } from "./candidates.ts";
 import { createEvaluator, type Outcomes } from "./evaluator.ts";
@@ -19,7 +20,7 @@ const valueCountMax = 4;
 const unrecorded = /^(expr|exists|ud[at]?f|\.(constructor|expression|as|outer|(asc|desc)\w*))$/;
 
 const [release = ""] = process.argv.slice(2);
-assert.match(release, /^[\da-f]{7,40}$/, `the argument must be the commit of a release, got "${release}"`);
+assert.ok(release in releases, `the argument must be a version of scripts/installed/releases.ts, got "${release}"`);
 const tree = releaseTree(release);
 tree.run([process.execPath, "scripts/setup.mjs"]);
 const sources = path.join(tree.folder, "packages/dataset/src");

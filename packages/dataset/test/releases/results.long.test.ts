@@ -8,7 +8,7 @@ import type { Replay } from "./replay.ts";
 test("functions have the result types and values of the releases, except for listed corrections", async ({
   signal,
 }) => {
-  // The replay has its own process, because it causes warnings that a process emits only once.
+  // The replay has its own process, so that its many warnings are not printed.
   const args = ["--conditions=@tutti/source", "--no-warnings", path.join(import.meta.dirname, "replay.ts")];
   const { stdout } = await promisify(execFile)(process.execPath, args, { signal, maxBuffer: 2 ** 27 });
   const { typeCount, valueCount, differences } = JSON.parse(stdout) as Replay;

@@ -5,7 +5,7 @@ import { coalesce, col, createContext, expr, struct, t, type Column, type DataFr
 import { typeText } from "../../../src/plan/data-type.ts";
 import { stream } from "../../../src/streaming/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
-import { serveFolder } from "../../remote/serve-folder.ts";
+import { serveFolder } from "../../files/http/serve-folder.ts";
 
 const { tutti, directory: root } = await openWithFolder();
 const onThreads = createContext({ threads: 2, partitionedPlans: "always", partitionCount: 4 });
