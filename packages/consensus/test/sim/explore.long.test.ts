@@ -1,3 +1,4 @@
+import { scaled } from "@tutti/testkit";
 import { describe, expect, test } from "vitest";
 import { plantedFaults } from "../../src/sim/index.ts";
 import { explore } from "../../src/sim/explore.ts";
@@ -14,8 +15,14 @@ const established: readonly Action[] = [
 
 describe("all states within a bound", () => {
   test("zab is correct with a proposal, a crash and two elections", () => {
-    const report = explore({ protocol: "zab", bounds: { ...none, proposals: 1, crashes: 1, elections: 2 } });
-    expect(report).toMatchObject({ isComplete: true, violation: undefined, states: 31_228, depth: 26 });
+    const bounds = { ...none, proposals: 1, crashes: 1, elections: 2 };
+    // A small run fixes the outcome of the first election.
+    const [after, size] = scaled(1) > 1 ? [[], { states: 31_228, depth: 26 }] : [established.slice(0, 1), {}];
+    expect(explore({ protocol: "zab", bounds, after })).toMatchObject({
+      isComplete: true,
+      violation: undefined,
+      ...size,
+    });
   });
 
   test("paxos is correct with the same bounds, whichever member leads next", () => {

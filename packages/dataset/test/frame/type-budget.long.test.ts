@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
+import { scaled } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 
 const run = promisify(execFile);
@@ -70,15 +71,20 @@ async function instantiationsOf(compiler: string, source: string): Promise<numbe
 /** Type instantiations of the chains, without the package itself: about 52,000. Half of them keep the types of long pipelines flat. */
 const instantiationsMax = 60_000;
 
-test.each([
-  ["TypeScript 6", "tsc6"],
+const compilers = [
   ["TypeScript 7", "tsc"],
-])("ten chains of ten steps on fifty columns are cheap to check: %s", async (_, compiler) => {
-  const own = await instantiationsOf(compiler, program(0));
-  const all = await instantiationsOf(compiler, program(chainCount));
-  expect(all).toBeGreaterThan(own);
-  expect(all - own).toBeLessThan(instantiationsMax);
-});
+  ["TypeScript 6", "tsc6"],
+] as const;
+
+test.each(compilers.slice(0, scaled(1)))(
+  "ten chains of ten steps on fifty columns are cheap to check: %s",
+  async (_, compiler) => {
+    const own = await instantiationsOf(compiler, program(0));
+    const all = await instantiationsOf(compiler, program(chainCount));
+    expect(all).toBeGreaterThan(own);
+    expect(all - own).toBeLessThan(instantiationsMax);
+  },
+);
 
 test("two hundred steps compile, with and without declared columns", async () => {
   const kinds = [

@@ -7,7 +7,7 @@ import { openWarehouse } from "./open-warehouse.ts";
 
 const store = await stubS3(tmpdir());
 const creation = "create table t (n int) partitioned by (p string); insert into t values (1, 'a'), (1, 'b')";
-/** The distance of the steps at which a process is killed. */
+/** The distance of the steps at which a writer is stopped. */
 const stride = Math.ceil(3 / scaled(1));
 const rows = "values (2, 'b'), (2, 'c') v(n, p)";
 
@@ -45,7 +45,7 @@ test(
   { timeout: 900_000 },
   async () => {
     const seen = new Set<string>();
-    for (let count = 1, left = 0; left <= 0; count += 1) {
+    for (let count = 1, left = 0; left <= 0; count += stride) {
       const { run } = openWarehouse({}, `s3://lake/${count}`);
       await run(creation);
       left = count;

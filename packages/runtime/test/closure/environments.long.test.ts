@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { scaledSample } from "@tutti/testkit";
 import { build, type BuildOptions } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { closureCases } from "./cases.ts";
@@ -92,7 +93,7 @@ describe("in code that esbuild has changed", () => {
     },
   ];
 
-  test.each(changes)("$name, the table holds", async ({ name, options, differing }) => {
+  test.each(scaledSample(changes, { stride: 3 }))("$name, the table holds", async ({ name, options, differing }) => {
     const outfile = join(folder, `${name.replaceAll(" ", "-")}.${options.format === "cjs" ? "cjs" : "mjs"}`);
     await build({
       entryPoints: [program],
@@ -118,7 +119,7 @@ describe("in the other pools of vitest", () => {
   const root = fileURLToPath(new URL("../../../..", import.meta.url));
   const pools = ["threads", "vmThreads", "vmForks"] as const;
 
-  test.each(pools)("%s: the table holds", async (pool) => {
+  test.each(scaledSample(pools, { stride: 3, offset: 1 }))("%s: the table holds", async (pool) => {
     const folder = await mkdtemp(join(tmpdir(), "tutti-pools-"));
     const outputFile = join(folder, "report.json");
     const args = ["run", "--project", "runtime", "--pool", pool, "--reporter", "json", "--outputFile", outputFile];

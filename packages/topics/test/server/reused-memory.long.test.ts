@@ -2,6 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createPrng } from "@tutti/stdx";
+import { scaled } from "@tutti/testkit";
 import { Kafka, logLevel } from "kafkajs";
 import { expect, onTestFinished, test } from "vitest";
 import { startKafkaMember, startKafkaServer } from "../../src/server/index.ts";
@@ -30,7 +31,7 @@ async function findWrong(kafka: Kafka, topic: string, expected: readonly Buffer[
 async function writeAndRead(kafka: Kafka, seed: number) {
   const topic = `sizes-${seed}`;
   const prng = createPrng(seed);
-  const values = Array.from({ length: 300 }, (_, index) =>
+  const values = Array.from({ length: scaled(100, 600) }, (_, index) =>
     Buffer.alloc(Math.ceil(900_000 ** prng.nextUnit()), `${index} ${seed},`),
   );
   const admin = kafka.admin();

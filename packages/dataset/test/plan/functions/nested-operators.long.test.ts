@@ -29,7 +29,7 @@ test.each(types)("an operator on %s gives the same inside another one as in a co
   const input = tutti.sparkSql(
     `select cast(x as ${type}) as x, cast(y as ${type}) as y from values (11, 7) given(x, y)`,
   );
-  for (const operator of scaledSample(operators, { stride: types.length, offset: types.indexOf(type) })) {
+  for (const operator of scaledSample(operators, { stride: 7, offset: 2 * types.indexOf(type) })) {
     const inner = operator.replaceAll("#", "x");
     const step = input.select(expr(inner).as("z"), "y");
     const stored = tutti.createDataFrame(await step.collect(), { schema: await step.schema() } as Struct<never>);
