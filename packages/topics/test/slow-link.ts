@@ -9,6 +9,8 @@ export interface SlowLink extends AsyncDisposable {
   targetPort: number;
   /** Speed of each connection in each direction. 0: all data is lost. */
   bytesPerSecond: number;
+  /** Restores the full speed, and closes all connections, because TCP never continues after a gap. */
+  repair(): void;
 }
 
 const sliceBytes = 8192;
@@ -42,6 +44,10 @@ export async function startSlowLink(at: HostPort = { host: "127.0.0.1", port: 0 
     address: `${at.host}:${(server.address() as AddressInfo).port}`,
     targetPort: at.port,
     bytesPerSecond: Infinity,
+    repair() {
+      link.bytesPerSecond = Infinity;
+      for (const socket of sockets) socket.destroy();
+    },
     async [Symbol.asyncDispose]() {
       for (const socket of sockets) socket.destroy();
       await once(server.close(), "close");

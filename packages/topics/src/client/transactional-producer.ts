@@ -29,6 +29,8 @@ export async function openTransactionalProducer(
       .then((next) => void ([producer, isOpen] = [next, false]))
       .finally(() => (aborting = undefined)));
   const run = async <Result>(steps: (transaction: Transaction) => Promise<Result>): Promise<Result> => {
+    // An abort that is still running may have spent its time on an outage that is over.
+    if (aborting !== undefined) await aborting.catch(() => undefined);
     if (isOpen) await abort();
     isOpen = true;
     const transaction = new OpenTransaction(backend, transactionalId, producer);

@@ -49,8 +49,21 @@ linked("each call ends at a silent server, and works again afterwards", 2000, as
   await Promise.all(calls());
   link.bytesPerSecond = 0;
   await Promise.all(calls().map((call) => expect(call).rejects.toThrow(/connection-lost.*tried for/)));
-  link.bytesPerSecond = Infinity;
+  link.repair();
   await Promise.all(calls());
+});
+
+linked("a transaction does not fail with the abort of the one before it", 2000, async ({ link, topics, topic }) => {
+  const producer = await topics.openProducer("p");
+  const send = () => producer.transact((transaction) => transaction.send(topic, { value: "x" }));
+  link.bytesPerSecond = 0;
+  await expect(send()).rejects.toMatchObject({ code: "connection-lost" });
+  const next = Promise.allSettled([send()]);
+  // This call ends with the time of the abort.
+  await expect(topics.openTopic("u")).rejects.toMatchObject({ code: "connection-lost" });
+  link.repair();
+  expect(await next).toMatchObject([{ status: "fulfilled" }]);
+  expect(await readAll(topic)).toHaveLength(1);
 });
 
 linked("a rebalance may last longer than timeoutMs", 2000, async ({ topic }) => {
