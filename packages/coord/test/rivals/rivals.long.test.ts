@@ -8,7 +8,7 @@ afterAll(closeApache);
 // `npm run test:stress -- rivals` runs longer.
 for (const work of ["lock", "leadership", "counter", "queue", "cache"] as const) {
   test(`${work} works in processes that are killed, paused and disconnected`, async () => {
-    const [report] = await runRivals({ work, roundCount: scaled(3, 15), groupCount: 1, seed: 1 });
+    const [report] = await runRivals({ work, roundCount: scaled(9, 30), groupCount: 1, seed: 1 });
     expect(report?.violations).toEqual([]);
     if (report !== undefined && "rejected" in report) expect(report.rejected).toBeGreaterThan(0);
   });

@@ -3,6 +3,6 @@ import { expect, test } from "vitest";
 import { checkPlans } from "./check-plans.ts";
 
 test("random plans return the same rows as plain arrays, with and without the optimizer", async () => {
-  const fired = await checkPlans({ kind: "whole" }, { numRuns: scaled(60), seed: 1 });
+  const fired = await checkPlans({ kind: "whole" }, { numRuns: scaled(150), seed: 1 });
   for (const [name, times] of fired) expect(times, name).toBeGreaterThanOrEqual(scaled(10));
 });
