@@ -51,6 +51,7 @@ export function findingsIn(file: string, text: string): readonly Finding[] {
     ...wordFindings(text),
     ...openingFindings(text),
     ...syntaxFindings(source),
+    ...scopeFindings(file, text),
     ...(isPure(file) ? purityFindings(source) : []),
   ];
 }
@@ -85,6 +86,14 @@ function openingFindings(text: string): Finding[] {
     const line = text.slice(0, index).split("\n").length;
     return finding("words", line, `a comment begins with ${word}: begin with the subject, "Returns" or "True if"`);
   });
+}
+
+/** State that hangs on a signal is lost when code derives another signal. */
+function scopeFindings(file: string, text: string): Finding[] {
+  if (!/^packages\/(dataset|connectors)\//.test(file) || file.endsWith("/base/query-scope.ts")) return [];
+  return [...text.matchAll(/\bWeak(?:Map|Set)<\s*AbortSignal\b/g)].map(({ index }) =>
+    finding("scope", text.slice(0, index).split("\n").length, "keep no state by signal: make it a field of QueryScope"),
+  );
 }
 
 function syntaxFindings(source: ts.SourceFile): Finding[] {

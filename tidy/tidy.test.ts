@@ -44,6 +44,7 @@ describe("tidy finds", () => {
     ["a promise in a pure folder", pure, "export async function f(): Promise<void> {}", "purity"],
     ["an export of everything", edge, 'export * from "./a.ts";', "exports"],
     ["a default export", edge, "export default 1;", "exports"],
+    ["state that hangs on a signal", "packages/dataset/src/a.ts", "new WeakMap<AbortSignal, number>();", "scope"],
     ["an enum", edge, "export enum A { B }", "syntax"],
     ["a namespace", edge, "export namespace A { export const b = 1; }", "syntax"],
     ["a declaration that Node.js 22 cannot parse", edge, "using a = b();", "syntax"],

@@ -27,3 +27,18 @@ export async function reportingAbort<T>(work: () => Promise<T>, signal: AbortSig
     throw thrown;
   }
 }
+
+/** Rejects as soon as the signal is aborted. Only for work without side effects, because the work may continue in the background. */
+export async function untilAborted<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  throwIfAborted(signal);
+  const aborted = Promise.withResolvers<never>();
+  signal?.addEventListener("abort", aborted.reject, { once: true });
+  try {
+    return await Promise.race([work(), aborted.promise]);
+  } catch (thrown) {
+    throwIfAborted(signal);
+    throw thrown;
+  } finally {
+    signal?.removeEventListener("abort", aborted.reject);
+  }
+}

@@ -6,48 +6,51 @@ export interface TableVersion {
   readonly version: unknown;
 }
 
-/** The versions from which rows were computed. A value is true if all these rows come from a cache that an earlier action has filled. */
-export type TableReads = Map<TableVersion, boolean>;
+/** One scan of a table. All rows that were computed from it share this object. */
+interface Scan {
+  readonly version: TableVersion;
+  /** True if a write has cached its rows, but has not committed. */
+  isUncommitted: boolean;
+}
 
-interface Collector {
-  readonly reads: TableReads;
+/** The versions from which rows were computed. */
+export class TableReads {
   /** True if the rows outlive the query. */
   readonly isRetained: boolean;
-}
+  /** A value is true if all rows of the scan come from a cache that an earlier action has filled. */
+  readonly #scans: Map<Scan, boolean> = new Map();
 
-/** The signal of a query reaches all of its work, so it also leads to the collector. */
-const collectors = new WeakMap<AbortSignal, Collector>();
-const retained = new WeakMap<object, TableReads>();
+  constructor({ isRetained }: { readonly isRetained: boolean }) {
+    this.isRetained = isRetained;
+  }
 
-/** Starts to collect the reads of the work that has this signal. */
-export function collectReads(signal: AbortSignal, { isRetained }: Pick<Collector, "isRetained">): TableReads {
-  const reads: TableReads = new Map();
-  collectors.set(signal, { reads, isRetained });
-  return reads;
-}
+  add(version: TableVersion): void {
+    this.#scans.set({ version, isUncommitted: false }, false);
+  }
 
-/** undefined: nothing depends on the versions that this work reads. */
-export function collectorOf(signal: AbortSignal | undefined): Collector | undefined {
-  return signal && collectors.get(signal);
-}
+  /** Adds the reads from which stored rows were computed. */
+  inherit(others: TableReads | undefined, { isCached }: { readonly isCached: boolean }): void {
+    for (const [scan, wasCached] of others ? others.#scans : [])
+      this.#scans.set(scan, (isCached || wasCached) && this.#scans.get(scan) !== false);
+  }
 
-/** Adds the reads of the work with the signal `child` to those of `parent`. */
-export function forwardReads(child: AbortSignal, parent: AbortSignal | undefined): void {
-  const collector = collectorOf(parent);
-  if (collector !== undefined) collectors.set(child, collector);
-}
+  /** Returns each version once. `forSink` applies the rule of `beginWrite`. */
+  list({ forSink }: { readonly forSink: boolean }): readonly (TableVersion & { readonly isCached: boolean })[] {
+    const versions = new Map<TableVersion, boolean>();
+    for (const [{ version, isUncommitted }, isCached] of this.#scans)
+      versions.set(version, isCached && !(forSink && isUncommitted) && versions.get(version) !== false);
+    return Array.from(versions, ([version, isCached]) => ({ ...version, isCached }));
+  }
 
-/** Records the reads from which stored rows were computed. */
-export function retainReads(rows: object, reads: TableReads): void {
-  retained.set(rows, reads);
-}
-
-/** Adds the reads of stored rows to those of the work that uses the rows. */
-export function inheritReads(
-  rows: object,
-  { signal, isCached }: { readonly signal: AbortSignal | undefined; readonly isCached: boolean },
-): void {
-  const reads = collectorOf(signal)?.reads;
-  for (const [version, wasCached] of retained.get(rows) ?? [])
-    reads?.set(version, (isCached || wasCached) && reads.get(version) !== false);
+  /**
+   * Marks the scans so far as those of a write to a sink, and returns the function to call after its commit. Until then they do not count as
+   * cached, so that a retry does not pass with a warning just because the first attempt has filled a cache.
+   */
+  beginWrite(): () => void {
+    const own = [...this.#scans].flatMap(([scan, isCached]) => (isCached || scan.isUncommitted ? [] : [scan]));
+    for (const scan of own) scan.isUncommitted = true;
+    return () => {
+      for (const scan of own) scan.isUncommitted = false;
+    };
+  }
 }

@@ -1,4 +1,5 @@
 import { throwIfAborted } from "../base/aborted.ts";
+import { QueryScope } from "../base/query-scope.ts";
 import { createRemoteCopies } from "../files/remote-copies.ts";
 import type {
   EngineUsage,
@@ -69,10 +70,10 @@ export class DuckDbEngine implements FrameEngine {
     this.#tools = { ...files, ...parallelismOf(partitioned), host, scans, stages, spillDirectory, withConnection };
   }
 
-  async schemaOf(source: ScanNode | TextPlan, { signal, conditions = [] }: SchemaRun): Promise<Schema> {
+  async schemaOf(source: ScanNode | TextPlan, { scope, conditions = [] }: SchemaRun): Promise<Schema> {
     const table = source.kind === "scan" ? sourceOfScan(source) : undefined;
     if (source.kind === "scan" && table !== undefined) {
-      const { columnsOf, close } = await openSource(table, { signal });
+      const { columnsOf, close } = await openSource(table, { signal: scope.signal });
       await close();
       return columnsOf(source).schema;
     }
@@ -80,9 +81,9 @@ export class DuckDbEngine implements FrameEngine {
     return await this.#host.withConnection(
       async (engine) =>
         source.kind === "scan"
-          ? await scans.schemaOf(source, { conditions, signal, engine })
-          : await this.#describe((await scans.pin(source, signal)) as TextPlan, engine),
-      signal,
+          ? await scans.schemaOf(source, { conditions, signal: scope.signal, engine })
+          : await this.#describe((await scans.pin(source, scope.signal)) as TextPlan, engine),
+      scope,
     );
   }
 
@@ -90,20 +91,20 @@ export class DuckDbEngine implements FrameEngine {
     this.#tools.scans.forgetListing(scan);
   }
 
-  partsOf(text: TextPlan, signal: AbortSignal | undefined): Promise<readonly string[]> {
+  partsOf(text: TextPlan, scope: QueryScope): Promise<readonly string[]> {
     return this.#host.withConnection((connection) => {
       const compileValue = (hole: ResolvedHole): Promise<string> =>
         this.#compileText({ ...text, parts: ["", ""], holes: [hole], views: [] }, connection);
       return stableParts(text, { connection, compileValue });
-    }, signal);
+    }, scope);
   }
 
-  sparkDifferencesOf(text: TextPlan, written: string, signal: AbortSignal): Promise<readonly string[]> {
-    return this.#host.withConnection((connection) => sparkDifferencesOf(text, written, connection), signal);
+  sparkDifferencesOf(text: TextPlan, written: string, scope: QueryScope): Promise<readonly string[]> {
+    return this.#host.withConnection((connection) => sparkDifferencesOf(text, written, connection), scope);
   }
 
   flowOf(text: TextPlan, streams: readonly number[]): Promise<TextFlow> {
-    return this.#host.withConnection((connection) => flowOfText(text, streams, connection), undefined);
+    return this.#host.withConnection((connection) => flowOfText(text, streams, connection), QueryScope.root());
   }
 
   openStream(localOf: (plan: ResolvedPlan) => QueryRun["local"]): StreamEngine {
@@ -118,7 +119,7 @@ export class DuckDbEngine implements FrameEngine {
   }
 
   async *run(whole: ResolvedPlan, run: QueryRun): AsyncGenerator<ColumnBatch> {
-    throwIfAborted(run.signal);
+    throwIfAborted(run.scope.signal);
     if (whole.kind === "local" && run.local.get(whole.attachment.id)?.rowCount === 0) return;
     const { plan, close, closeRowTables, isOvertaken } = await this.#open(whole, run);
     let hasRows = false;
@@ -148,7 +149,7 @@ export class DuckDbEngine implements FrameEngine {
 
   async drop(ids: readonly string[]): Promise<void> {
     const sql = ids.map((id) => `DROP TABLE IF EXISTS ${this.#connections.tableOf(id)}`).join(";");
-    await this.#host.withConnection((connection) => connection.run(sql), undefined);
+    await this.#host.withConnection((connection) => connection.run(sql), QueryScope.root());
   }
 
   save(whole: ResolvedPlan, target: SaveTarget, run: QueryRun): Promise<number> {
@@ -180,7 +181,7 @@ export class DuckDbEngine implements FrameEngine {
           return physical && explainStages(physical);
         }
         case "text":
-          return await host.withConnection((connection) => host.compile(plan, connection), run.signal);
+          return await host.withConnection((connection) => host.compile(plan, connection), run.scope);
         case "profile": {
           const rows = await host.execute(
             plan,
@@ -211,7 +212,7 @@ export class DuckDbEngine implements FrameEngine {
     const sql = "SELECT sum(memory_usage_bytes), sum(temporary_storage_bytes) FROM duckdb_memory()";
     const [[memory, spilled] = []] = await this.#host.withConnection(
       (connection) => connection.rows(sql, "brief"),
-      undefined,
+      QueryScope.root(),
     );
     return { memoryBytes: Number(memory), spilledBytes: Number(spilled) };
   }
@@ -223,8 +224,8 @@ export class DuckDbEngine implements FrameEngine {
   }
 
   /** Fixes the files and the versions of tables that one query reads. */
-  async #open(whole: ResolvedPlan, { signal, writeId }: QueryRun): Promise<OpenedQuery> {
-    return await openTables(await this.#tools.scans.pin(whole, signal), this.#tools, { signal, writeId });
+  async #open(whole: ResolvedPlan, { scope, writeId }: QueryRun): Promise<OpenedQuery> {
+    return await openTables(await this.#tools.scans.pin(whole, scope.signal), this.#tools, { scope, writeId });
   }
 
   async #withQuery<T>(

@@ -38,7 +38,6 @@ import { checkUnionOptions, checkUnpivotNames, type UnionOptions, type UnpivotNa
 import { sparkReadings } from "./sql/default-dialect.ts";
 import { withClosedComment } from "./sql/engine-tokens.ts";
 import { sparkFilter, sparkSelect } from "./sql/spark-sql-clauses.ts";
-import { forwardReads } from "../base/table-reads.ts";
 
 const dayMs = 86_400_000;
 
@@ -249,8 +248,8 @@ class FrameHandle extends FrameActions implements Methods {
   ): GroupedHandle {
     const groupingSets = setsOf(keys.map((_, index) => index));
     const parts = { input: this.plan, keys: keys.map(itemExpression), groupingSets };
-    const read: StatefulParts["read"] = (plan, signal) =>
-      new FrameHandle(this.session, plan).toLocalIterator(signal && { signal });
+    const read: StatefulParts["read"] = (plan, { signal }) =>
+      new FrameHandle(this.session, plan).toLocalIterator({ signal });
     return createGroupedFrame(parts, {
       derive: (shape) => this.derive(shape),
       mapWithState: (groups, update, columns) =>
@@ -368,13 +367,12 @@ class FrameHandle extends FrameActions implements Methods {
     const { schema } = struct;
     const plan = this.session.later(schema, async (own) => {
       const { rowStore } = await this.session.host.engine();
-      const inTasks = await rowStore?.storeMapped?.({ schema, step, split: (signal) => this.split(signal) }, own);
+      const inTasks = await rowStore?.storeMapped?.({ schema, step, split: (scope) => this.split(scope) }, own);
       if (inTasks !== undefined) return inTasks;
-      const linked = streamSignal && linkSignals([own, streamSignal]);
-      const signal = linked?.signal ?? own;
-      forwardReads(signal, own);
-      const results = runAsyncStep((ofInput) => this.iterate(step.method, { signal: ofInput }), step, signal);
-      return await storeBatches(results, { host: this.session.host, schema, signal }).finally(linked?.[Symbol.dispose]);
+      const linked = streamSignal && linkSignals([own.signal, streamSignal]);
+      const scope = linked ? own.child(linked.signal) : own;
+      const results = runAsyncStep((ofInput) => this.iterate(step.method, {}, ofInput), step, scope);
+      return await storeBatches(results, { host: this.session.host, schema, scope }).finally(linked?.[Symbol.dispose]);
     });
     const compute = (input: PlanNode, signal?: AbortSignal): PlanNode =>
       new FrameHandle(this.session, input).#withAsyncStep(step, struct, signal).plan;
@@ -489,6 +487,6 @@ export function frameOfRdd(
   const { schema } = struct;
   return new FrameHandle(
     session,
-    session.later(schema, (signal) => storeRdd(rdd, { host: session.host, schema, signal })),
+    session.later(schema, (scope) => storeRdd(rdd, { host: session.host, schema, scope })),
   );
 }

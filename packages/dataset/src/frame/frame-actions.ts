@@ -1,8 +1,10 @@
 import { inspect } from "node:util";
 import { warnOnce } from "@tutti/stdx";
+import { untilAborted } from "../base/aborted.ts";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { objectBuilder } from "../base/object-builder.ts";
+import type { QueryScope } from "../base/query-scope.ts";
 import { shorten } from "../base/shorten.ts";
 import { withoutOrigins } from "../plan/analyze/aliases.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
@@ -29,7 +31,6 @@ import { oneByOne } from "./rows/one-by-one.ts";
 import type { ExplainDetail } from "./session/frame-engine.ts";
 import type { FrameSession, PreparedQuery } from "./session/frame-session.ts";
 import type { FrameSource } from "./session/frame-source.ts";
-import { untilAborted } from "./session/query-signal.ts";
 import type { QueryCall, RunningQuery } from "./session/running-query.ts";
 import { readsStream, streamBatches } from "./session/stream-batches.ts";
 
@@ -54,8 +55,8 @@ export abstract class FrameActions {
   protected abstract derive(shape: PlanShape): FrameActions;
 
   async schema(options?: QueryOptions): Promise<Schema> {
-    const analyzed = await this.#run("schema", checkQueryOptions("schema", options), ({ signal }) =>
-      untilAborted(() => this.session.analyze(this.plan, signal), signal),
+    const analyzed = await this.#run("schema", checkQueryOptions("schema", options), ({ scope }) =>
+      untilAborted(() => this.session.analyze(this.plan, scope), scope.signal),
     );
     return withoutOrigins(analyzed.schema);
   }
@@ -69,12 +70,12 @@ export abstract class FrameActions {
   async explain(given?: ExplainOptions): Promise<string> {
     const { sql = false, analyze = false, ...options } = checkExplainOptions("explain", given);
     return await this.#run("explain", options, async (query) => {
-      const { signal } = query;
-      const analyzed = await this.session.analyze(this.plan, signal);
-      const resolved = await this.session.resolve(this.plan, signal);
+      const { scope } = query;
+      const analyzed = await this.session.analyze(this.plan, scope);
+      const resolved = await this.session.resolve(this.plan, scope);
       const parts = [`== Analyzed ==\n${explainPlan(analyzed)}`, `== Optimized ==\n${explainPlan(resolved)}`];
       const engine = await this.session.host.engine();
-      const unprepared = { engine, plan: resolved, run: { signal, local: this.session.presentRowsOf(resolved) } };
+      const unprepared = { engine, plan: resolved, run: { scope, local: this.session.presentRowsOf(resolved) } };
       const add = async (
         title: string,
         detail: ExplainDetail,
@@ -99,7 +100,7 @@ export abstract class FrameActions {
     const truncate = typeof cut === "boolean" ? Number(cut) * 20 : cut;
     checkCount("show: rows", rows);
     const found = await this.#take("show", rows + 1, options);
-    const { schema } = await this.session.analyze(this.plan);
+    const { schema } = await this.session.analyze(this.plan, this.session.queries.scope);
     const shown = found.slice(0, rows).map((row) => schema.map(({ name }) => row[name]));
     const isCut = found.length > rows;
     print(drawTable({ schema, rows: shown, truncate }) + (isCut ? `\nonly the first ${rows} rows` : ""));
@@ -211,8 +212,8 @@ export abstract class FrameActions {
   }
 
   /** Starts a query when the caller asks for the first batch. */
-  protected iterate(name: string, options: QueryOptions): AsyncGenerator<AnyRow[]> {
-    return this.session.queries.iterate({ name, plan: this.plan, options }, (query) => this.#rows(query, {}));
+  protected iterate(name: string, options: QueryOptions, parent?: QueryScope): AsyncGenerator<AnyRow[]> {
+    return this.session.queries.iterate({ name, plan: this.plan, options, parent }, (query) => this.#rows(query, {}));
   }
 
   async *#rows(
@@ -222,7 +223,7 @@ export abstract class FrameActions {
       convert,
     }: { readonly keepsAllRows?: boolean; readonly convert?: RowConversion | undefined },
   ): AsyncGenerator<AnyRow[]> {
-    const plan = await this.session.resolve(this.plan, query.signal);
+    const plan = await this.session.resolve(this.plan, query.scope);
     const build = objectBuilder(plan.schema.map(({ name }) => name));
     const convertRow = convert?.(plan.schema);
     const ready = readyResults.get(this.plan)?.read(plan.schema);
@@ -278,7 +279,7 @@ export abstract class FrameActions {
 
   async toColumns(given?: QueryOptions): Promise<Record<string, ArrayLike<unknown>>> {
     return await this.#run("toColumns", checkQueryOptions("toColumns", given), async (query) => {
-      const plan = await this.session.resolve(this.plan, query.signal);
+      const plan = await this.session.resolve(this.plan, query.scope);
       const parts: ArrayLike<unknown>[][] = plan.schema.map(() => []);
       // Copies the columns, because the engine may reuse the memory of a chunk.
       for await (const { columns } of this.#columns(query, plan))
@@ -329,25 +330,28 @@ export abstract class FrameActions {
     const { arrow, ...options } = checkArrowOptions("toArrow", given);
     const { arrowTable } = await import("./formats/arrow/arrow-table.ts");
     return await this.#run("toArrow", options, async (query) => {
-      const plan = await this.session.resolve(this.plan, query.signal);
+      const plan = await this.session.resolve(this.plan, query.scope);
       return await arrowTable(plan.schema, this.#columns(query, plan), arrow);
     });
   }
 
   /** Returns the rows as an RDD, which splits them anew in each action. */
   protected rows(as: FrameForm): Rdd<unknown> {
-    return this.session.host.createRdd({ kind: "frame", as, open: (signal) => this.split(signal) });
+    return this.session.host.createRdd({ kind: "frame", as, open: (scope) => this.split(scope), persisted: {} });
   }
 
   /** Splits the rows into parts for tasks. */
-  async split(signal?: AbortSignal): Promise<readonly FrameSplit[]> {
-    return await this.#run("rdd", { signal }, async (query) => {
-      const { engine, plan, run } = await this.session.prepare(
-        query,
-        await this.session.resolve(this.plan, query.signal),
-      );
-      return await engine.split(plan, this.session.host.slotCount(), run);
-    });
+  async split(scope: QueryScope): Promise<readonly FrameSplit[]> {
+    return await this.session.queries.run(
+      { name: "rdd", plan: this.plan, options: {}, parent: scope },
+      async (query) => {
+        const { engine, plan, run } = await this.session.prepare(
+          query,
+          await this.session.resolve(this.plan, query.scope),
+        );
+        return await engine.split(plan, this.session.host.slotCount(), run);
+      },
+    );
   }
 
   async toLocal(

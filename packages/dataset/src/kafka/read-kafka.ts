@@ -2,8 +2,7 @@ import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { Context } from "../context.ts";
 import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
-import { throwIfAborted } from "../base/aborted.ts";
-import { untilAborted } from "../frame/session/query-signal.ts";
+import { throwIfAborted, untilAborted } from "../base/aborted.ts";
 import { storeBatches } from "../frame/computed/store-rows.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
 import { openLog } from "./open-log.ts";
@@ -52,7 +51,8 @@ export function readKafka<K = "text", V = "text">(
     ...(value !== undefined && { value }),
   });
   const session = sessionOf(tutti.rangeFrame(0, 0));
-  const plan = session.later(columns.schema, async (signal) => {
+  const plan = session.later(columns.schema, async (scope) => {
+    const { signal } = scope;
     const reader = await log.openReader({ skipsDeleted: deletedRecords === "skip" });
     try {
       const topics = await untilAborted(() => listTopics(reader), signal);
@@ -66,7 +66,7 @@ export function readKafka<K = "text", V = "text">(
           yield rowsOf(records, { timeZone: session.host.timeZone ?? "UTC" });
         }
       };
-      return await storeBatches(batches(), { host: session.host, schema: columns.schema, signal });
+      return await storeBatches(batches(), { host: session.host, schema: columns.schema, scope });
     } finally {
       await reader.close();
     }

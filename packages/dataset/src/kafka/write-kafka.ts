@@ -1,9 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { throwIfAborted } from "../base/aborted.ts";
+import { throwIfAborted, untilAborted } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
-import { untilAborted } from "../frame/session/query-signal.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
 import { planOf } from "../frame/frame-plan.ts";
 import { addRows } from "./add-rows.ts";

@@ -1,6 +1,7 @@
 import { assert, createPrng, mixSeed } from "@tutti/stdx";
 import { checkCount, checkFunction, checkPlainData, checkSeed } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
+import { QueryScope } from "../base/query-scope.ts";
 import { withLocator, locate } from "../files/location.ts";
 import { partName, writeDirectory } from "../files/output-directory.ts";
 import { jsonOf } from "../formats/text/json-text.ts";
@@ -65,7 +66,7 @@ export class ActionsHandle extends PairTransformationsHandle {
       }
     }
     // All jobs read the same splits, because a frame may give its rows in another order each time.
-    const planned = await this.planOptions("toLocalIterator", options.signal);
+    const planned = await this.planOptions("toLocalIterator", QueryScope.ofCaller(options.signal));
     const partitionCount = countPartitions(this.lineage, planned);
     for (let partition = 0; partition < partitionCount; partition += 1) {
       const only = this.derive({ kind: "partition", input: this.lineage, partition });
@@ -317,14 +318,18 @@ export class ActionsHandle extends PairTransformationsHandle {
 
   async getNumPartitions(): Promise<number> {
     try {
-      return countPartitions(this.lineage, await this.planOptions("getNumPartitions"));
+      return countPartitions(this.lineage, await this.planOptions("getNumPartitions", QueryScope.root()));
     } catch (thrown) {
       throw DatasetError.from(thrown);
     }
   }
 
   async toDebugString(): Promise<string> {
-    const { graph } = planJob(this.lineage, { kind: "collect" }, await this.planOptions("toDebugString"));
+    const { graph } = planJob(
+      this.lineage,
+      { kind: "collect" },
+      await this.planOptions("toDebugString", QueryScope.root()),
+    );
     const stages = graph.stages.map(({ id, name, partitionCount }) => `stage ${id} (${partitionCount} tasks): ${name}`);
     return [drawLineage(this.lineage), "", ...stages].join("\n");
   }

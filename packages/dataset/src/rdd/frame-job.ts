@@ -14,16 +14,16 @@ export function frameJobOf(rdd: RddHandle): FrameJob | undefined {
   return {
     isRemote,
     key,
-    run: async (sink, signal) =>
-      (await run("toDF", { sink, options: { signal }, ...(isRemote && { keepAs: key }) })).partitions.flat(),
+    run: async (sink, scope) =>
+      (await run("toDF", { sink, parent: scope, ...(isRemote && { keepAs: key }) })).partitions.flat(),
     keptCount: () => host.kept.get(key),
-    async fetch(partition, signal) {
+    async fetch(partition, scope) {
       const input: Lineage = { kind: "persist", key, input: rdd.lineage, keepIn: "memory-and-disk" };
       // The plan must read the kept outputs even if they are lost, because they are not the elements of the RDD.
       const options = { name: "fetch", module: host.module, splits: new Map(), kept: new Map([[key, partition + 1]]) };
       const { graph } = planJob({ kind: "partition", input, partition }, { kind: "collect" }, options);
       try {
-        return (await executor.run(graph, { signal })).partitions.flat();
+        return (await executor.run(graph, { signal: scope.signal })).partitions.flat();
       } catch (thrown) {
         throw DatasetError.from(thrown);
       }

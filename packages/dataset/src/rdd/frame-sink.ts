@@ -1,4 +1,5 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
+import type { QueryScope } from "../base/query-scope.ts";
 import { createTaskRegistry, type TaskRegistry } from "../base/task-registry.ts";
 import type { Schema } from "../plan/data-type.ts";
 
@@ -31,10 +32,10 @@ export interface FrameJob {
   readonly isRemote: boolean;
   readonly key: string;
   /** Returns the first slices of all tasks. */
-  readonly run: (sink: FrameSink, signal: AbortSignal | undefined) => Promise<readonly unknown[]>;
+  readonly run: (sink: FrameSink, scope: QueryScope) => Promise<readonly unknown[]>;
   /** Returns the number of kept partitions. undefined: they are lost. */
   readonly keptCount: () => number | undefined;
   /** Brings all slices of a kept partition to the driver. */
-  readonly fetch: (partition: number, signal: AbortSignal) => Promise<readonly unknown[]>;
+  readonly fetch: (partition: number, scope: QueryScope) => Promise<readonly unknown[]>;
   readonly release: () => void;
 }

@@ -1,5 +1,7 @@
 import type { AnyFunction, KeepPlace } from "@tutti/runtime";
 import { hideSecrets } from "../base/hide-secrets.ts";
+import type { QueryScope } from "../base/query-scope.ts";
+import type { TableReads } from "../base/table-reads.ts";
 import type { FrameForm, FrameSplit } from "./frame-split.ts";
 import type { NumberRange } from "./number-range.ts";
 
@@ -19,7 +21,9 @@ export type SourceNode =
   | {
       readonly kind: "frame";
       readonly as: FrameForm;
-      readonly open: (signal?: AbortSignal) => Promise<readonly FrameSplit[]>;
+      readonly open: (scope: QueryScope) => Promise<readonly FrameSplit[]>;
+      /** The table versions from which a persisted RDD above this node was computed. */
+      readonly persisted: { reads?: TableReads };
     }
   | {
       readonly kind: "parquet";

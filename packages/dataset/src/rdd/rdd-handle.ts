@@ -4,9 +4,9 @@ import { linkSignals } from "@tutti/stdx";
 import { reportingAbort } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { jobLabel } from "../base/job-label.ts";
+import { QueryScope } from "../base/query-scope.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
 import { shorten } from "../base/shorten.ts";
-import { collectorOf, collectReads, inheritReads, retainReads } from "../base/table-reads.ts";
 import { planParquetRanges } from "../embedded-engine.ts";
 import { withLocator, type Locator } from "../files/location.ts";
 import { planTextSplits } from "../formats/text/text.ts";
@@ -43,6 +43,8 @@ export interface RddHost {
 export interface RunParts {
   readonly sink: ActionSink;
   readonly options?: ActionOptions | undefined;
+  /** The work that the job is a part of. It replaces the option `signal`. */
+  readonly parent?: QueryScope;
   readonly rowsWanted?: number;
   /** Splits that an earlier job has read. */
   readonly splits?: PlanOptions["splits"];
@@ -96,18 +98,27 @@ export class RddHandle {
 
   async #runOnce(
     { name, label }: { readonly name: string; readonly label: string },
-    { sink, options, rowsWanted, rowsMax, hasEffects, keepAs, splits }: RunParts,
+    {
+      sink,
+      options,
+      rowsWanted,
+      rowsMax,
+      hasEffects,
+      keepAs,
+      splits,
+      parent = QueryScope.ofCaller(options?.signal),
+    }: RunParts,
   ): Promise<JobResult> {
     const executor = this.host.executor();
     // Planning may run a whole query on a frame. The executor rejects an invalid timeout.
-    const { signal, timeoutMs = -1 } = options ?? {};
+    const { timeoutMs = -1 } = options ?? {};
     const planning = linkSignals([
-      signal,
+      parent.signal,
       timeoutMs >= 0 && timeoutMs < 2 ** 31 ? AbortSignal.timeout(Math.ceil(timeoutMs)) : undefined,
     ]);
-    const isCollected = collectorOf(signal) !== undefined;
-    const reads = collectReads(planning.signal, { isRetained: true });
-    const plan = await this.planOptions(name, planning.signal, splits).finally(planning[Symbol.dispose]);
+    const scope = parent.child(planning.signal);
+    const reads = scope.collectReads({ isRetained: true });
+    const plan = await this.planOptions(name, scope, splits).finally(planning[Symbol.dispose]);
     const { graph, keeps } = planJob(this.lineage, sink, {
       ...plan,
       ...(keepAs === undefined ? {} : { keepAs }),
@@ -115,13 +126,14 @@ export class RddHandle {
       ...(rowsMax === undefined ? {} : { rowsMax }),
       ...(hasEffects === undefined ? {} : { hasEffects }),
     });
-    retainReads(plan, reads);
-    inheritReads(plan, { signal, isCached: false });
-    if (keeps.size > 0) for (const source of plan.splits.keys()) retainReads(source, reads);
-    // A persisted RDD stands for the sources that this job does not read.
-    for (const source of isCollected ? sourcesOf(this.lineage, () => false) : [])
-      if (!plan.splits.has(source)) inheritReads(source, { signal, isCached: true });
-    const result = await executor.run({ ...graph, label }, { signal: options?.signal, timeoutMs: options?.timeoutMs });
+    parent.reads?.inherit(reads, { isCached: false });
+    for (const source of keeps.size > 0 || parent.reads ? sourcesOf(this.lineage, () => false) : []) {
+      if (source.kind !== "frame") continue;
+      // A persisted RDD stands for the sources that this job does not read.
+      if (!plan.splits.has(source)) parent.reads?.inherit(source.persisted.reads, { isCached: true });
+      else if (keeps.size > 0) source.persisted.reads = reads;
+    }
+    const result = await executor.run({ ...graph, label }, { signal: parent.signal, timeoutMs: options?.timeoutMs });
     for (const [key, partitionCount] of keeps) {
       if (result.kept.includes(key)) this.host.kept.set(key, partitionCount);
     }
@@ -130,11 +142,7 @@ export class RddHandle {
   }
 
   /** Looks up the files that the lineage reads, and splits them into partitions. */
-  protected async planOptions(
-    name: string,
-    signal?: AbortSignal,
-    earlier?: PlanOptions["splits"],
-  ): Promise<PlanOptions> {
+  protected async planOptions(name: string, scope: QueryScope, earlier?: PlanOptions["splits"]): Promise<PlanOptions> {
     const { kept, module, locator } = this.host;
     const splits = new Map<SourceNode, readonly unknown[]>();
     for (const source of sourcesOf(this.lineage, (key) => kept.has(key))) {
@@ -145,8 +153,8 @@ export class RddHandle {
         known !== undefined && known[0]?.keptAs === undefined
           ? known
           : await reportingAbort(
-              () => withLocator(source.kind === "frame" ? undefined : locator, () => planSource(source, signal)),
-              signal,
+              () => withLocator(source.kind === "frame" ? undefined : locator, () => planSource(source, scope)),
+              scope.signal,
             ),
       );
     }
@@ -160,7 +168,8 @@ Object.defineProperty(RddHandle.prototype, inspect.custom, {
   },
 });
 
-async function planSource(source: SourceNode, signal: AbortSignal | undefined): Promise<readonly unknown[]> {
+async function planSource(source: SourceNode, scope: QueryScope): Promise<readonly unknown[]> {
+  const { signal } = scope;
   switch (source.kind) {
     case "text":
       return await planTextSplits(source.path, source, signal);
@@ -170,7 +179,7 @@ async function planSource(source: SourceNode, signal: AbortSignal | undefined): 
     case "parquet":
       return await planParquetRanges(source.path, { ...source, signal });
     case "frame":
-      return await source.open(signal);
+      return await source.open(scope);
     case "rows":
     case "range":
       return source.partitions;

@@ -1,6 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
-import type { FrameEngine, QueryRun, SaveTarget, TableTarget } from "../frame/session/frame-engine.ts";
+import {
+  transferOptionsOf,
+  type FrameEngine,
+  type QueryRun,
+  type SaveTarget,
+  type TableTarget,
+} from "../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../plan/column-batch.ts";
 import { numberedNames } from "../plan/column-names.ts";
 import { mapPartTypes, type DataType, type Schema } from "../plan/data-type.ts";
@@ -33,14 +39,14 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
     options: QueryRun,
   ): AsyncGenerator<ExecutePlanResponse> {
     try {
-      yield* runOperation(session, plan, options);
+      yield* runOperation(session, plan, transferOptionsOf(options));
     } catch (thrown) {
       throw query.errorOf(thrown);
     }
-    await query.settle(options.signal);
+    await query.settle(options.scope.signal);
   };
 
-  const analyzeSchema = async (relation: RelationInit, { signal }: QueryRun): Promise<Schema> => {
+  const analyzeSchema = async (relation: RelationInit, { scope: { signal } }: QueryRun): Promise<Schema> => {
     const result = await session.analyze({ case: "schema", value: { plan: rootOf(relation) } }, signal);
     return schemaOfType(result.case === "schema" ? result.value.schema : undefined);
   };
@@ -149,7 +155,7 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
       if (detail !== "text") return undefined;
       return await withQuery(queries.open(plan, options), async ({ relation }) => {
         const value = { plan: rootOf(relation), explainMode: ExplainMode.FORMATTED };
-        const result = await session.analyze({ case: "explain", value }, options.signal);
+        const result = await session.analyze({ case: "explain", value }, options.scope.signal);
         return result.case === "explain"
           ? result.value.explainString.replace("== Physical Plan ==\n", "").trim()
           : undefined;

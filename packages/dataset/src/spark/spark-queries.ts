@@ -1,7 +1,8 @@
 import { RuntimeError } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { LocalRows, QueryRun } from "../frame/session/frame-engine.ts";
+import type { QueryScope } from "../base/query-scope.ts";
+import { transferOptionsOf, type LocalRows, type QueryRun } from "../frame/session/frame-engine.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { ScanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
@@ -79,7 +80,7 @@ export class SparkQueries {
     const locals = new Map<string, RelationInit>();
     for (const [id, rows] of run.local) {
       const names = numberedFields(rows.schema).map(({ name }) => name);
-      locals.set(id, renamed(await this.#relationOf(rows, keptKeys, run.signal), names).relation);
+      locals.set(id, renamed(await this.#relationOf(rows, keptKeys, run.scope), names).relation);
     }
     const pipes = new Pipes(executor);
     try {
@@ -88,7 +89,7 @@ export class SparkQueries {
         answerOf: ({ parts }) => this.answers.get(parts)?.relation,
         pipe: (pipe) => pipes.add(pipe),
       });
-      await pipes.define({ ...run, isStream, hasAccumulators: accumulators.size > 0 });
+      await pipes.define({ ...transferOptionsOf(run), isStream, hasAccumulators: accumulators.size > 0 });
       return {
         ...compiled,
         keptKeys,
@@ -106,10 +107,10 @@ export class SparkQueries {
     }
   }
 
-  async #relationOf(rows: LocalRows, keptKeys: string[], signal: AbortSignal | undefined): Promise<RelationInit> {
-    if (rows.columns !== undefined) return await this.#locals.relationOf(rows, signal);
+  async #relationOf(rows: LocalRows, keptKeys: string[], scope: QueryScope): Promise<RelationInit> {
+    if (rows.columns !== undefined) return await this.#locals.relationOf(rows, scope.signal);
     assert(rows.partitions !== undefined, "Spark stores rows only on its executors");
-    const { key } = await rows.partitions(signal);
+    const { key } = await rows.partitions(scope);
     keptKeys.push(key);
     const { id } = this.#host.executor.require(key);
     return readFromJar("Frames", {

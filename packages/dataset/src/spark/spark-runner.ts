@@ -1,5 +1,6 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { DatasetError } from "../base/dataset-error.ts";
+import type { QueryScope } from "../base/query-scope.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { CommandCall, CommandRunner } from "../frame/sql/session/command-runner.ts";
 import { analyzeDefined, databaseFunctions } from "../frame/sql/session/link-text.ts";
@@ -18,35 +19,35 @@ import type { ConfigRequest_OperationSchema, ConfigResponse } from "./wire/base_
 
 /** Sends the commands of Spark SQL to the cluster, with the views, variables and functions of the program that they use. */
 export function createSparkRunner(spark: SparkSession, session: FrameSession): CommandRunner {
-  const send: Send = async (text, signal, views = []) => {
+  const send: Send = async (text, scope, views = []) => {
     const node = session.node({
       kind: "sql",
       ...withHoles(typeof text === "string" ? { parts: [text], holes: [] } : text),
       views,
     });
     // The engine runs a statement when it is asked for its columns.
-    return (await session.analyze(node, signal)).schema.length === 0 ? noResult(session) : node;
+    return (await session.analyze(node, scope)).schema.length === 0 ? noResult(session) : node;
   };
   const configure = (
     opType: NonNullable<MessageInitShape<typeof ConfigRequest_OperationSchema>["opType"]>,
-    signal: AbortSignal,
+    scope: QueryScope,
   ): Promise<ConfigResponse> =>
-    spark.call((fields) => spark.client.config({ ...fields, operation: { opType } }), signal);
+    spark.call((fields) => spark.client.config({ ...fields, operation: { opType } }), scope.signal);
   return {
     run: (command, call) => runOnSpark(command, { ...call, session, send }),
-    async currentDatabase(signal) {
+    async currentDatabase(scope) {
       const [[catalog, database] = []] = await firstRows(
         session,
-        await send("SELECT current_catalog(), current_database()", signal),
-        { count: 1, signal },
+        await send("SELECT current_catalog(), current_database()", scope),
+        { count: 1, scope },
       );
       return [catalog as string, ...partsOfName(database as string)];
     },
-    async use(name, signal) {
-      await send(`USE ${sparkNameText(name)}`, signal);
+    async use(name, scope) {
+      await send(`USE ${sparkNameText(name)}`, scope);
       return [];
     },
-    async set(key, value, signal) {
+    async set(key, value, scope) {
       // Other settings can load classes or name places to write to.
       if (
         !session.host.sql.access.writesFiles &&
@@ -57,15 +58,14 @@ export function createSparkRunner(spark: SparkSession, session: FrameSession): C
         value === undefined
           ? { case: "unset", value: { keys: [key] } }
           : { case: "set", value: { pairs: [{ key, value }] } },
-        signal,
+        scope,
       );
     },
-    get: async (key, signal) =>
-      (await configure({ case: "getOption", value: { keys: [key] } }, signal)).pairs[0]?.value,
+    get: async (key, scope) => (await configure({ case: "getOption", value: { keys: [key] } }, scope)).pairs[0]?.value,
   };
 }
 
-type Send = (text: string | SqlText, signal: AbortSignal, views?: CommandCall["views"]) => Promise<PlanNode>;
+type Send = (text: string | SqlText, scope: QueryScope, views?: CommandCall["views"]) => Promise<PlanNode>;
 
 interface SparkCall extends CommandCall {
   readonly session: FrameSession;
@@ -79,9 +79,9 @@ async function runOnSpark(command: ReadingCommand | WritingCommand, call: SparkC
     text,
     linked,
     views,
-    query: { signal },
+    query: { scope },
   } = call;
-  for (const { plan } of views) await analyzeDefined(session, plan, signal);
+  for (const { plan } of views) await analyzeDefined(session, plan, scope);
   const queries =
     command.kind === "insert"
       ? command.inserts
@@ -93,27 +93,27 @@ async function runOnSpark(command: ReadingCommand | WritingCommand, call: SparkC
     text.markers.size > 0 || text.inputs.some((input) => input.kind === "files" && input.format === undefined);
   for (const [name, value] of linked.names?.variables ?? []) {
     const rows = session.host.frameOf({ kind: "analyzed", plan: project(singleRow(), [{ name, value }]) });
-    await send(`DECLARE OR REPLACE ${sparkNameText([name])} ${sparkTypeText(value.type)}`, signal);
-    await send({ parts: [`SET VAR ${sparkNameText([name])} = (SELECT * FROM `, ")"], holes: [rows] }, signal);
+    await send(`DECLARE OR REPLACE ${sparkNameText([name])} ${sparkTypeText(value.type)}`, scope);
+    await send({ parts: [`SET VAR ${sparkNameText([name])} = (SELECT * FROM `, ")"], holes: [rows] }, scope);
   }
   if (queries.length > 0 && (functions.length > 0 || hasOwnSyntax)) {
     // The cluster gets these queries as plans.
     for (const { head, query } of queries) {
       const plan: PlanNode = { kind: "sparkSql", ...linked, query };
-      await analyzeDefined(session, plan, signal);
+      await analyzeDefined(session, plan, scope);
       const { parts, holes } = textBetween(text, head);
       await send(
         {
           parts: [...parts.slice(0, -1), `${parts.at(-1)} SELECT * FROM `, ""],
           holes: [...holes, session.host.frameOf(plan)],
         },
-        signal,
+        scope,
       );
     }
     return undefined;
   }
   await sendFunctions(linked.names, call);
-  return await send(textBetween(text, [0, text.sql.length]), signal, views);
+  return await send(textBetween(text, [0, text.sql.length]), scope, views);
 }
 
 async function sendFunctions(names: SessionNames | undefined, call: SparkCall): Promise<void> {
@@ -125,8 +125,8 @@ async function sendFunctions(names: SessionNames | undefined, call: SparkCall): 
         `on Spark, this statement cannot call the JavaScript function ${name}; call it in a temporary view`,
       );
     await sendFunctions(routine.names, call);
-    await call.send(`DROP TEMPORARY FUNCTION IF EXISTS ${sparkNameText([name])}`, call.query.signal);
-    await call.send(routine.sql, call.query.signal);
+    await call.send(`DROP TEMPORARY FUNCTION IF EXISTS ${sparkNameText([name])}`, call.query.scope);
+    await call.send(routine.sql, call.query.scope);
   }
 }
 

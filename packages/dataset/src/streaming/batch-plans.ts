@@ -1,3 +1,4 @@
+import type { QueryScope } from "../base/query-scope.ts";
 import type { Shape } from "../frame/columns/column-types.ts";
 import { readyResults } from "../frame/computed/ready-results.ts";
 import { createFrame } from "../frame/data-frame-handle.ts";
@@ -24,19 +25,20 @@ export class BatchPlans {
   readonly #settled: Map<ResolvedPlan, ResolvedPlan> = new Map();
   readonly #kept: Set<string> = new Set();
   readonly #files: Set<string> = new Set();
-  #signal: AbortSignal | undefined;
+  #scope: QueryScope;
   #dropping: Promise<void> = Promise.resolve();
 
   constructor(session: FrameSession, engine: FrameEngine) {
     if (engine.openStream === undefined) throw new TypeError("the engine does not run the batches of streams");
     this.#session = session;
+    this.#scope = session.queries.scope;
     this.known = new KnownRows(session);
     this.engine = engine.openStream(session.presentRowsOf);
   }
 
   /** `signal` aborts when the query gives up its batch. */
   open(signal: AbortSignal): void {
-    this.#signal = signal;
+    this.#scope = this.#session.queries.scopeWith(signal);
   }
 
   /** The plan must be detached. */
@@ -115,7 +117,7 @@ export class BatchPlans {
   async keep(input: ResolvedPlan): Promise<ResolvedPlan> {
     const plan = { kind: "kept", attachment: this.#session.host.newKey(), input, schema: input.schema } as const;
     this.#kept.add(plan.attachment);
-    await this.#session.keep(plan, this.#signal);
+    await this.#session.keep(plan, this.#scope);
     // A frame that outlives its batch cannot compute these rows again.
     return readsTable(input) ? { ...plan, input: this.known.none(plan.schema), isState: true } : plan;
   }

@@ -2,6 +2,7 @@
 import { checkTexts } from "../frame/frame-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
+import { QueryScope } from "../base/query-scope.ts";
 import { planOf } from "../frame/frame-plan.ts";
 import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
@@ -9,7 +10,7 @@ import type { Schema } from "../plan/data-type.ts";
 import { partsOfName } from "../plan/parse/parse-name.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import { assignColumns } from "../plan/sql/assign-columns.ts";
-import { isSameName } from "../plan/sql/query-scope.ts";
+import { isSameName } from "../plan/sql/column-scope.ts";
 import { saveTable } from "../warehouse/create-table.ts";
 import { findTarget, openDelta, openDeltaToWrite, type Target } from "../warehouse/delta-tables.ts";
 import { assignmentOf } from "../warehouse/insert.ts";
@@ -32,9 +33,9 @@ import type { OutputMode, SinkQuery, StreamSink } from "./stream-sink.ts";
 import type { StreamSource } from "./stream-source.ts";
 
 /** Returns the plan of the rows that a table has and gets. As in Spark, a table of files is read as a stream of its directory. */
-export async function planOfTableStream(session: FrameSession, name: string, signal: AbortSignal): Promise<PlanNode> {
+export async function planOfTableStream(session: FrameSession, name: string, scope: QueryScope): Promise<PlanNode> {
   const frames = session.host.frames();
-  const { schema } = await session.analyze(planOf("table", frames.table(name)), signal);
+  const { schema } = await session.analyze(planOf("table", frames.table(name)), scope);
   const leafOf = (source: StreamSource, key: string): PlanNode =>
     streamPlan(session, { source, name: `the table ${key}`, schema });
   if (session.host.isOnSpark === true) {
@@ -42,7 +43,7 @@ export async function planOfTableStream(session: FrameSession, name: string, sig
     sourceDescriptions.set(source, { kind: "table", name });
     return leafOf(source, name);
   }
-  return await withJob(session, signal, async (job) => {
+  return await withJob(session, scope, async (job) => {
     const { key, table } = await findTarget(job, partsOfName(name));
     if (isDelta(table)) {
       const delta = await openDelta(job.warehouse, table);
@@ -91,7 +92,7 @@ export async function catalogSink(
 ): Promise<StreamSink> {
   const { table: name, format } = checkTarget("writeTo", given);
   checkTexts("writeTo: table and format", [name, format ?? ""]);
-  const [target, sink] = await withJob(session, undefined, async (job) => {
+  const [target, sink] = await withJob(session, session.queries.scope, async (job) => {
     await saveTable(job, session.local(rowsInMemory([], schema)), {
       table: name,
       format,
@@ -132,9 +133,9 @@ async function fileTableSink(session: FrameSession, target: Target, mode: Output
           ? undefined
           : { ...table, batches: { ...table.batches, [queryId]: batch } };
       };
-      await withJob(session, signal, async (job) => {
+      await withJob(session, QueryScope.ofCaller(signal), async (job) => {
         const plan = assignColumns(
-          await session.analyze(planOf("writeTo", rows), job.signal),
+          await session.analyze(planOf("writeTo", rows), job.query.scope),
           assignmentOf(job, target, { names: "byName", staticValues }),
         );
         await writeTableRows(
@@ -148,13 +149,9 @@ async function fileTableSink(session: FrameSession, target: Target, mode: Output
   };
 }
 
-function withJob<T>(
-  session: FrameSession,
-  signal: AbortSignal | undefined,
-  work: (job: CommandJob) => Promise<T>,
-): Promise<T> {
+function withJob<T>(session: FrameSession, parent: QueryScope, work: (job: CommandJob) => Promise<T>): Promise<T> {
   const { settings, database } = session.host.sql;
-  return session.queries.run({ name: "table", options: { signal } }, async (query) =>
+  return session.queries.run({ name: "table", options: {}, parent }, async (query) =>
     work({
       warehouse: await warehouseOf(session),
       session,

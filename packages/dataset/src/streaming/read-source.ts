@@ -38,7 +38,7 @@ export async function readSource({ source, schema, name }: QuerySource, read: So
   const { session, plans, after, upTo, bad, namesFiles } = read;
   if (!hasMoved(after, upTo)) return plans.known.none(schema);
   const keep = async (input: PlanNode, fileName?: string): Promise<ResolvedPlan> => {
-    const rows = await session.analyze(session.node({ kind: "conform", input, schema }));
+    const rows = await session.analyze(session.node({ kind: "conform", input, schema }), session.queries.scope);
     plans.releaseFiles(rows);
     return await (namesFiles ? withFileName(rows, plans, fileName) : plans.compute(rows));
   };

@@ -312,7 +312,7 @@ export class BatchRunner {
     const plans = this.#plans;
     type Rows = readonly Record<string, unknown>[];
     const run = async (): Promise<Readonly<Record<"rows" | "states", Rows>>> => {
-      const names = (await session.analyze(computed.keys)).schema.map(({ name }) => name);
+      const names = (await session.analyze(computed.keys, session.queries.scope)).schema.map(({ name }) => name);
       const groups = new Groups(names, nowMs);
       for await (const row of plans.frame(await plans.detach(rows))) groups.add(row);
       for await (const row of plans.frame(await plans.detach(stored))) groups.addState(row);

@@ -16,7 +16,7 @@ export interface StreamPlan {
 export async function analyzeStream(session: FrameSession, node: PlanNode): Promise<StreamPlan> {
   const computed = new Map<Attachment, ComputedInput>();
   const analyze = async (one: PlanNode): Promise<ResolvedPlan> => {
-    const plan = await session.analyze(one);
+    const plan = await session.analyze(one, session.queries.scope);
     const found = new Set<Attachment>();
     walkPlan(plan, (leaf) => {
       if (leaf.kind === "local") found.add(leaf.attachment);

@@ -180,7 +180,7 @@ function planOfNamedTable(session: FrameSession, name: string, schema: Schema | 
   // This leaf shows that the plan is a stream before the table has been looked up.
   const mark = streamPlan(session, { source: new RowQueue().source(), name, schema: lines.schema });
   const input = deferredNode(
-    async (signal) => (await import("./catalog-tables.ts")).planOfTableStream(session, name, signal),
+    async (scope) => (await import("./catalog-tables.ts")).planOfTableStream(session, name, scope),
     [mark],
   );
   return schema === undefined ? input : session.node({ kind: "conform", input, schema });

@@ -5,7 +5,7 @@
  */
 export { throwIfAborted } from "../base/aborted.ts";
 export { jsonTextWith } from "../frame/rows/json-rows.ts";
-export { untilAborted } from "../frame/session/query-signal.ts";
+export { untilAborted } from "../base/aborted.ts";
 export { typeText } from "../plan/data-type.ts";
 export { parseType } from "../plan/parse/parse-type.ts";
 export {

@@ -27,7 +27,7 @@ import { sparkTypeText } from "../plan/parse/parse-type.ts";
 import type { FileFormat, PlanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
 import { assignColumns, columnNamed, defaultOf } from "../plan/sql/assign-columns.ts";
-import { isSameName } from "../plan/sql/query-scope.ts";
+import { isSameName } from "../plan/sql/column-scope.ts";
 import {
   databaseOfKey,
   nameOfKey,
@@ -64,14 +64,14 @@ type Creation = TableClauses & Pick<CommandOf<"createTable">, "name" | "ifExists
 type Rows = Parameters<typeof writeTableRows>[1];
 
 export async function runCreateTable(job: TextJob, command: CommandOf<"createTable">): Promise<void> {
-  const { session, signal } = job;
+  const { session } = job;
   const model = command.like === undefined ? undefined : await modelOf(job, command.like);
   const creation = { ...command, ...model, format: command.format ?? model?.format };
   checkCreation(creation, job.settings);
   await createTable(
     job,
     creation,
-    command.as && { plan: await analyzeDefined(session, planInJob(job, command.as.query), signal) },
+    command.as && { plan: await analyzeDefined(session, planInJob(job, command.as.query), job.query.scope) },
   );
 }
 
@@ -99,7 +99,7 @@ async function modelOf(job: TextJob, name: Name): Promise<Pick<TableClauses, "co
   const [view] = job.views;
   if (view !== undefined)
     return {
-      columns: columnsOfPlan(await job.session.analyze(view.plan, job.signal)),
+      columns: columnsOfPlan(await job.session.analyze(view.plan, job.query.scope)),
       partitionBy: [],
       format: undefined,
     };
@@ -126,7 +126,7 @@ export async function saveTable(
 ): Promise<void> {
   const [name, plan, provider] = [
     partsOfName(text),
-    await job.session.analyze(frame, job.signal),
+    await job.session.analyze(frame, job.query.scope),
     given?.toLowerCase(),
   ];
   if (provider !== undefined) checkSetting("spark.sql.sources.default", provider, { isOnSpark: false });
@@ -293,14 +293,14 @@ export async function checkUnused(warehouse: Warehouse, directory: string, signa
 }
 
 async function inferLayout(
-  { session, signal }: CommandJob,
+  { session, query: { scope, signal } }: CommandJob,
   { provider, isHive, options }: StorageFormat,
   path: string,
 ): Promise<Pick<Creation, "columns" | "partitionBy">> {
   if (isHive && provider === "textfile") return { columns: [], partitionBy: [] };
   const plan = await session.analyze(
     planOfFiles({ kind: "files", format: provider, path, options: isHive ? {} : options, at: 0 }, session),
-    signal,
+    scope,
   );
   const [first] = await findFiles(path, { isRecursive: true, signal });
   const partitionBy = first?.partition.map(({ name }) => name) ?? [];
@@ -371,8 +371,8 @@ async function createDelta(
   const exists = (await statusOf(absoluteName(`${table.location}/_delta_log`, warehouse.root), signal)) !== undefined;
   if (columns.length === 0 || (exists && ifExists === "keep")) {
     const { schema } = await job.session.analyze(
-      await planOfDelta(warehouse, { key: table.location, table }, { signal }),
-      signal,
+      await planOfDelta(warehouse, { key: table.location, table }, job.query),
+      job.query.scope,
     );
     const [found, wanted] = [schema, schemaOfColumns(columns)].map((fields) =>
       sparkTypeText({ kind: "struct", fields }),

@@ -8,7 +8,7 @@ import { longType } from "../plan/data-type.ts";
 import type { Expression } from "../plan/expression.ts";
 import type { Assignments, DeltaCommand, MergeClause } from "../plan/parse/commands/command-tree.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { isSameName } from "../plan/sql/query-scope.ts";
+import { isSameName } from "../plan/sql/column-scope.ts";
 import { nameOfKey } from "./catalog-objects.ts";
 import { findTarget, needsDelta, openDeltaToWrite, queryOptionsOf } from "./delta-tables.ts";
 import { isDelta } from "./read-table.ts";
@@ -16,10 +16,10 @@ import { planInJob, type TextJob } from "./warehouse.ts";
 
 /** Runs `MERGE`, `UPDATE`, `DELETE`, `OPTIMIZE` or `VACUUM`, and returns its counts or files. */
 export async function runDeltaCommand(job: TextJob, command: DeltaCommand): Promise<PlanNode> {
-  const { session, linked, settings, signal } = job;
+  const { session, linked, settings } = job;
   const { key, table } = await findTarget(job, command.name);
   if (!isDelta(table)) throw needsDelta(command.kind.toUpperCase(), key);
-  for (const input of linked.inputs) await analyzeDefined(session, input, signal);
+  for (const input of linked.inputs) await analyzeDefined(session, input, job.query.scope);
   const mergeSchema =
     command.kind === "merge" &&
     (command.mergesSchema || settingOf(settings, "spark.databricks.delta.schema.autoMerge.enabled") === "true");

@@ -13,7 +13,7 @@ import type { ColumnDefinition, Name, TableInsert } from "../plan/parse/commands
 import { sparkNameText, sparkStringText } from "../plan/parse/parse-name.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import type { ResolvedPlan } from "../plan/resolved-plan.ts";
-import { isSameName } from "../plan/sql/query-scope.ts";
+import { isSameName } from "../plan/sql/column-scope.ts";
 import { objectKeyOf, schemaOfColumns, type StoredTable } from "./catalog-objects.ts";
 import { isDelta } from "./read-table.ts";
 import type { Warehouse, CommandJob } from "./warehouse.ts";
@@ -108,7 +108,10 @@ export async function targetOfPath(warehouse: Warehouse, path: string): Promise<
 }
 
 /** Finds a table. The columns of a Delta table are those of its log. */
-export async function findTarget({ warehouse, database, signal }: CommandJob, name: Name): Promise<Target> {
+export async function findTarget(
+  { warehouse, database, query: { scope, signal } }: CommandJob,
+  name: Name,
+): Promise<Target> {
   const path = deltaPathOf(name);
   const key = path ?? objectKeyOf(name, database);
   const table =
@@ -116,7 +119,7 @@ export async function findTarget({ warehouse, database, signal }: CommandJob, na
       ? await warehouse.transact((catalog) => catalog.require(key, "table"), signal)
       : (await targetOfPath(warehouse, path)).table;
   if (!isDelta(table)) return { key, table };
-  const { schema } = await warehouse.session.analyze(await planOfDelta(warehouse, { key, table }, { signal }), signal);
+  const { schema } = await warehouse.session.analyze(await planOfDelta(warehouse, { key, table }, { scope }), scope);
   const columns = schema.map(({ name: own, type }) => ({
     ...table.columns.find((one) => isSameName(one.name, own)),
     name: own,
@@ -128,14 +131,14 @@ export async function findTarget({ warehouse, database, signal }: CommandJob, na
 export async function planOfDelta(
   warehouse: Warehouse,
   { key, table }: Target,
-  { asOf, signal }: Pick<NameLookup, "asOf" | "signal">,
+  { asOf, scope }: Pick<NameLookup, "asOf" | "scope">,
 ): Promise<PlanNode> {
   const { session } = warehouse;
   const timeOf = async (text: string): Promise<Date> => {
     const row = await session.host
       .frames()
       .sparkSql("select unix_millis(timestamp(?)) as ms", [text])
-      .first({ signal });
+      .first({ signal: scope.signal });
     return new Date(Number(row?.["ms"]));
   };
   const source = await openDelta(
@@ -182,11 +185,8 @@ export async function writeToDelta(
 }
 
 /** Returns a plan without rows. */
-export function emptyRows(
-  { session, signal }: CommandJob,
-  columns: readonly ColumnDefinition[],
-): Promise<ResolvedPlan> {
-  return session.analyze(session.local(rowsInMemory([], schemaOfColumns(columns))), signal);
+export function emptyRows({ session, query }: CommandJob, columns: readonly ColumnDefinition[]): Promise<ResolvedPlan> {
+  return session.analyze(session.local(rowsInMemory([], schemaOfColumns(columns))), query.scope);
 }
 
 type Properties = Readonly<Record<string, string | null>>;

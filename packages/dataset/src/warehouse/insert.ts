@@ -22,7 +22,7 @@ import type {
 import { takeProperty } from "../plan/parse/commands/parse-clauses.ts";
 import { optimize } from "../plan/rules/optimize.ts";
 import { assignColumns, withDefaults, withStringsKept, type Assignment } from "../plan/sql/assign-columns.ts";
-import { isSameName } from "../plan/sql/query-scope.ts";
+import { isSameName } from "../plan/sql/column-scope.ts";
 import type { StoredTable } from "./catalog-objects.ts";
 import { findTarget, needsDelta, writeDelta, type Target } from "./delta-tables.ts";
 import { partitionNameOf, partitionsWith, staticValuesOf, valuesOfSpec } from "./partitions.ts";
@@ -58,7 +58,7 @@ async function planInsert(
     );
   const assignment = assignmentOf(job, target, { names: insert.columns, staticValues });
   const query = withStringsKept(withDefaults(insert.query, assignment), assignment);
-  const plan = assignColumns(await analyzeDefined(job.session, planInJob(job, query), job.signal), assignment);
+  const plan = assignColumns(await analyzeDefined(job.session, planInJob(job, query), job.query.scope), assignment);
   if (insert.isOverwrite && !isLast) checkSharedInput(job, target, staticValues);
   return () => insertRows(job, { plan }, { ...insert, ...target, staticValues });
 }
@@ -132,7 +132,7 @@ async function planDirectory(job: TextJob, insert: DirectoryInsert & WrittenQuer
     async (catalog) => checkNoTablesBelow(warehouse, catalog, { directories: [directory] }),
     signal,
   );
-  const rows = await analyzeDefined(session, planInJob(job, insert.query), signal);
+  const rows = await analyzeDefined(session, planInJob(job, insert.query), query.scope);
   const { plan: written, ...form } = writingOf(
     rows,
     { format: insert.format, properties: {}, partitionBy: [], isExport: true },

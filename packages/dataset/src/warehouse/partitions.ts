@@ -99,7 +99,10 @@ async function textOfValue(job: TextJob, value: Expression, { type }: ColumnDefi
     (input, to): Expression => ({ kind: "cast", input, type: to, isTry: false }),
     value,
   );
-  const [row] = await firstRows(job.session, planInJob(job, selectValues([text])), { count: 1, signal: job.signal });
+  const [row] = await firstRows(job.session, planInJob(job, selectValues([text])), {
+    count: 1,
+    scope: job.query.scope,
+  });
   return row?.[0] as string | null;
 }
 

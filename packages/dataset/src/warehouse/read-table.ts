@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
+import type { QueryScope } from "../base/query-scope.ts";
 import { listDataFiles } from "../files/commits/directory-tree.ts";
 import { inParallel } from "../files/in-parallel.ts";
 import { prunePartitions } from "../frame/tables/hive-partitions.ts";
@@ -25,14 +26,14 @@ export type ScanCheck = (table: StoredTable) => Promise<boolean>;
 export async function planOfStoredTable(
   warehouse: Warehouse,
   { key, table }: { readonly key: string; readonly table: StoredTable },
-  signal: AbortSignal,
+  scope: QueryScope,
 ): Promise<PlanNode> {
   const { session } = warehouse;
   const scan = planOfSource(session, { name: key, open: (options) => openStored(warehouse, key, options.signal) });
   if (table.format.provider === "text")
     return session.node({ kind: "renameAll", input: scan, names: table.columns.map(({ name }) => name) });
   if (table.format.provider !== "textfile") return scan;
-  const [input, format] = [await session.analyze(scan, signal), textFormatOfTable(table)];
+  const [input, format] = [await session.analyze(scan, scope), textFormatOfTable(table)];
   const columns = table.columns.map(({ name, type, lengthMax }, index) => {
     const value = columnAt(input.schema, index);
     if (lengthMax !== undefined && !table.partitionBy.includes(name))

@@ -67,11 +67,11 @@ function storedTextOf({ text, views, database, session }: TextJob, at: number): 
 }
 
 export async function createStoredView(job: TextJob, command: CommandOf<"createView">): Promise<void> {
-  const { session, signal } = job;
+  const { session, query } = job;
   const [key, stored] = [objectKeyOf(command.name, job.database), storedTextOf(job, command.head[1])];
   // Errors have their positions in the statement only in the first of these plans.
-  await session.analyze(planInJob(job, command.query), signal);
-  const own = columnsOfPlan(await session.analyze(planOfText(session, stored, key, []), signal));
+  await session.analyze(planInJob(job, command.query), query.scope);
+  const own = columnsOfPlan(await session.analyze(planOfText(session, stored, key, []), query.scope));
   const names = command.columns ?? own;
   if (names.length !== own.length)
     throw new DatasetError("schema-mismatch", `view ${key} must name ${own.length} columns, got ${names.length}`);
@@ -88,12 +88,12 @@ export async function createStoredFunction(
   job: TextJob,
   { definition, ifExists }: CommandOf<"createFunction">,
 ): Promise<void> {
-  const { session, signal } = job;
+  const { session, query } = job;
   const [key, stored] = [`${objectKeyOf(definition.name, job.database)}()`, storedTextOf(job, 0)];
   const { text, scope } = functionOfStored(stored, key, []);
   await checkFunctionBody(session, definition, {
-    linked: await loaded(linkText(session, text, { scope }), signal),
-    signal,
+    linked: await loaded(linkText(session, text, { scope }), query.scope),
+    scope: query.scope,
   });
   await putObject(job, { key, ifExists }, { kind: "function", ...stored });
 }

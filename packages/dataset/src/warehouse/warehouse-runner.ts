@@ -6,7 +6,7 @@ import type { CommandContext, CommandRunner, NameLookup } from "../frame/sql/ses
 import { deltaPathOf, noTimeTravel, unknownTable } from "../frame/sql/spark-sql-inputs.ts";
 import type { ReadingCommand, WritingCommand } from "../plan/parse/commands/command-tree.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
-import { isSameName } from "../plan/sql/query-scope.ts";
+import { isSameName } from "../plan/sql/column-scope.ts";
 import { alterTable } from "./alter-table.ts";
 import {
   catalogName,
@@ -55,17 +55,17 @@ export function createWarehouseRunner(session: FrameSession, deltaTable: unknown
     run: (command, call) => runCommand(jobOf(call), command),
     saveTable: (plan, target, context) => saveTable(jobOf(context), plan, target),
     planOfTable: (lookup) => planOfName(warehouse, lookup),
-    async findFunction({ name, database, parents, signal }) {
+    async findFunction({ name, database, parents, scope }) {
       const key = `${findKey(name, database)}()`;
-      const found = await warehouse.transact((catalog) => catalog.get(key), signal);
+      const found = await warehouse.transact((catalog) => catalog.get(key), scope.signal);
       return found?.kind === "function" ? functionOfStored(found, key, parents) : undefined;
     },
     currentDatabase: () => Promise.resolve([catalogName, defaultDatabase]),
-    async use(name, signal) {
+    async use(name, scope) {
       const key = databaseKeyOf(isSameName(name.join("."), catalogName) ? [] : name);
       // The option `catalog` does not tell its databases.
       if (session.host.sql.access.catalog === undefined)
-        await warehouse.transact((catalog) => catalog.require(key, "database"), signal);
+        await warehouse.transact((catalog) => catalog.require(key, "database"), scope.signal);
       return [catalogName, key];
     },
     // The time zone is the only setting of the engine.
@@ -84,7 +84,7 @@ export function createWarehouseRunner(session: FrameSession, deltaTable: unknown
 
 async function planOfName(warehouse: Warehouse, lookup: NameLookup): Promise<PlanNode | undefined> {
   const { session } = warehouse;
-  const { name, parents, asOf, signal } = lookup;
+  const { name, parents, asOf, scope } = lookup;
   const [path, key = ""] = [deltaPathOf(name), findKey(name, lookup.database)];
   if (path !== undefined) return await planOfDelta(warehouse, await targetOfPath(warehouse, path), lookup);
   const found = await warehouse.transact(async (catalog) => {
@@ -96,11 +96,11 @@ async function planOfName(warehouse: Warehouse, lookup: NameLookup): Promise<Pla
       name.join("."),
       known.map((one) => (name.length === 1 && databaseOfKey(one) === databaseOfKey(key) ? nameOfKey(one) : one)),
     );
-  }, signal);
+  }, scope.signal);
   if (found?.kind === "table" && isDelta(found)) return await planOfDelta(warehouse, { key, table: found }, lookup);
   if (asOf !== undefined) throw noTimeTravel();
   if (found?.kind === "view") return planOfStoredView(session, found, { key, parents });
-  return found?.kind === "table" ? await planOfStoredTable(warehouse, { key, table: found }, signal) : undefined;
+  return found?.kind === "table" ? await planOfStoredTable(warehouse, { key, table: found }, scope) : undefined;
 }
 
 async function runCommand(job: TextJob, command: ReadingCommand | WritingCommand): ReturnType<CommandRunner["run"]> {
@@ -154,7 +154,7 @@ async function runCommand(job: TextJob, command: ReadingCommand | WritingCommand
     case "analyze":
       return command.name === undefined || command.isOptional === true
         ? undefined
-        : void (await planOfName(job.warehouse, { ...job, name: command.name, parents: [] }));
+        : void (await planOfName(job.warehouse, { ...job, scope: job.query.scope, name: command.name, parents: [] }));
     case "foreign":
       assert(false, "the parser has reported the statement as a gap");
   }

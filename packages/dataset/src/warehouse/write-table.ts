@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import { warnOnce } from "@tutti/stdx";
 import { reportingAbort } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
-import { collectReads, type TableReads } from "../base/table-reads.ts";
+import type { TableReads } from "../base/table-reads.ts";
 import { findPartitions } from "../files/commits/directory-tree.ts";
 import type { FileStep } from "../files/commits/file-steps.ts";
 import { commitStaged, stepsOfWrite, type StagedOutput } from "../files/commits/staged-output.ts";
@@ -66,7 +66,7 @@ export async function committerOf(job: CommandJob, change: TableChange): Promise
   const { key, scope, base = (catalog) => currentTable(catalog, change) } = change;
   const directory = warehouse.resolve(change.table.location);
   await warehouse.checkWritable(directory);
-  const reads = collectReads(signal, { isRetained: false });
+  const reads = job.query.scope.collectReads({ isRetained: false });
   return commitStaged(directory, (staged) =>
     warehouse.transact(async (catalog) => {
       const current = await catalog.get(key);
@@ -92,9 +92,9 @@ export async function currentTable(
 
 /** An overwrite that has read its own table must not lose the rows of another writer. */
 async function checkReads(key: string, table: StoredTable, reads: TableReads): Promise<void> {
-  for (const [read, isCached] of reads) {
+  for (const read of reads.list({ forSink: false })) {
     if (read.table !== table.id || !(await (read.version as ScanCheck)(table))) continue;
-    if (!isCached)
+    if (!read.isCached)
       throw new DatasetError(
         "write-failed",
         `another writer has changed the rows of ${key} that the statement has read, so nothing was written; run it again`,

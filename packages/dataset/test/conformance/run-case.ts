@@ -1,3 +1,4 @@
+import { QueryScope } from "../../src/base/query-scope.ts";
 import { call, col, lit, when, type Column, type DataFrame, type FrameSource } from "../../src/index.ts";
 import { createColumn, toExpression } from "../../src/frame/columns/column-handle.ts";
 import { createDecimal, createTimestamp, isDecimal, isInterval, isTimestamp } from "../../src/frame/rows/values.ts";
@@ -196,8 +197,8 @@ export async function compiledCases(
     readonly session: FrameSession;
     readonly plan: PlanNode;
   };
-  const resolved = await session.resolve(plan);
+  const resolved = await session.resolve(plan, QueryScope.root());
   const engine = await session.host.engine();
-  const sql = (await engine.explain(resolved, "text", { local: new Map() })) ?? "";
+  const sql = (await engine.explain(resolved, "text", { scope: QueryScope.root(), local: new Map() })) ?? "";
   return { sql, types: resolved.schema.map(({ type }) => type) };
 }

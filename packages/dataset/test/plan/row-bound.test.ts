@@ -1,4 +1,5 @@
 import { afterAll, expect, test } from "vitest";
+import { QueryScope } from "../../src/base/query-scope.ts";
 import { count, createContext, sum } from "../../src/index.ts";
 import { planOf } from "../../src/frame/frame-plan.ts";
 import { rowsMaxOf } from "../../src/plan/row-bound.ts";
@@ -10,7 +11,8 @@ const session = openSession({ kind: "whole" });
 afterAll(() => Promise.all([tutti.close(), session.close()]));
 
 const many = tutti.rangeFrame(0, 1_000_000).select("id", (c) => c.id.mod(7).as("rest"));
-const bound = async (frame: AnyFrame): Promise<number> => rowsMaxOf(await session.analyze(planOf("test", frame)));
+const bound = async (frame: AnyFrame): Promise<number> =>
+  rowsMaxOf(await session.analyze(planOf("test", frame), QueryScope.root()));
 
 test("only limits and global aggregates bound the number of rows", async () => {
   const total = many.agg((c) => ({ all: sum(c.id) }));

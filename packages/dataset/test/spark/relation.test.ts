@@ -1,5 +1,6 @@
 import { create, toJson } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
+import { QueryScope } from "../../src/base/query-scope.ts";
 import { count, createContext, lit, sum, type DataFrame } from "../../src/index.ts";
 import type { FrameSession } from "../../src/frame/session/frame-session.ts";
 import type { PlanNode } from "../../src/plan/plan-node.ts";
@@ -15,7 +16,7 @@ async function messageOf(frame: unknown): Promise<unknown> {
   const leaf = (): never => {
     throw new Error("these frames have no leaves");
   };
-  const resolved = await session.resolve(plan);
+  const resolved = await session.resolve(plan, QueryScope.root());
   const { relation } = compileRelation(resolved, { leaf, pipe: leaf, answerOf: () => undefined });
   return toJson(RelationSchema, create(RelationSchema, relation));
 }
@@ -77,6 +78,6 @@ test("a plan that is nested deeper than Spark allows is refused with advice", as
   // Joins are steps that the optimizer does not merge.
   for (let step = 0; step < 310; step += 1) frame = frame.union(tutti.rangeFrame(0, 1) as never).distinct() as never;
   const { session, plan } = frame as unknown as { readonly session: FrameSession; readonly plan: PlanNode };
-  const resolved = await session.resolve(plan);
+  const resolved = await session.resolve(plan, QueryScope.root());
   expect(() => checkDepth(resolved)).toThrow(/\[invalid-plan\].*cache\(\)/);
 });

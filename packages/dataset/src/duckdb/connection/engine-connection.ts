@@ -2,9 +2,9 @@ import type { DuckDBConnection, DuckDBMaterializedResult } from "@duckdb/node-ap
 import { runNative, runNativeSync } from "@tutti/runtime";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import { localFiles } from "../../files/local-files.ts";
 import type { QueryProgress } from "../../frame/data-frame.ts";
-import { beginWait } from "../../frame/session/query-signal.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
 import { admission } from "./admission.ts";
 import { NativeResult, type EngineColumn, type EngineResult } from "./engine-result.ts";
@@ -14,7 +14,7 @@ import type { PreparedQueries } from "./prepared-queries.ts";
 export interface ConnectionParts {
   readonly loans: JsLoans;
   readonly prepared: PreparedQueries;
-  readonly signal: AbortSignal | undefined;
+  readonly scope: QueryScope;
   /** Takes the connection instead of closing it, if it has only run queries to their end, and so is as good as new. */
   readonly recycle: () => void;
 }
@@ -52,6 +52,7 @@ const prefetchedChunksMax = 8;
  */
 export class EngineConnection {
   readonly loans: JsLoans;
+  readonly scope: QueryScope;
   readonly #native: DuckDBConnection;
   readonly #parts: ConnectionParts;
   readonly #ended: AbortController = new AbortController();
@@ -68,9 +69,10 @@ export class EngineConnection {
   constructor(native: DuckDBConnection, parts: ConnectionParts) {
     this.#native = native;
     this.#parts = parts;
+    this.scope = parts.scope;
     this.loans = parts.loans;
-    if (parts.signal?.aborted === true) this.#end();
-    else parts.signal?.addEventListener("abort", this.#end);
+    if (parts.scope.signal.aborted) this.#end();
+    else parts.scope.signal.addEventListener("abort", this.#end);
   }
 
   /** Resolves when the connection has released everything. */
@@ -145,7 +147,7 @@ export class EngineConnection {
 
   /** Code that tolerates failed statements must call this before it trusts their outcome. */
   throwIfEnded(): void {
-    throwIfAborted(this.#parts.signal);
+    throwIfAborted(this.scope.signal);
     if (this.#ended.signal.aborted) throw new DatasetError("canceled", "the connection to the engine is closed");
   }
 
@@ -155,7 +157,7 @@ export class EngineConnection {
   }
 
   async #release(): Promise<void> {
-    this.#parts.signal?.removeEventListener("abort", this.#end);
+    this.scope.signal.removeEventListener("abort", this.#end);
     this.#end();
     await this.#lastCall;
     // This fails only in a thread that is ending, which takes the engine with it.
@@ -204,7 +206,7 @@ export class EngineConnection {
       return this.#enter(run);
     };
     const preempt = kind === "restartable" ? this.#keepInterrupting : undefined;
-    const onWait = (): (() => void) => beginWait(this.#parts.signal);
+    const onWait = (): (() => void) => this.scope.beginWait();
     const call = this.#lastCall.then(() =>
       kind === "brief" || admission === undefined
         ? attempt()

@@ -4,6 +4,7 @@ import { isMainThread } from "node:worker_threads";
 import { DuckDBInstance, type DuckDBConnection } from "@duckdb/node-api";
 import { nativeMemoryBytes, runNative, runNativeSync } from "@tutti/runtime";
 import { contextClosed } from "../../base/aborted.ts";
+import { QueryScope } from "../../base/query-scope.ts";
 import { reserveDirectory, sweepOnce, type ReservedDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
 import { sqlText } from "../../plan/functions/sql-type.ts";
@@ -19,8 +20,8 @@ import { JsRegistry } from "./js-registry.ts";
 import { PreparedQueries } from "./prepared-queries.ts";
 
 export interface ConnectOptions extends Partial<TaskOptions> {
-  /** Aborting ends the statement in flight, and rejects later ones. */
-  readonly signal?: AbortSignal | undefined;
+  /** Aborting its signal ends the statement in flight, and rejects later ones. */
+  readonly scope?: QueryScope;
 }
 
 interface OpenedInstance {
@@ -50,7 +51,7 @@ class EngineInstance {
     this.#directory = reserveDirectory(limits.spillDirectory);
   }
 
-  async connect({ timeZone = "UTC", signal }: ConnectOptions): Promise<EngineConnection> {
+  async connect({ timeZone = "UTC", scope = QueryScope.root() }: ConnectOptions): Promise<EngineConnection> {
     const { database, registry } = await (this.#opening ??= runNative(() => this.#open()));
     if (this.#isClosed) throw contextClosed();
     const at = this.#idle.findLastIndex((one) => one.timeZone === timeZone);
@@ -61,7 +62,7 @@ class EngineInstance {
       this.#idle.push({ timeZone, native, prepared });
       if (this.#isClosed || this.#idle.length > idleMax) this.#idle.shift()?.native.closeSync();
     };
-    return new EngineConnection(native, { loans: registry.openLoans(), prepared, signal, recycle });
+    return new EngineConnection(native, { loans: registry.openLoans(), prepared, scope, recycle });
   }
 
   async close(): Promise<void> {

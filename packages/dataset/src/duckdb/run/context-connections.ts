@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { contextClosed } from "../../base/aborted.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import { sqlName } from "../../plan/functions/sql-type.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { addInstance, connectEngine } from "../connection/engine-instance.ts";
@@ -9,7 +10,7 @@ import type { FrameEngineOptions, TaskOptions } from "../stages/engine-options.t
 export interface ContextConnections {
   readonly taskOptions: TaskOptions;
   readonly isRemote: boolean;
-  readonly connect: (signal: AbortSignal | undefined) => Promise<EngineConnection>;
+  readonly connect: (scope: QueryScope) => Promise<EngineConnection>;
   /** Opens a connection that is not in `open`, so that nothing waits for its end. It must not read files, and its owner closes it. */
   readonly connectLasting: () => Promise<EngineConnection>;
   /** Connections that have not closed yet. */
@@ -35,8 +36,8 @@ export function openContextConnections({ timeZone, limits, isRemote = false }: F
     },
     tableOf: (id) => sqlName(`${id}_${instanceId.replaceAll("-", "")}`),
     connectLasting: () => connectEngine({ timeZone, instanceId }),
-    async connect(signal) {
-      const connection = isClosed ? undefined : await connectEngine({ timeZone, signal, instanceId });
+    async connect(scope) {
+      const connection = isClosed ? undefined : await connectEngine({ timeZone, scope, instanceId });
       if (connection === undefined || isClosed) {
         await connection?.close();
         throw contextClosed();

@@ -1,5 +1,4 @@
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
-import { deadlineOf } from "../../frame/session/query-signal.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { mayRewrite, rewritePlan } from "../../plan/rewrites/rewrite-plan.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
@@ -27,7 +26,7 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
     const statistics = mayRewrite(plan) ? await statisticsOfScans(found, connection) : undefined;
     return compilePlan(statistics === undefined ? plan : rewritePlan(plan, statistics), { leaf, isWide });
   };
-  const withConnection: EngineHost["withConnection"] = (use, signal) => useConnection(connect(signal), use);
+  const withConnection: EngineHost["withConnection"] = (use, scope) => useConnection(connect(scope), use);
 
   /** Queries that group or sort overflow before their first rows, and run again. A later overflow is an error. */
   const start = async <T>(source: SqlSource, { connection, run, use }: StartParts<T>): Promise<T> => {
@@ -35,7 +34,8 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
     return await withRoom(async (isWide) => {
       const sql = "kind" in source ? await compile(source, connection, { isWide, run }) : source.sql;
       // Tells regular expressions in JavaScript when they must stop.
-      const deadline = sql.includes("tutti_deadline()") ? deadlineOf(run.signal) : undefined;
+      const deadline =
+        run.scope.deadline < Infinity && sql.includes("tutti_deadline()") ? run.scope.deadline : undefined;
       if (deadline !== undefined) await connection.run(`SET VARIABLE tutti_deadline = ${Math.ceil(deadline)}`);
       return await use(sql, connection);
     });
@@ -47,10 +47,10 @@ export function createHost(connections: ContextConnections, scans: ScanFinder): 
     withConnection,
     find,
     compile,
-    execute: (plan, use, run) => withConnection((connection) => start(plan, { connection, run, use }), run.signal),
+    execute: (plan, use, run) => withConnection((connection) => start(plan, { connection, run, use }), run.scope),
     async *stream(source, run, isShort = false) {
       const mayPrepare = isShort && "kind" in source && isPreparable(source);
-      const connection = await connect(run.signal);
+      const connection = await connect(run.scope);
       try {
         const opened = await start(source, {
           connection,

@@ -1,7 +1,7 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { inParallel } from "../../files/in-parallel.ts";
 import { isRemote } from "../../files/location.ts";
-import type { QueryRun } from "../../frame/session/frame-engine.ts";
+import { transferOptionsOf, type QueryRun } from "../../frame/session/frame-engine.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { inputsOf, walkPlan } from "../../plan/walk-plan.ts";
@@ -38,7 +38,7 @@ export async function openLeaves(
   for (const [scan, columns] of scans) {
     if (run !== undefined) loaded.set(scan, await plannedTableOf(scan)?.rows?.load(run));
     const one = early.get(scan) ?? (await find(scan, connection));
-    if (run !== undefined) await one.fetch?.([...columns], { ...run, engine: connection });
+    if (run !== undefined) await one.fetch?.([...columns], { ...transferOptionsOf(run), engine: connection });
     found.set(scan, one);
   }
   const localIds = new Set<string>();
@@ -47,7 +47,7 @@ export async function openLeaves(
   for (const id of localIds) {
     const rows = run?.local.get(id);
     if (rows?.columns !== undefined) connection.loans.lendRows(id, rows);
-    else if (rows !== undefined) storedFiles.set(id, await rows.files(run?.signal));
+    else if (rows !== undefined) storedFiles.set(id, await rows.files((run ?? connection).scope));
   }
   return {
     scans: found,

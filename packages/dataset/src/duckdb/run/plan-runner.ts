@@ -3,7 +3,12 @@ import { attemptName } from "../../files/attempt-name.ts";
 import { writeDirectory } from "../../files/output-directory.ts";
 import { writeFile } from "../../files/output-file.ts";
 import { locate } from "../../files/location.ts";
-import type { QueryRun, SaveTarget, StagedRows } from "../../frame/session/frame-engine.ts";
+import {
+  transferOptionsOf,
+  type QueryRun,
+  type SaveTarget,
+  type StagedRows,
+} from "../../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { isBlocking, rowsMaxOf } from "../../plan/row-bound.ts";
@@ -84,7 +89,7 @@ export class PlanRunner {
 
   async save(target: SaveTarget): Promise<number> {
     const { directory: output, mode, options } = target;
-    const { signal } = this.#run;
+    const { signal } = this.#run.scope;
     const into = (directory: string): CopyTarget => ({ form: fileFormOf(this.#plan.schema, target), directory });
     if (options.singleFile === true)
       return await writeFile(output, mode, (pending) => this.readAll(() => this.#copyWhole(into(pending))), signal);
@@ -102,7 +107,7 @@ export class PlanRunner {
     await this.#checkFiles();
     const physical = isLocal ? undefined : await stages?.cut(plan, run);
     if (stages !== undefined && physical !== undefined) return await stages.stage(physical, staging, run);
-    const { signal } = run;
+    const { signal } = run.scope;
     return await host.execute(
       plan,
       (query, connection) => stageRows(query, staging, { connection, partition: 0, signal }),
@@ -119,7 +124,7 @@ export class PlanRunner {
 
   /** Writes the result with a single task. */
   #copyWhole(target: CopyTarget): Promise<CopiedFile> {
-    const task = { ...target, attempt: attemptName({ partition: 0, attempt: 0 }), signal: this.#run.signal };
+    const task = { ...target, attempt: attemptName({ partition: 0, attempt: 0 }), signal: this.#run.scope.signal };
     return this.#tools.host.execute(this.#plan, (query, connection) => copyTo(query, task, connection), this.#run);
   }
 
@@ -131,13 +136,13 @@ export class PlanRunner {
     return await host.withConnection(async (engine) => {
       let hasLearned = false;
       for (const scan of probed) {
-        while ((await (await host.find(scan, engine)).probe?.({ ...this.#run, engine })) === true) {
+        while ((await (await host.find(scan, engine)).probe?.({ ...transferOptionsOf(this.#run), engine })) === true) {
           hasLearned = true;
           scans.clear();
         }
       }
       return hasLearned;
-    }, this.#run.signal);
+    }, this.#run.scope);
   }
 
   /** Checks compressed files before a result counts as complete, because the engine reads truncated ones without an error. */
@@ -147,8 +152,8 @@ export class PlanRunner {
     const scans = scansIn(this.#plan).filter((scan) => scan.format !== "parquet");
     if (scans.length === 0) return;
     await withConnection(async (engine) => {
-      for (const scan of scans) await checkWhole(await find(scan, engine), { ...this.#run, engine });
-    }, this.#run.signal);
+      for (const scan of scans) await checkWhole(await find(scan, engine), { ...transferOptionsOf(this.#run), engine });
+    }, this.#run.scope);
   }
 
   /**
@@ -157,14 +162,14 @@ export class PlanRunner {
    */
   async #recover(thrown: unknown, { mayRepeat }: { readonly mayRepeat: boolean }): Promise<void> {
     const { host, scans, copies } = this.#tools;
-    throwIfAborted(this.#run.signal);
+    throwIfAborted(this.#run.scope.signal);
     if (copies.learnFrom(thrown) && mayRepeat && copies.traitCount() > this.#traitCount) {
       this.#traitCount = copies.traitCount();
       return scans.clear();
     }
     if (mayRepeat && (await this.#probeFiles())) return;
     const place = { scans: scansIn(this.#plan), find: host.find };
-    throw await host.withConnection((connection) => locateError(thrown, { ...place, connection }), this.#run.signal);
+    throw await host.withConnection((connection) => locateError(thrown, { ...place, connection }), this.#run.scope);
   }
 }
 

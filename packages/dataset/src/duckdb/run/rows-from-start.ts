@@ -1,6 +1,6 @@
 import { throwIfAborted } from "../../base/aborted.ts";
 import { isRemote } from "../../files/location.ts";
-import type { QueryRun } from "../../frame/session/frame-engine.ts";
+import { transferOptionsOf, type QueryRun } from "../../frame/session/frame-engine.ts";
 import { jsFunctionIds } from "../../frame/session/js-functions.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
@@ -24,16 +24,16 @@ export async function rowsFromStart(
   // A JavaScript function would be called twice for the same rows.
   if (scan === undefined || scan.source !== undefined || jsFunctionIds(plan).size > 0) return undefined;
   if (scan.format === "parquet" || !scan.paths.some(isRemote)) return undefined;
-  const found = await host.withConnection((connection) => host.find(scan, connection), run.signal);
+  const found = await host.withConnection((connection) => host.find(scan, connection), run.scope);
   const batches: ColumnBatch[] = [];
   try {
-    const start = await startOfScan(scan, found, run);
+    const start = await startOfScan(scan, found, transferOptionsOf(run));
     if (start === undefined) return undefined;
     const sql = compilePlan(plan, { leaf: ({ schema }) => scanSql(scan, start, { fields: schema }) });
     for await (const batch of host.stream({ sql, schema: plan.schema }, run)) batches.push(batch);
   } catch {
     // The last row may be cut. The query on the whole files reports every other error again, with its line.
-    throwIfAborted(run.signal);
+    throwIfAborted(run.scope.signal);
     return undefined;
   }
   return batches.reduce((sum, { rowCount }) => sum + rowCount, 0) === rowsMax ? batches : undefined;

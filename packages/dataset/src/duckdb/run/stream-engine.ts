@@ -38,7 +38,9 @@ export function openStreamEngine({ connect, compile, localOf, onClosed }: Stream
     const connection = await (connecting ??= connect());
     try {
       return await withRoom((isWide) =>
-        statement(connection, (plan) => compile(optimize(plan), connection, { isWide, run: { local: localOf(plan) } })),
+        statement(connection, (plan) =>
+          compile(optimize(plan), connection, { isWide, run: { scope: connection.scope, local: localOf(plan) } }),
+        ),
       );
     } catch (thrown) {
       throw closing === undefined ? fromEngine(thrown) : contextClosed();

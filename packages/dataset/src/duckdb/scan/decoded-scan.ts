@@ -199,7 +199,7 @@ async function writeCopy(
   const directory = path.join(path.dirname(target), "pieces");
   const pieces: string[] = [];
   const store = async (rows: SizedRows): Promise<void> =>
-    void pieces.push(await writeRowFile(rows, { directory, signal }));
+    void pieces.push(await writeRowFile(rows, { directory, scope: engine.scope }));
   const buffer = new RowBuffer(schema, directory, store);
   let [rowsDone, reportedAtMs] = [0, performance.now()];
   for await (const rows of batches) {

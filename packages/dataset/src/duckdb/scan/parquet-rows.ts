@@ -1,6 +1,7 @@
 import type { TaskMeter } from "@tutti/runtime";
 import { DatasetError, type DatasetErrorCode } from "../../base/dataset-error.ts";
 import { objectBuilder } from "../../base/object-builder.ts";
+import { QueryScope } from "../../base/query-scope.ts";
 import { findDirectFiles, type FoundFile } from "../../files/find-files.ts";
 import { openFragmentDirectory } from "../../files/fragment-directory.ts";
 import { plainName } from "../../files/location.ts";
@@ -53,7 +54,7 @@ export async function planParquetRanges(
   },
 ): Promise<readonly ParquetRange[]> {
   const files = await findDirectFiles(pattern);
-  const engine = await connectEngine({ signal });
+  const engine = await connectEngine({ scope: QueryScope.root(signal) });
   try {
     const layouts: ParquetLayout[] = [];
     for (const file of files) {
@@ -134,7 +135,7 @@ export async function* readParquetRows(
   { meter, signal }: { readonly meter?: TaskMeter | undefined; readonly signal?: AbortSignal } = {},
 ): AsyncGenerator<Record<string, unknown>[]> {
   const directory = meter && (await openFragmentDirectory());
-  const engine = await connectEngine({ signal });
+  const engine = await connectEngine({ scope: QueryScope.root(signal) });
   let report: (() => Promise<void>) | undefined;
   try {
     report = meter && directory && (await meterQueries(engine, meter, directory.path));

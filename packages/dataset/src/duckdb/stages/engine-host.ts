@@ -1,3 +1,4 @@
+import type { QueryScope } from "../../base/query-scope.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
@@ -24,10 +25,7 @@ export interface EngineHost {
   readonly taskOptions: TaskOptions;
   /** True if tasks run in other processes. */
   readonly isRemote: boolean;
-  readonly withConnection: <T>(
-    use: (connection: EngineConnection) => Promise<T>,
-    signal: AbortSignal | undefined,
-  ) => Promise<T>;
+  readonly withConnection: <T>(use: (connection: EngineConnection) => Promise<T>, scope: QueryScope) => Promise<T>;
   readonly find: (scan: ScanNode, connection: EngineConnection) => Promise<FoundScan>;
   readonly compile: Compile;
   readonly execute: <T>(

@@ -61,13 +61,13 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
           remote: await remotePartOf(part, found, reading),
         })),
       );
-    }, run.signal);
+    }, run.scope);
     if (parts !== undefined) return { kind: "queries", parts };
     return { kind: "pieces", pieces: await host.execute(leaf, cutRows(leaf.schema, count, host.taskOptions), run) };
   };
 
   const jobOf = async (physical: PhysicalPlan, run: QueryRun, target?: CopyTarget | Staging): Promise<JobGraph> => {
-    throwIfAborted(run.signal);
+    throwIfAborted(run.scope.signal);
     return await jobOfStages(
       physical,
       {
@@ -76,7 +76,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
         sliceCount: sliceCount(),
         skewedRowsMin: options.skewedRowsMin,
         compile: (one, isWide) =>
-          host.withConnection((connection) => host.compile(one, connection, { isWide }), run.signal),
+          host.withConnection((connection) => host.compile(one, connection, { isWide }), run.scope),
         split: (leaf) => split(leaf, run),
       },
       target,
@@ -94,7 +94,7 @@ export function createPartitionedRuns(options: PartitionedOptions, host: EngineH
         runStages(await jobOf(physical, run, target), { ...run, executor: options.executor() }),
       );
     } catch (thrown) {
-      throwIfAborted(run.signal);
+      throwIfAborted(run.scope.signal);
       throw fromEngine(thrown);
     }
   };
@@ -196,7 +196,7 @@ async function scanBytes(
   { scan, schema }: Extract<ResolvedPlan, { kind: "scan" }>,
   { run, host }: ResultParts,
 ): Promise<number> {
-  const { bytes, columns } = await host.withConnection((connection) => host.find(scan, connection), run.signal);
+  const { bytes, columns } = await host.withConnection((connection) => host.find(scan, connection), run.scope);
   const share = scan.format === "parquet" && columns.length > 0 ? schema.length / columns.length : 1;
   return bytes * share;
 }

@@ -1,3 +1,4 @@
+import { QueryScope } from "../../base/query-scope.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { connectEngine } from "../connection/engine-instance.ts";
@@ -19,13 +20,14 @@ export async function* readFrameSplit(
   { meter, signal, blocks }: SplitTask,
 ): AsyncGenerator<ColumnBatch> {
   const directory = await openFragmentDirectory(options.spillDirectory);
-  const connection = await connectEngine({ ...options, signal });
+  const scope = QueryScope.root(signal);
+  const connection = await connectEngine({ ...options, scope });
   let report: (() => Promise<void>) | undefined;
   try {
     report = meter && (await meterQueries(connection, meter, directory.path));
     if (rows.kind === "query") {
       const { leaf } = rows;
-      const target = { directory: directory.path, signal };
+      const target = { directory: directory.path, scope };
       const sql = "query" in leaf ? leaf.query : storedRowsSql(leaf.stored, await partitionFiles(blocks, target));
       await connection.run(`CREATE OR REPLACE TEMP VIEW "${leaf.name}" AS ${sql}`);
     }

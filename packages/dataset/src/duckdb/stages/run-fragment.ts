@@ -3,6 +3,7 @@ import path from "node:path";
 import { version } from "@duckdb/node-api";
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { QueryScope } from "../../base/query-scope.ts";
 import { connectEngine, useConnection } from "../connection/engine-instance.ts";
 import type { EngineConnection } from "../connection/engine-connection.ts";
 import { fromEngine } from "../connection/engine-error.ts";
@@ -40,9 +41,9 @@ export async function runSqlFragment(context: TaskContext): Promise<TaskOutput> 
   checkVersion(program.engineVersion);
   const directory = await openFragmentDirectory(program.spillDirectory);
   const ended = new AbortController();
-  const connection = await connectEngine({ ...program, signal: ended.signal });
-  const withConnection: EngineHost["withConnection"] = (use, signal) =>
-    useConnection(connectEngine({ ...program, signal }), use);
+  const connection = await connectEngine({ ...program, scope: QueryScope.root(ended.signal) });
+  const withConnection: EngineHost["withConnection"] = (use, scope) =>
+    useConnection(connectEngine({ ...program, scope }), use);
   const { table } = branch;
   const splits =
     table && createSplitStore(receiveCode(table.reader, context.closures), table.columns, { withConnection });
@@ -141,7 +142,7 @@ async function openInputs(
   const { query, remote, split } = (context.partitionArgs ?? {}) as LeafPart;
   let readsFiles = query !== undefined;
   if (branch.leafName !== undefined && splits !== undefined) {
-    if (split !== undefined) await splits.load(split.part, { signal });
+    if (split !== undefined) await splits.load(split.part, { scope: connection.scope });
     views.push([branch.leafName, splits.query()]);
   }
   if (branch.leafName !== undefined && query !== undefined) {
@@ -151,7 +152,7 @@ async function openInputs(
   for (const { name, input, empty, columns, stored } of branch.reads) {
     const blocks = context.inputs[input] ?? [];
     if (stored !== undefined) {
-      views.push([name, storedRowsSql(stored, await partitionFiles(blocks, { directory, signal }))]);
+      views.push([name, storedRowsSql(stored, await partitionFiles(blocks, { directory, scope: connection.scope }))]);
       continue;
     }
     const queries = await queriesOf(blocks, { directory, name });

@@ -271,7 +271,7 @@ export interface StagesRun extends QueryRun {
 /** Runs a job. Returns the output of its last stage in the order of its tasks. */
 export async function runStages(
   job: JobGraph,
-  { executor, signal }: StagesRun,
+  { executor, scope: { signal } }: StagesRun,
 ): Promise<readonly (readonly unknown[])[]> {
   try {
     return (await executor.run({ ...job, label: jobLabel(job.name) }, { signal })).partitions;

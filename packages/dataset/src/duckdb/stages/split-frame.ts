@@ -61,7 +61,7 @@ async function rowByRow(
       splitOf({ kind: "query", query, wideQuery, leaf: own }, plan, host);
     if (Array.isArray(parts)) return parts.map((part) => split({ name, query: part }));
     return Array.from({ length: parts.count }, () => ({ ...split({ name, stored: parts.stored }), keptAs: parts.key }));
-  }, run.signal);
+  }, run.scope);
 }
 
 interface SplitFilesOptions {

@@ -90,10 +90,8 @@ export async function splitStored(
   const rows = run.local.get(attachment.id);
   const stored = { schema: withoutOrigins(schema), columns };
   if (rows === undefined || rows.columns !== undefined) return undefined;
-  if (rows.partitions !== undefined) return { kind: "kept", stored, ...(await rows.partitions(run.signal)) };
-  return isRemote
-    ? undefined
-    : evenly(await rows.files(run.signal), count).map((files) => storedRowsSql(stored, files));
+  if (rows.partitions !== undefined) return { kind: "kept", stored, ...(await rows.partitions(run.scope)) };
+  return isRemote ? undefined : evenly(await rows.files(run.scope), count).map((files) => storedRowsSql(stored, files));
 }
 
 /** A leaf whose tasks each read one partition of the outputs that the executor keeps under `key`. */

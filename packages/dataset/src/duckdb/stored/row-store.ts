@@ -1,4 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import { retryLostOutputs } from "../../base/retry-lost-outputs.ts";
 import { reserveDirectory, type ReservedDirectory } from "../../files/fragment-directory.ts";
 import { localFiles } from "../../files/local-files.ts";
@@ -23,10 +24,10 @@ export function createRowStore(spillDirectory: string | undefined): RowStore {
     }
   };
   return {
-    storeBatches: (schema, batches, signal) =>
+    storeBatches: (schema, batches, scope) =>
       withDirectory(async (directory) => {
         const files: string[] = [];
-        const target = { directory: directory.path, signal };
+        const target = { directory: directory.path, scope };
         const buffer = new RowBuffer(
           schema,
           directory.path,
@@ -36,7 +37,7 @@ export function createRowStore(spillDirectory: string | undefined): RowStore {
         const { rows, ...size } = await buffer.finish();
         return rows ?? inFiles({ schema, ...size }, files, directory);
       }),
-    storeRdd: (schema, job, signal) => withDirectory((directory) => storeRdd(job, { schema, directory, signal })),
+    storeRdd: (schema, job, scope) => withDirectory((directory) => storeRdd(job, { schema, directory, scope })),
   };
 }
 
@@ -54,17 +55,17 @@ function inFiles(described: Described, files: readonly string[], { remove }: Res
 interface RddTarget {
   readonly schema: Schema;
   readonly directory: ReservedDirectory;
-  readonly signal: AbortSignal | undefined;
+  readonly scope: QueryScope;
 }
 
-async function storeRdd(job: FrameJob, { schema, directory, signal }: RddTarget): Promise<LocalRows> {
+async function storeRdd(job: FrameJob, { schema, directory, scope }: RddTarget): Promise<LocalRows> {
   const sink = {
     kind: "frame",
     schema,
     returnedBytesMax: heldBytesMax,
     directory: job.isRemote ? undefined : directory.path,
   } as const;
-  const summaries = (await job.run(sink, signal)) as readonly PartitionSummary[];
+  const summaries = (await job.run(sink, scope)) as readonly PartitionSummary[];
   const sumOf = (field: "rowCount" | "bytes"): number => summaries.reduce((sum, one) => sum + one[field], 0);
   const described = { schema, rowCount: sumOf("rowCount"), bytes: sumOf("bytes") };
   if (summaries.every(({ rows }) => rows !== undefined)) {
@@ -79,7 +80,7 @@ async function storeRdd(job: FrameJob, { schema, directory, signal }: RddTarget)
   if (job.isRemote) return { ...described, ...onWorkers(job, { directory, compute: (own) => job.run(sink, own) }) };
   const files: string[] = [];
   for (const summary of summaries)
-    files.push(...(await partitionFiles([[summary]], { directory: directory.path, signal })));
+    files.push(...(await partitionFiles([[summary]], { directory: directory.path, scope })));
   return inFiles(described, files, directory);
 }
 
@@ -89,32 +90,32 @@ function onWorkers(
   {
     directory,
     compute,
-  }: { readonly directory: ReservedDirectory; readonly compute: (signal: AbortSignal) => Promise<unknown> },
+  }: { readonly directory: ReservedDirectory; readonly compute: (scope: QueryScope) => Promise<unknown> },
 ): Omit<StoredRows, keyof Described> {
-  const recomputing = new SharedWork(async (signal) => void (await compute(signal)));
-  const partitions: NonNullable<StoredRows["partitions"]> = async (signal) => {
+  const recomputing = new SharedWork(async (scope) => void (await compute(scope)));
+  const partitions: NonNullable<StoredRows["partitions"]> = async (scope) => {
     if (job.keptCount() === undefined) {
       recomputing.forget();
-      await recomputing.result(signal);
+      await recomputing.result(scope);
     }
     // If they are lost again, the job that reads them reports it.
     return { key: job.key, count: job.keptCount() ?? 1 };
   };
-  const fetching = new SharedWork((signal) =>
+  const fetching = new SharedWork((scope) =>
     retryLostOutputs(async () => {
       await localFiles.remove(directory.path);
       const files: string[] = [];
-      const { count } = await partitions(signal);
+      const { count } = await partitions(scope);
       for (let partition = 0; partition < count; partition += 1)
         files.push(
-          ...(await partitionFiles([await job.fetch(partition, signal)], { directory: directory.path, signal })),
+          ...(await partitionFiles([await job.fetch(partition, scope)], { directory: directory.path, scope })),
         );
       return files;
     }),
   );
   return {
     partitions,
-    files: (signal) => fetching.result(signal),
+    files: (scope) => fetching.result(scope),
     async release() {
       job.release();
       await directory.remove();

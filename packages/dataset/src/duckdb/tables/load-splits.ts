@@ -15,9 +15,9 @@ const reportEveryMs = 200;
 
 /** Reads splits in this thread. When the promise settles, no reader is running. */
 export async function loadSplits(store: SplitStore, load: SplitLoad): Promise<void> {
-  const { splits, concurrency, limit = Infinity, signal: outer, onProgress } = load;
+  const { splits, concurrency, limit = Infinity, scope: outer, onProgress } = load;
   const failed = new AbortController();
-  const signal = outer === undefined ? failed.signal : AbortSignal.any([outer, failed.signal]);
+  const scope = outer.child(AbortSignal.any([outer.signal, failed.signal]));
   const rowsEstimated = splits.reduce((sum, { rowCount = 0 }) => sum + rowCount, 0);
   let [rowsDone, splitsDone] = [0, 0];
   const report = (): void => {
@@ -31,8 +31,8 @@ export async function loadSplits(store: SplitStore, load: SplitLoad): Promise<vo
   const left = splits[Symbol.iterator]();
   const work = async (): Promise<void> => {
     for (const { part } of left) {
-      if (rowsDone >= limit || signal.aborted) return;
-      await store.load(part, { signal, onRows: (count) => (rowsDone += count) >= limit });
+      if (rowsDone >= limit || scope.signal.aborted) return;
+      await store.load(part, { scope, onRows: (count) => (rowsDone += count) >= limit });
       splitsDone += 1;
     }
   };
@@ -40,6 +40,6 @@ export async function loadSplits(store: SplitStore, load: SplitLoad): Promise<vo
   const workerCount = limit === Infinity ? concurrency : 1;
   await Promise.all(Array.from({ length: workerCount }, () => work().catch((thrown: unknown) => failed.abort(thrown))));
   clearInterval(timer);
-  throwIfAborted(outer);
+  throwIfAborted(outer.signal);
   failed.signal.throwIfAborted();
 }

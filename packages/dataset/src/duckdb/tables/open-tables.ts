@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
-import { collectorOf } from "../../base/table-reads.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import { inParallel } from "../../files/in-parallel.ts";
 import type { RemoteCopies } from "../../files/remote-copies.ts";
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
@@ -82,7 +82,7 @@ export function plannedTableOf(scan: ScanNode): PlannedTable | undefined {
 export async function openTables(
   whole: ResolvedPlan,
   tools: TableTools,
-  { signal, writeId }: Pick<QueryRun, "signal" | "writeId">,
+  { scope, writeId }: Pick<QueryRun, "scope" | "writeId">,
 ): Promise<OpenedQuery> {
   let hasTables = false;
   walkPlan(whole, (node) => void (hasTables ||= node.kind === "scan" && node.scan.source !== undefined));
@@ -103,7 +103,7 @@ export async function openTables(
   };
   const tables = new Map<AnyTableSource, CheckedTable>();
   const descriptions: string[] = [];
-  const query = { writeId, isRetained: collectorOf(signal)?.isRetained === true };
+  const query = { writeId, isRetained: scope.reads?.isRetained === true };
   const unread = new Set(uses);
   const onRead = async (use: TableUse): Promise<void> => {
     if (!unread.delete(use) || [...unread].some(({ source }) => source === use.source)) return;
@@ -118,45 +118,36 @@ export async function openTables(
   };
   try {
     for (const source of new Set(uses.map((use) => use.source))) {
-      const table = await openSource(source, { signal, query });
+      const table = await openSource(source, { signal: scope.signal, query });
       closers.push(table.close);
       tables.set(source, table);
     }
     for (const use of uses) {
       const table = tables.get(use.source) as CheckedTable;
-      descriptions.push(await planUse(use, { ...tools, table, signal, closers, onRead }));
+      descriptions.push(await planUse(use, { ...tools, table, scope, closers, onRead }));
     }
     return {
       plan,
       descriptions,
       closeRowTables,
       close,
-      isOvertaken: (thrown) => isOvertaken(tables.values(), thrown, signal),
+      isOvertaken: (thrown) => isOvertaken(tables.values(), thrown, scope),
     };
   } catch (thrown) {
     await close();
-    if (await isOvertaken(tables.values(), thrown, signal)) return await openTables(whole, tools, { signal, writeId });
+    if (await isOvertaken(tables.values(), thrown, scope)) return await openTables(whole, tools, { scope, writeId });
     throw thrown;
   }
 }
 
 const restartsMax = 20;
-const restartCounts = new WeakMap<AbortSignal, number>();
 
-async function isOvertaken(
-  tables: Iterable<CheckedTable>,
-  thrown: unknown,
-  signal: AbortSignal | undefined,
-): Promise<boolean> {
-  if (
-    signal === undefined ||
-    !(thrown instanceof DatasetError) ||
-    !["not-found", "unreadable", "query-failed"].includes(thrown.code)
-  )
+async function isOvertaken(tables: Iterable<CheckedTable>, thrown: unknown, scope: QueryScope): Promise<boolean> {
+  if (!(thrown instanceof DatasetError) || !["not-found", "unreadable", "query-failed"].includes(thrown.code))
     return false;
-  const count = restartCounts.get(signal) ?? 0;
-  restartCounts.set(signal, count + 1);
-  for (const table of tables) if (count < restartsMax && (await table.isOutdated?.()) === true) return true;
+  scope.failedReadCount += 1;
+  for (const table of tables)
+    if (scope.failedReadCount <= restartsMax && (await table.isOutdated?.()) === true) return true;
   return false;
 }
 
@@ -170,7 +161,7 @@ interface TableUse {
 
 interface UseTools extends TableTools {
   readonly table: CheckedTable;
-  readonly signal: AbortSignal | undefined;
+  readonly scope: QueryScope;
   readonly closers: (() => Promise<void>)[];
   /** Called when this thread has read all splits of a use. */
   readonly onRead: (use: TableUse) => Promise<void>;
@@ -179,14 +170,15 @@ interface UseTools extends TableTools {
 /** Returns the description of the scan. */
 async function planUse(use: TableUse, tools: UseTools): Promise<string> {
   const { source, leaf, scan, hints } = use;
-  const { table, signal, withConnection, remoteCopies } = tools;
+  const { table, scope, withConnection, remoteCopies } = tools;
+  const { signal } = scope;
   const { schema, declaredNames } = table.columnsOf(scan);
   const used = columnsOf(use, schema);
   // A query may read only the names of files.
   const columns = used.length > 0 ? used : schema.slice(0, 1);
   const filters = await withConnection(
     (connection) => tableFiltersOf(hints.conditions, { columns, connection, listLengthMax: table.listLengthMax }),
-    signal,
+    scope,
   );
   const request: ScanRequest = {
     columns,
@@ -198,7 +190,7 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
     signal,
   };
   const result = await table.scan(request);
-  if (result?.version !== undefined) collectorOf(signal)?.reads.set(result.version, false);
+  if (result?.version !== undefined) scope.reads?.add(result.version);
   if (result !== undefined && "files" in result && result.reader !== undefined) {
     delete scan.source;
     Object.assign(scan, { ...result.reader, options: { ...result.reader.options, ...scan.options }, schema });
@@ -208,7 +200,7 @@ async function planUse(use: TableUse, tools: UseTools): Promise<string> {
   if (result !== undefined && "files" in result) {
     const found = await withConnection(
       (engine) => findTableFiles(result, { columns, remoteCopies, engine, signal }),
-      signal,
+      scope,
     );
     scan.format = result.files.every(isParquetFile) ? "parquet" : "csv";
     // The size of a scan of Parquet is scaled by the share of its columns.

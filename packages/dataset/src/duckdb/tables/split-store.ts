@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { QueryScope } from "../../base/query-scope.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { FileWriter } from "../../files/file-access.ts";
 import { openSharedDirectory, type FragmentDirectory } from "../../files/fragment-directory.ts";
@@ -28,7 +29,7 @@ export interface SplitStore {
 }
 
 export interface LoadOptions {
-  readonly signal: AbortSignal;
+  readonly scope: QueryScope;
   /** Called after each batch. Returns true if the query needs no more rows. */
   readonly onRows?: (count: number) => boolean;
 }
@@ -50,12 +51,12 @@ export function createSplitStore(
   const rows = createRowTables(columns, withConnection);
   const csv = createCsvFiles(columns, spillDirectory);
   return {
-    async load(part, { signal, onRows }) {
-      const [table, files] = [rows.add(signal), csv.add(signal)];
+    async load(part, { scope, onRows }) {
+      const [table, files] = [rows.add(scope), csv.add(scope)];
       try {
-        await callCode(reader, signal, async (read: ReadSplit<unknown>, task) => {
+        await callCode(reader, scope.signal, async (read: ReadSplit<unknown>, task) => {
           for await (const batch of read(part, { ...task, columns })) {
-            signal.throwIfAborted();
+            scope.signal.throwIfAborted();
             const isRows = Array.isArray(batch);
             await (isRows
               ? table.append(copySourceRows(batch, columns, reader.name))
@@ -91,7 +92,7 @@ function checkCsv(batch: unknown, name: string): CsvBatch {
 
 interface Holder<Appender> {
   /** Starts a split. */
-  readonly add: (signal: AbortSignal) => Appender;
+  readonly add: (scope: QueryScope) => Appender;
   readonly queries: () => readonly string[];
   readonly close: () => Promise<void>;
 }
@@ -107,23 +108,23 @@ function createRowTables(columns: Schema, withConnection: EngineHost["withConnec
   const indexes = columns.map((_, index) => index).join(",");
   let creating: Promise<void> | undefined;
   const run = async (sql: string): Promise<void> =>
-    void (await withConnection((one) => one.run(sql, "brief"), undefined));
-  const insert = async (rows: readonly Row[], signal: AbortSignal): Promise<void> => {
+    void (await withConnection((one) => one.run(sql, "brief"), QueryScope.root()));
+  const insert = async (rows: readonly Row[], scope: QueryScope): Promise<void> => {
     const checked = rowsInMemory(rows, columns);
     await (creating ??= run(`CREATE TABLE ${table} AS ${emptySql(columns)}`));
     const id = randomUUID();
     await withConnection((connection) => {
       connection.loans.lendRows(id, checked);
       return connection.run(`INSERT INTO ${table} SELECT * FROM tutti_local('${id}', '${indexes}')`);
-    }, signal);
+    }, scope);
   };
   return {
-    add(signal) {
+    add(scope) {
       let pending: Row[] = [];
       const flush = async (): Promise<void> => {
         const rows = pending;
         pending = [];
-        if (rows.length > 0) await insert(rows, signal);
+        if (rows.length > 0) await insert(rows, scope);
       };
       return {
         async append(rows) {

@@ -1,9 +1,9 @@
 import { throwIfAborted } from "../../base/aborted.ts";
 import { createPacer } from "../../base/create-pacer.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { Row } from "../columns/column-types.ts";
-import { createQueryController } from "../session/query-signal.ts";
 import type { AsyncStep } from "./map-async.ts";
 
 /** Rows whose results may wait for that of a slower, earlier call. */
@@ -11,16 +11,16 @@ const aheadRowsMax = 2048;
 
 /** Calls a function for all rows, and returns its results in their order. After a failure, starts no more calls. */
 export async function* runAsyncStep(
-  open: (signal: AbortSignal) => AsyncIterable<readonly Row[]>,
+  open: (scope: QueryScope) => AsyncIterable<readonly Row[]>,
   step: AsyncStep,
-  outer: AbortSignal,
+  scope: QueryScope,
 ): AsyncGenerator<readonly Row[]> {
-  const calls = new OrderedCalls(step, outer);
+  const calls = new OrderedCalls(step, scope.signal);
   const pendingMax = step.concurrency + Math.ceil(aheadRowsMax / step.batchSize);
   const pace = createPacer();
   let input: Row[] = [];
   try {
-    for await (const rows of open(calls.signal)) {
+    for await (const rows of open(scope.child(calls.signal))) {
       for (const row of rows) {
         if (input.push(row) < step.batchSize) continue;
         calls.start(input);
@@ -55,7 +55,7 @@ class OrderedCalls {
     throwIfAborted(outer);
     this.#step = step;
     this.#outer = outer;
-    this.#controller = createQueryController(outer);
+    this.#controller = new AbortController();
     this.signal = this.#controller.signal;
     outer.addEventListener("abort", this.#followOuter);
   }

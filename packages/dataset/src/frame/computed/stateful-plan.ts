@@ -2,6 +2,7 @@ import type { AnyFunction } from "@tutti/runtime";
 import { warnOnce } from "@tutti/stdx";
 import { checkFunction } from "../../base/check-argument.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import { shorten } from "../../base/shorten.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import type { Struct } from "../columns/schema.ts";
@@ -14,7 +15,7 @@ import { Groups, updateGroups } from "./update-groups.ts";
 export interface StatefulParts {
   readonly update: unknown;
   readonly columns: unknown;
-  readonly read: (plan: PlanNode, signal: AbortSignal | undefined) => AsyncIterable<Record<string, unknown>>;
+  readonly read: (plan: PlanNode, scope: QueryScope) => AsyncIterable<Record<string, unknown>>;
 }
 
 /** Creates the plan of `mapWithState`. In a single run, the function is called once for each key, without a state. */
@@ -42,13 +43,14 @@ export function statefulPlan(
   });
   const named = session.node({ kind: "project", input, columns: keys });
   const { schema } = rows;
-  const plan = session.later(schema, async (signal) => {
+  const plan = session.later(schema, async (scope) => {
     if (session.host.isOnSpark === true)
       warnOnce(
         "mapWithState fetches all rows and runs in this process, not on Spark; use a udaf, or groupByKey of an RDD",
       );
-    const groups = new Groups(await columnNames(session, named), undefined);
-    for await (const row of read(keyed, signal)) groups.add(row);
+    const names = (await session.analyze(named, scope)).schema.map(({ name }) => name);
+    const groups = new Groups(names, undefined);
+    for await (const row of read(keyed, scope)) groups.add(row);
     const updated = updateGroups(groups.all, update as AnyFunction);
     return rowsInMemory(
       updated.flatMap((one) => one.rows),
@@ -63,8 +65,4 @@ export function statefulPlan(
     state: state.schema,
     update: update as AnyFunction,
   });
-}
-
-async function columnNames(session: FrameSession, plan: PlanNode): Promise<readonly string[]> {
-  return (await session.analyze(plan)).schema.map(({ name }) => name);
 }

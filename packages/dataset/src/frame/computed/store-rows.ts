@@ -1,5 +1,6 @@
-import { throwIfAborted } from "../../base/aborted.ts";
+import { throwIfAborted, untilAborted } from "../../base/aborted.ts";
 import { createPacer } from "../../base/create-pacer.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { frameJobOf } from "../../rdd/frame-job.ts";
 import { RddHandle } from "../../rdd/rdd-handle.ts";
@@ -8,23 +9,22 @@ import type { Row } from "../columns/column-types.ts";
 import { rowsInMemory } from "../rows/rows-in-memory.ts";
 import type { LocalRows } from "../session/frame-engine.ts";
 import type { FrameHost } from "../session/frame-host.ts";
-import { untilAborted } from "../session/query-signal.ts";
 
 export interface StoreParts {
   readonly host: FrameHost;
   /** undefined: the values decide the types, so all rows must be in memory. */
   readonly schema: Schema | undefined;
-  readonly signal: AbortSignal;
+  readonly scope: QueryScope;
 }
 
 /** Stores rows from JavaScript for a frame, without holding all of them if the engine can do that. */
 export async function storeBatches(
   batches: AsyncIterable<readonly unknown[]>,
-  { host, schema, signal }: StoreParts,
+  { host, schema, scope }: StoreParts,
 ): Promise<LocalRows> {
   const { rowStore } = await host.engine();
   if (rowStore?.storeBatches !== undefined && schema !== undefined)
-    return await rowStore.storeBatches(schema, batches, signal);
+    return await rowStore.storeBatches(schema, batches, scope);
   const rows: Row[] = [];
   for await (const batch of batches) for (const row of batch) rows.push(row as Row);
   return rowsInMemory(rows, schema);
@@ -33,16 +33,15 @@ export async function storeBatches(
 /** Like {@link storeBatches} for the elements of an RDD. Its tasks store them, each on its own machine. */
 export async function storeRdd(
   rdd: Pick<Rdd<unknown>, "collect">,
-  { host, schema, signal }: StoreParts,
+  { host, schema, scope }: StoreParts,
 ): Promise<LocalRows> {
   const { rowStore } = await host.engine();
   const job = rdd instanceof RddHandle ? frameJobOf(rdd) : undefined;
   // The tasks of this context cannot read what the workers of another one keep.
   const isReachable =
     job !== undefined && ((!job.isRemote && rowStore?.storeBatches !== undefined) || host.ownsRdd?.(rdd) === true);
-  if (rowStore !== undefined && schema !== undefined && isReachable)
-    return await rowStore.storeRdd(schema, job, signal);
-  return rowsInMemory((await rdd.collect({ signal })) as Row[], schema);
+  if (rowStore !== undefined && schema !== undefined && isReachable) return await rowStore.storeRdd(schema, job, scope);
+  return rowsInMemory((await rdd.collect({ signal: scope.signal })) as Row[], schema);
 }
 
 const batchRows = 256;

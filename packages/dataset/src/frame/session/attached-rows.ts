@@ -1,24 +1,30 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import type { Attachment } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";
 import type { LocalRows, StoredRows } from "./frame-engine.ts";
 import { SharedWork } from "./shared-work.ts";
-import { collectReads, inheritReads, retainReads } from "../../base/table-reads.ts";
+import type { TableReads } from "../../base/table-reads.ts";
 
-export type ComputeRows = (signal: AbortSignal) => Promise<LocalRows>;
+export type ComputeRows = (scope: QueryScope) => Promise<LocalRows>;
 
 /** V8 collects whenever buffers have grown by about this size. */
 const ballastBytesMax = 64 * 1024 * 1024;
 
-/** The rows from JavaScript that the plans of a context read. They live as long as a plan has their attachment, or until `close`. */
-export class AttachedRows {
-  readonly #rows: WeakMap<Attachment, LocalRows | SharedWork<void>> = new WeakMap();
+interface PresentRows {
+  readonly rows: LocalRows;
+  readonly reads: TableReads | undefined;
   /**
    * The garbage collector does not see files, so a driver with a quiet heap would never release them. A buffer of their size makes it
    * run. Nothing writes to the buffer, so the system gives it no memory.
    */
-  readonly #ballast: WeakMap<Attachment, ArrayBuffer> = new WeakMap();
+  readonly ballast?: ArrayBuffer;
+}
+
+/** The rows from JavaScript that the plans of a context read. They live as long as a plan has their attachment, or until `close`. */
+export class AttachedRows {
+  readonly #rows: WeakMap<Attachment, PresentRows | SharedWork<void>> = new WeakMap();
   readonly #stored: Set<StoredRows> = new Set();
   /** Files that cannot be removed now are removed when the process exits. */
   readonly #unused: FinalizationRegistry<StoredRows> = new FinalizationRegistry(
@@ -29,32 +35,29 @@ export class AttachedRows {
     return [...this.#stored].reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  attach(attachment: Attachment, rows: LocalRows): void {
-    this.#rows.set(attachment, rows);
-    if (rows.columns !== undefined) return;
+  attach(attachment: Attachment, rows: LocalRows, reads: TableReads | undefined): void {
+    if (rows.columns !== undefined) return void this.#rows.set(attachment, { rows, reads });
     this.#stored.add(rows);
-    this.#ballast.set(attachment, new ArrayBuffer(Math.min(rows.bytes, ballastBytesMax)));
+    this.#rows.set(attachment, { rows, reads, ballast: new ArrayBuffer(Math.min(rows.bytes, ballastBytesMax)) });
     this.#unused.register(attachment, rows);
   }
 
   /** The first query that needs the rows computes them, and queries at the same time share that work. */
   attachLater(attachment: Attachment, compute: ComputeRows): void {
-    const work = new SharedWork(async (signal) => {
-      const reads = collectReads(signal, { isRetained: true });
-      const rows = await compute(signal);
-      retainReads(rows, reads);
-      this.attach(attachment, rows);
+    const work = new SharedWork(async (scope) => {
+      const reads = scope.collectReads({ isRetained: true });
+      this.attach(attachment, await compute(scope), reads);
     });
     this.#rows.set(attachment, work);
   }
 
   /** Computes the rows that a plan reads and that do not exist yet. */
-  async compute(plan: ResolvedPlan, signal: AbortSignal): Promise<void> {
+  async compute(plan: ResolvedPlan, scope: QueryScope): Promise<void> {
     for (const attachment of attachmentsOf(plan)) {
       const rows = this.#rows.get(attachment);
-      if (rows instanceof SharedWork) await rows.result(signal);
+      if (rows instanceof SharedWork) await rows.result(scope);
       const computed = this.#rows.get(attachment);
-      if (computed !== undefined) inheritReads(computed, { signal, isCached: false });
+      if (!(computed instanceof SharedWork)) scope.reads?.inherit(computed?.reads, { isCached: false });
     }
   }
 
@@ -72,8 +75,8 @@ export class AttachedRows {
   presentOf(plan: ResolvedPlan): ReadonlyMap<string, LocalRows> {
     const found = new Map<string, LocalRows>();
     for (const attachment of attachmentsOf(plan)) {
-      const rows = this.#rows.get(attachment);
-      if (rows !== undefined && !(rows instanceof SharedWork)) found.set(attachment.id, rows);
+      const entry = this.#rows.get(attachment);
+      if (entry !== undefined && !(entry instanceof SharedWork)) found.set(attachment.id, entry.rows);
     }
     return found;
   }

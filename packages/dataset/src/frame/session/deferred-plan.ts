@@ -1,6 +1,7 @@
+import type { QueryScope } from "../../base/query-scope.ts";
 import type { DeferredNode, PlanNode } from "../../plan/plan-node.ts";
 
-export type Load<T> = (signal: AbortSignal) => Promise<T>;
+export type Load<T> = (scope: QueryScope) => Promise<T>;
 
 /** A value, or the function that loads it. */
 export type Eventual<T> = T | Load<T>;
@@ -9,15 +10,14 @@ export function isLoad<T>(value: Eventual<T>): value is Load<T> {
   return typeof value === "function";
 }
 
-export async function loaded<T>(value: Eventual<T>, signal: AbortSignal): Promise<T> {
-  return isLoad(value) ? await value(signal) : value;
+export async function loaded<T>(value: Eventual<T>, scope: QueryScope): Promise<T> {
+  return isLoad(value) ? await value(scope) : value;
 }
 
 /** Computes a value from others: at once if none must be loaded. */
 export function whenLoaded<T, R>(parts: readonly Eventual<T>[], make: (...values: T[]) => Eventual<R>): Eventual<R> {
   if (!parts.some(isLoad)) return make(...(parts as readonly T[]));
-  return async (signal) =>
-    await loaded(make(...(await Promise.all(parts.map((part) => loaded(part, signal))))), signal);
+  return async (scope) => await loaded(make(...(await Promise.all(parts.map((part) => loaded(part, scope))))), scope);
 }
 
 const loads = new WeakMap<DeferredNode["slot"], Load<PlanNode>>();
@@ -34,8 +34,8 @@ export function isDeferred(value: object): value is DeferredNode {
 }
 
 /** Fills the slot of a node, unless another query has done that. */
-export async function loadDeferred({ slot }: DeferredNode, signal: AbortSignal): Promise<PlanNode> {
-  const plan = slot.plan ?? (await (loads.get(slot) as Load<PlanNode>)(signal));
+export async function loadDeferred({ slot }: DeferredNode, scope: QueryScope): Promise<PlanNode> {
+  const plan = slot.plan ?? (await (loads.get(slot) as Load<PlanNode>)(scope));
   loads.delete(slot);
   return (slot.plan ??= plan);
 }

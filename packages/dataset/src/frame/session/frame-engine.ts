@@ -1,3 +1,4 @@
+import type { QueryScope } from "../../base/query-scope.ts";
 import type { OutputCommitter } from "../../files/output-committer.ts";
 import type { SaveMode } from "../../files/save-mode.ts";
 import type { ColumnBatch } from "../../plan/column-batch.ts";
@@ -28,9 +29,9 @@ export interface StoredRows {
   /** Their estimated size without compression. */
   readonly bytes: number;
   /** Returns Parquet files of this machine with the rows in their order. */
-  readonly files: (signal: AbortSignal | undefined) => Promise<readonly string[]>;
+  readonly files: (scope: QueryScope) => Promise<readonly string[]>;
   /** Returns the outputs under which workers keep the rows. undefined: the driver has them. */
-  readonly partitions?: (signal: AbortSignal | undefined) => Promise<{ readonly key: string; readonly count: number }>;
+  readonly partitions?: (scope: QueryScope) => Promise<{ readonly key: string; readonly count: number }>;
   readonly release: () => Promise<void>;
 }
 
@@ -43,17 +44,17 @@ export interface RowStore {
   readonly storeBatches?: (
     schema: Schema,
     batches: AsyncIterable<readonly unknown[]>,
-    signal: AbortSignal | undefined,
+    scope: QueryScope,
   ) => Promise<LocalRows>;
-  readonly storeRdd: (schema: Schema, job: FrameJob, signal: AbortSignal | undefined) => Promise<LocalRows>;
+  readonly storeRdd: (schema: Schema, job: FrameJob, scope: QueryScope) => Promise<LocalRows>;
   /** Runs an asynchronous step in tasks. Resolves to undefined if it cannot be sent there. */
   readonly storeMapped?: (
     mapped: {
       readonly schema: Schema;
       readonly step: AsyncStep;
-      readonly split: (signal?: AbortSignal) => Promise<readonly FrameSplit[]>;
+      readonly split: (scope: QueryScope) => Promise<readonly FrameSplit[]>;
     },
-    signal: AbortSignal,
+    scope: QueryScope,
   ) => Promise<LocalRows | undefined>;
 }
 
@@ -63,7 +64,7 @@ export interface EngineUsage {
 }
 
 export interface QueryRun {
-  readonly signal?: AbortSignal | undefined;
+  readonly scope: QueryScope;
   readonly onProgress?: QueryOptions["onProgress"] | undefined;
   /** The id of the `WriteJob` that gets the rows. */
   readonly writeId?: string | undefined;
@@ -73,6 +74,14 @@ export interface QueryRun {
   readonly keptRowCount?: (attachment: string) => number | undefined;
   /** Rows from JavaScript that the plan reads, by the ids of their attachments. */
   readonly local: ReadonlyMap<string, LocalRows>;
+}
+
+/** Returns the options for the transfers of a query. Stores and Spark's server need only its signal. */
+export function transferOptionsOf({
+  scope,
+  onProgress,
+}: QueryRun): Pick<QueryRun, "onProgress"> & Pick<QueryScope, "signal"> {
+  return { signal: scope.signal, onProgress };
 }
 
 export interface SchemaRun extends QueryRun {
@@ -157,12 +166,12 @@ export interface FrameEngine {
   /** Called unless a query on the scan directly follows `schemaOf`. Until then, the engine may keep its listing for that query. */
   readonly forgetFiles?: (scan: ScanNode) => void;
   /** Returns the parts of a text as the engine must run them. Default: unchanged. */
-  readonly partsOf?: (text: TextPlan, signal: AbortSignal) => Promise<readonly string[]>;
+  readonly partsOf?: (text: TextPlan, scope: QueryScope) => Promise<readonly string[]>;
   /**
    * Describes the constructs of a text that have another meaning in Spark SQL. `written` is the text as the user wrote it.
    * undefined: the engine's SQL is Spark's.
    */
-  readonly sparkDifferencesOf?: (text: TextPlan, written: string, signal: AbortSignal) => Promise<readonly string[]>;
+  readonly sparkDifferencesOf?: (text: TextPlan, written: string, scope: QueryScope) => Promise<readonly string[]>;
   /** Parses a text, and finds out how it uses the inputs that are streams. undefined: the engine does not run streams. */
   readonly flowOf?: (text: TextPlan, streams: readonly number[]) => Promise<TextFlow>;
   /** `localOf` returns the rows from JavaScript that a plan reads. undefined: the engine does not run the batches of streams. */

@@ -1,3 +1,5 @@
+import type { QueryScope } from "../../base/query-scope.ts";
+import type { TableReads } from "../../base/table-reads.ts";
 import { createSpools, type Spools } from "../../files/spool.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Attachment, PlanNode } from "../../plan/plan-node.ts";
@@ -29,11 +31,11 @@ export interface FrameSession extends PlanAnalysis {
   /** Computes the cached frames and deferred rows that a query reads. */
   readonly prepare: (query: RunningQuery, resolved: ResolvedPlan) => Promise<PreparedQuery>;
   /** Computes the same for a plan that runs later. */
-  readonly keep: (plan: ResolvedPlan, signal: AbortSignal | undefined) => Promise<void>;
+  readonly keep: (plan: ResolvedPlan, scope: QueryScope) => Promise<void>;
   /** Returns the rows from JavaScript that a plan reads, without those that a query would compute first. */
   readonly presentRowsOf: (plan: ResolvedPlan) => ReadonlyMap<string, LocalRows>;
   /** Creates a plan for rows from JavaScript. The rows live as long as the plan. */
-  readonly local: (rows: LocalRows) => PlanNode;
+  readonly local: (rows: LocalRows, reads?: TableReads) => PlanNode;
   /** Like `local`, for rows that are computed when a query first needs them. */
   readonly later: (schema: Schema, compute: ComputeRows) => PlanNode;
   /** Returns the number of rows of a kept result. undefined: it is not computed yet, or the engine does not tell. */
@@ -49,13 +51,11 @@ export function createFrameSession(host: FrameHost): FrameSession {
   const rows = new AttachedRows();
   const kept = new KeptResults(host, rows);
   const queries = new RunningQueries(host.observer, (query) => host.sql.commands.turnOf(query));
-  const { closing } = queries;
   const analysis = createPlanAnalysis(host, {
     spools,
-    closing,
-    readValues: (values, signal) =>
-      kept.use(values, signal, async (plan) =>
-        readPivotValues((await host.engine()).run(plan, { signal, local: rows.allOf(plan) })),
+    readValues: (values, scope) =>
+      kept.use(values, scope, async (plan) =>
+        readPivotValues((await host.engine()).run(plan, { scope, local: rows.allOf(plan) })),
       ),
   });
   const keptRowCount = (attachment: string): number | undefined => kept.rowCountOf(attachment);
@@ -70,19 +70,19 @@ export function createFrameSession(host: FrameHost): FrameSession {
       return spools.add(content, options);
     },
     async prepare(query, resolved) {
-      const { signal, call } = query;
+      const { scope, call } = query;
       const plan = await kept.compute(resolved, query);
       return {
         engine: await host.engine(),
         plan,
-        run: { signal, onProgress: call.options.onProgress, local: rows.allOf(plan), keptRowCount },
+        run: { scope, onProgress: call.options.onProgress, local: rows.allOf(plan), keptRowCount },
       };
     },
-    keep: (plan, signal = closing) => kept.use(plan, signal, () => Promise.resolve()),
+    keep: (plan, scope) => kept.use(plan, scope, () => Promise.resolve()),
     presentRowsOf: (plan) => rows.presentOf(plan),
-    local(given) {
+    local(given, reads) {
       const attachment = newAttachment();
-      rows.attach(attachment, given);
+      rows.attach(attachment, given, reads);
       return analysis.node({ kind: "local", attachment, schema: given.schema, rowCount: given.rowCount });
     },
     later(schema, compute) {
@@ -93,7 +93,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
     keptRowCount,
     release: (...attachments) => kept.release(attachments),
     async usage() {
-      const engine = closing.aborted ? undefined : await host.loadedEngine();
+      const engine = queries.scope.signal.aborted ? undefined : await host.loadedEngine();
       const ofEngine = (await engine?.usage?.()) ?? { memoryBytes: 0, spilledBytes: 0 };
       return { ...ofEngine, cachedCount: kept.count, storedBytes: rows.storedBytes };
     },

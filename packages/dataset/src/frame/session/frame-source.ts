@@ -1,6 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import { collectReads, retainReads } from "../../base/table-reads.ts";
 import type { Rdd } from "../../rdd/rdd.ts";
 import type { AnyFrame, Literal, Row, RowOf, Shape, ShapeOfRows } from "../columns/column-types.ts";
 import type { Column } from "../columns/column.ts";
@@ -163,11 +162,10 @@ export function createFrameSource({ openEngine, sqlDialect, sqlAccess, ...parts 
     read: (parts: StoreParts) => Promise<LocalRows>,
   ): Promise<F> =>
     session.queries.run({ name, options: {} }, async (query) => {
-      const reads = collectReads(query.signal, { isRetained: true });
-      const rows = await read({ host: session.host, schema: struct?.schema, signal: query.signal });
-      retainReads(rows, reads);
+      const reads = query.scope.collectReads({ isRetained: true });
+      const rows = await read({ host: session.host, schema: struct?.schema, scope: query.scope });
       query.rowCount = rows.rowCount;
-      return createFrame<F>(session, session.local(rows));
+      return createFrame<F>(session, session.local(rows, reads));
     });
   const source: FrameSource = {
     read: createFrameReader(session),
@@ -175,7 +173,7 @@ export function createFrameSource({ openEngine, sqlDialect, sqlAccess, ...parts 
     createDataFrame: <F>(rows: Iterable<unknown> | ArrowInput, schema?: Struct<unknown>): F =>
       fromRows<F>(rows, schema),
     readRows: (rows, struct) =>
-      store("readRows", struct, (parts) => storeBatches(inBatches(rows, parts.signal), parts)),
+      store("readRows", struct, (parts) => storeBatches(inBatches(rows, parts.scope.signal), parts)),
     rddToFrame: (rdd, struct) => store("rddToFrame", struct, (parts) => storeRdd(rdd, parts)),
     rangeFrame(first: number | bigint, second?: number | bigint, step: number | bigint = 1) {
       const [start, end] = second === undefined ? [0, first] : [first, second];

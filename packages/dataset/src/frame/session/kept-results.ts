@@ -1,11 +1,12 @@
 import { warnOnce } from "@tutti/stdx";
+import type { QueryScope } from "../../base/query-scope.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { optimize } from "../../plan/rules/optimize.ts";
 import { foldPlan, mapPlan, walkPlan } from "../../plan/walk-plan.ts";
 import type { AttachedRows } from "./attached-rows.ts";
 import type { FrameHost } from "./frame-host.ts";
 import { SharedWork } from "./shared-work.ts";
-import { collectReads, inheritReads, retainReads } from "../../base/table-reads.ts";
+import type { TableReads } from "../../base/table-reads.ts";
 
 type KeptPlan = Extract<ResolvedPlan, { kind: "kept" }>;
 
@@ -13,15 +14,15 @@ interface KeptResult {
   readonly attachment: string;
   /** Its id in the engine. It differs from the attachment only if a released result of the same frame still has readers. */
   readonly id: string;
-  /** Gives the number of rows, if the engine tells. */
-  readonly work: SharedWork<number | undefined>;
+  /** `rowCount` is undefined if the engine does not tell it. */
+  readonly work: SharedWork<{ readonly rowCount: number | undefined; readonly reads: TableReads }>;
   /** Number of queries that compute or read it. */
   readerCount: number;
 }
 
 /** A query that reads kept results. They stay until it has ended, even if their frames are released. */
 export interface KeptReader {
-  readonly signal: AbortSignal;
+  readonly scope: QueryScope;
   readonly ended: Promise<unknown>;
   /** Results that are computed for this reader alone, unless they exist. */
   readonly unpersisted?: ReadonlySet<string>;
@@ -47,12 +48,12 @@ export class KeptResults {
   }
 
   rowCountOf(attachment: string): number | undefined {
-    return this.#current.get(attachment)?.work.done?.value;
+    return this.#current.get(attachment)?.work.done?.value.rowCount;
   }
 
   /** Computes the kept results and the deferred rows that a plan reads. Returns the plan that the engine must run. */
-  async compute(plan: ResolvedPlan, { signal, ended, unpersisted }: KeptReader): Promise<ResolvedPlan> {
-    await this.#rows.compute(plan, signal);
+  async compute(plan: ResolvedPlan, { scope, ended, unpersisted }: KeptReader): Promise<ResolvedPlan> {
+    await this.#rows.compute(plan, scope);
     const results = new Map<string, KeptResult>();
     const states = new Set<KeptResult["work"]>();
     walkPlan(plan, (node) => {
@@ -68,9 +69,9 @@ export class KeptResults {
     ended.then(() => this.#letGo([...results.values()])).catch(() => undefined);
     for (const { work } of results.values()) {
       const isCached = work.done !== undefined;
-      await work.result(signal);
+      const { reads } = await work.result(scope);
       // The state of a stream would accumulate the reads of all batches.
-      if (!states.has(work)) inheritReads(work, { signal, isCached });
+      if (!states.has(work)) scope.reads?.inherit(reads, { isCached });
     }
     if ([...results].every(([attachment, { id }]) => id === attachment)) return plan;
     return foldPlan<ResolvedPlan>(plan, (node, madeOf) =>
@@ -81,9 +82,9 @@ export class KeptResults {
   }
 
   /** Like `compute` for work outside a query. The results stay until `use` has settled. */
-  async use<T>(plan: ResolvedPlan, signal: AbortSignal, use: (plan: ResolvedPlan) => Promise<T>): Promise<T> {
+  async use<T>(plan: ResolvedPlan, scope: QueryScope, use: (plan: ResolvedPlan) => Promise<T>): Promise<T> {
     const { promise: ended, resolve } = Promise.withResolvers<void>();
-    return await this.compute(plan, { signal, ended }).then(use).finally(resolve);
+    return await this.compute(plan, { scope, ended }).then(use).finally(resolve);
   }
 
   /** Later queries compute these results again. */
@@ -106,14 +107,14 @@ export class KeptResults {
     const id = this.#all.has(attachment) ? this.#host.newKey() : attachment;
     // Without its input, a computed result keeps neither the plans of earlier batches nor their rows alive.
     let pending: ResolvedPlan | undefined = input;
-    const work: KeptResult["work"] = new SharedWork(async (signal) => {
-      retainReads(work, collectReads(signal, { isRetained: true }));
+    const work: KeptResult["work"] = new SharedWork(async (scope) => {
+      const reads = scope.collectReads({ isRetained: true });
       const engine = await this.#host.engine();
       const keep = (plan: ResolvedPlan): Promise<number | undefined> =>
-        engine.keep(plan, id, { signal, local: this.#rows.allOf(plan) });
-      const rowCount = await this.use(optimize(pending as ResolvedPlan), signal, keep);
+        engine.keep(plan, id, { scope, local: this.#rows.allOf(plan) });
+      const rowCount = await this.use(optimize(pending as ResolvedPlan), scope, keep);
       pending = undefined;
-      return rowCount;
+      return { rowCount, reads };
     });
     const result = { attachment, id, work, readerCount: 0 };
     this.#all.set(id, result);

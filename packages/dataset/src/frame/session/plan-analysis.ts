@@ -1,6 +1,7 @@
-import { throwIfAborted } from "../../base/aborted.ts";
+import { throwIfAborted, untilAborted } from "../../base/aborted.ts";
 import { callSite } from "../../base/call-site.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import { frameTooDeep, isStackOverflow } from "../../base/too-deep.ts";
 import type { Spools } from "../../files/spool.ts";
 import {
@@ -29,25 +30,22 @@ import { withSubqueryInputs } from "../sql/subquery-inputs.ts";
 import { loadDeferred } from "./deferred-plan.ts";
 import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
 import type { FrameHost } from "./frame-host.ts";
-import { untilAborted } from "./query-signal.ts";
 
 /** Analyzes the plans of a context, and remembers the columns of their files and SQL texts. */
 export interface PlanAnalysis {
   /** Creates a frozen plan node. Checks it immediately if all its columns are known, or else adds the position of the caller. */
   readonly node: (shape: PlanShape) => PlanNode;
   /** Looks up the files of a plan, and returns the analyzed and optimized plan. */
-  readonly resolve: (plan: PlanNode, signal?: AbortSignal) => Promise<ResolvedPlan>;
-  readonly analyze: (plan: PlanNode, signal?: AbortSignal) => Promise<ResolvedPlan>;
+  readonly resolve: (plan: PlanNode, scope: QueryScope) => Promise<ResolvedPlan>;
+  readonly analyze: (plan: PlanNode, scope: QueryScope) => Promise<ResolvedPlan>;
   /** Returns the columns of a plan without reading anything. undefined: they depend on files or SQL text that no query has looked at. */
   readonly knownSchemaOf: (plan: PlanNode) => Schema | undefined;
 }
 
 interface AnalysisParts {
   readonly spools: Spools;
-  /** The signal of calls without one. */
-  readonly closing: AbortSignal;
   /** Runs the query for the values of a pivot. */
-  readonly readValues: (plan: ResolvedPlan, signal: AbortSignal) => Promise<readonly LiteralValue[]>;
+  readonly readValues: (plan: ResolvedPlan, scope: QueryScope) => Promise<readonly LiteralValue[]>;
 }
 
 /** Returns the columns of the rows in memory that a plan reads. To describe a text, the engine needs no rows. */
@@ -60,7 +58,7 @@ function columnsIn(plan: ResolvedPlan): ReadonlyMap<string, RowsInMemory> {
   return found;
 }
 
-export function createPlanAnalysis(host: FrameHost, { spools, closing, readValues }: AnalysisParts): PlanAnalysis {
+export function createPlanAnalysis(host: FrameHost, { spools, readValues }: AnalysisParts): PlanAnalysis {
   const schemas = new WeakMap<PlanNode, Schema>();
   const sqlParts = new WeakMap<PlanNode, readonly string[]>();
   const pivotValues = new WeakMap<PlanNode, readonly LiteralValue[]>();
@@ -90,8 +88,8 @@ export function createPlanAnalysis(host: FrameHost, { spools, closing, readValue
     }
   };
 
-  const pivotValuesIn = (query: PlanNode, signal: AbortSignal): Promise<readonly LiteralValue[]> =>
-    readValues(optimize(analyzePlan(query, environment)), signal);
+  const pivotValuesIn = (query: PlanNode, scope: QueryScope): Promise<readonly LiteralValue[]> =>
+    readValues(optimize(analyzePlan(query, environment)), scope);
 
   /**
    * Returns the parts of a text as a subquery, which cannot end with a semicolon. In a `filter` or a `selectExpr` they can name columns
@@ -109,81 +107,81 @@ export function createPlanAnalysis(host: FrameHost, { spools, closing, readValue
   };
 
   /** Adds the leaves whose columns it infers to `inferred`. */
-  const look = async (plan: PlanNode, signal: AbortSignal, inferred: PlanNode[]): Promise<void> => {
+  const look = async (plan: PlanNode, scope: QueryScope, inferred: PlanNode[]): Promise<void> => {
     const engine = await host.engine();
     for (const leaf of leavesOf(plan)) {
       if (leaf.kind === "deferred" && !environment.known.has(leaf))
-        await look(await loadDeferred(leaf, signal), signal, inferred);
+        await look(await loadDeferred(leaf, scope), scope, inferred);
       if (leaf.kind === "scan") engine.forgetFiles?.(leaf);
       const storing = leaf.kind === "scan" ? spools.whenStored(leaf.paths) : undefined;
-      if (storing !== undefined) await untilAborted(() => storing, signal);
+      if (storing !== undefined) await untilAborted(() => storing, scope.signal);
       if (schemas.has(leaf) || (leaf.kind === "scan" && leaf.schema !== undefined)) continue;
       if (!pivotValues.has(leaf)) inferred.push(leaf);
       if (leaf.kind === "scan") {
         schemas.set(
           leaf,
-          await engine.schemaOf(leaf, { signal, local: new Map(), conditions: conditions.get(leaf) ?? [] }),
+          await engine.schemaOf(leaf, { scope, local: new Map(), conditions: conditions.get(leaf) ?? [] }),
         );
       } else if (leaf.kind === "aggregate") {
         if (pivotValues.has(leaf)) continue;
-        pivotValues.set(leaf, await pivotValuesIn(pivotValuesPlan(leaf), signal));
+        pivotValues.set(leaf, await pivotValuesIn(pivotValuesPlan(leaf), scope));
       } else if (leaf.kind === "sql") {
-        await lookAtText(leaf, signal, inferred);
+        await lookAtText(leaf, scope, inferred);
       }
     }
   };
 
-  const lookAtText = async (leaf: SqlNode, signal: AbortSignal, inferred: PlanNode[]): Promise<void> => {
+  const lookAtText = async (leaf: SqlNode, scope: QueryScope, inferred: PlanNode[]): Promise<void> => {
     const engine = await host.engine();
     const isOpen = host.sqlDialect === undefined && engine.sparkDifferencesOf !== undefined;
     const readAsSpark = isOpen ? sparkReadings.get(leaf.parts) : undefined;
     const valuesOf = async (query: PlanNode): Promise<readonly LiteralValue[]> => {
-      await look(query, signal, inferred);
-      return await pivotValuesIn(query, signal);
+      await look(query, scope, inferred);
+      return await pivotValuesIn(query, scope);
     };
     try {
       const named = { ...leaf, parts: subqueryParts(leaf, engine) };
       const listed = engine.partsOf === undefined ? named.parts : await withPivotLists(named, valuesOf);
       const text = analyzeSqlText({ ...leaf, parts: listed }, environment);
-      const parts = (await engine.partsOf?.(text, signal)) ?? text.parts;
+      const parts = (await engine.partsOf?.(text, scope)) ?? text.parts;
       sqlParts.set(leaf, parts);
-      schemas.set(leaf, await engine.schemaOf({ ...text, parts }, { signal, local: columnsIn(text) }));
+      schemas.set(leaf, await engine.schemaOf({ ...text, parts }, { scope, local: columnsIn(text) }));
       if (readAsSpark !== undefined)
-        (await engine.sparkDifferencesOf?.(text, leaf.parts.join(" "), signal))?.forEach(warnOfDialect);
+        (await engine.sparkDifferencesOf?.(text, leaf.parts.join(" "), scope))?.forEach(warnOfDialect);
     } catch (thrown) {
       throw readAsSpark === undefined ? thrown : withDialectHint(thrown, readAsSpark, environment);
     }
   };
 
-  const analyze = async (plan: PlanNode, signal: AbortSignal, inferred: PlanNode[]): Promise<ResolvedPlan> => {
+  const analyze = async (plan: PlanNode, scope: QueryScope, inferred: PlanNode[]): Promise<ResolvedPlan> => {
     try {
-      await look(plan, signal, inferred);
+      await look(plan, scope, inferred);
       return analyzePlan(plan, environment);
     } catch (thrown) {
       if (thrown instanceof OuterUnknown) throw new DatasetError("invalid-plan", thrown.message);
-      throwIfAborted(signal);
+      throwIfAborted(scope.signal);
       if (!(thrown instanceof DatasetError)) throw thrown;
       // The query may need a column or a type that only the excluded files show.
       const narrowed = inferred.filter((leaf) => leaf.kind === "scan" && conditions.delete(leaf));
       if (narrowed.length === 0) throw thrown;
       for (const leaf of inferred) for (const known of [schemas, pivotValues]) known.delete(leaf);
       environment = { ...environment, known: new WeakMap() };
-      return await analyze(plan, signal, inferred);
+      return await analyze(plan, scope, inferred);
     }
   };
 
   return {
     node,
-    analyze: async (plan, signal = closing) => {
+    analyze: async (plan, scope) => {
       const inferred: PlanNode[] = [];
-      const analyzed = await analyze(plan, signal, inferred);
+      const analyzed = await analyze(plan, scope, inferred);
       const engine = await host.loadedEngine();
       for (const leaf of inferred) if (leaf.kind === "scan") engine?.forgetFiles?.(leaf);
       return analyzed;
     },
-    resolve: async (plan, signal = closing) => {
+    resolve: async (plan, scope) => {
       try {
-        return optimize(await analyze(plan, signal, []));
+        return optimize(await analyze(plan, scope, []));
       } catch (thrown) {
         throw isStackOverflow(thrown) ? frameTooDeep(thrown) : thrown;
       }

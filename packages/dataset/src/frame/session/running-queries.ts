@@ -2,6 +2,7 @@ import { setMaxListeners } from "node:events";
 import { warnOnce } from "@tutti/stdx";
 import { contextClosed, throwIfAborted } from "../../base/aborted.ts";
 import type { Logger } from "../../base/logger.ts";
+import { QueryScope } from "../../base/query-scope.ts";
 import { RunningQuery, type QueryCall } from "./running-query.ts";
 
 /** Watches the queries of a context. */
@@ -34,6 +35,8 @@ export class RunningQueries {
   readonly #turnOf: (query: RunningQuery) => Promise<void> | undefined;
   readonly #running: Set<RunningQuery> = new Set();
   readonly #closing: AbortController = new AbortController();
+  /** For work that belongs to no action. It aborts when the context closes. */
+  readonly scope: QueryScope = this.scopeWith(this.#closing.signal);
 
   /** `turnOf` returns what a query must wait for. */
   constructor(observer: QueryObserver | undefined, turnOf: (query: RunningQuery) => Promise<void> | undefined) {
@@ -42,9 +45,9 @@ export class RunningQueries {
     setMaxListeners(0, this.#closing.signal);
   }
 
-  /** For work that belongs to no action. */
-  get closing(): AbortSignal {
-    return this.#closing.signal;
+  /** Like `scope`, for work with a signal of its own, such as a stream. */
+  scopeWith(signal: AbortSignal): QueryScope {
+    return QueryScope.root(signal, { turn: this });
   }
 
   get all(): readonly RunningQuery[] {
@@ -137,8 +140,8 @@ export class RunningQueries {
   }
 
   #start(call: QueryCall): { readonly query: RunningQuery; readonly end: ReturnType<QueryObserver["onStart"]> } {
-    throwIfAborted(this.closing);
-    const query = new RunningQuery(call);
+    throwIfAborted(this.#closing.signal);
+    const query = new RunningQuery(call, this);
     this.#running.add(query);
     const report = this.#observer?.onStart(query);
     return {

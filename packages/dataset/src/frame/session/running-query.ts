@@ -1,9 +1,9 @@
 import { showValue } from "@tutti/stdx";
 import { contextClosed, throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { QueryScope, type QueryWaits } from "../../base/query-scope.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import type { QueryOptions } from "../data-frame.ts";
-import { createQueryController, type QueryWaits } from "./query-signal.ts";
 
 /** An action on a frame. */
 export interface QueryCall {
@@ -12,6 +12,8 @@ export interface QueryCall {
   /** It keeps the functions and the rows of the query alive. undefined: the action creates a frame. */
   readonly plan?: PlanNode;
   readonly options: { readonly [Name in keyof QueryOptions]?: QueryOptions[Name] | undefined };
+  /** The work that the action is a part of. It replaces the option `signal`. */
+  readonly parent?: QueryScope | undefined;
 }
 
 /** A longer delay would make a timer fire at once. */
@@ -20,7 +22,10 @@ const delayMsMax = 2 ** 31 - 1;
 /** One action from its start to its end. All that it opens follows its signal. */
 export class RunningQuery {
   readonly call: QueryCall;
-  /** Aborts with the caller's signal, at the timeout, and when the context closes. */
+  /** True if it is a part of work that has its turn in this context. */
+  readonly isNested: boolean;
+  readonly scope: QueryScope;
+  /** The signal of `scope`. It aborts with the caller's signal, at the timeout, and when the context closes. */
   readonly signal: AbortSignal;
   readonly waits: QueryWaits = { pendingCount: 0, totalMs: 0 };
   /** Rows that it has returned or written. */
@@ -29,22 +34,25 @@ export class RunningQuery {
   readonly unpersisted: Set<string> = new Set();
   /** While it is set, it gets the cancellation and the timeout, and `signal` does not abort for them. */
   onCancel: ((reason: unknown) => void) | undefined;
-  readonly #controller: AbortController;
+  readonly #parent: QueryScope;
+  readonly #controller: AbortController = new AbortController();
   readonly #timer: NodeJS.Timeout | undefined;
   readonly #ended: PromiseWithResolvers<void> = Promise.withResolvers();
 
-  constructor(call: QueryCall) {
-    const { signal, timeoutMs } = call.options;
+  constructor(call: QueryCall, turn: object) {
+    const { timeoutMs } = call.options;
     if (timeoutMs !== undefined && !(Number.isFinite(timeoutMs) && timeoutMs >= 0))
       throw new DatasetError(
         "invalid-argument",
         `timeoutMs must be a finite non-negative number, got ${showValue(timeoutMs)}`,
       );
     this.call = call;
-    this.#controller = createQueryController(signal, { waits: this.waits, timeoutMs });
+    this.#parent = call.parent ?? QueryScope.ofCaller(call.options.signal);
+    this.isNested = this.#parent.turns.includes(turn);
     this.signal = this.#controller.signal;
-    if (signal?.aborted === true) this.#followCaller();
-    else signal?.addEventListener("abort", this.#followCaller);
+    this.scope = this.#parent.child(this.signal, { turn, waits: this.waits, timeoutMs });
+    if (this.#parent.signal.aborted) this.#followCaller();
+    else this.#parent.signal.addEventListener("abort", this.#followCaller);
     const timeOut = (): void => this.cancel(new DOMException("the query timed out", "TimeoutError"));
     this.#timer = timeoutMs === undefined ? undefined : setTimeout(timeOut, Math.min(timeoutMs, delayMsMax)).unref();
   }
@@ -76,9 +84,9 @@ export class RunningQuery {
 
   end(): void {
     clearTimeout(this.#timer);
-    this.call.options.signal?.removeEventListener("abort", this.#followCaller);
+    this.#parent.signal.removeEventListener("abort", this.#followCaller);
     this.#ended.resolve();
   }
 
-  readonly #followCaller = (): void => this.cancel(this.call.options.signal?.reason);
+  readonly #followCaller = (): void => this.cancel(this.#parent.signal.reason);
 }

@@ -1,8 +1,9 @@
-import { throwIfAborted } from "../../base/aborted.ts";
-import { createQueryController, deadlineOf, untilAborted } from "./query-signal.ts";
+import { throwIfAborted, untilAborted } from "../../base/aborted.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 
 interface Attempt<T> {
   readonly controller: AbortController;
+  readonly deadline: number;
   readonly promise: Promise<T>;
   waiterCount: number;
 }
@@ -12,11 +13,11 @@ interface Attempt<T> {
  * A failure is not remembered.
  */
 export class SharedWork<T> {
-  readonly #work: (signal: AbortSignal) => Promise<T>;
+  readonly #work: (scope: QueryScope) => Promise<T>;
   #attempt: Attempt<T> | undefined;
   #done: { readonly value: T } | undefined;
 
-  constructor(work: (signal: AbortSignal) => Promise<T>) {
+  constructor(work: (scope: QueryScope) => Promise<T>) {
     this.#work = work;
   }
 
@@ -30,24 +31,23 @@ export class SharedWork<T> {
     this.#done = undefined;
   }
 
-  async result(signal: AbortSignal | undefined): Promise<T> {
+  async result(scope: QueryScope): Promise<T> {
+    const { signal } = scope;
     while (this.#done === undefined) {
       throwIfAborted(signal);
-      const attempt = (this.#attempt ??= this.#start(signal));
+      const attempt = (this.#attempt ??= this.#start(scope));
       const own = attempt.controller.signal;
       attempt.waiterCount += 1;
       try {
         return await untilAborted(() => attempt.promise, signal);
       } catch (thrown) {
         // Regular expressions stop at the deadline of the query that started the work.
-        const deadline = deadlineOf(own) ?? Infinity;
-        const isOthersTimeout =
-          (thrown as { code?: unknown })?.code === "timeout" && deadline < (deadlineOf(signal) ?? Infinity);
+        const isOthersTimeout = (thrown as { code?: unknown })?.code === "timeout" && attempt.deadline < scope.deadline;
         if (!own.aborted && !isOthersTimeout) throw thrown;
       } finally {
         attempt.waiterCount -= 1;
         if (attempt.waiterCount === 0 && this.#attempt === attempt) {
-          attempt.controller.abort(signal?.reason);
+          attempt.controller.abort(signal.reason);
           await attempt.promise.catch(() => undefined);
         }
       }
@@ -55,9 +55,15 @@ export class SharedWork<T> {
     return this.#done.value;
   }
 
-  #start(first: AbortSignal | undefined): Attempt<T> {
-    const controller = createQueryController(first);
-    const run = async (): Promise<T> => (this.#done = { value: await this.#work(controller.signal) }).value;
-    return { controller, waiterCount: 0, promise: run().finally(() => (this.#attempt = undefined)) };
+  #start(first: QueryScope): Attempt<T> {
+    const controller = new AbortController();
+    const scope = first.child(controller.signal);
+    const run = async (): Promise<T> => (this.#done = { value: await this.#work(scope) }).value;
+    return {
+      controller,
+      deadline: scope.deadline,
+      waiterCount: 0,
+      promise: run().finally(() => (this.#attempt = undefined)),
+    };
   }
 }

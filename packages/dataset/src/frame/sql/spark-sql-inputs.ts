@@ -7,7 +7,7 @@ import { sparkNameText } from "../../plan/parse/parse-name.ts";
 import { withPosition } from "../../plan/parse/sql-error.ts";
 import type { QueryInput, TimeTravel } from "../../plan/parse/syntax-tree.ts";
 import { isPeerFormat, type FileFormat, type PlanNode } from "../../plan/plan-node.ts";
-import { isSameName } from "../../plan/sql/query-scope.ts";
+import { isSameName } from "../../plan/sql/column-scope.ts";
 import { findPlan, planOf } from "../frame-plan.ts";
 import { createFrameReader } from "../io/frame-reader.ts";
 import { deferredNode, whenLoaded, type Eventual } from "../session/deferred-plan.ts";
@@ -88,11 +88,12 @@ export function planOfTable(
       return planOfSource(session, source);
     };
     if (!sql.hasWarehouse && deltaPathOf(name) === undefined) return otherwise();
-    return async (signal) => {
+    return async (queryScope) => {
       try {
         return (
-          (await (await sql.runner()).planOfTable?.({ name, database, asOf, parents: scope.parents, signal })) ??
-          otherwise()
+          (await (
+            await sql.runner()
+          ).planOfTable?.({ name, database, asOf, parents: scope.parents, scope: queryScope })) ?? otherwise()
         );
       } catch (thrown) {
         throw at === undefined ? thrown : withPosition(thrown, { sql: text, at });

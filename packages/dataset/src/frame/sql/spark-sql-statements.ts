@@ -49,9 +49,9 @@ export function startStatement(session: FrameSession, source: SqlSource): Starte
     return start(variables);
   } catch (thrown) {
     if (!(thrown instanceof VariablePending)) throw thrown;
-    const plan = sql.commands.add(source.sql, async ({ signal }) => {
-      const started = start(await loaded(variables, signal));
-      await session.analyze(started.plan, signal);
+    const plan = sql.commands.add(source.sql, async ({ scope }) => {
+      const started = start(await loaded(variables, scope));
+      await session.analyze(started.plan, scope);
       return started.plan;
     });
     return { statement: undefined, plan };
@@ -119,7 +119,9 @@ function planOfStatement(session: FrameSession, text: ParsedText): PlanNode {
     case "explain": {
       const frame = createFrame<DataFrame>(session, planOfQuery(session, { text, query: statement.query }));
       const schema = [{ name: "plan", type: stringType, nullable: false }];
-      return session.later(schema, async (signal) => rowsInMemory([{ plan: await frame.explain({ signal }) }], schema));
+      return session.later(schema, async (scope) =>
+        rowsInMemory([{ plan: await frame.explain({ signal: scope.signal }) }], schema),
+      );
     }
     default:
       return (
@@ -219,7 +221,7 @@ function queueCommand(
   const own =
     head === undefined ? text : { ...text, sql: text.sql.slice(start + head.length).padStart(text.sql.length) };
   const plan = sql.commands.add(text.sql, async (query) => {
-    const linked = await loaded(linking, query.signal);
+    const linked = await loaded(linking, query.scope);
     try {
       return await (
         await sql.runner()

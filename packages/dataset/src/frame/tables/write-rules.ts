@@ -1,4 +1,5 @@
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import type { DataType, Schema } from "../../plan/data-type.ts";
 import { parseExpression } from "../../plan/parse/parse-expression.ts";
 import type { Resolved } from "../../plan/resolved-plan.ts";
@@ -14,7 +15,11 @@ export interface WriteRules {
 
 export async function resolveRules(
   session: FrameSession,
-  { write, columns }: { readonly write: PendingWrite<unknown>; readonly columns: Schema },
+  {
+    write,
+    columns,
+    scope,
+  }: { readonly write: PendingWrite<unknown>; readonly columns: Schema; readonly scope: QueryScope },
 ): Promise<WriteRules> {
   const resolve = async (sql: string, type: DataType, rule: string): Promise<Resolved> => {
     try {
@@ -25,7 +30,7 @@ export async function resolveRules(
         ),
       );
       const value = { kind: "cast", input: parseExpression(sql), type, isTry: false } as const;
-      const plan = await session.analyze(session.node({ kind: "project", input, columns: [value] }));
+      const plan = await session.analyze(session.node({ kind: "project", input, columns: [value] }), scope);
       if (plan.kind === "project" && plan.input.kind === "local" && plan.columns[0] !== undefined)
         return plan.columns[0];
       throw new DatasetError("invalid-plan", "the expression must depend on one row only");

@@ -3,7 +3,6 @@ import { warnOnce } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import { collectReads, type TableVersion } from "../../base/table-reads.ts";
 import { withoutOrigins } from "../../plan/analyze/aliases.ts";
 import { indexOfName } from "../../plan/analyze/scope.ts";
 import { engineCast } from "../../plan/cast-rules.ts";
@@ -27,9 +26,6 @@ export function isTableSink(value: unknown): value is AnyTableSink {
   return typeof name === "string" && typeof begin === "function";
 }
 
-/** Versions that a write has cached, but not committed. A retry must not pass with a warning just because it finds them cached. */
-const uncommitted = new WeakSet<TableVersion>();
-
 let lastMicros = 0n;
 
 function nextTimestampMicros(): bigint {
@@ -51,7 +47,7 @@ async function runWrite(
   call: SinkCall & { readonly plan: PlanNode },
 ): Promise<number> {
   const { sink, mode, stream, plan } = call;
-  const { signal } = query;
+  const { scope, signal } = query;
   if (!isTableSink(sink)) {
     const got =
       typeof sink === "object" && sink !== null ? `an object with ${Object.keys(sink).join(", ")}` : shorten(sink);
@@ -62,13 +58,12 @@ async function runWrite(
     throw new DatasetError("invalid-argument", `Spark cannot write to the sink ${sink.name}; use write.saveAsTable`);
   if (layoutOf(plan)?.isMaximum === false)
     warnOnce("write.to ignores repartition; the option partitionCount of the context decides the number of tasks");
-  const resolved = withVariantsAsText(await session.resolve(plan, signal));
+  const resolved = withVariantsAsText(await session.resolve(plan, scope));
   const schema = withoutOrigins(resolved.schema);
   const partitionBy = call.partitionBy.map((name) => schema[indexOfName(schema, name)]?.name ?? name);
-  const versions = collectReads(signal, { isRetained: false });
+  const reads = scope.collectReads({ isRetained: false });
   const { plan: prepared, run } = await session.prepare(query, resolved);
-  const own = [...versions.keys()].filter((version) => versions.get(version) === false && !uncommitted.has(version));
-  for (const version of own) uncommitted.add(version);
+  const markCommitted = reads.beginWrite();
   const timestampMicros = nextTimestampMicros();
   const job: WriteJob = {
     id: randomUUID(),
@@ -78,13 +73,12 @@ async function runWrite(
     timestampMicros,
     stream,
     signal,
-    reads: () =>
-      Array.from(versions, ([version, isCached]) => ({ ...version, isCached: isCached && !uncommitted.has(version) })),
+    reads: () => reads.list({ forSink: true }),
     hasWorkers: session.host.isRemote?.() === true,
     frames: session.host.frames(),
   };
   const finish = (rowCount: number): number => {
-    for (const version of own) uncommitted.delete(version);
+    markCommitted();
     return rowCount;
   };
   throwIfAborted(signal);
@@ -92,7 +86,7 @@ async function runWrite(
   if (write === undefined) return finish(0);
   checkWrite(sink, write);
   try {
-    const rules = await resolveRules(session, { write, columns: write.schema ?? schema });
+    const rules = await resolveRules(session, { write, columns: write.schema ?? schema, scope });
     const { results, rowCount } = await engine.stage(prepared, { sink, job, write, rules }, run);
     throwIfAborted(signal);
     // The error of a commit is not replaced by that of the signal, because it may say that the outcome is unknown.

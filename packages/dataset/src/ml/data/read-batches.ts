@@ -1,4 +1,5 @@
 import { serialize } from "node:v8";
+import { QueryScope } from "../../base/query-scope.ts";
 import type { Column } from "../../frame/columns/column.ts";
 import { sessionOf } from "../../frame/data-frame-handle.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -53,13 +54,13 @@ async function readBatches(
   { open, signal }: { readonly open: Open; readonly signal: Signal },
 ): Promise<Rdd<unknown>> {
   const selected = frame.select(...columns.map((column, index) => column.as(`c${index}`)));
-  const splits = await (selected as unknown as FrameActions).split(signal);
+  const splits = await (selected as unknown as FrameActions).split(QueryScope.ofCaller(signal));
   const { host } = sessionOf(frame);
   // Rows that workers keep can be lost. The function also keeps the frame, and so its stored rows, alive.
   const isOnWorkers = splits.some((split) => "keptAs" in split);
-  const reopen = async (own?: AbortSignal): Promise<typeof splits> =>
+  const reopen = async (own: QueryScope): Promise<typeof splits> =>
     isOnWorkers ? await (selected as unknown as FrameActions).split(own) : splits;
-  const batches = host.createRdd({ kind: "frame", as: "columns", open: reopen });
+  const batches = host.createRdd({ kind: "frame", as: "columns", open: reopen, persisted: {} });
   const blocks = (batches as unknown as TransformationsHandle).operate(open) as unknown as Rdd<unknown>;
   return splits.length < host.slotCount() ? blocks.repartition(host.slotCount()) : blocks;
 }

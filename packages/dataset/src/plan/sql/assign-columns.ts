@@ -21,7 +21,7 @@ import { sparkTypeText } from "../parse/parse-type.ts";
 import type { Query } from "../parse/syntax-tree.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { bindValue } from "./bind-query.ts";
-import { isSameName, readField } from "./query-scope.ts";
+import { isSameName, readField } from "./column-scope.ts";
 import { project } from "./resolved-expressions.ts";
 
 /** The way in which the columns of a query fill those of a table. */

@@ -21,8 +21,8 @@ import {
   readField,
   unknownColumn,
   type Binder,
-  type QueryScope,
-} from "./query-scope.ts";
+  type ColumnScope,
+} from "./column-scope.ts";
 import { holdsAggregate, holdsWindow, isSameExpression } from "./resolved-expressions.ts";
 
 /** The aliases of a select list that an expression can name. */
@@ -50,7 +50,11 @@ export function located<T>({ sql }: Pick<Binder, "sql">, at: number | undefined,
 }
 
 /** Resolves an expression. A name is a column of the query, else an alias, else a column of an enclosing query. */
-export function bindExpression(expression: Expression, scope: QueryScope, aliases: Aliases = { values: [] }): Resolved {
+export function bindExpression(
+  expression: Expression,
+  scope: ColumnScope,
+  aliases: Aliases = { values: [] },
+): Resolved {
   const statement: StatementContext = {
     sql: scope.binder.sql,
     column: (path, isInAggregate) => {
@@ -112,7 +116,7 @@ function checkPlaces(expression: Resolved, isTop: boolean): void {
 }
 
 /** Resolves an expression that works on single rows. `clause` is for errors. */
-export function bindRowExpression(clause: string, expression: Expression, scope: QueryScope): Resolved {
+export function bindRowExpression(clause: string, expression: Expression, scope: ColumnScope): Resolved {
   const value = bindExpression(expression, scope);
   return located(scope.binder, expression.written?.at, () => {
     if (holdsAggregate(value))
@@ -126,7 +130,7 @@ export function bindRowExpression(clause: string, expression: Expression, scope:
   });
 }
 
-export function bindCondition(clause: string, expression: Expression, scope: QueryScope): Resolved {
+export function bindCondition(clause: string, expression: Expression, scope: ColumnScope): Resolved {
   const value = bindRowExpression(clause, expression, scope);
   return located(scope.binder, expression.written?.at, () => asCondition(value));
 }

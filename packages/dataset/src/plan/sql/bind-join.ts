@@ -18,7 +18,7 @@ import {
   type Binder,
   type BoundRelation,
   type ScopeColumn,
-} from "./query-scope.ts";
+} from "./column-scope.ts";
 import { columnsOf, filter, mapDeeply, project } from "./resolved-expressions.ts";
 
 export type BindRelation = (relation: Relation, binder: Binder) => BoundRelation;

@@ -12,7 +12,7 @@ import { foldPlan, inputsOf, subqueriesOf } from "../walk-plan.ts";
 import { bindRowExpression, located } from "./bind-expression.ts";
 import { aliasedColumns, withAlias } from "./bind-relation.ts";
 import { bindSelect } from "./bind-select.ts";
-import { depthOf, emptyScope, relationOf, type Binder, type QueryScope } from "./query-scope.ts";
+import { depthOf, emptyScope, relationOf, type Binder, type ColumnScope } from "./column-scope.ts";
 import { columnsOf, project } from "./resolved-expressions.ts";
 
 /** Maximum number of operators that a query of `WITH` expands to. Each use repeats it, so that a short text can be a huge plan. */
@@ -34,7 +34,7 @@ export function bindValue(value: Expression, text: LinkedText<ResolvedPlan>, sch
   return bindRowExpression("this expression", value, scopeOfFrame(text, schema));
 }
 
-function scopeOfFrame(text: LinkedText<ResolvedPlan>, schema: Schema): QueryScope {
+function scopeOfFrame(text: LinkedText<ResolvedPlan>, schema: Schema): ColumnScope {
   const columns = [...schema.map(({ name }, index) => ({ name, index })), ...aliasedColumns(schema)];
   return { schema, columns, binder: { ...text, commonTables: new Map(), outer: undefined, bindQuery } };
 }

@@ -21,9 +21,9 @@ import {
   type Binder,
   type BoundCommonTable,
   type BoundRelation,
-  type QueryScope,
+  type ColumnScope,
   type ScopeColumn,
-} from "./query-scope.ts";
+} from "./column-scope.ts";
 import { columnsOf, mapCorrelated, project, shiftLevels, singleRow } from "./resolved-expressions.ts";
 
 export function bindRelation(relation: Relation, binder: Binder): BoundRelation {
@@ -138,7 +138,7 @@ function bindFunction(given: Call, binder: Binder): ResolvedPlan {
   return { kind: "range", start, end, step, schema: [{ name: "id", type: longType, nullable: false }] };
 }
 
-function bindGenerator(given: Call, scope: QueryScope): GeneratorCall {
+function bindGenerator(given: Call, scope: ColumnScope): GeneratorCall {
   if (/^read_|_scan$/.test(given.name))
     throw new DatasetError(
       "unknown-function",

@@ -12,7 +12,7 @@ import { bindExpression } from "./bind-expression.ts";
 import { columnNameOf, textOf } from "./column-name.ts";
 import { generate, type GeneratorCall } from "./generators.ts";
 import { createGrouping } from "./grouping.ts";
-import { emptyScope, scopeOf, type Binder, type BoundRelation } from "./query-scope.ts";
+import { emptyScope, scopeOf, type Binder, type BoundRelation } from "./column-scope.ts";
 import { columnsOf, filter, holdsAggregate, project } from "./resolved-expressions.ts";
 
 /** Returns the visible columns that none of the expressions reads. */

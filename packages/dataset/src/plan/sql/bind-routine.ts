@@ -8,7 +8,7 @@ import { withoutSession } from "../parse/parse-name.ts";
 import type { Call } from "../parse/syntax-tree.ts";
 import { isRandom } from "../physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
-import { depthOf, readField, type Binder } from "./query-scope.ts";
+import { depthOf, readField, type Binder } from "./column-scope.ts";
 import { mapDeeply, project, shiftLevels } from "./resolved-expressions.ts";
 import type { Routine, SqlRoutine } from "./session-names.ts";
 

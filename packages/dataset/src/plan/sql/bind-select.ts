@@ -20,8 +20,8 @@ import {
   scopeOf,
   type Binder,
   type BoundRelation,
-  type QueryScope,
-} from "./query-scope.ts";
+  type ColumnScope,
+} from "./column-scope.ts";
 import {
   aggregateLevelOf,
   columnsOf,
@@ -86,7 +86,7 @@ function generatedName(generator: number, column: number): string {
   return `\0generated ${generator} ${column}`;
 }
 
-function bindSelectList({ items }: Select, scope: QueryScope, implied: readonly NamedValue[]): SelectList {
+function bindSelectList({ items }: Select, scope: ColumnScope, implied: readonly NamedValue[]): SelectList {
   const { outputs, generators }: SelectList = { outputs: [], generators: [] };
   const aliases = [...implied];
   for (const item of items) {
@@ -165,7 +165,7 @@ function outputAt(expression: Expression, outputs: readonly NamedValue[], binder
   });
 }
 
-function bindGroupBy(groupBy: GroupBy, scope: QueryScope, { outputs, aliases }: Names): GroupKeys {
+function bindGroupBy(groupBy: GroupBy, scope: ColumnScope, { outputs, aliases }: Names): GroupKeys {
   const keys: Resolved[] = [];
   const indexOf = (value: Resolved): number => {
     const index = keys.findIndex((key) => isSameExpression(key, value));
@@ -191,7 +191,11 @@ function bindGroupBy(groupBy: GroupBy, scope: QueryScope, { outputs, aliases }: 
 }
 
 /** Rejects grouping sets that have one expression under two names. Spark has two keys for it, and a grouping only one. */
-function checkRepeatedKeys(keys: ReadonlyMap<Expression, number>, scope: QueryScope, outputs: readonly Output[]): void {
+function checkRepeatedKeys(
+  keys: ReadonlyMap<Expression, number>,
+  scope: ColumnScope,
+  outputs: readonly Output[],
+): void {
   const firstOutputs = new Map<number, Output | undefined>();
   for (const [key, index] of keys) {
     const output = computedOutputOf(key, scope, outputs);
@@ -206,7 +210,7 @@ function checkRepeatedKeys(keys: ReadonlyMap<Expression, number>, scope: QuerySc
 }
 
 /** Returns the output that a key names by alias or position. undefined: the key is an expression, or a column under its own name. */
-function computedOutputOf(key: Expression, scope: QueryScope, outputs: readonly Output[]): Output | undefined {
+function computedOutputOf(key: Expression, scope: ColumnScope, outputs: readonly Output[]): Output | undefined {
   const isAlias = key.kind === "column" && key.path.length === 1 && findColumn(scope, key.path) === undefined;
   if (isAlias) return outputs.find(({ name }) => isSameName(name, key.path[0]));
   const output = key.kind === "literal" && key.type?.kind === "int" ? outputs[Number(key.value) - 1] : undefined;
@@ -219,7 +223,7 @@ function computedOutputOf(key: Expression, scope: QueryScope, outputs: readonly 
 /** In `HAVING` a key wins over an alias, and an alias over any other column. */
 function bindHaving(
   having: Expression,
-  scope: QueryScope,
+  scope: ColumnScope,
   { aliases, keys }: { readonly aliases: readonly NamedValue[]; readonly keys: readonly Resolved[] },
 ): Resolved {
   const hides = (column: () => Resolved | undefined): boolean => {
@@ -246,7 +250,7 @@ function unlessAmbiguous(column: () => Resolved | undefined): Resolved | undefin
 /** Returns the sort keys in terms of the outputs. Keys that need other columns are appended to `outputs`. */
 function bindOrderBy(
   { orderBy = [], isDistinct }: Select,
-  scope: QueryScope,
+  scope: ColumnScope,
   { outputs, aliases }: Names,
 ): readonly ResolvedSortKey[] {
   const visible = [...outputs];
@@ -283,7 +287,7 @@ function bindOrderBy(
 }
 
 /** True for `ORDER BY ALL`, unless a column has that name. */
-function isAll({ input }: SortKeyExpression, { columns }: QueryScope, aliases: readonly NamedValue[]): boolean {
+function isAll({ input }: SortKeyExpression, { columns }: ColumnScope, aliases: readonly NamedValue[]): boolean {
   const isNamed = [...columns, ...aliases].some(({ name }) => isSameName(name, "all"));
   return input.kind === "column" && input.path.length === 1 && isSameName(input.path[0], "all") && !isNamed;
 }

@@ -1,13 +1,13 @@
 import { fieldNameOf } from "../analyze/analyze-expression.ts";
 import { literalText } from "../expression-text.ts";
 import type { Expression, SortKeyExpression, WindowBound } from "../expression.ts";
-import { isSameName, matchColumn, type QueryScope } from "./query-scope.ts";
+import { isSameName, matchColumn, type ColumnScope } from "./column-scope.ts";
 
 /** Longer names are cut. */
 const nameLengthMax = 10_000;
 
 /** Returns Spark's name for an item of a select list that has no alias. */
-export function columnNameOf(expression: Expression, scope: QueryScope): string {
+export function columnNameOf(expression: Expression, scope: ColumnScope): string {
   let inner = expression;
   while (inner.kind === "cast") inner = inner.input;
   // A column has a label if it can also be a function without parentheses.
@@ -18,7 +18,7 @@ export function columnNameOf(expression: Expression, scope: QueryScope): string 
 }
 
 /** Formats an expression as Spark does in the name of a column. */
-export function textOf(expression: Expression, scope: QueryScope): string {
+export function textOf(expression: Expression, scope: ColumnScope): string {
   const text = (one: Expression): string => textOf(one, scope);
   const label = expression.written?.label;
   if (label !== undefined)
@@ -50,7 +50,7 @@ export function textOf(expression: Expression, scope: QueryScope): string {
   }
 }
 
-function isQualified(path: readonly string[], { columns, binder }: QueryScope): boolean {
+function isQualified(path: readonly string[], { columns, binder }: ColumnScope): boolean {
   if (columns.some(({ table, name }) => isSameName(table, path[0]) && isSameName(name, path[1]))) return true;
   return binder.outer !== undefined && isQualified(path, binder.outer);
 }

@@ -12,7 +12,7 @@ import type { Resolved } from "../resolved-plan.ts";
 import { bindRowExpression, located } from "./bind-expression.ts";
 import { textOf } from "./column-name.ts";
 import { generate, type GeneratorCall } from "./generators.ts";
-import { scopeOf, type Binder, type BoundRelation } from "./query-scope.ts";
+import { scopeOf, type Binder, type BoundRelation } from "./column-scope.ts";
 import { columnsOf, filter, project } from "./resolved-expressions.ts";
 
 /** A `SELECT` whose calls of `window` or `session_window` are replaced by a column of that name. */

@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
 import type { CapturedBroadcast, HostedCode, HostedDriver, HostedProgram, JobEvents } from "@tutti/runtime";
 import { serialize } from "node:v8";
-import { untilAborted } from "../../frame/session/query-signal.ts";
+import { untilAborted } from "../../base/aborted.ts";
+import { QueryScope } from "../../base/query-scope.ts";
 import { SharedWork } from "../../frame/session/shared-work.ts";
 import { addArtifact, hashOf } from "../artifacts.ts";
 import type { OperationOptions } from "../run-operation.ts";
@@ -41,7 +42,7 @@ export class CodeShipper {
 
   constructor(parts: ShipperParts) {
     const { jar, driver, options, isNear } = (this.#parts = parts);
-    this.#facts = new SharedWork((signal) =>
+    this.#facts = new SharedWork(({ signal }) =>
       findNode({
         ...{ ...options, jar, signal },
         pack: (binary) => driver.packNode(binary, isNear ? 0 : 1),
@@ -51,7 +52,7 @@ export class CodeShipper {
   }
 
   facts(signal: AbortSignal | undefined): Promise<ClusterFacts> {
-    return this.#facts.result(signal);
+    return this.#facts.result(QueryScope.root(signal));
   }
 
   /** Uploads all that a process for the code needs, and returns the command that starts one. */
@@ -61,7 +62,7 @@ export class CodeShipper {
     const work =
       this.#commands.get(program) ??
       new SharedWork(async (own) => {
-        const folder = await this.#addArchive("the program", program.archive, own);
+        const folder = await this.#addArchive("the program", program.archive, own.signal);
         const { heapBytesMax = 1024 ** 3 } = this.#parts.options;
         const mebibytes = Math.floor(heapBytesMax / 1024 ** 2);
         const args = [`--max-old-space-size=${mebibytes}`, ...program.args, String(heapBytesMax), this.#clientId];
@@ -74,7 +75,7 @@ export class CodeShipper {
         );
       });
     this.#commands.set(program, work);
-    return await work.result(signal);
+    return await work.result(QueryScope.root(signal));
   }
 
   /** Sends the stages, and then the request. */
@@ -90,7 +91,7 @@ export class CodeShipper {
       const command = await this.commandFor(code, signal);
       const broadcasts = new Map<string, Pieces>();
       for (const one of code.broadcasts) {
-        const pieces = await this.#broadcast(one).result(signal);
+        const pieces = await this.#broadcast(one).result(QueryScope.root(signal));
         broadcasts.set(one.shipment.id, pieces);
         for (const { id } of pieces) retained.push(jar.retain(id));
       }
@@ -109,7 +110,7 @@ export class CodeShipper {
   #broadcast(captured: CapturedBroadcast): SharedWork<Pieces> {
     const work =
       this.#broadcasts.get(captured) ??
-      new SharedWork(async (signal) => {
+      new SharedWork(async ({ signal }) => {
         const blobs = new BlobWriter(() => this.#parts.jar.newId());
         const pieces = blobs.add(serialize(captured.shipment));
         try {

@@ -2,9 +2,15 @@ import { randomUUID } from "node:crypto";
 import { warnOnce } from "@tutti/stdx";
 import type { AnyFunction, Stage } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
+import type { QueryScope } from "../../base/query-scope.ts";
 import { retryLostOutputs } from "../../base/retry-lost-outputs.ts";
 import type { AsyncStep } from "../../frame/computed/map-async.ts";
-import type { FrameEngine, QueryRun, StoredRows } from "../../frame/session/frame-engine.ts";
+import {
+  transferOptionsOf,
+  type FrameEngine,
+  type QueryRun,
+  type StoredRows,
+} from "../../frame/session/frame-engine.ts";
 import { SharedWork } from "../../frame/session/shared-work.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
@@ -34,7 +40,7 @@ export function createFrameBridge(
 
   /** Stores the RDD of a plan. Spark runs the plan's shuffles for that, because they decide the number of partitions. */
   const storeFrame = async (plan: ResolvedPlan, run: QueryRun): Promise<KeptRdd> => {
-    await jar.untilUploaded(run.signal);
+    await jar.untilUploaded(run.scope.signal);
     const query = await queries.open(plan, run);
     const id = jar.newId();
     try {
@@ -43,10 +49,14 @@ export function createFrameBridge(
         source: "tutti.spark.Frames",
         options: { id },
       };
-      for await (const _ of runOperation(jar.session, commandOf({ case: "writeOperation", value }), run));
+      for await (const _ of runOperation(
+        jar.session,
+        commandOf({ case: "writeOperation", value }),
+        transferOptionsOf(run),
+      ));
       const { json } = await jar.request<Pick<KeptRdd, "partitionCount" | "determinism">>(
         { kind: "frame", id },
-        { signal: run.signal },
+        { signal: run.scope.signal },
       );
       const depth = frameDepth + Math.max(0, ...query.keptKeys.map((key) => executor.kept.get(key)?.depth ?? 0));
       const kept = { ...json, id, depth, schema: plan.schema, query };
@@ -63,10 +73,10 @@ export function createFrameBridge(
   const storeRows = async (
     schema: Schema,
     { key, run, release }: Pick<FrameJob, "key" | "run" | "release">,
-    signal: AbortSignal | undefined,
+    scope: QueryScope,
   ): Promise<StoredRows> => {
     const work = new SharedWork((own) => run(sinkOf(schema), own));
-    const sizes = (await work.result(signal)) as readonly OutputSize[];
+    const sizes = (await work.result(scope)) as readonly OutputSize[];
     const sumOf = (field: keyof OutputSize): number => sizes.reduce((sum, one) => sum + one[field], 0);
     return {
       ...{ schema, rowCount: sumOf("rowCount"), bytes: sumOf("bytes") },
@@ -88,12 +98,12 @@ export function createFrameBridge(
       return splits;
     },
     rowStore: {
-      storeRdd: (schema, job, signal) => storeRows(schema, job, signal),
-      async storeMapped({ schema, step, split }, signal) {
+      storeRdd: (schema, job, scope) => storeRows(schema, job, scope),
+      async storeMapped({ schema, step, split }, scope) {
         try {
           await executor.shipper.commandFor(
             executor.driver.capture([mappedStage(step, { input: [], schema, taskCount: 1 })]),
-            signal,
+            scope.signal,
           );
         } catch (thrown) {
           const error = DatasetError.from(thrown);
@@ -108,11 +118,14 @@ export function createFrameBridge(
               ...stageOver(await split(own), { step, schema, slotCount: executor.slotCount }),
               keepAs: key,
             };
-            const { partitions, notes } = await executor.run({ name: step.method, stages: [stage] }, { signal: own });
+            const { partitions, notes } = await executor.run(
+              { name: step.method, stages: [stage] },
+              { signal: own.signal },
+            );
             addNotes(notes, host.accumulators);
             return partitions.flat();
           }).catch((thrown: unknown) => Promise.reject(DatasetError.from(thrown)));
-        return await storeRows(schema, { key, run, release: () => executor.release(key) }, signal);
+        return await storeRows(schema, { key, run, release: () => executor.release(key) }, scope);
       },
     },
   };

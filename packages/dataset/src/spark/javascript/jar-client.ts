@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { warnOnce } from "@tutti/stdx";
 import { brotliDecompressSync } from "node:zlib";
 import { DatasetError } from "../../base/dataset-error.ts";
+import { QueryScope } from "../../base/query-scope.ts";
 import { SharedWork } from "../../frame/session/shared-work.ts";
 import { binaryType } from "../../plan/data-type.ts";
 import { columnsOfArrow } from "../arrow-columns.ts";
@@ -40,7 +41,7 @@ export class JarClient {
   constructor(session: SparkSession, { version, slotCount }: { readonly version: string; readonly slotCount: number }) {
     this.session = session;
     this.slotCount = slotCount;
-    this.#upload = new SharedWork((signal) => this.#uploadJar(version, signal));
+    this.#upload = new SharedWork(({ signal }) => this.#uploadJar(version, signal));
   }
 
   /** Returns the id for a new object, which the caller owns. */
@@ -67,7 +68,7 @@ export class JarClient {
 
   async untilUploaded(signal: AbortSignal | undefined): Promise<void> {
     this.session.checkOpen();
-    await this.#upload.result(signal);
+    await this.#upload.result(QueryScope.root(signal));
   }
 
   async request<Json>(request: object, options: JarOptions): Promise<JarResponse<Json>> {

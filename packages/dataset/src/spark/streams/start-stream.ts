@@ -126,7 +126,8 @@ async function compileStream(
     plan,
     (one) => void ((one.kind === "kept" || one.kind === "local") && !isStream(one) && statics.push(one)),
   );
-  for (const one of statics) await frames.keep(one, signal);
+  const scope = signal ? frames.queries.scopeWith(signal) : frames.queries.scope;
+  for (const one of statics) await frames.keep(one, scope);
   const local = new Map(statics.flatMap((one) => [...frames.presentRowsOf(one)]));
 
   const compile = (root: ResolvedPlan, leaves: PlanLeaves): NamedRelation => {
@@ -146,5 +147,5 @@ async function compileStream(
     };
     return compileRelation(root, { ...leaves, leaf, stream: createStreamHooks(isStream, mode) });
   };
-  return await queries.open(plan.root, { local, signal }, { compile, isStream: true });
+  return await queries.open(plan.root, { local, scope }, { compile, isStream: true });
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Tally } from "@tutti/testkit";
+import { QueryScope } from "../../../src/base/query-scope.ts";
 import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
 import { createContext, type DataFrame, type FrameSource } from "../../../src/index.ts";
@@ -57,7 +58,7 @@ async function sortKeysOf(frame: DataFrame): Promise<readonly number[] | undefin
     if (plan.kind !== "project") return [];
     return keysOf(plan.input).map((key) => (key === -1 ? key : plan.columns.map(positionOf).indexOf(key)));
   };
-  const keys = keysOf(await sessionOf(frame).analyze(planOf("TPC-DS", frame)));
+  const keys = keysOf(await sessionOf(frame).analyze(planOf("TPC-DS", frame), QueryScope.root()));
   return keys.includes(-1) ? undefined : keys;
 }
 

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { QueryScope } from "../../../src/base/query-scope.ts";
 import { rowsInMemory } from "../../../src/frame/rows/rows-in-memory.ts";
 import { openSession } from "../../plan/rules/check-plans.ts";
 
@@ -9,7 +10,7 @@ test("rows in memory are released with the last plan that reads them", async () 
   const collect = runInNewContext("gc") as () => void;
   const session = openSession({ kind: "whole" });
   const resolve = (): ReturnType<typeof session.resolve> =>
-    session.resolve(session.local(rowsInMemory([{ a: 1 }, { a: 2 }], undefined)));
+    session.resolve(session.local(rowsInMemory([{ a: 1 }, { a: 2 }], undefined)), QueryScope.root());
   const resolved = await resolve();
   // Objects that were used in the previous turn of the event loop can be collected only after it.
   await new Promise(setImmediate);

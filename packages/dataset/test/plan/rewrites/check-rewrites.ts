@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import fc from "fast-check";
 import { expect } from "vitest";
+import { QueryScope } from "../../../src/base/query-scope.ts";
 import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
 import { createContext, DatasetError, type DataFrame } from "../../../src/index.ts";
@@ -39,7 +40,7 @@ export async function checkRewrites({ numRuns, seed = Date.now() }: PlanRuns): P
         fc.sample(one, { seed: seed + round, numRuns: runsPerTables }),
       )) {
         const frame = tutti.sparkSql(text);
-        const written = await sessionOf(frame).analyze(planOf("test", frame));
+        const written = await sessionOf(frame).analyze(planOf("test", frame), QueryScope.root());
         const optimized = optimize(written);
         const names = new Set<string>();
         const rewritten = rewritePlan(optimized, statistics, (name) => names.add(name));
@@ -61,7 +62,10 @@ async function outcomeOf(plan: ResolvedPlan, frame: DataFrame): Promise<readonly
   const engine = await sessionOf(frame).host.engine();
   const rows: string[] = [];
   try {
-    for await (const { columns, rowCount } of engine.run(plan, { local: sessionOf(frame).presentRowsOf(plan) }))
+    for await (const { columns, rowCount } of engine.run(plan, {
+      scope: QueryScope.root(),
+      local: sessionOf(frame).presentRowsOf(plan),
+    }))
       for (let row = 0; row < rowCount; row += 1)
         rows.push(columns.map((column) => `${typeof column[row]} ${String(column[row])}`).join());
   } catch (thrown) {

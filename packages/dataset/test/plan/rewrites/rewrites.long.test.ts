@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { scaled } from "@tutti/testkit";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { QueryScope } from "../../../src/base/query-scope.ts";
 import { sessionOf } from "../../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
 import { createContext, expr } from "../../../src/index.ts";
@@ -65,7 +66,7 @@ test.each(["double('1x')", "CAST(99.9 AS decimal(2,0))", "tinyint(300)", "date('
 test("a node that a plan reads many times lists each restricted column once", async () => {
   let frame = tutti.sparkSql("SELECT item, day FROM sales");
   for (let round = 0; round < 5; round += 1) frame = frame.union(frame).distinct();
-  const plan = await sessionOf(frame).analyze(planOf("test", frame.filter(expr("item > day"))));
+  const plan = await sessionOf(frame).analyze(planOf("test", frame.filter(expr("item > day"))), QueryScope.root());
   expect(Math.max(...Array.from(restrictedColumns(plan).values(), ({ length }) => length))).toBe(2);
 });
 

@@ -10,6 +10,7 @@ import { planOf } from "../../../src/frame/frame-plan.ts";
 import { rowsInMemory } from "../../../src/frame/rows/rows-in-memory.ts";
 import type { DataFrame, Row } from "../../../src/index.ts";
 import { objectBuilder } from "../../../src/base/object-builder.ts";
+import { QueryScope } from "../../../src/base/query-scope.ts";
 import type { ResolvedPlan } from "../../../src/plan/resolved-plan.ts";
 import { optimize, rules } from "../../../src/plan/rules/optimize.ts";
 import { canonical, rowList, Rows, step, type ModelRow } from "./random-plans.ts";
@@ -41,7 +42,7 @@ export async function checkPlans(place: PlanPlace, { numRuns, seed }: PlanRuns):
     const engine = await session.host.engine();
     const build = objectBuilder(plan.schema.map(({ name }) => name));
     const rows: Row[] = [];
-    for await (const batch of engine.run(plan, { local: session.presentRowsOf(plan) }))
+    for await (const batch of engine.run(plan, { scope: QueryScope.root(), local: session.presentRowsOf(plan) }))
       rows.push(...build(batch.columns, batch.rowCount));
     return rows;
   };
@@ -57,7 +58,7 @@ export async function checkPlans(place: PlanPlace, { numRuns, seed }: PlanRuns):
       const expected = canonical(
         steps.reduce<readonly ModelRow[]>((made, one) => one.onRows(made, others), rows) as Row[],
       );
-      const analyzed = await session.analyze(planOf("test", built));
+      const analyzed = await session.analyze(planOf("test", built), QueryScope.root());
       const optimized = optimize(analyzed, ({ name }) => fired.set(name, (fired.get(name) ?? 0) + 1));
       expect(canonical(await run(analyzed))).toEqual(expected);
       expect(canonical(await run(optimized))).toEqual(expected);

@@ -1,4 +1,5 @@
 import { afterAll, expect, test } from "vitest";
+import { QueryScope } from "../../../src/base/query-scope.ts";
 import { array, col, createContext, t, transform, udf, type DataFrame, type Int } from "../../../src/index.ts";
 import { createFrame, sessionOf } from "../../../src/frame/data-frame-handle.ts";
 import { planOf } from "../../../src/frame/frame-plan.ts";
@@ -14,7 +15,7 @@ const tutti = createContext();
 afterAll(() => tutti.close());
 const [left, right] = numbersOf(tutti);
 const session = sessionOf(left);
-const lift = async (frame: unknown) => liftJsCalls(await session.resolve(planOf("lift", frame)));
+const lift = async (frame: unknown) => liftJsCalls(await session.resolve(planOf("lift", frame), QueryScope.root()));
 const isLifted = (one: Resolved): boolean => (isJsCall(one) ? one.args.every(isLifted) : !holdsJsCall(one));
 
 test.each(Object.entries(udfPrograms))("moving the calls into projections keeps the rows: %s", async (_, program) => {

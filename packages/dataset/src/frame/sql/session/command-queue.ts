@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { untilAborted } from "../../../base/aborted.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { reportUnreceived } from "../../../base/unreceived-error.ts";
 import { findInPlan } from "../../../plan/leaves.ts";
@@ -6,7 +7,6 @@ import type { PlanNode } from "../../../plan/plan-node.ts";
 import type { QueryOptions } from "../../data-frame.ts";
 import { deferredNode, isDeferred } from "../../session/deferred-plan.ts";
 import type { FrameSession } from "../../session/frame-session.ts";
-import { isOfQuery, untilAborted } from "../../session/query-signal.ts";
 import type { RunningQuery } from "../../session/running-query.ts";
 import { noResult } from "./results.ts";
 
@@ -90,9 +90,8 @@ export class CommandQueue {
 
   /** Returns what an action must wait for. An action on the frame of a command can cancel it, and gets its progress. */
   turnOf(query: RunningQuery): Promise<void> | undefined {
-    const { plan, options } = query.call;
-    if ((this.pending === undefined && this.#unread.size === 0) || isInCommand() || isOfQuery(options.signal))
-      return undefined;
+    const { plan } = query.call;
+    if ((this.pending === undefined && this.#unread.size === 0) || isInCommand() || query.isNested) return undefined;
     const own =
       plan === undefined
         ? []

@@ -1,3 +1,4 @@
+import type { QueryScope } from "../../../base/query-scope.ts";
 import type { Name, ReadingCommand, WritingCommand } from "../../../plan/parse/commands/command-tree.ts";
 import type { TimeTravel } from "../../../plan/parse/syntax-tree.ts";
 import type { LinkedText, PlanNode } from "../../../plan/plan-node.ts";
@@ -15,7 +16,7 @@ export interface NameLookup {
   readonly database: Name;
   readonly parents: readonly string[];
   readonly asOf?: TimeTravel | undefined;
-  readonly signal: AbortSignal;
+  readonly scope: QueryScope;
 }
 
 /** The state of the session at the call of a command. */
@@ -42,11 +43,11 @@ export interface CommandRunner {
   /** undefined: the engine writes its own tables. */
   readonly saveTable?: (plan: PlanNode, target: TableTarget, context: CommandContext) => Promise<void>;
   /** Returns the catalog and the database that an empty name stands for. */
-  readonly currentDatabase: (signal: AbortSignal) => Promise<Name>;
+  readonly currentDatabase: (scope: QueryScope) => Promise<Name>;
   /** Returns the name that the session keeps as its database. */
-  readonly use: (name: Name, signal: AbortSignal) => Promise<Name>;
+  readonly use: (name: Name, scope: QueryScope) => Promise<Name>;
   /** Applies a setting. undefined: its default. */
-  readonly set: (key: string, value: string | undefined, signal: AbortSignal) => Promise<void>;
+  readonly set: (key: string, value: string | undefined, scope: QueryScope) => Promise<void>;
   /** Returns a setting that only the engine knows. */
-  readonly get?: (key: string, signal: AbortSignal) => Promise<string | undefined>;
+  readonly get?: (key: string, scope: QueryScope) => Promise<string | undefined>;
 }

@@ -1,4 +1,5 @@
 import { DatasetError } from "../../../base/dataset-error.ts";
+import type { QueryScope } from "../../../base/query-scope.ts";
 import { checkDistinct } from "../../../plan/column-names.ts";
 import { functionOf } from "../../../plan/functions/registry.ts";
 import { findInPlan } from "../../../plan/leaves.ts";
@@ -9,7 +10,7 @@ import { selectAll, selectValues, type Call, type Query, type QueryInput } from 
 import type { LinkedText, PlanNode } from "../../../plan/plan-node.ts";
 import type { Resolved, ResolvedPlan } from "../../../plan/resolved-plan.ts";
 import { defaultOf } from "../../../plan/sql/assign-columns.ts";
-import { isSameName } from "../../../plan/sql/query-scope.ts";
+import { isSameName } from "../../../plan/sql/column-scope.ts";
 import type { Routine, SessionNames, SqlRoutine } from "../../../plan/sql/session-names.ts";
 import { deferredNode, loaded, whenLoaded, type Eventual } from "../../session/deferred-plan.ts";
 import type { FrameSession } from "../../session/frame-session.ts";
@@ -122,13 +123,13 @@ function linkFunction(
   const assigned = position === undefined ? database : sql.database;
   // A query loads stored texts while it runs, and must not wait for later commands then.
   const current = isStored ? assigned.value : sql.valueOf(assigned);
-  return async (signal) => {
-    const [runner, known = []] = [await sql.runner(), await loaded(current, signal)];
+  return async (queryScope) => {
+    const [runner, known = []] = [await sql.runner(), await loaded(current, queryScope)];
     if (position === undefined) {
-      const found = await runner.findFunction?.({ name: name.split("."), database: known, parents, signal });
-      return found && (await loaded(link(found), signal));
+      const found = await runner.findFunction?.({ name: name.split("."), database: known, parents, scope: queryScope });
+      return found && (await loaded(link(found), queryScope));
     }
-    const value = (known.length > 0 ? known : await runner.currentDatabase(signal)).at(position) ?? null;
+    const value = (known.length > 0 ? known : await runner.currentDatabase(queryScope)).at(position) ?? null;
     return { expand: () => ({ kind: "literal", value }) };
   };
 }
@@ -140,23 +141,19 @@ export function withParent(parents: readonly string[], name: string): readonly s
 }
 
 /** Analyzes a plan for a command. Throws if one of its texts has an undefined variable, because that could empty a table. */
-export async function analyzeDefined(
-  session: FrameSession,
-  plan: PlanNode,
-  signal: AbortSignal,
-): Promise<ResolvedPlan> {
+export async function analyzeDefined(session: FrameSession, plan: PlanNode, scope: QueryScope): Promise<ResolvedPlan> {
   const check = (): void => {
     const [found] = findInPlan(plan, (one): one is LinkedText => (one as LinkedText).undefinedVariable !== undefined);
     if (found?.undefinedVariable !== undefined) throw found.undefinedVariable;
   };
-  return await session.analyze(plan, signal).finally(check);
+  return await session.analyze(plan, scope).finally(check);
 }
 
 /** Throws if the body of a function has a name that does not exist. Other errors can depend on the arguments, so calls report them. */
 export async function checkFunctionBody(
   session: FrameSession,
   definition: FunctionDefinition,
-  { linked, signal }: { readonly linked: LinkedText; readonly signal: AbortSignal },
+  { linked, scope }: { readonly linked: LinkedText; readonly scope: QueryScope },
 ): Promise<void> {
   const { parameters, body } = definition;
   checkDistinct(parameters.map(({ name }) => name));
@@ -170,7 +167,7 @@ export async function checkFunctionBody(
   const routines = new Map([["", { definition, sql: linked.sql, names: linked.names as SessionNames, firstInput: 0 }]]);
   const query = "query" in body ? selectAll({ kind: "function", call, at: 0 }) : selectValues([call]);
   await session
-    .analyze({ kind: "sparkSql", ...linked, names: { variables: new Map(), routines }, query }, signal)
+    .analyze({ kind: "sparkSql", ...linked, names: { variables: new Map(), routines }, query }, scope)
     .catch((thrown: unknown) => {
       if (!(thrown instanceof DatasetError && thrown.code === "invalid-argument")) throw thrown;
     });

@@ -1,3 +1,4 @@
+import type { QueryScope } from "../../../base/query-scope.ts";
 import { booleanType, stringType, type Field, type Schema } from "../../../plan/data-type.ts";
 import type { CommandOf } from "../../../plan/parse/commands/command-tree.ts";
 import type { PlanNode } from "../../../plan/plan-node.ts";
@@ -74,10 +75,10 @@ export function listOf(
 export async function firstRows(
   session: FrameSession,
   plan: PlanNode,
-  { count, signal }: { readonly count: number; readonly signal: AbortSignal },
+  { count, scope }: { readonly count: number; readonly scope: QueryScope },
 ): Promise<readonly (readonly unknown[])[]> {
-  const { schema } = await analyzeDefined(session, plan, signal);
-  const rows = await session.host.frameOf(plan).limit(count).collect({ signal });
+  const { schema } = await analyzeDefined(session, plan, scope);
+  const rows = await session.host.frameOf(plan).limit(count).collect({ signal: scope.signal });
   return rows.map((row) => schema.map(({ name }) => row[name]));
 }
 

@@ -91,15 +91,15 @@ function runOnView(
   else if (command.kind === "refresh") return commands.add(text.sql, () => refreshCaches(session, [undefined]));
   else if (command.kind === "cache") {
     const plan = cacheView(session, view);
-    return commands.add(text.sql, async ({ signal }) => void (await session.analyze(plan, signal)));
+    return commands.add(text.sql, async ({ scope }) => void (await session.analyze(plan, scope)));
   } else if (command.kind !== "uncache" && command.kind !== "analyze") throw isNoTable(view);
   dropCaches(session, (one) => one === view && command.kind === "uncache");
   return noResult(session);
 }
 
 export function describePlan(session: FrameSession, plan: PlanNode): PlanNode {
-  return session.later(describedColumns, async (signal) => {
-    const { schema } = await session.analyze(plan, signal);
+  return session.later(describedColumns, async (scope) => {
+    const { schema } = await session.analyze(plan, scope);
     return rowsInMemory(
       schema.map(({ name, type }) => ({ col_name: name, data_type: sparkTypeText(type) })),
       describedColumns,
@@ -145,9 +145,9 @@ function changeSettings(
   );
   const applied = changes.map(([key]) => key).filter((key) => (isOnSpark ? /^[^:]*\./.test(key) : key === timeZoneKey));
   if (applied.length === 0) return result;
-  return sql.commands.add(`SET ${applied.join(", ")}`, async ({ signal }) => {
+  return sql.commands.add(`SET ${applied.join(", ")}`, async ({ scope }) => {
     try {
-      for (const key of applied) await (await sql.runner()).set(key, settings.get(key), signal);
+      for (const key of applied) await (await sql.runner()).set(key, settings.get(key), scope);
       return result;
     } catch (thrown) {
       if (sql.settings === settings) sql.settings = before;
@@ -176,12 +176,12 @@ function showSettings(session: FrameSession, key: string | undefined): PlanNode 
         .sort()
         .map((one) => [one, settings.get(one)]),
     );
-  return deferredNode(async (signal) =>
+  return deferredNode(async (scope) =>
     settingsResult(session, [
       [
         key,
         settings.get(keyOfVariable(key)) ??
-          (await (await sql.runner()).get?.(key, signal)) ??
+          (await (await sql.runner()).get?.(key, scope)) ??
           settingText(settings, key),
       ],
     ]),
@@ -190,10 +190,10 @@ function showSettings(session: FrameSession, key: string | undefined): PlanNode 
 
 function useDatabase({ host: { sql } }: FrameSession, name: Name, text: ParsedText): PlanNode {
   const [earlier, database] = [sql.database, (sql.database = new Assigned(sql.database))];
-  return sql.commands.add(text.sql, async ({ signal }) => {
+  return sql.commands.add(text.sql, async ({ scope }) => {
     const runner = await sql.runner();
-    const left = earlier.value?.length === 0 ? await runner.currentDatabase(signal) : undefined;
-    const entered = await runner.use(name, signal);
+    const left = earlier.value?.length === 0 ? await runner.currentDatabase(scope) : undefined;
+    const entered = await runner.use(name, scope);
     // Views keep the database in which they were defined, so it needs its name from now on.
     if (left !== undefined && entered.length === 0) earlier.correct(left);
     database.assign(entered);
@@ -213,9 +213,9 @@ function createFunction(
     throw new DatasetError("invalid-argument", `function ${name} already exists; use CREATE OR REPLACE`);
   const linking = linkText(session, text, { scope: { ...scope, parents: [`${name}()`] } });
   functions.set(name, own);
-  return commands.add(text.sql, async ({ signal }) => {
+  return commands.add(text.sql, async ({ scope }) => {
     try {
-      await checkFunctionBody(session, definition, { linked: await loaded(linking, signal), signal });
+      await checkFunctionBody(session, definition, { linked: await loaded(linking, scope), scope });
     } catch (thrown) {
       if (functions.get(name) === own && functions.delete(name) && earlier !== undefined) functions.set(name, earlier);
       throw thrown;

@@ -3,7 +3,7 @@ import { DatasetError } from "../../../base/dataset-error.ts";
 import { shorten } from "../../../base/shorten.ts";
 import { timeZoneKey } from "../../../plan/parse/commands/parse-session.ts";
 import { sqlLengthMax } from "../../../plan/parse/parser.ts";
-import { isSameName } from "../../../plan/sql/query-scope.ts";
+import { isSameName } from "../../../plan/sql/column-scope.ts";
 
 /** The settings of a session, which are also the variables of its texts. */
 export type Settings = ReadonlyMap<string, string>;

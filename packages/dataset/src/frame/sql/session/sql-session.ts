@@ -1,3 +1,4 @@
+import { untilAborted } from "../../../base/aborted.ts";
 import type { FunctionDefinition, Name } from "../../../plan/parse/commands/command-tree.ts";
 import type { PlanNode } from "../../../plan/plan-node.ts";
 import type { Resolved } from "../../../plan/resolved-plan.ts";
@@ -5,7 +6,6 @@ import type { Routine, SqlRoutine } from "../../../plan/sql/session-names.ts";
 import type { Eventual } from "../../session/deferred-plan.ts";
 import type { View } from "../../session/frame-host.ts";
 import type { FrameSession } from "../../session/frame-session.ts";
-import { untilAborted } from "../../session/query-signal.ts";
 import type { TableCatalog } from "../../tables/table-source.ts";
 import type { ParsedText } from "../spark-sql-text.ts";
 import { CommandQueue } from "./command-queue.ts";
@@ -112,6 +112,6 @@ export class SqlSession {
     const { pending } = this.commands;
     return pending === undefined
       ? assigned.value
-      : (signal) => untilAborted(() => pending.then(() => assigned.value), signal);
+      : ({ signal }) => untilAborted(() => pending.then(() => assigned.value), signal);
   }
 }

@@ -30,8 +30,8 @@ export function assignVariables(
   const plan = planOfQuery(session, { text, query: command.query });
   const targets = names.map((name) => ({ name, assigned: new Assigned(variables.get(name)) }));
   for (const { name, assigned } of targets) variables.set(name, assigned);
-  return commands.add(text.sql, async ({ signal }) => {
-    const input = await analyzeDefined(session, plan, signal);
+  return commands.add(text.sql, async ({ scope }) => {
+    const input = await analyzeDefined(session, plan, scope);
     if (input.schema.length !== names.length)
       throw new DatasetError("schema-mismatch", `SET VAR requires ${names.length} values, got ${input.schema.length}`);
     const columns = targets.map(({ name, assigned: { value: old } }, index) => {
@@ -47,7 +47,7 @@ export function assignVariables(
     const [row = [], second] = await firstRows(
       session,
       { kind: "analyzed", plan: project(input, columns) },
-      { count: 2, signal },
+      { count: 2, scope },
     );
     if (second !== undefined) throw new DatasetError("invalid-value", "the query of SET VAR must have at most one row");
     for (const [index, { value }] of columns.entries())

@@ -1,5 +1,6 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { objectBuilder } from "../../../base/object-builder.ts";
+import { QueryScope } from "../../../base/query-scope.ts";
 import type { Row } from "../../../frame/columns/column-types.ts";
 import { callJsFunction } from "../../../frame/computed/call-js-function.ts";
 import type { AsyncStep } from "../../../frame/computed/map-async.ts";
@@ -73,11 +74,7 @@ export function mapRows(context: TaskContext): Promise<TaskOutput> {
     const output = openColumnOutput(sink, context);
     if (step === undefined) for await (const rows of input()) await output.append(listOf(fn(rows as never)));
     else
-      for await (const rows of runAsyncStep(
-        input,
-        { ...step, call: fn as AsyncStep["call"] },
-        new AbortController().signal,
-      ))
+      for await (const rows of runAsyncStep(input, { ...step, call: fn as AsyncStep["call"] }, QueryScope.root()))
         await output.append(rows);
     return await output.finish();
   });

@@ -27,7 +27,7 @@ export interface BoundRelation {
 }
 
 /** The columns of a query, and the queries around it. */
-export interface QueryScope {
+export interface ColumnScope {
   readonly schema: Schema;
   readonly columns: readonly ScopeColumn[];
   readonly binder: Binder;
@@ -38,7 +38,7 @@ export interface Binder extends LinkedText<ResolvedPlan> {
   /** The queries of `WITH` by their ids. */
   readonly commonTables: Map<number, BoundCommonTable>;
   /** The enclosing query. undefined: this is no subquery. */
-  readonly outer: QueryScope | undefined;
+  readonly outer: ColumnScope | undefined;
   readonly bindQuery: (query: Query, binder: Binder) => ResolvedPlan;
 }
 
@@ -48,12 +48,12 @@ export interface BoundCommonTable extends BoundRelation {
   useCount: number;
 }
 
-export function scopeOf({ plan, columns }: BoundRelation, binder: Binder): QueryScope {
+export function scopeOf({ plan, columns }: BoundRelation, binder: Binder): ColumnScope {
   return { schema: plan.schema, columns, binder };
 }
 
 /** Returns a scope without columns of its own. */
-export function emptyScope(binder: Binder): QueryScope {
+export function emptyScope(binder: Binder): ColumnScope {
   return { schema: [], columns: [], binder };
 }
 
@@ -99,7 +99,7 @@ function qualifiedName({ table, name }: ScopeColumn): string {
 
 /** Finds a column, or a field in it, among the columns of one query. */
 export function findColumn(
-  { schema, columns }: QueryScope,
+  { schema, columns }: ColumnScope,
   path: readonly string[],
   level: number = 0,
 ): Resolved | undefined {
@@ -119,12 +119,12 @@ export function findOuterColumn({ outer }: Binder, path: readonly string[], leve
 }
 
 export function unknownColumn(
-  scope: QueryScope,
+  scope: ColumnScope,
   path: readonly string[],
   aliases: readonly string[] = [],
 ): DatasetError {
   const names = [...aliases];
-  for (let one: QueryScope | undefined = scope; one !== undefined; one = one.binder.outer)
+  for (let one: ColumnScope | undefined = scope; one !== undefined; one = one.binder.outer)
     names.push(...one.columns.map((column) => (path.length > 1 ? qualifiedName(column) : column.name)));
   const name = path.join(".");
   const hint = names.length === 0 ? "the query has no columns here" : suggest(name, [...new Set(names)]);
@@ -132,7 +132,7 @@ export function unknownColumn(
 }
 
 /** Returns the columns of `*`, `table.*` or `struct.*`, without those of `EXCEPT`. */
-export function expandStar(scope: QueryScope, star: Star, level: number = 0): readonly NamedValue[] {
+export function expandStar(scope: ColumnScope, star: Star, level: number = 0): readonly NamedValue[] {
   const { path = [], except = [] } = star;
   const isChosen = ({ table, isHidden }: ScopeColumn): boolean =>
     path.length === 0 ? isHidden !== true : path.length === 1 && isSameName(table, path[0]);

@@ -1,0 +1,77 @@
+import { setMaxListeners } from "node:events";
+import { TableReads } from "./table-reads.ts";
+
+/** The waits of a query for admission. */
+export interface QueryWaits {
+  pendingCount: number;
+  totalMs: number;
+}
+
+/** The parts that a query adds to the scope of its caller. */
+interface Additions {
+  /** Stands for the context of the query. */
+  readonly turn?: object;
+  readonly waits?: QueryWaits;
+  readonly timeoutMs?: number | undefined;
+}
+
+/** Sources and sinks get only the signal of a scope, and pass it to the actions that they call. */
+const scopes = new WeakMap<AbortSignal, QueryScope>();
+
+/** The state that all work for one query shares. Work with a signal of its own runs in a `child`. */
+export class QueryScope {
+  readonly signal: AbortSignal;
+  /** In milliseconds since 1970, for work that blocks timers. Infinity: there is no timeout. */
+  readonly deadline: number;
+  /** The contexts in which this work has its turn. Its actions do not queue behind their commands, which may wait for this work. */
+  readonly turns: readonly object[];
+  /** The table versions that this work has read. undefined: nothing depends on them. */
+  reads: TableReads | undefined;
+  /** Number of failed reads of tables. It bounds the restarts after a writer has replaced their files. */
+  failedReadCount: number = 0;
+  /** The waits of each query that this work serves. */
+  readonly #waits: readonly QueryWaits[];
+
+  private constructor(signal: AbortSignal, parent?: QueryScope, { turn, waits, timeoutMs = Infinity }: Additions = {}) {
+    this.signal = signal;
+    this.deadline = Math.min(parent?.deadline ?? Infinity, Date.now() + timeoutMs);
+    this.turns = [...(parent?.turns ?? []), ...(turn ? [turn] : [])];
+    this.reads = parent?.reads;
+    this.#waits = [...(parent ? parent.#waits : []), ...(waits ? [waits] : [])];
+  }
+
+  /** Creates the scope of work that is part of no action, such as a task or a shared upload. */
+  static root(signal: AbortSignal = new AbortController().signal, additions?: Additions): QueryScope {
+    return new QueryScope(signal, undefined, additions);
+  }
+
+  /** Returns the scope for the option `signal` of a public method. */
+  static ofCaller(signal: AbortSignal | undefined): QueryScope {
+    return signal ? (scopes.get(signal) ?? QueryScope.root(signal)) : QueryScope.root();
+  }
+
+  /** Returns the scope of a part of this work. `signal` must be new, and its owner decides whether it aborts with this scope. */
+  child(signal: AbortSignal, additions?: Additions): QueryScope {
+    const child = new QueryScope(signal, this, additions);
+    setMaxListeners(0, signal);
+    scopes.set(signal, child);
+    return child;
+  }
+
+  /** Starts to collect the reads of this scope and its later children, apart from those of its parent. */
+  collectReads(options: Pick<TableReads, "isRetained">): TableReads {
+    return (this.reads = new TableReads(options));
+  }
+
+  /** Counts a wait for admission. Returns the function that ends it. */
+  beginWait(): () => void {
+    const startedMs = performance.now();
+    for (const one of this.#waits) one.pendingCount += 1;
+    return () => {
+      for (const one of this.#waits) {
+        one.pendingCount -= 1;
+        one.totalMs += performance.now() - startedMs;
+      }
+    };
+  }
+}
