@@ -23,7 +23,7 @@ export type { PartitionOptions, SampleOptions, SortOptions, Transformations } fr
 export type { Statistics } from "./rdd/statistics.ts";
 export type { Key, PrimitiveKey } from "./rdd/key.ts";
 export type { StorageLevel } from "./rdd/storage-level.ts";
-export type { SortKey } from "./rdd/sort-order.ts";
+export type { SortKey } from "./rdd/shuffle/sort-order.ts";
 export type { Widen } from "./rdd/widen.ts";
 export type { PartitionedPlans } from "./engine-settings.ts";
 export type { SqlDialect } from "./frame/session/frame-host.ts";

@@ -4,7 +4,7 @@ import type { Context } from "../context.ts";
 import type { ActionOptions } from "../rdd/actions.ts";
 import type { Key } from "../rdd/key.ts";
 import type { Rdd } from "../rdd/rdd.ts";
-import type { SortKey } from "../rdd/sort-order.ts";
+import type { SortKey } from "../rdd/shuffle/sort-order.ts";
 import { runJob, type MapReduceResult } from "./map-reduce.ts";
 import type { Emit, OpenReducer } from "./operators.ts";
 

@@ -8,7 +8,7 @@ import type { Accumulator } from "../rdd/accumulator.ts";
 import type { ActionOptions } from "../rdd/actions.ts";
 import type { ActionsHandle } from "../rdd/actions-handle.ts";
 import { hashKey, type Key } from "../rdd/key.ts";
-import type { SortKey } from "../rdd/sort-order.ts";
+import type { SortKey } from "../rdd/shuffle/sort-order.ts";
 import type { Rdd } from "../rdd/rdd.ts";
 import type { TransformationsHandle } from "../rdd/transformations-handle.ts";
 import type { PartitionOperator } from "../rdd/partition-steps.ts";

@@ -13,9 +13,9 @@ import {
   wholeDoubleType,
   type DataType,
 } from "./data-type.ts";
-import { castInterval } from "./functions/intervals.ts";
+import { castInterval } from "./functions/time/intervals.ts";
 import { call, cast, constant, literalValue, mapElements, structOf, when, type Term } from "./functions/term.ts";
-import { castVariant } from "./functions/variant-functions.ts";
+import { castVariant } from "./functions/json/variant-functions.ts";
 import type { Resolved } from "./resolved-plan.ts";
 
 /** Rejects the casts that Spark's ANSI mode rejects. */

@@ -15,7 +15,7 @@ import { PairTransformationsHandle } from "./pair-transformations-handle.ts";
 import { pairChecks, pairError, type Pair } from "./pair.ts";
 import { countPartitions, planJob, type ActionSink } from "./plan-job.ts";
 import { checkActionOptions, checkCollectOptions } from "./rdd-options.ts";
-import { compareKeys } from "./sort-order.ts";
+import { compareKeys } from "./shuffle/sort-order.ts";
 import { addToMoments, mergeMoments, noMoments, statisticsOf, type Moments, type Statistics } from "./statistics.ts";
 
 type Call = (...args: unknown[]) => unknown;

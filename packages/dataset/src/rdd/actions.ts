@@ -2,7 +2,7 @@ import type { RunOptions, StageReport } from "@tutti/runtime";
 import type { Key } from "./key.ts";
 import type { Pairs } from "./pair-transformations.ts";
 import type { Rdd } from "./rdd.ts";
-import type { SortKey } from "./sort-order.ts";
+import type { SortKey } from "./shuffle/sort-order.ts";
 import type { Statistics } from "./statistics.ts";
 import type { Widen } from "./widen.ts";
 

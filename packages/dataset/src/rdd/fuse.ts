@@ -3,7 +3,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import { elementError } from "./element-error.ts";
 import { isComposite } from "./key.ts";
-import type { Combine, KeyedTable } from "./keyed-table.ts";
+import type { Combine, KeyedTable } from "./shuffle/keyed-table.ts";
 import { pairError } from "./pair.ts";
 import type { ElementStep } from "./program.ts";
 

@@ -7,12 +7,12 @@ import { encodeBlock } from "../formats/object/object-blocks.ts";
 import { encodeLines } from "../formats/text/text-lines.ts";
 import { executorOutput } from "./frame-sink.ts";
 import type { LoopSink } from "./fuse.ts";
-import { createKeyedTable, cutByKey, sliceByKey, type Combine } from "./keyed-table.ts";
+import { createKeyedTable, cutByKey, sliceByKey, type Combine } from "./shuffle/keyed-table.ts";
 import { pairError } from "./pair.ts";
 import type { Sink } from "./program.ts";
-import { chooseBounds, createKeySampler, sliceByBounds } from "./range-partition.ts";
+import { chooseBounds, createKeySampler, sliceByBounds } from "./shuffle/range-partition.ts";
 import { tableMeter } from "./row-bytes.ts";
-import { createShuffleBuffer, createSliceBuffer } from "./slice-buffer.ts";
+import { createShuffleBuffer, createSliceBuffer } from "./shuffle/slice-buffer.ts";
 import { closureAt, rowsAt } from "./stage-access.ts";
 
 /** The sink of a running task. */

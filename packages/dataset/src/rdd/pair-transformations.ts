@@ -1,7 +1,7 @@
 import type { Aggregator } from "./actions.ts";
 import type { Key } from "./key.ts";
 import type { Rdd } from "./rdd.ts";
-import type { SortKey } from "./sort-order.ts";
+import type { SortKey } from "./shuffle/sort-order.ts";
 import type { PartitionOptions, SortOptions } from "./transformations.ts";
 import type { Widen } from "./widen.ts";
 

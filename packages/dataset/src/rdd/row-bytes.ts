@@ -1,5 +1,5 @@
 import { encodeRows } from "@tutti/runtime";
-import type { KeyedTable } from "./keyed-table.ts";
+import type { KeyedTable } from "./shuffle/keyed-table.ts";
 
 /** The sample must be large enough to include some long rows among many short ones. */
 const sampledRows = 64;

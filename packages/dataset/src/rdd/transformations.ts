@@ -2,7 +2,7 @@ import type { Shape } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import type { Struct } from "../frame/columns/schema.ts";
 import type { Rdd } from "./rdd.ts";
-import type { SortKey } from "./sort-order.ts";
+import type { SortKey } from "./shuffle/sort-order.ts";
 import type { Key } from "./key.ts";
 import type { StorageLevel } from "./storage-level.ts";
 

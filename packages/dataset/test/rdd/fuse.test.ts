@@ -2,7 +2,7 @@ import type { AnyFunction } from "@tutti/runtime";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { chainLoop, generateLoop, type LoopParts, type LoopSink } from "../../src/rdd/fuse.ts";
-import { createKeyedTable } from "../../src/rdd/keyed-table.ts";
+import { createKeyedTable } from "../../src/rdd/shuffle/keyed-table.ts";
 import type { ElementStep } from "../../src/rdd/program.ts";
 
 const closures: readonly AnyFunction[] = [

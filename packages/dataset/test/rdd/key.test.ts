@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { canonicalKey, hashKey, type Key } from "../../src/rdd/key.ts";
-import { createKeyedTable, cutByKey } from "../../src/rdd/keyed-table.ts";
+import { createKeyedTable, cutByKey } from "../../src/rdd/shuffle/keyed-table.ts";
 
 const plain = { noNullPrototype: true };
 const primitive = fc.oneof(

@@ -2,7 +2,7 @@ import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import type { Context, Rdd } from "../../src/index.ts";
 import { canonicalKey } from "../../src/rdd/key.ts";
-import { compareKeys } from "../../src/rdd/sort-order.ts";
+import { compareKeys } from "../../src/rdd/shuffle/sort-order.ts";
 
 /** Elements of the contract tests: scalars with all special values. They are also keys and sort keys. */
 export type Element = string | number | bigint | boolean | null | undefined;

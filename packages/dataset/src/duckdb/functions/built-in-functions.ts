@@ -11,8 +11,8 @@ import {
   stringType,
   type DataType,
 } from "../../plan/data-type.ts";
-import { quoteDecimals } from "../../plan/functions/json-decimals.ts";
-import { enginePath } from "../../plan/functions/json-path.ts";
+import { quoteDecimals } from "../../plan/functions/json/json-decimals.ts";
+import { enginePath } from "../../plan/functions/json/json-path.ts";
 import { formatNumber, parseNumber } from "../../plan/functions/number-format.ts";
 import { scalarFunction } from "./js-scalar.ts";
 import { firstPresent } from "./json-tree.ts";

@@ -1,4 +1,4 @@
-import { enginePath } from "../../plan/functions/json-path.ts";
+import { enginePath } from "../../plan/functions/json/json-path.ts";
 
 /** A JSON value that keeps what `JSON.parse` loses: the digits of numbers, and repeated keys. A scalar is its text. */
 export type JsonTree = string | { readonly keys: string[] | undefined; readonly values: JsonTree[] };

@@ -3,7 +3,7 @@ import { warnOfMisspelledKeys } from "../../formats/json/misspelled-keys.ts";
 import { rawJsonType, splitJson } from "../../plan/codecs/decode-json.ts";
 import { textFormatOf } from "../../plan/codecs/text-format.ts";
 import { isNested, stringType, type Field, type Schema } from "../../plan/data-type.ts";
-import { needsDigits, roundingSigns } from "../../plan/functions/json-decimals.ts";
+import { needsDigits, roundingSigns } from "../../plan/functions/json/json-decimals.ts";
 import { sqlName, sqlText } from "../../plan/functions/sql-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { guessJsonSchema, guessSparkSchema } from "../../formats/json/guess-json-type.ts";

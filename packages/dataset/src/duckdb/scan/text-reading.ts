@@ -2,7 +2,7 @@ import type { JsonReading } from "../../plan/codecs/decode-json.ts";
 import type { TextRule } from "../../plan/codecs/text-codec.ts";
 import { textFormatOf } from "../../plan/codecs/text-format.ts";
 import { typeText } from "../../plan/data-type.ts";
-import { roundingSigns } from "../../plan/functions/json-decimals.ts";
+import { roundingSigns } from "../../plan/functions/json/json-decimals.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
 import { sqlBadValue } from "./read-error.ts";
 

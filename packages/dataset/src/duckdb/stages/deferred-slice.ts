@@ -1,6 +1,6 @@
 import { arithmeticFunctions } from "../../plan/functions/arithmetic.ts";
 import { predicates } from "../../plan/functions/predicates.ts";
-import { timeArithmetic } from "../../plan/functions/time-arithmetic.ts";
+import { timeArithmetic } from "../../plan/functions/time/time-arithmetic.ts";
 import type { Branch } from "../../plan/physical/physical-plan.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { someExpression } from "../../plan/walk-expression.ts";

@@ -1,6 +1,6 @@
 /** The engine parses a number with a fraction to a double before it reads it as a decimal, a long or a string. In quotes, its digits stay. */
 import { arrayOf, type DataType } from "../../plan/data-type.ts";
-import { createNumberQuoter } from "../../plan/functions/json-decimals.ts";
+import { createNumberQuoter } from "../../plan/functions/json/json-decimals.ts";
 import type { JsonForm } from "./json-values.ts";
 
 /** The rows of a JSON file. */

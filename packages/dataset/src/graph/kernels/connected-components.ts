@@ -1,4 +1,4 @@
-import { compareKeys } from "../../rdd/sort-order.ts";
+import { compareKeys } from "../../rdd/shuffle/sort-order.ts";
 import { cutByOwner, joinOwners, placeCountOf, type EdgePart } from "../edge-part.ts";
 import { packColumn, pickNumbers, unpackColumn, type PackedColumn } from "../packed-column.ts";
 import type { VertexId } from "../vertex-id.ts";

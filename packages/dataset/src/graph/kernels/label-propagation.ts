@@ -1,4 +1,4 @@
-import { compareKeys } from "../../rdd/sort-order.ts";
+import { compareKeys } from "../../rdd/shuffle/sort-order.ts";
 import { packColumn, pickFrom, unpackColumn, type PackedColumn } from "../packed-column.ts";
 import type { VertexId } from "../vertex-id.ts";
 import type { Kernel } from "./kernel.ts";

@@ -1,5 +1,5 @@
 import { arrayOf, fieldsOf, isNested, type DataType } from "../data-type.ts";
-import { fieldsIn, membersOf } from "../functions/repeated-json-keys.ts";
+import { fieldsIn, membersOf } from "../functions/json/repeated-json-keys.ts";
 import { sqlName, sqlText } from "../functions/sql-type.ts";
 import { decodeJsonKey, decodeJsonScalar, needsQuotes, type JsonDialect, type JsonScalar } from "./json-codec.ts";
 import { mapParts } from "./map-parts.ts";

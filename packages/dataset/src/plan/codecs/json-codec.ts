@@ -13,9 +13,9 @@ import {
   type ScalarKind,
 } from "../data-type.ts";
 import { compileCast } from "../functions/compile-cast.ts";
-import { formatDate } from "../functions/format-date.ts";
-import { needsDigits } from "../functions/json-decimals.ts";
-import { parseDate } from "../functions/parse-date.ts";
+import { formatDate } from "../functions/time/format-date.ts";
+import { needsDigits } from "../functions/json/json-decimals.ts";
+import { parseDate } from "../functions/time/parse-date.ts";
 import { sqlType } from "../functions/sql-type.ts";
 import { mapParts } from "./map-parts.ts";
 import { castMoment, castText, decodeText, encodeText, patternFor, type TextRule } from "./text-codec.ts";

@@ -1,8 +1,8 @@
 // The spelling of each type in CSV, as SQL. JSON files use the same decoders for their scalars.
 import { isMoment, stringType, type DataType, type TypeKind } from "../data-type.ts";
 import { compileCast, plainClock } from "../functions/compile-cast.ts";
-import { formatDate } from "../functions/format-date.ts";
-import { parseDateOfFile } from "../functions/parse-date.ts";
+import { formatDate } from "../functions/time/format-date.ts";
+import { parseDateOfFile } from "../functions/time/parse-date.ts";
 import { sqlText, sqlType } from "../functions/sql-type.ts";
 import type { TextFormat } from "./text-format.ts";
 

@@ -1,5 +1,5 @@
 import { warnOnce } from "@tutti/stdx";
-import { grammarOf } from "../functions/parse-date.ts";
+import { grammarOf } from "../functions/time/parse-date.ts";
 
 /** How numbers and dates are spelled in text files. */
 export interface TextFormat {

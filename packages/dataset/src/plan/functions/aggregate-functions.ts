@@ -23,7 +23,7 @@ import {
   type Rewrite,
   type SqlArgument,
 } from "./function-entry.ts";
-import { allUnits, amountOf, intervalOfAmount, unitsOfArgument } from "./intervals.ts";
+import { allUnits, amountOf, intervalOfAmount, unitsOfArgument } from "./time/intervals.ts";
 import { hasInnerNulls, orderKey } from "./nested-order.ts";
 import { orderedList, orderedPercentile, runningPercentile } from "./ordered-aggregates.ts";
 import { sqlType } from "./sql-type.ts";

@@ -31,7 +31,7 @@ import {
 } from "./function-entry.ts";
 import { sqlError, sqlType } from "./sql-type.ts";
 import { call, cast, constant, integerOf, type Term } from "./term.ts";
-import { arithmeticOfTimes } from "./time-arithmetic.ts";
+import { arithmeticOfTimes } from "./time/time-arithmetic.ts";
 import { tryDecimals, tryDivideDecimals } from "./try-decimals.ts";
 
 const divideByZero = sqlError(

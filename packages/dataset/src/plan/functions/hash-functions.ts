@@ -4,7 +4,7 @@ import { intType, longType, typeText, unitsOf, type DataType } from "../data-typ
 import { isOfMonths } from "../parse/parse-interval.ts";
 import type { Resolved } from "../resolved-plan.ts";
 import { defineFunction, type FunctionEntry, type FunctionSql, type Rewrite } from "./function-entry.ts";
-import { amountOf } from "./intervals.ts";
+import { amountOf } from "./time/intervals.ts";
 import { sqlName } from "./sql-type.ts";
 import { call, cast, type Term } from "./term.ts";
 

@@ -23,7 +23,7 @@ import {
   type Rewrite,
   type SqlArgument,
 } from "./function-entry.ts";
-import { amountOf, intervalOfAmount, unitsOfArgument } from "./intervals.ts";
+import { amountOf, intervalOfAmount, unitsOfArgument } from "./time/intervals.ts";
 import { extremeOfList, hasInnerNulls } from "./nested-order.ts";
 import { roundNumber } from "./round-sql.ts";
 import { sqlError, sqlType } from "./sql-type.ts";

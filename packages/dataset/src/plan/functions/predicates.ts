@@ -10,7 +10,7 @@ import {
   type FunctionSql,
   type SqlRule,
 } from "./function-entry.ts";
-import { amountOf } from "./intervals.ts";
+import { amountOf } from "./time/intervals.ts";
 import { hasInnerNulls, orderKey } from "./nested-order.ts";
 import { call, constant } from "./term.ts";
 

@@ -1,4 +1,4 @@
-import { timestampNtzType, timestampType } from "../data-type.ts";
+import { timestampNtzType, timestampType } from "../../data-type.ts";
 import {
   defineFunction,
   defineRewrite,
@@ -8,9 +8,9 @@ import {
   type FunctionEntry,
   type FunctionSql,
   type Rewrite,
-} from "./function-entry.ts";
-import { sqlError } from "./sql-type.ts";
-import { call, cast, type Term } from "./term.ts";
+} from "../function-entry.ts";
+import { sqlError } from "../sql-type.ts";
+import { call, cast, type Term } from "../term.ts";
 
 const clockParams = "integral integral integral integral integral numeric";
 

@@ -1,6 +1,6 @@
 import type { AnyFunction } from "@tutti/runtime";
 import { createPrng } from "@tutti/stdx";
-import { elementError } from "./element-error.ts";
+import { elementError } from "../element-error.ts";
 import { compareKeys } from "./sort-order.ts";
 
 /** Size of each partition's sample: twenty keys for each of fifty slices, as in Spark. */

@@ -13,7 +13,7 @@ import {
   toUtcTimestamp,
   tryToTimestamp,
   type Column,
-} from "../../../src/index.ts";
+} from "../../../../src/index.ts";
 
 /** Returns the values of columns over one row, in a context of a time zone. */
 async function valuesIn(timeZone: string, columns: Readonly<Record<string, Column<unknown>>>): Promise<unknown> {

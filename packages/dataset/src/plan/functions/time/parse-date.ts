@@ -1,7 +1,7 @@
-import { DatasetError } from "../../base/dataset-error.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
 import { patternParts, unknownLetters, type PatternPart } from "./date-pattern.ts";
 import { engineFormat } from "./format-date.ts";
-import { sqlText } from "./sql-type.ts";
+import { sqlText } from "../sql-type.ts";
 
 type Field = Extract<PatternPart, { kind: "field" }>;
 

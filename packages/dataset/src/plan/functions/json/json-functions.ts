@@ -1,11 +1,11 @@
 import { warnOnce } from "@tutti/stdx";
-import { DatasetError } from "../../base/dataset-error.ts";
-import { shorten } from "../../base/shorten.ts";
-import { warnOfWholeDoubles } from "../cast-rules.ts";
-import type { JsonOptions } from "../codecs/json-codec.ts";
-import { arrayOf, intType, isNested, isVariant, someType, stringType, type DataType } from "../data-type.ts";
-import { sparkTypeText } from "../parse/parse-type.ts";
-import type { Resolved } from "../resolved-plan.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
+import { shorten } from "../../../base/shorten.ts";
+import { warnOfWholeDoubles } from "../../cast-rules.ts";
+import type { JsonOptions } from "../../codecs/json-codec.ts";
+import { arrayOf, intType, isNested, isVariant, someType, stringType, type DataType } from "../../data-type.ts";
+import { sparkTypeText } from "../../parse/parse-type.ts";
+import type { Resolved } from "../../resolved-plan.ts";
 import { fromJsonSql } from "./from-json.ts";
 import {
   defineFunction,
@@ -16,11 +16,11 @@ import {
   type FunctionEntry,
   type FunctionSql,
   type SqlArgument,
-} from "./function-entry.ts";
+} from "../function-entry.ts";
 import { jsonAtPath, validJson } from "./json-path.ts";
-import { optionsOf, schemaArgument } from "./option-arguments.ts";
+import { optionsOf, schemaArgument } from "../option-arguments.ts";
 import { schemaOfJson } from "./schema-of-json.ts";
-import { call, constant, constantText, literalValue, type Term } from "./term.ts";
+import { call, constant, constantText, literalValue, type Term } from "../term.ts";
 import { toJsonSql } from "./to-json.ts";
 import { withoutVariants } from "./variant-functions.ts";
 

@@ -1,6 +1,6 @@
 import { markPlainTuples } from "@tutti/runtime";
-import { canonicalKey, hashKey, isComposite } from "./key.ts";
-import { pairError } from "./pair.ts";
+import { canonicalKey, hashKey, isComposite } from "../key.ts";
+import { pairError } from "../pair.ts";
 import { TextTable } from "./text-table.ts";
 
 type Pair = [key: unknown, value: unknown];

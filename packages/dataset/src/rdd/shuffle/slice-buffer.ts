@@ -1,6 +1,6 @@
 import { markPlainTuples, type TaskContext } from "@tutti/runtime";
-import type { Slicing } from "./program.ts";
-import { rowBytes } from "./row-bytes.ts";
+import type { Slicing } from "../program.ts";
+import { rowBytes } from "../row-bytes.ts";
 
 /** Buffers the output rows of a task by slice. If they exceed the memory of the task, it emits them early. */
 export interface SliceBuffer {

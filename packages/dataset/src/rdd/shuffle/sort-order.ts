@@ -1,4 +1,4 @@
-import { DatasetError } from "../base/dataset-error.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
 
 /** Values that elements can be sorted by. */
 export type SortKey = string | number | bigint | boolean | Date | null | undefined | readonly SortKey[];

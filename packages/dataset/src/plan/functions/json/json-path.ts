@@ -1,5 +1,5 @@
-import type { SqlArgument } from "./function-entry.ts";
-import { sqlText } from "./sql-type.ts";
+import type { SqlArgument } from "../function-entry.ts";
+import { sqlText } from "../sql-type.ts";
 
 /** Steps of Spark's JSONPath: `.name`, `['name']`, `[0]`, `[*]`, `.*`. */
 const step = /\.\s*([^.[\]*]+)|\['([^']*)'\]|\[(\d+)\]|(\[\*\]|\.\*)/y;

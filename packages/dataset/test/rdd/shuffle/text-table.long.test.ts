@@ -1,8 +1,8 @@
 import { scaled } from "@tutti/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { TextTable } from "../../src/rdd/text-table.ts";
-import { createKeyedTable } from "../../src/rdd/keyed-table.ts";
+import { TextTable } from "../../../src/rdd/shuffle/text-table.ts";
+import { createKeyedTable } from "../../../src/rdd/shuffle/keyed-table.ts";
 
 function count(texts: readonly string[]): TextTable {
   const table = new TextTable();

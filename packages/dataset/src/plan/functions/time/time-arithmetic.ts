@@ -1,5 +1,5 @@
-import { DatasetError } from "../../base/dataset-error.ts";
-import { widerType, widerUnits } from "../coercion.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
+import { widerType, widerUnits } from "../../coercion.ts";
 import {
   intervalType,
   isIntegral,
@@ -10,10 +10,10 @@ import {
   timestampType,
   unitsOf,
   type DataType,
-} from "../data-type.ts";
-import { intervalOf } from "../parse/interval-literal.ts";
-import { microsPerDay, unitSizes, withWholeDays } from "../parse/parse-interval.ts";
-import type { Resolved } from "../resolved-plan.ts";
+} from "../../data-type.ts";
+import { intervalOf } from "../../parse/interval-literal.ts";
+import { microsPerDay, unitSizes, withWholeDays } from "../../parse/parse-interval.ts";
+import type { Resolved } from "../../resolved-plan.ts";
 import {
   defineFunction,
   defineRewrite,
@@ -23,9 +23,9 @@ import {
   type Coerce,
   type FunctionEntry,
   type SqlArgument,
-} from "./function-entry.ts";
+} from "../function-entry.ts";
 import { amountOf, intervalOfAmount, scaleInterval } from "./intervals.ts";
-import { call, cast, constant, constantText, literalValue, retyped, type Term } from "./term.ts";
+import { call, cast, constant, constantText, literalValue, retyped, type Term } from "../term.ts";
 
 /** Resolves an operator of which an operand is a date, a timestamp or an interval. undefined: the types do not fit. */
 export function arithmeticOfTimes(a: Resolved, b: Resolved, site: CallSite): Term | undefined {

@@ -1,4 +1,4 @@
-import { DatasetError } from "../../base/dataset-error.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
 import {
   dateType,
   doubleType,
@@ -9,8 +9,8 @@ import {
   timestampNtzType,
   timestampType,
   type DataType,
-} from "../data-type.ts";
-import { compileCast } from "./compile-cast.ts";
+} from "../../data-type.ts";
+import { compileCast } from "../compile-cast.ts";
 import { formatDate } from "./format-date.ts";
 import {
   defineFunction,
@@ -22,11 +22,11 @@ import {
   type FunctionSql,
   type Rewrite,
   type SqlArgument,
-} from "./function-entry.ts";
+} from "../function-entry.ts";
 import { intervalField } from "./intervals.ts";
 import { parseDate } from "./parse-date.ts";
-import { sqlErrorAbout } from "./sql-type.ts";
-import { call, cast, constant, constantText, literalValue, when, type Term } from "./term.ts";
+import { sqlErrorAbout } from "../sql-type.ts";
+import { call, cast, constant, constantText, literalValue, when, type Term } from "../term.ts";
 
 const part = (name: string, sql: string, params: string = "moment"): FunctionEntry =>
   defineFunction(name, [params, intType, `(${sql})::INTEGER`]);

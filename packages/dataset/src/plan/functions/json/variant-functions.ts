@@ -1,6 +1,6 @@
 /** A variant is its JSON text with sorted keys, in the engine and also in a query on Spark. */
 
-import { DatasetError } from "../../base/dataset-error.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
 import {
   booleanType,
   doubleType,
@@ -14,13 +14,13 @@ import {
   typeText,
   variantType,
   type DataType,
-} from "../data-type.ts";
-import type { Resolved } from "../resolved-plan.ts";
-import { compileCast } from "./compile-cast.ts";
-import { defineFunction, defineRewrite, type FunctionEntry, type Rewrite } from "./function-entry.ts";
-import { schemaArgument } from "./option-arguments.ts";
-import { sqlErrorAbout, sqlName, sqlText } from "./sql-type.ts";
-import { call, cast, constant, literalValue, retyped, when, type Term } from "./term.ts";
+} from "../../data-type.ts";
+import type { Resolved } from "../../resolved-plan.ts";
+import { compileCast } from "../compile-cast.ts";
+import { defineFunction, defineRewrite, type FunctionEntry, type Rewrite } from "../function-entry.ts";
+import { schemaArgument } from "../option-arguments.ts";
+import { sqlErrorAbout, sqlName, sqlText } from "../sql-type.ts";
+import { call, cast, constant, literalValue, retyped, when, type Term } from "../term.ts";
 
 const parsing = (name: string, isTry: boolean): FunctionEntry =>
   defineFunction(name, ["string", variantType, `tutti_js_variant($1, ${isTry})`], {

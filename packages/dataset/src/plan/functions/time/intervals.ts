@@ -1,5 +1,5 @@
-import { DatasetError } from "../../base/dataset-error.ts";
-import { widerUnits } from "../coercion.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
+import { widerUnits } from "../../coercion.ts";
 import {
   doubleType,
   intervalType,
@@ -14,8 +14,8 @@ import {
   type DataType,
   type IntervalUnit,
   type IntervalUnits,
-} from "../data-type.ts";
-import { foldInterval } from "../parse/interval-literal.ts";
+} from "../../data-type.ts";
+import { foldInterval } from "../../parse/interval-literal.ts";
 import {
   intervalOfRange,
   intervalOfUnits,
@@ -24,9 +24,9 @@ import {
   unitSizes,
   unitsText,
   withWholeDays,
-} from "../parse/parse-interval.ts";
-import { sparkTypeText } from "../parse/parse-type.ts";
-import type { Resolved } from "../resolved-plan.ts";
+} from "../../parse/parse-interval.ts";
+import { sparkTypeText } from "../../parse/parse-type.ts";
+import type { Resolved } from "../../resolved-plan.ts";
 import {
   defineFunction,
   defineRewrite,
@@ -36,8 +36,8 @@ import {
   type FunctionEntry,
   type Rewrite,
   type SqlArgument,
-} from "./function-entry.ts";
-import { call, cast, constant, constantText, retyped, when, type Term } from "./term.ts";
+} from "../function-entry.ts";
+import { call, cast, constant, constantText, retyped, when, type Term } from "../term.ts";
 
 /** Returns the months or the microseconds of an interval, as a long. */
 export function amountOf(interval: Term, [first]: IntervalUnits): Term {

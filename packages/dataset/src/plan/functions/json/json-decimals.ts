@@ -1,6 +1,6 @@
 /** Keeps the digits of decimals in JSON, whose numbers the engine reads as doubles. */
-import { partTypesOf, type DataType } from "../data-type.ts";
-import { sqlText } from "./sql-type.ts";
+import { partTypesOf, type DataType } from "../../data-type.ts";
+import { sqlText } from "../sql-type.ts";
 
 const doubleDigits = 15;
 

@@ -1,7 +1,7 @@
 import type { TaskContext } from "@tutti/runtime";
-import { hashKey } from "./key.ts";
+import { hashKey } from "../key.ts";
 import { createKeyedTable, type Combine, type KeyedTable } from "./keyed-table.ts";
-import { rowBytes } from "./row-bytes.ts";
+import { rowBytes } from "../row-bytes.ts";
 
 /** Spilled rows are grouped in this number of parts, one after the other. */
 const partCount = 16;

@@ -1,6 +1,6 @@
-import type { DataType } from "../data-type.ts";
+import type { DataType } from "../../data-type.ts";
 import { patternParts, unknownLetters, type PatternPart } from "./date-pattern.ts";
-import { sqlError, sqlText } from "./sql-type.ts";
+import { sqlError, sqlText } from "../sql-type.ts";
 
 /** Fields that the engine's `strftime` formats in the same way. */
 const engineFields: Readonly<Record<string, string>> = {

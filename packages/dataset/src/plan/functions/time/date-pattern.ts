@@ -1,4 +1,4 @@
-import { DatasetError } from "../../base/dataset-error.ts";
+import { DatasetError } from "../../../base/dataset-error.ts";
 
 /** A piece of a pattern of Java's `DateTimeFormatter`. `open` and `close` surround an optional section. */
 export type PatternPart =

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { sortedPositions } from "../../src/rdd/sort-rows.ts";
-import { compareKeys } from "../../src/rdd/sort-order.ts";
+import { sortedPositions } from "../../../src/rdd/shuffle/sort-rows.ts";
+import { compareKeys } from "../../../src/rdd/shuffle/sort-order.ts";
 
 const scalar = fc.oneof(
   fc.string(),

@@ -1,8 +1,8 @@
-import { encodeJsonScalar, type JsonOptions } from "../codecs/json-codec.ts";
-import { stringType, type DataType } from "../data-type.ts";
-import { compileCast } from "./compile-cast.ts";
-import type { SqlArgument } from "./function-entry.ts";
-import { sqlName, sqlText } from "./sql-type.ts";
+import { encodeJsonScalar, type JsonOptions } from "../../codecs/json-codec.ts";
+import { stringType, type DataType } from "../../data-type.ts";
+import { compileCast } from "../compile-cast.ts";
+import type { SqlArgument } from "../function-entry.ts";
+import { sqlName, sqlText } from "../sql-type.ts";
 
 /** Writes a value as Spark does: fields without a value are left out, NaN is a text, timestamps have milliseconds. */
 export function toJsonSql(

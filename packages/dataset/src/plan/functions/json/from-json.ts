@@ -1,10 +1,10 @@
-import { decodeJson } from "../codecs/decode-json.ts";
-import type { JsonOptions } from "../codecs/json-codec.ts";
-import { structSql } from "../codecs/map-parts.ts";
-import { fieldsOf, typeText, type DataType } from "../data-type.ts";
+import { decodeJson } from "../../codecs/decode-json.ts";
+import type { JsonOptions } from "../../codecs/json-codec.ts";
+import { structSql } from "../../codecs/map-parts.ts";
+import { fieldsOf, typeText, type DataType } from "../../data-type.ts";
 import { withQuotedDecimals } from "./json-decimals.ts";
 import { validJson } from "./json-path.ts";
-import { sqlErrorAbout, sqlType } from "./sql-type.ts";
+import { sqlErrorAbout, sqlType } from "../sql-type.ts";
 
 /**
  * Takes all values as JSON out of a text and casts them by our own rules. In Spark's mode PERMISSIVE, a field that does not fit is NULL,

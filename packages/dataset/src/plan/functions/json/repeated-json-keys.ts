@@ -1,6 +1,6 @@
 // If an object has a key twice, Spark takes the last value. The engine takes the first one for a struct, and returns NULL for a map.
-import type { Schema } from "../data-type.ts";
-import { sqlText } from "./sql-type.ts";
+import type { Schema } from "../../data-type.ts";
+import { sqlText } from "../sql-type.ts";
 
 /**
  * Returns some members of an object as a struct of this structure. NULL: the JSON is no object. Finding the last values takes three times as
