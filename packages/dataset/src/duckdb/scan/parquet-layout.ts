@@ -98,10 +98,14 @@ const nullType = '"NULL"';
  * True if a column has different types in different files. The engine would read all files in the types of the first one, and round
  * what does not fit. Without a declared schema, throws if no type holds all values.
  */
-export function hasSeveralTypes({ schema, paths }: ScanNode, leaves: readonly ParquetLeaf[]): boolean {
+export function hasSeveralTypes(
+  { schema, paths }: ScanNode,
+  leaves: readonly ParquetLeaf[],
+  convertible: readonly ParquetLeaf[],
+): boolean {
   for (const leaf of schema === undefined ? leaves : []) {
     const { name, types, files } = leaf;
-    if (!needsConversion(leaf) || hasExactNumberType(leaf)) continue;
+    if (!needsConversion(leaf) || (convertible.includes(leaf) && hasExactNumberType(leaf))) continue;
     const [one, other] = typesOfValues(leaf).map((type) => `${type} in ${files[types.indexOf(type)]}`);
     throw new DatasetError(
       "schema-mismatch",

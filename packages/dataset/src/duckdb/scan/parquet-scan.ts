@@ -44,7 +44,7 @@ export async function findParquet(
   const groups = await groupsOf(found, engine);
   const leaves = leavesOf(groups);
   const ownLeaves = leaves.filter(({ name }) => partitionNamed(partitions, name) === undefined);
-  const hasTypes = hasSeveralTypes(scan, leaves);
+  const hasTypes = hasSeveralTypes(scan, leaves, ownLeaves);
   const conversion = createConversion(allowingNull(driftingFields(scan, ownLeaves, groups)), { scan, groups });
   const isDrifting = hasTypes || conversion !== undefined;
   const isUnion = isMerged || isDrifting || hasStrays || addsDeclaredFields(scan, leaves);
