@@ -1,6 +1,7 @@
+import { warnOnce } from "@tutti/stdx";
 import type { DataType, Schema } from "../../plan/data-type.ts";
 import type { Valued } from "../columns/column-types.ts";
-import { isColumn } from "../columns/column-handle.ts";
+import { isColumn, toExpression } from "../columns/column-handle.ts";
 import type { Column } from "../columns/column.ts";
 import { dataTypeOf, type Int, type Struct, type Type } from "../columns/schema.ts";
 import { call } from "./core-functions.ts";
@@ -77,6 +78,8 @@ export function toJson<const X extends Arg<object> | Valued<string | null>>(
   value: X,
   options?: ToJsonOptions | Valued<unknown>,
 ): Column<string | NullOf<X, object>> {
+  if (isColumn(options) && toExpression(options).kind !== "lambdaVariable")
+    warnOnce("toJson ignores a column as its second argument; pass the options as an object");
   const formats = isColumn(options) ? [] : optionMap(options as ToJsonOptions | undefined);
   return call("to_json", typeof value === "string" ? columnOf(value) : value, ...formats);
 }

@@ -1,3 +1,4 @@
+import { collectWarnings } from "@tutti/testkit";
 import { expect, expectTypeOf, test } from "vitest";
 import { arraySort, col, toJson, transform } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
@@ -29,4 +30,10 @@ test("the results keep the types of their elements", async () => {
     .collect();
   expectTypeOf(row?.sorted?.[0]?.[0]).toEqualTypeOf<string | undefined>();
   expectTypeOf(row?.json?.[0]).toEqualTypeOf<string | undefined>();
+});
+
+test("toJson warns of a column in place of its options, unless it is the index of transform", async () => {
+  const lists = col<readonly object[]>("a");
+  expect(await collectWarnings(() => transform(lists, toJson))).toEqual([]);
+  expect(await collectWarnings(() => toJson(lists, col("b")))).toEqual([expect.stringContaining("toJson ignores")]);
 });
