@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { env, platform, versions } from "node:process";
 import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig } from "vitest/config";
+import { scaled } from "./packages/testkit/src/test-scale.ts";
 import { newerNodeTests } from "./scripts/checks/newer-node-tests.ts";
 import { createNoSkipsReporter } from "./scripts/checks/no-skips-reporter.ts";
 
@@ -13,7 +14,7 @@ const long = "packages/*/test/**/*.long.test.ts";
 const isolated = "packages/*/test/**/*.isolated.test.ts";
 const plants = "packages/*/test/**/*.plants.test.ts";
 /** Ends a test that hangs. A slow or busy machine never reaches it. */
-const hangMs = 600_000;
+const hangMs = scaled(600_000, 1_800_000);
 
 /** The kind of coordination server that `npm run test:interop -- zookeeper` tests. */
 const target = env["TUTTI_TARGET"];

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { defaultGroups, listChecks, nightlyGroups, type Check } from "./checks.ts";
 import { commandsToInstall, manualInstallations } from "./install-tools.ts";
 
-/** Ends a command that hangs. The longest, all of Curator's tests, takes half an hour. */
+/** Ends a command that hangs. */
 const commandMsMax = 90 * 60_000;
 const outputLengthMax = 1 << 20;
 const repeatedLineCount = 60;

@@ -275,7 +275,7 @@ export const suites: readonly Suite[] = [
   {
     kind: "interop",
     name: "upgrade",
-    about: "rolling upgrades of ensembles of the last two releases, under load",
+    about: "rolling upgrades of ensembles of 0.1.2 and of the last release, under load",
     program: "scripts/ensembles/check-upgrade.ts",
     tools: ["openssl"],
     nightly: "",

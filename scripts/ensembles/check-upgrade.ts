@@ -1,4 +1,4 @@
-// Upgrades ensembles of the last two releases to today's tarballs, one server at a time under load. A release runs from its
+// Upgrades ensembles of 0.1.2 and of the last release to today's tarballs, one server at a time under load. A release runs from its
 // sources in the history: npm run test:interop -- upgrade [--only coord,topics]
 import assert from "node:assert/strict";
 import { mkdirSync, realpathSync, symlinkSync } from "node:fs";
@@ -75,7 +75,7 @@ async function upgrade(
 }
 
 const tally = createTally();
-for (const release of Object.keys(releases).slice(-2))
+for (const release of ["0.1.2", ...Object.keys(releases).slice(-1)])
   for (const kind of chooseNames(serverKinds, values.only)) {
     for (const order of [
       [1, 2, 3],

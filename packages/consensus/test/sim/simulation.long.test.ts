@@ -2,7 +2,7 @@ import { scaledSeeds } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { simulate, type SimProtocol, type SimulationReport } from "../../src/sim/index.ts";
 
-const seeds = scaledSeeds(3);
+const seeds = scaledSeeds(4);
 
 function explain(report: SimulationReport, protocol: SimProtocol): string {
   const replay = simulate({ seed: report.seed, protocol, trace: true });

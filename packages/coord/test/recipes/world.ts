@@ -3,6 +3,7 @@ import { connect, type ConnectOptions, type Session, type SessionState } from ".
 import { type FaultProxy, startFaultProxy } from "../../src/testing/index.ts";
 import { closeApache, openTarget, type Target } from "../interop/target.ts";
 
+// With Apache's servers, each test file has its own process, and so gets this hook.
 afterAll(closeApache);
 
 export function atEnd(close: () => Promise<void> | void): void {
