@@ -96,7 +96,8 @@ const nullType = '"NULL"';
 
 /**
  * True if a column has different types in different files. The engine would read all files in the types of the first one, and round
- * what does not fit. Without a declared schema, throws if no type holds all values.
+ * what does not fit. Without a declared schema, throws if no type holds all values. Only the `convertible` leaves can be
+ * converted file by file.
  */
 export function hasSeveralTypes(
   { schema, paths }: ScanNode,
