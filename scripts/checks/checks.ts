@@ -9,6 +9,11 @@ export interface Check {
   /** They run in turn until one fails. */
   readonly commands: readonly (readonly string[])[];
   readonly tools?: readonly Tool[];
+  /**
+   * Installs and servers leave a core idle for much of their time, so the two lanes run at the same time. The checks of one lane share
+   * caches, and run in turn. undefined: the check runs alone.
+   */
+  readonly lane?: "tarballs" | "servers";
 }
 
 /** The groups of `.ci/run` without an argument. Each is a job of .github/workflows/ci.yml. */
@@ -34,9 +39,11 @@ function suiteCheck(suite: Suite, { group, flags }: { readonly group: string; re
 
 /** Returns all checks in the order in which they run. */
 export function listChecks({ isShort }: { readonly isShort: boolean }): readonly Check[] {
-  const samples = suites.flatMap((suite) =>
-    suite.sample === undefined ? [] : [suiteCheck(suite, { group: "samples", flags: suite.sample })],
-  );
+  const samples = suites.flatMap((suite): Check[] => {
+    if (suite.sample === undefined) return [];
+    const lane = suite.program.startsWith("scripts/installed/") ? "tarballs" : "servers";
+    return [{ ...suiteCheck(suite, { group: "samples", flags: suite.sample }), lane }];
+  });
   const nightly = suites.flatMap((suite) => {
     if (suite.nightly === undefined) return [];
     return [suiteCheck(suite, { group: suite.kind, flags: isShort ? (suite.short ?? suite.nightly) : suite.nightly })];
@@ -55,9 +62,9 @@ export function listChecks({ isShort }: { readonly isShort: boolean }): readonly
       tools: ["micromamba"],
     },
     { name: "long", group: "long", commands: [script("test:long")], tools: longTools },
-    { name: "tarballs", group: "packages", commands: [script("check:packages")] },
-    { name: "doctest", group: "packages", commands: [script("doctest")] },
     { name: "start", group: "packages", commands: [script("start")] },
+    { name: "tarballs", group: "packages", commands: [script("check:packages")], lane: "tarballs" },
+    { name: "doctest", group: "packages", commands: [script("doctest")], lane: "tarballs" },
     ...samples,
     ...nightly,
     {

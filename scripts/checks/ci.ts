@@ -1,6 +1,7 @@
-// The program of .ci/run: runs groups of checks or single checks in turn, and ends with `N passed, N failed`.
+// The program of .ci/run: runs groups of checks or single checks, and ends with `N passed, N failed`.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { createInterface } from "node:readline";
 import { defaultGroups, listChecks, nightlyGroups, type Check } from "./checks.ts";
 import { commandsToInstall, manualInstallations } from "./install-tools.ts";
 
@@ -46,17 +47,24 @@ interface Result {
 }
 
 async function runAll(): Promise<void> {
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(1));
   const results: Result[] = [];
   // If a source does not load, its tests report that.
   await runCommand(["node", "--conditions=@tutti/source", "scripts/checks/fill-compile-cache.ts"]);
-  for (const check of chosen) {
+  const run = async (check: Check): Promise<void> => {
     console.log(`── ${check.name}`);
     const startedMs = performance.now();
     const failure = await runCheck(check);
     const result = { name: check.name, seconds: Math.round((performance.now() - startedMs) / 1000), failure };
     console.log(`── ${describe(result)}`);
     results.push(result);
+  };
+  const lanes = { tarballs: Promise.resolve(), servers: Promise.resolve() };
+  for (const check of chosen) {
+    if (check.lane === undefined) await Promise.all(Object.values(lanes)).then(() => run(check));
+    else lanes[check.lane] = lanes[check.lane].then(() => run(check));
   }
+  await Promise.all(Object.values(lanes));
   // Repeats the failures, because a log is often cut at its beginning.
   for (const { name, failure } of results) {
     if (failure === undefined) continue;
@@ -77,22 +85,25 @@ function describe({ name, seconds, failure }: Result): string {
   return `${name}: ${failure === undefined ? "passed" : "FAILED"} in ${seconds} s`;
 }
 
-async function runCheck({ tools = [], commands }: Check): Promise<string | undefined> {
+async function runCheck({ name, lane, tools = [], commands }: Check): Promise<string | undefined> {
   for (const command of [...commandsToInstall(tools), ...commands]) {
-    const failure = await runCommand(command);
+    const failure = await runCommand(command, lane && `[${name}] `);
     if (failure !== undefined) return failure;
   }
   return undefined;
 }
 
 /** Returns the end of the output if the command fails. Every exit status but 0 is a failure. */
-async function runCommand([program = "", ...args]: readonly string[]): Promise<string | undefined> {
+async function runCommand(
+  [program = "", ...args]: readonly string[],
+  prefix: string = "",
+): Promise<string | undefined> {
   // The command has its own process group, so that servers that it leaves behind end with it.
   const child = spawn(program, args, { detached: true, stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
-  const print = (text: string): void => {
-    process.stdout.write(text);
-    output = (output + text).slice(-outputLengthMax);
+  const print = (line: string): void => {
+    console.log(prefix + line);
+    output = `${output}${line}\n`.slice(-outputLengthMax);
   };
   const killGroup = (): void => {
     try {
@@ -102,20 +113,15 @@ async function runCommand([program = "", ...args]: readonly string[]): Promise<s
       if (!["ESRCH", "EPERM"].includes((thrown as NodeJS.ErrnoException).code ?? "")) throw thrown;
     }
   };
-  const interrupt = (): void => {
-    killGroup();
-    process.exit(1);
-  };
   const timer = setTimeout(() => {
-    print(`timed out after ${commandMsMax / 60_000} minutes\n`);
+    print(`timed out after ${commandMsMax / 60_000} minutes`);
     killGroup();
   }, commandMsMax);
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", print);
+  for (const stream of [child.stdout, child.stderr]) createInterface(stream).on("line", print);
   child.once("exit", killGroup);
-  const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-  for (const signal of signals) process.on(signal, interrupt);
-  await once(child, "close").catch((thrown: unknown) => print(`${String(thrown)}\n`));
-  for (const signal of signals) process.off(signal, interrupt);
+  process.on("exit", killGroup);
+  await once(child, "close").catch((thrown: unknown) => print(String(thrown)));
+  process.off("exit", killGroup);
   clearTimeout(timer);
   return child.exitCode === 0 ? undefined : output;
 }

@@ -19,14 +19,11 @@ export function scaledSeeds(count: number): readonly number[] {
   return seed === undefined ? Array.from({ length: scaled(count) }, (_, index) => index + 1) : [seed];
 }
 
-/**
- * Returns every `stride`th case, beginning at `offset`. `TUTTI_SCALE` divides the stride, so a stride of up to 10 gives all cases at
- * night.
- */
+/** Returns every `stride`th case, beginning at `offset`. `TUTTI_SCALE` divides the stride, and from 10 on gives all cases. */
 export function scaledSample<T>(
   cases: readonly T[],
   { stride, offset = 0 }: { readonly stride: number; readonly offset?: number },
 ): readonly T[] {
-  const step = Math.ceil(stride / scaled(1));
+  const step = scaled(1) >= 10 ? 1 : Math.ceil(stride / scaled(1));
   return cases.filter((_, index) => index % step === offset % step);
 }

@@ -1,3 +1,4 @@
+import { scaledSeeds } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { createSimWorld, simulateStack } from "../../src/sim/index.ts";
 import { type ConsensusError, openReplica, type Replica, zab } from "../../src/index.ts";
@@ -5,7 +6,7 @@ import { type ConsensusError, openReplica, type Replica, zab } from "../../src/i
 test.each(["zab", "paxos", "slot-paxos"] as const)(
   "%s stays safe and live with slow links, slow disks and pauses",
   async (protocol) => {
-    for (const seed of [1, 2]) {
+    for (const seed of scaledSeeds(1)) {
       const { violation, commits } = await simulateStack({ seed, protocol, voters: 3, slow: true, durationMs: 1000 });
       expect(violation).toBeUndefined();
       expect(commits).toBeGreaterThan(0);

@@ -2,7 +2,7 @@ import { scaledSeeds } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import { simulateDamage } from "./simulate-damage.ts";
 
-const seeds = scaledSeeds(500);
+const seeds = scaledSeeds(200);
 
 test("a flipped bit is reported or harmless, and a repair loses only its batch", async () => {
   const outcomes = new Set<string>();

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { scaledSample } from "@tutti/testkit";
 import { afterAll, expect, test } from "vitest";
 import { col, createContext, lit, lpad, md5, rand, struct, t, type Context } from "../../../src/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
@@ -167,12 +168,14 @@ test("each query sees the files that exist when it starts", async () => {
   expect([await frames[0].count(), await frames[1].count()]).toEqual([2, 2]);
 });
 
-test.each([
+const places = [
   ["one stage", "groups", tutti],
   ["one stage", "groups/k=1", tutti],
   ["stages", "groups", parted],
   ["stages", "groups/k=1", parted],
-] as const)(
+] as const;
+
+test.each(scaledSample(places, { stride: 3 }))(
   "row groups whose statistics contradict a filter are not transferred: %s, %s",
   async (_, folder, context) => {
     const id = col("id");

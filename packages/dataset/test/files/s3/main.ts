@@ -1,5 +1,5 @@
 // Reads and writes objects of SeaweedFS, which verifies signatures: `npm run test:interop -- s3`.
-//   --sample   the large file has 100 MB instead of 2 GB
+//   --sample   the large file has 100 MB instead of 2 GB, and no checks run on threads
 import { strict as assert } from "node:assert";
 import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
@@ -59,7 +59,7 @@ const onWorkers = { executor: cluster.executor, partitionedPlans: "always" } as 
 const tally = await runChecks(
   [
     { where: "in process", options: {}, root: "s3://tutti/in process" },
-    { where: "on threads", options: { threads: 2 }, root: "s3://tutti/on-threads" },
+    ...(sample ? [] : [{ where: "on threads", options: { threads: 2 }, root: "s3://tutti/on-threads" }]),
     { where: "on workers", options: onWorkers, root: "s3://tutti/on-workers" },
   ],
   checks,

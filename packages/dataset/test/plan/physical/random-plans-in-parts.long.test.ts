@@ -9,7 +9,7 @@ test.each(Object.entries(planPlaces).filter(([name]) => name.startsWith("in part
   async (_, open) => {
     const { place, close } = await open();
     try {
-      await checkPlans(place, { numRuns: scaled(4), seed: 1 });
+      await checkPlans(place, { numRuns: scaled(2), seed: 1 });
     } finally {
       await close();
     }

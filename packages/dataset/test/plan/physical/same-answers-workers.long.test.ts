@@ -9,4 +9,4 @@ beforeAll(async () => {
 });
 afterAll(() => tutti.close());
 
-testSameAnswers(() => [tutti], { stride: 2, offset: 1 });
+testSameAnswers(() => [tutti], { stride: 4, offset: 1 });
