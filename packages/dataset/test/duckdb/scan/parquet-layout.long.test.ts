@@ -122,8 +122,8 @@ test("SQL reads the files by their path, and as a table", async () => {
 });
 
 test("numbers that the engine would round are rejected in a stored column with a partition's name", async () => {
-  const basePath = await newFolder();
-  await tutti.sparkSql`select 16777217 as v`.write.parquet(`${basePath}/v=1`);
-  await tutti.sparkSql`select 0.5F as v`.write.parquet(`${basePath}/v=2`);
-  await expect(tutti.read.parquet(basePath, { basePath }).collect()).rejects.toMatchObject({ code: "schema-mismatch" });
+  const folder = await newFolder();
+  await tutti.sparkSql`select 16777217 as v`.write.parquet(`${folder}/v=1`);
+  await tutti.sparkSql`select 0.5F as v`.write.parquet(`${folder}/v=2`);
+  await expect(tutti.read.parquet(folder).collect()).rejects.toMatchObject({ code: "schema-mismatch" });
 });
