@@ -117,7 +117,7 @@ export function hasSeveralTypes(
 }
 
 /** True if the files have different types for a leaf, and the engine's union of them might round values. */
-function needsConversion(leaf: ParquetLeaf): boolean {
+export function needsConversion(leaf: ParquetLeaf): boolean {
   const typed = typesOfValues(leaf);
   return typed.length > 1 && !widenings.some((wide) => typed.every((type) => wide.includes(type)));
 }

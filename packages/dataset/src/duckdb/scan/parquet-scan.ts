@@ -15,6 +15,7 @@ import {
   driftingFields,
   hasSeveralTypes,
   leavesOf,
+  needsConversion,
   warnOfLosses,
   type FooterGroup,
 } from "./parquet-layout.ts";
@@ -65,11 +66,17 @@ export async function findParquet(
     groups.flatMap(({ columns }) => columns),
     ({ name }) => name,
   );
+  const widened = columnNames(leaves.filter(needsConversion));
   const stored = present.map(({ name, type }): FoundColumn => {
     const node = nodes.get(name)?.find(needsFooter) ?? plainNode(name, type);
     // A task may read only files with another type.
     const sql = drifting.has(name.toLowerCase()) ? `CAST(${sqlName(name)} AS ${String(type)})` : sqlName(name);
-    return { name, hasNoNull: filled.has(name), ...(conversion?.valueOf(name) ?? storedColumn(sql, node, scan)) };
+    return {
+      name,
+      hasNoNull: filled.has(name),
+      isWidened: widened.has(name.toLowerCase()),
+      ...(conversion?.valueOf(name) ?? storedColumn(sql, node, scan)),
+    };
   });
   const byName = new Map(found.map((file) => [plainName(file.path), file]));
   const sourceOf = (name: string): string => plainName(byName.get(name)?.source ?? name);

@@ -147,6 +147,8 @@ export interface FoundColumn {
   readonly format?: TextFormat;
   /** True if the statistics of the files exclude NULL. */
   readonly hasNoNull: boolean;
+  /** True if the files store numbers of several types, which are converted to `type` file by file. */
+  readonly isWidened?: boolean;
 }
 
 /** Returns a list of files for a table function. Escapes what the engine would take for a pattern. */

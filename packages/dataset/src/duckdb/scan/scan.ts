@@ -8,6 +8,7 @@ import { chunksOfWhole } from "../../files/read-file.ts";
 import { otherFormatError } from "../../formats/file-signature.ts";
 import { decodeJson, fitsJson } from "../../plan/codecs/decode-json.ts";
 import { decodeText, isFilled } from "../../plan/codecs/text-codec.ts";
+import { commonType } from "../../plan/coercion.ts";
 import { isNested, isSameType, typeText, type Field, type Schema } from "../../plan/data-type.ts";
 import { sqlError, sqlText, sqlType } from "../../plan/functions/sql-type.ts";
 import { suggest } from "../../plan/nearest-names.ts";
@@ -203,7 +204,7 @@ function columnFor(scan: ScanNode, { columns }: FoundColumns, field: Field): { r
 
 function columnSql(scan: ScanNode, found: FoundColumns, field: Field): string {
   const { column } = columnFor(scan, found, field);
-  if (scan.schema === undefined) warnOfNewType(scan, column, field);
+  if (scan.schema === undefined) checkNewType(scan, column, field);
   const cast = castSql(scan, column, field);
   if (field.nullable || (column.hasNoNull && scan.options["mode"] !== "permissive")) return cast;
   const message = `column ${JSON.stringify(field.name)} of ${scan.paths.join(", ")} is declared non-nullable, but contains NULL`;
@@ -211,14 +212,13 @@ function columnSql(scan: ScanNode, found: FoundColumns, field: Field): string {
 }
 
 /** A frame keeps the types that its first query has inferred. */
-function warnOfNewType({ paths }: ScanNode, { name, type: now }: FoundColumn, { type }: Field): void {
+function checkNewType({ paths }: ScanNode, { name, type: now, isWidened }: FoundColumn, { type }: Field): void {
   if (isSameType(now, type) || now.kind === "null") return;
   const what = `the files now have the type ${typeText(now)}, but the frame keeps ${typeText(type)}, so values may change or become NULL`;
-  warnOnce(
-    hideSecrets(
-      `${paths.join(", ")}, column ${JSON.stringify(name)}: ${what}; read the files again, or use read.schema`,
-    ),
-  );
+  const message = `${paths.join(", ")}, column ${JSON.stringify(name)}: ${what}; read the files again, or use read.schema`;
+  if (isWidened === true && !isSameType(commonType(now, type) ?? now, type))
+    throw new DatasetError("schema-mismatch", message);
+  warnOnce(hideSecrets(message));
 }
 
 function castSql(scan: ScanNode, column: FoundColumn, field: Field): string {

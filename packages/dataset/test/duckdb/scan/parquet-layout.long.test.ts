@@ -127,3 +127,11 @@ test("numbers that the engine would round are rejected in a stored column with a
   await tutti.sparkSql`select 0.5F as v`.write.parquet(`${folder}/v=2`);
   await expect(tutti.read.parquet(folder).collect()).rejects.toMatchObject({ code: "schema-mismatch" });
 });
+
+test("a frame that has inferred a narrow decimal fails after a wider append, instead of rounding", async () => {
+  const directory = await append(["1.25"]);
+  const frame = tutti.read.parquet(directory);
+  await frame.collect();
+  await tutti.sparkSql`select 1.2549 as v`.write.mode("append").parquet(directory);
+  await expect(frame.collect()).rejects.toThrow(/schema-mismatch.*read the files again/);
+});
