@@ -55,7 +55,8 @@ export default defineConfig({
         extends: true as const,
         test: {
           name,
-          root: `packages/${name}`,
+          // With `root`, each project would transform the packages that it imports again.
+          dir: `packages/${name}`,
           include: ["test/**/*.test.ts"],
           exclude: ["**/*.{long,isolated,plants}.test.ts", ...otherTargets, ...otherNodes],
           // Shared processes save a third of the time. Servers of others are started once for each process, and end with its file.
@@ -68,7 +69,6 @@ export default defineConfig({
       { extends: true as const, test: { name: "isolated", include: [isolated] } },
       { extends: true as const, test: { name: "plants", include: [plants] } },
     ],
-    // With `--project`, the pattern is relative to the folder of the package.
-    coverage: { provider: "v8", include: ["**/src/**/*.ts"], exclude: ["**/examples/**", "**/spark/wire/**"] },
+    coverage: { provider: "v8", include: ["packages/*/src/**/*.ts"], exclude: ["**/spark/wire/**"] },
   },
 });
