@@ -1,7 +1,7 @@
 import { compileFunction } from "node:vm";
 import type { Column, Context, DataFrame } from "../../src/index.ts";
+import type { FrameSession } from "../../src/frame/session/frame-session.ts";
 import type { PlanNode } from "../../src/plan/plan-node.ts";
-import type { ResolvedPlan } from "../../src/plan/resolved-plan.ts";
 import { expressionOf, placeholders, type Call } from "./call.ts";
 import { argumentOf, columnNames, inputRows, type Api } from "./operands.ts";
 import { typeText, valuesText } from "./result-text.ts";
@@ -100,10 +100,10 @@ function createFrames(api: Api, tutti: Context): (batch: Batch) => DataFrame {
 /** Returns the resolved expression of each column as JSON. Throws unless they read the input directly. */
 async function resolvedTexts(frame: DataFrame): Promise<readonly string[]> {
   const { session, plan } = frame as unknown as {
-    readonly session: { resolve(plan: PlanNode): Promise<ResolvedPlan> };
+    readonly session: FrameSession;
     readonly plan: PlanNode;
   };
-  const node = await session.resolve(plan);
+  const node = await session.resolve(plan, session.queries.scope);
   if (node.kind !== "project" || node.input.schema.map(({ name }) => name).join() !== `i,${columnNames.join()}`)
     throw new Error("the plan is not a projection of the input");
   return node.columns.map((column) => JSON.stringify(column));

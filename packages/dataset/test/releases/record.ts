@@ -13,9 +13,6 @@ import { createEvaluator, type Outcomes } from "./evaluator.ts";
 import { timeZone, type Api } from "./operands.ts";
 import { formatRecord, parseRecord, readRecords, recordFolder } from "./record-file.ts";
 
-/** A value costs far more than a type. This bounds the values of the calls that have the same form and result type. */
-const valueCountMax = 4;
-
 /** Functions and methods that compute no value of their own, or need a second frame. */
 const unrecorded = /^(expr|exists|ud[at]?f|\.(constructor|expression|as|outer|(asc|desc)\w*))$/;
 
@@ -58,24 +55,15 @@ writeFileSync(path.join(recordFolder, `${release}.txt`), blocks.join("").slice(0
 
 /** Returns the calls that the analyzer accepts. A call that fails for the input's values has only a type. */
 async function acceptedCalls({ forms, argLists, isRepeatable }: Candidates): Promise<readonly RecordedCall[]> {
-  const byArgs = argLists.map((args) => forms.map((form) => ({ form, args })));
-  const types = await evaluator.typesOf(byArgs.flat(), 1);
-  const alike = Map.groupBy(byArgs, (calls) => calls.map((call) => textOf(types, call)).join(";"));
-  // Other functions build on casts, and programs store hashes, so each of these calls has a value.
-  const isComplete = forms.some(({ template }) => /^(cast|try_cast)\(|^(hash|xxhash64)\(\$a\)/.test(template));
-  const sample = (isComplete ? byArgs : [...alike.values()].flatMap(spread)).flat();
-  const values = await evaluator.valuesOf(sample.filter((call) => isRepeatable && textOf(types, call) !== undefined));
+  const calls = argLists.flatMap((args) => forms.map((form) => ({ form, args })));
+  const types = await evaluator.typesOf(calls, 1);
+  const values = await evaluator.valuesOf(calls.filter((call) => isRepeatable && textOf(types, call) !== undefined));
   // No program depends on a form that always fails, such as `ntile(0)`.
-  if (isRepeatable && sample.every((call) => textOf(values, call) === undefined)) return [];
-  return byArgs.flat().flatMap((call) => {
+  if (isRepeatable && calls.every((call) => textOf(values, call) === undefined)) return [];
+  return calls.flatMap((call) => {
     const type = textOf(types, call);
     return type === undefined ? [] : { ...call, type, value: textOf(values, call) };
   });
-}
-
-/** Returns the first item, and others at even distances. */
-function spread<T>(items: readonly T[]): readonly T[] {
-  return items.filter((_, index) => (index * valueCountMax) % items.length < valueCountMax);
 }
 
 function textOf(outcomes: Outcomes, call: Call): string | undefined {
