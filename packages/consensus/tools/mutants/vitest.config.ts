@@ -23,6 +23,6 @@ export default defineConfig({
     bail: 1,
     include: ["test/**/*.test.ts"],
     // This test bundles the core without mutants, and compares the result.
-    exclude: ["test/core/browser-bundle.test.ts"],
+    exclude: ["test/core/browser-bundle.long.test.ts"],
   },
 });

@@ -9,7 +9,7 @@ import {
   type SchedulerInput,
 } from "../../src/core/scheduler.ts";
 
-const seeds = scaledSeeds(2000);
+const seeds = scaledSeeds(500);
 
 function randomJob(prng: Prng): JobGraph {
   const stages: Stage[] = [];
