@@ -305,7 +305,10 @@ function executorFor({
     throw new DatasetError("invalid-argument", "createContext: executor must be an executor, got a promise; await it");
   }
   if (executor !== undefined && (setup ?? env) !== undefined)
-    warnOnce("createContext: setup and env have no effect with the option executor; pass them to that executor");
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      "createContext: setup and env have no effect with the option executor; pass them to that executor",
+    );
   if (executor !== undefined) return executor;
   try {
     if (threads === undefined) return createInProcessExecutor({ setup, env });

@@ -1,5 +1,5 @@
 import { showValue } from "./show-value.ts";
-import { warnOnce } from "./warn-once.ts";
+import { warnOnce } from "./warnings.ts";
 
 interface FlagRules {
   /** Creates the error for a string that means false, such as "no". undefined: such a string causes a warning. */
@@ -13,5 +13,5 @@ export function checkFlag(subject: string, value: unknown, rules?: FlagRules): v
   if (typeof value !== "string") return;
   const message = `${subject} must be a boolean, got ${showValue(value)}`;
   if (rules?.toError !== undefined && /^(false|no|off|0|desc|descending)$/i.test(value)) throw rules.toError(message);
-  warnOnce(`${message}; it counts as ${value !== "" && rules?.isExact !== true}`);
+  warnOnce("TUTTI_IGNORED_OPTION", `${message}; it counts as ${value !== "" && rules?.isExact !== true}`);
 }

@@ -1,6 +1,6 @@
 import { checkFlag } from "./check-flag.ts";
 import { nearestName, spellingOf } from "./nearest-name.ts";
-import { warnOnce } from "./warn-once.ts";
+import { warnOnce } from "./warnings.ts";
 
 /** An object with all option names of a function as keys. The compiler rejects one that lacks a name. */
 export type OptionNames<Options> = Readonly<Record<keyof Options, unknown>>;
@@ -48,7 +48,10 @@ export function checkOptions<Options extends object>(
   const bareValue = describeBareValue(options);
   if (bareValue !== undefined) {
     const hint = bareHint(options, names, rules);
-    return warnOnce(`${caller} ignores ${bareValue}, because its options must be an object; ${hint}`);
+    return warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `${caller} ignores ${bareValue}, because its options must be an object; ${hint}`,
+    );
   }
   let hasUnknown = false;
   for (const name in options) {
@@ -105,7 +108,7 @@ function reportUnknown<Options extends object>(
   ];
   const message = `${caller} has no option ${described.join(" or ")}; ${listOf(names)}`;
   if (rules?.toError !== undefined && (rules.isStrict === true || harmful.length > 0)) throw rules.toError(message);
-  warnOnce(message);
+  warnOnce("TUTTI_IGNORED_OPTION", message);
 }
 
 /** Finds a foreign option, ignoring case and underscores. If several match, the last one counts. */

@@ -1,6 +1,6 @@
 import { nearestName } from "./nearest-name.ts";
 import { showValue } from "./show-value.ts";
-import { warnOnce } from "./warn-once.ts";
+import { warnOnce } from "./warnings.ts";
 
 /** The events of an emitter. The compiler rejects a list that lacks one. */
 export interface EventNames<Events> {
@@ -71,5 +71,8 @@ function checkEvent<Events>(event: unknown, { owner, names }: EventNames<Events>
   const known = Object.keys(names);
   const nearest = nearestName(String(event), known);
   const hint = nearest === undefined ? "" : ` (did you mean ${nearest}?)`;
-  warnOnce(`${owner} has no event ${showValue(event)}${hint}, so its listener never runs; it has ${known.join(", ")}`);
+  warnOnce(
+    "TUTTI_IGNORED_OPTION",
+    `${owner} has no event ${showValue(event)}${hint}, so its listener never runs; it has ${known.join(", ")}`,
+  );
 }

@@ -6,12 +6,23 @@ export { ChurningMap } from "./churning-map.ts";
 export { copyBytes } from "./copy-bytes.ts";
 export { guardListeners, runGuarded, type EventNames } from "./guard-listeners.ts";
 export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
-export { checkLoggerMethods, guardLogger, lineLogger, type LineLoggerOptions } from "./logger.ts";
+export { checkLoggerMethods, guardLogger, lineLogger, logWarnings, type LineLoggerOptions } from "./logger.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
 export { processClock, type ProcessClock } from "./process-clock.ts";
 export { prometheusMetric, type MetricSample } from "./prometheus-metric.ts";
 export { createBackoff, retry, type Backoff, type RetryPolicy } from "./retry.ts";
 export { showValue } from "./show-value.ts";
-export { forgetWarnings, warningSinks, warnOnce, type WithWarningSinks } from "./warn-once.ts";
+export {
+  currentWarningSink,
+  emitWarning,
+  forgetWarnings,
+  raiseWarning,
+  warningCodes,
+  warnOnce,
+  withWarningSink,
+  type Warning,
+  type WarningCode,
+  type WarningSink,
+} from "./warnings.ts";
 export { withValidCallback } from "./with-valid-callback.ts";
 export { withoutCode } from "./without-code.ts";

@@ -1,6 +1,6 @@
 import { runGuarded } from "./guard-listeners.ts";
 import { showValue } from "./show-value.ts";
-import { warnOnce } from "./warn-once.ts";
+import { warnOnce, type WarningSink } from "./warnings.ts";
 
 /** Levels from the most to the least detailed. */
 const levels = ["debug", "info", "warn", "error"] as const;
@@ -17,6 +17,25 @@ export function guardLogger(logger: Logger): Logger {
   return { debug: guard("debug"), info: guard("info"), warn: guard("warn"), error: guard("error") };
 }
 
+/** A warning that recurs is logged again after this time. */
+const warningEveryMs = 60_000;
+
+/** Returns a sink that logs warnings with their codes. undefined: there is no logger that takes warnings. */
+export function logWarnings(logger: Logger | undefined): WarningSink | undefined {
+  if (typeof logger?.warn !== "function") return undefined;
+  const logged = new Set<string>();
+  let sinceMs = performance.now();
+  return ({ code, message, repeats }) => {
+    if (performance.now() - sinceMs > warningEveryMs) {
+      logged.clear();
+      sinceMs = performance.now();
+    }
+    if (logged.has(message) && repeats !== true) return;
+    logged.add(message);
+    runGuarded(() => logger.warn(`[${code}] ${message}`));
+  };
+}
+
 /** Throws if a logger lacks the method `required`, which `caller` always calls. Warns if it lacks only other methods. */
 export function checkLoggerMethods(
   caller: string,
@@ -29,7 +48,7 @@ export function checkLoggerMethods(
   const rule = `logger must have the methods ${levels.join(", ")}, as console does`;
   const message = `${caller}: ${rule}, got ${showValue(logger)} without ${missing.join(", ")}`;
   if (required !== undefined && missing.includes(required)) throw toError(message);
-  warnOnce(`${message}; those messages are dropped`);
+  warnOnce("TUTTI_IGNORED_OPTION", `${message}; those messages are dropped`);
 }
 
 export interface LineLoggerOptions {

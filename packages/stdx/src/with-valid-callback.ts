@@ -1,5 +1,5 @@
 import { showValue } from "./show-value.ts";
-import { warnOnce } from "./warn-once.ts";
+import { warnOnce } from "./warnings.ts";
 
 /**
  * Returns `options`, or a copy without the callback `name` if that is not a function. Calling it later would throw where
@@ -13,6 +13,9 @@ export function withValidCallback<Options extends object>(
   const value: unknown = options[name];
   if (value === undefined || typeof value === "function") return options;
   if (value !== null && value !== false)
-    warnOnce(`${caller}: ${name} must be a function, got ${showValue(value)}; the option is ignored`);
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `${caller}: ${name} must be a function, got ${showValue(value)}; the option is ignored`,
+    );
   return { ...options, [name]: undefined };
 }

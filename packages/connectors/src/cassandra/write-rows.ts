@@ -55,7 +55,10 @@ export async function beginWrite(
 function warnOfDecimalKey(table: string, column: CqlColumn): void {
   if (column.type.name !== "decimal" || column.isJson) return;
   const what = `the key ${JSON.stringify(column.name)} of ${table} is written with 18 decimal places`;
-  warnOnce(`${what}, and does not replace a row whose equal key has fewer; ${jsonRemedy(column)}`);
+  warnOnce(
+    "TUTTI_REPEATED_DATA",
+    `${what}, and does not replace a row whose equal key has fewer; ${jsonRemedy(column)}`,
+  );
 }
 
 /**
@@ -106,6 +109,7 @@ function writerOf(column: CqlColumn, { driver }: Session): (row: Row) => unknown
   return (row) => {
     if (hasCells && isEmptyCollection(row[name]))
       warnOnce(
+        "TUTTI_CHANGED_DATA",
         `column ${JSON.stringify(name)} has an empty collection, which Cassandra stores as NULL unless its type is frozen`,
       );
     return converting(() => orNull(write, row[name]), place);

@@ -51,7 +51,10 @@ export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOpt
   if (key !== undefined && mode !== "overwrite")
     return beginUpsert(transaction, { key, updates: upsertKey !== undefined, mergeSchema });
   if (upsertKey !== undefined)
-    warnOnce(`${root}: an overwrite ignores upsertKey, and replaces all rows; to upsert, use the mode append`);
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `${root}: an overwrite ignores upsertKey, and replaces all rows; to upsert, use the mode append`,
+    );
   const { computed, checks } = rulesOf(metadata, job.schema);
   return {
     ...layout,

@@ -40,7 +40,10 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
     isUpsert: options.upsertKey !== undefined,
     open({ signal }) {
       if (options.startingVersion !== undefined)
-        warnOnce("deltaTable: read.from ignores startingVersion, which applies only to streams");
+        warnOnce(
+          "TUTTI_IGNORED_OPTION",
+          "deltaTable: read.from ignores startingVersion, which applies only to streams",
+        );
       return openTable(log, { version, timeMs, signal });
     },
     stream() {

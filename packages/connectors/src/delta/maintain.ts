@@ -16,7 +16,7 @@ export async function maintain(transaction: Transaction, version: number): Promi
   const { log, job } = transaction;
   const warn = (what: string, thrown: unknown): void => {
     if (job.signal?.aborted !== true && !isConflict(thrown))
-      warnOnce(`${log.root}: ${what} has failed: ${messageOf(thrown)}`);
+      warnOnce("TUTTI_OPERATION", `${log.root}: ${what} has failed: ${messageOf(thrown)}`);
   };
   await checkpointIfDue(transaction, version).catch((thrown: unknown) =>
     warn("a checkpoint or the cleanup of the log", thrown),

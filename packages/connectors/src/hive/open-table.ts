@@ -84,7 +84,10 @@ async function filesOf(
   );
   const files = await listDataFiles(storage.location.replace(/^file:(\/\/(?=\/))?/, ""), signal);
   if (files === undefined)
-    warnOnce(`${storage.location} is in the Hive metastore but does not exist, so it is read as empty`);
+    warnOnce(
+      "TUTTI_DROPPED_DATA",
+      `${storage.location} is in the Hive metastore but does not exist, so it is read as empty`,
+    );
   return (files ?? []).map((path) => {
     if (format !== "parquet" && otherCodecs.test(path))
       throw unsupported(name, `has the file ${path} in another compression than gzip or zstd`);

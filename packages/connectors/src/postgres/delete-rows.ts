@@ -35,5 +35,8 @@ export async function deleteRows(
   const seesPolicies = "SELECT WHERE row_security_active($1::regclass) AND has_table_privilege($1::regclass, 'SELECT')";
   if ((await session.query(seesPolicies, [target])).rows.length === 0) return;
   if ((await session.query(`SELECT FROM ${target} LIMIT 1`)).rows.length > 0)
-    warnOnce(`the overwrite of ${name} keeps the rows that no row-level security policy lets this role delete`);
+    warnOnce(
+      "TUTTI_STALE_DATA",
+      `the overwrite of ${name} keeps the rows that no row-level security policy lets this role delete`,
+    );
 }

@@ -163,6 +163,9 @@ async function rangesOf(
   if (column !== undefined) return await valueRanges(session, { column, rows }, count);
   if (relation?.isReadable === true && "rpm".includes(relation.kind)) return await pageRanges(session, relation, count);
   if (options.splitCount !== undefined)
-    warnOnce(`${options.name} has one split, because splitCount requires a table or partitionColumn`);
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `${options.name} has one split, because splitCount requires a table or partitionColumn`,
+    );
   return ["true"];
 }

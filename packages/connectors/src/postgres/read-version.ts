@@ -143,6 +143,7 @@ export async function checkReads(session: Session, { name, access, job, lock }: 
     for (const { sql, value } of version.checksums.filter(({ oids }) => overlap(oids, written))) {
       if (sql === undefined) {
         warnOnce(
+          "TUTTI_STALE_DATA",
           `${name}: the write cannot tell if the table has changed since a view or a query read it; read it with the option table`,
         );
         continue;

@@ -45,7 +45,10 @@ export class RowSpool {
 async function openUnnamed(): Promise<FileHandle | undefined> {
   const name = path.join(tmpdir(), `tutti-rows-${randomUUID()}`);
   const file = await open(name, "ax+", 0o600).catch((thrown: unknown) => {
-    warnOnce(`rows for PostgreSQL stay in memory, because TMPDIR is not writable: ${messageOf(thrown).split(",")[0]}`);
+    warnOnce(
+      "TUTTI_PERFORMANCE",
+      `rows for PostgreSQL stay in memory, because TMPDIR is not writable: ${messageOf(thrown).split(",")[0]}`,
+    );
     return undefined;
   });
   if (file !== undefined) await unlink(name);

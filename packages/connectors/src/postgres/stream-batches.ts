@@ -54,6 +54,7 @@ export async function claimBatch(
   try {
     if (!table.exists && (await createUnlessExists(session, table.sql, columns)) && table.sql !== shared)
       warnOnce(
+        "TUTTI_REPEATED_DATA",
         `the role has no rights on ${shared}, and uses ${table.sql}; a stream that changes its role may repeat a batch`,
       );
     const { rowCount } = await session.query(

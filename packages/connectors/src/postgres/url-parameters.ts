@@ -24,7 +24,7 @@ export function checkUrlParameters(url: URL): void {
     const problem = `postgresTable: the url parameter ${name} is not supported`;
     const remedy = remedies.find(([pattern]) => pattern.test(name))?.[1];
     if (remedy !== undefined) throw invalidArgument(`${problem}; ${remedy}`);
-    warnOnce(`${problem}, and is ignored`);
+    warnOnce("TUTTI_IGNORED_OPTION", `${problem}, and is ignored`);
   }
   const ssl = url.searchParams.get("ssl");
   if (ssl === "false") url.searchParams.set("ssl", "0");

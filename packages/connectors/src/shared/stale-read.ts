@@ -5,6 +5,7 @@ import { warnOnce } from "@tutti/stdx";
 export function reportStaleRead(table: string, { isCached }: TableRead): void {
   if (isCached)
     return warnOnce(
+      "TUTTI_STALE_DATA",
       `${table} has changed since its rows were cached, and this write may undo that change; call unpersist() first to read it again`,
     );
   const what = `${table} was not written because of a conflict: other writes have changed its rows since the query read them`;

@@ -68,6 +68,7 @@ function answered(machine: AsyncMachine, answer: Uint8Array | undefined): Applie
   if (answer instanceof Uint8Array) return { answer: ownBytes(machine, answer) };
   if (answer === undefined) return { answer: nothing };
   warnOnce(
+    "TUTTI_LIKELY_MISTAKE",
     `apply must return a Uint8Array or nothing, got a value of type ${typeof answer}; snapshots do not keep such answers`,
   );
   return { answer };

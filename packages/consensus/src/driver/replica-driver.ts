@@ -181,7 +181,7 @@ export class ReplicaDriver implements Replica {
   #warn(message: string): void {
     this.#reports.push(() => {
       if (this.#emitter.listenerCount("warning") > 0) this.#emitter.emit("warning", { message });
-      else warnOnce(`replica ${this.#core.status().id}: ${message}`);
+      else warnOnce("TUTTI_OPERATION", `replica ${this.#core.status().id}: ${message}`);
     });
   }
 
@@ -246,7 +246,7 @@ export class ReplicaDriver implements Replica {
         throw new ConsensusError("proposal-rejected", new TextDecoder().decode(answer), { answer, cause: thrown });
       });
     const isWarned = warning.length > 0 && options.requireInStep === undefined;
-    if (isWarned) warnOnce(`replica.reconfigure: ${new TextDecoder().decode(warning)}`);
+    if (isWarned) warnOnce("TUTTI_OPERATION", `replica.reconfigure: ${new TextDecoder().decode(warning)}`);
     const left = deadlineMs === undefined ? {} : { timeoutMs: Math.max(1, deadlineMs - this.#monotonicMs()) };
     let stopWaiting = (): void => undefined;
     await this.#calls.wait<void>(

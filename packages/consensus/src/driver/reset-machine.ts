@@ -34,7 +34,10 @@ export async function resetMachine(
   } catch (thrown) {
     if (isNeeded) throw thrown;
     failure = messageOf(thrown);
-    warnOnce(`${rule}, but failed (${failure}); a state that outlives the process gets its transactions twice`);
+    warnOnce(
+      "TUTTI_REPEATED_DATA",
+      `${rule}, but failed (${failure}); a state that outlives the process gets its transactions twice`,
+    );
   }
   if (isPromise(restoring)) {
     await Promise.resolve(restoring).catch((thrown: unknown) => {
@@ -54,7 +57,10 @@ export async function resetMachine(
     const remedy = isLogEmpty
       ? ""
       : ", and the log is applied to it; if that state is kept on disk, remove it before the start";
-    warnOnce(`${rule}, but changed it; the machine keeps the state that it had before${remedy}`);
+    warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
+      `${rule}, but changed it; the machine keeps the state that it had before${remedy}`,
+    );
   }
   await machine.restore?.(before);
   return "kept";

@@ -30,5 +30,8 @@ export async function restoreFromStream(
   const rule = "restoreStream must resolve after it has read the chunks";
   if (reads.isInFlight) throw new ConsensusError("machine-failed", `${rule}, but its last read has not succeeded`);
   if (!reads.hasStarted && (await chunks.next()).done !== true)
-    warnOnce(`restoreStream has not read the snapshot, so the state may be incomplete; ${rule}`);
+    warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
+      `restoreStream has not read the snapshot, so the state may be incomplete; ${rule}`,
+    );
 }

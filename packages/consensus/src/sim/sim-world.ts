@@ -137,7 +137,8 @@ export function createSimWorld(options: SimWorldOptions): SimWorld {
   checkOptions("createSimWorld: network", options.network, networkNames);
   checkOptions("createSimWorld: disk", options.disk, { meanMs: true });
   const { wire = "messages" } = options;
-  if (!["messages", "bytes"].includes(wire)) warnOnce(`wire must be "messages" or "bytes", got "${wire}"`);
+  if (!["messages", "bytes"].includes(wire))
+    warnOnce("TUTTI_IGNORED_OPTION", `wire must be "messages" or "bytes", got "${wire}"`);
   return new World(options);
 }
 

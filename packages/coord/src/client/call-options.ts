@@ -129,7 +129,7 @@ export function checkedVersion(caller: string, options: VersionOptions | undefin
   const isVersion = typeof given === "number" && (given | 0) === given && !Array.isArray(surplus);
   if (surplus !== undefined && !Array.isArray(surplus)) {
     const remedy = typeof surplus === "function" ? callbackRemedy : "pass one object, such as { version, timeoutMs }";
-    warnOnce(`${caller} ignores the argument after its options; ${remedy}`);
+    warnOnce("TUTTI_IGNORED_OPTION", `${caller} ignores the argument after its options; ${remedy}`);
   }
   if (isVersion) return { version: given };
   checkCall(caller, options, versionNames);

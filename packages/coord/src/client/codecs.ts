@@ -17,7 +17,10 @@ export const text: DataCodec<string> = {
   encode: (value) => {
     const kind = typeof value;
     if (kind === "object" || kind === "undefined")
-      warnOnce(`a value of the codec text must be a string, got ${kind}; use json() for other values`);
+      warnOnce(
+        "TUTTI_CHANGED_DATA",
+        `a value of the codec text must be a string, got ${kind}; use json() for other values`,
+      );
     return encoder.encode(value);
   },
   decode: (bytes) => {

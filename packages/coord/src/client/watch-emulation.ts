@@ -142,7 +142,10 @@ class Emulation implements Disposable {
       if (!(thrown instanceof CoordError) || thrown.code !== "no-auth" || path === this.#parts.path) throw thrown;
       // An unreadable node does not end a persistent watch, either.
       if ((this.#known.get(path)?.numChildren ?? 0) > 0)
-        warnOnce(`the watch of ${this.#parts.path} misses the children of nodes that this session may not read`);
+        warnOnce(
+          "TUTTI_DROPPED_DATA",
+          `the watch of ${this.#parts.path} misses the children of nodes that this session may not read`,
+        );
       return;
     }
     if (this.#isDisposed) return this.#session.unwatch(path, this.#onChildren);

@@ -176,7 +176,7 @@ class WatchedCache implements NodeCache {
 
   #isSkipped(path: string, thrown: unknown): boolean {
     if (!this.#skipsUnreadable || path === this.#root || !hasCode(thrown, "no-auth")) return false;
-    warnOnce(`${this.#root} has nodes that this session may not read; they are left out`);
+    warnOnce("TUTTI_DROPPED_DATA", `${this.#root} has nodes that this session may not read; they are left out`);
     return true;
   }
 
@@ -243,6 +243,9 @@ export function createCache(session: Session, root: string, options: CacheOption
   );
   const { scope = "tree" } = options;
   if (Object.hasOwn(depths, scope)) return new WatchedCache(session, root, options);
-  warnOnce(`createCache: scope must be "node", "children" or "tree", got "${scope}"; using "tree"`);
+  warnOnce(
+    "TUTTI_IGNORED_OPTION",
+    `createCache: scope must be "node", "children" or "tree", got "${scope}"; using "tree"`,
+  );
   return new WatchedCache(session, root, { ...options, scope: "tree" });
 }

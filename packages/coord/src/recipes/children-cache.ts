@@ -20,7 +20,8 @@ export function createChildrenCache(session: Session, path: string, what: string
     if (error?.code !== "closed") failure = error;
   });
   const children = function* (): Generator<readonly [string, Uint8Array]> {
-    if (failure !== undefined) warnOnce(`${what} is out of date, because its updates have ended: ${failure.message}`);
+    if (failure !== undefined)
+      warnOnce("TUTTI_STALE_DATA", `${what} is out of date, because its updates have ended: ${failure.message}`);
     for (const [child, { data }] of cache.nodes) if (child !== path) yield [child, data];
   };
   return { cache, failure: () => failure, children };

@@ -102,7 +102,10 @@ export async function registerService(
   checkNodeName(id, "instance id");
   checkWeight(instance);
   if (typeof instance.address !== "string")
-    warnOnce(`registerService: an instance of ${name} must have an address, or clients may not find it`);
+    warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
+      `registerService: an instance of ${name} must have an address, or clients may not find it`,
+    );
   let current = instance;
   const registrationTimeUTC = Date.now();
   const encoded = (): string => JSON.stringify({ ...current, registrationTimeUTC, serviceType: "DYNAMIC" });
@@ -122,7 +125,10 @@ export async function registerService(
     update: async (change, limits) => {
       const merged = { ...current, ...change };
       if (merged.name !== name || merged.id !== id)
-        warnOnce("registration.update ignores name and id; register another instance to change them");
+        warnOnce(
+          "TUTTI_IGNORED_OPTION",
+          "registration.update ignores name and id; register another instance to change them",
+        );
       const { address = current.address, port = current.port } = change ?? {};
       const next = { ...merged, name, id, address, port };
       checkWeight(next);
@@ -168,7 +174,10 @@ export async function discoverService(
     ...limits
   } = checked("discoverService", options, discoveryNames);
   if (!["random", "roundRobin"].includes(strategy)) {
-    warnOnce(`discoverService: strategy must be "random" or "roundRobin", got "${strategy}"; using "roundRobin"`);
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `discoverService: strategy must be "random" or "roundRobin", got "${strategy}"; using "roundRobin"`,
+    );
   }
   checkNodeName(name, "service name");
   const path = childPath(base, name);

@@ -79,7 +79,8 @@ export function createLock(session: Session, path: string, options: LockOptions 
   checkOptions("createLock", options, optionNames);
   const { id = "", names = "curator" } = options;
   const problem = problemOfNames(names);
-  if (problem !== undefined) warnOnce(`createLock: ${problem}; Curator and kazoo will not recognize this lock`);
+  if (problem !== undefined)
+    warnOnce("TUTTI_PORTABILITY", `createLock: ${problem}; Curator and kazoo will not recognize this lock`);
   return createExclusiveLock({ session, parent: path, names, data: id });
 }
 
@@ -137,7 +138,7 @@ export function createReadWriteLock(session: Session, path: string, options: Loc
   const { id = "", names: given = "curator" } = options;
   // Readers recognize a writer by the name of its node. With other names they would not wait for it.
   const problem = problemOfNames(given);
-  if (problem !== undefined) warnOnce(`createReadWriteLock: ${problem}; using "curator"`);
+  if (problem !== undefined) warnOnce("TUTTI_IGNORED_OPTION", `createReadWriteLock: ${problem}; using "curator"`);
   const names = problem === undefined ? given : "curator";
   const shared = { session, parent: path, names, data: id };
   return {

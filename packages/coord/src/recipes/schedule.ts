@@ -110,7 +110,8 @@ export function startSchedule(session: Session, path: string, options: ScheduleO
     () => undefined,
     (thrown: unknown) => {
       const error = CoordError.from(thrown, "system-error");
-      if (error.code !== "closed") warnOnce(`the schedule ${path} has stopped on this instance: ${error.message}`);
+      if (error.code !== "closed")
+        warnOnce("TUTTI_OPERATION", `the schedule ${path} has stopped on this instance: ${error.message}`);
       return error;
     },
   );
@@ -227,7 +228,7 @@ async function runTick({ node, options: { run, onError } }: Term, tick: Tick): P
     await run(tick);
   } catch (thrown) {
     if (tick.signal.aborted) return false;
-    if (onError === undefined) warnOnce(`the task of ${parentOf(node)} failed: ${String(thrown)}`);
+    if (onError === undefined) warnOnce("TUTTI_OPERATION", `the task of ${parentOf(node)} failed: ${String(thrown)}`);
     else runGuarded(() => onError(thrown, tick));
   }
   return !tick.signal.aborted;

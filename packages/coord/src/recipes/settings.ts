@@ -75,7 +75,11 @@ function withInvalid<Value>(codec: DataCodec<Value>): DataCodec<Decoded<Value>> 
 function checkSetting(name: string, setting: Partial<Setting<unknown>> | undefined): void {
   if (typeof setting?.codec?.decode === "function")
     checkOptions(`openSettings: the setting ${name}`, setting, { codec: true, default: true });
-  else warnOnce(`openSettings: the setting ${name} must be { codec, default }, with a codec such as text or json()`);
+  else
+    warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
+      `openSettings: the setting ${name} must be { codec, default }, with a codec such as text or json()`,
+    );
 }
 
 /**
@@ -191,12 +195,16 @@ class SharedSettings<Values extends object> implements Settings<Values> {
           // At the start, the program has had no chance to add a listener.
           if (!this.events.emit("invalid", { name, error }))
             warnOnce(
+              "TUTTI_STALE_DATA",
               `the stored value of ${path} is invalid, so the last valid value or the default applies: ${error.message}`,
             );
         });
       } else {
         if (decoded !== undefined && decoded.value === undefined && this.#schema[name].default !== undefined)
-          warnOnce(`the codec of ${path} has returned undefined; the function given to json must return the value`);
+          warnOnce(
+            "TUTTI_LIKELY_MISTAKE",
+            `the codec of ${path} has returned undefined; the function given to json must return the value`,
+          );
         this.values[name] = decoded === undefined ? this.#schema[name].default : decoded.value;
         if (!isFirst) queueMicrotask(() => this.events.emit("change", { name }));
       }

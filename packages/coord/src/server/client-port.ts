@@ -142,7 +142,7 @@ const handshakeMsMax = 10_000;
 function secureServer({ clientAuth = "need", ...tls }: ServerTls): SecureServer {
   if (!["none", "want", "need"].includes(clientAuth)) {
     const effect = 'using "want", which admits clients without a certificate';
-    warnOnce(`tls.clientAuth must be "none", "want" or "need", got "${clientAuth}"; ${effect}`);
+    warnOnce("TUTTI_IGNORED_OPTION", `tls.clientAuth must be "none", "want" or "need", got "${clientAuth}"; ${effect}`);
   }
   const server = createSecureServer({
     ...contextOptionsOf(tls),

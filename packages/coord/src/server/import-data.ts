@@ -134,7 +134,10 @@ function checkThatLogsExist({ isBackup, hasDigest }: SnapshotFile, { source, log
   const places = source === logSource ? source : `${source} and ${logSource}`;
   if (!hasDigest) {
     const doubt = "If it is no backup but the dataDir of ZooKeeper, all changes since the snapshot are missing";
-    return warnOnce(`no transaction log in ${places}. ${doubt}; pass its dataLogDir as --log-source`);
+    return warnOnce(
+      "TUTTI_DROPPED_DATA",
+      `no transaction log in ${places}. ${doubt}; pass its dataLogDir as --log-source`,
+    );
   }
   const advice = "pass ZooKeeper's dataLogDir as --log-source, or accept the loss with --snapshot-only";
   throw new CoordError(

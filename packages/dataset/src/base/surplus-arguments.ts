@@ -54,5 +54,5 @@ function warn(caller: string, count: number, hint: string | undefined): void {
     count === 0
       ? "takes no arguments and ignores them"
       : `takes ${count === 1 ? "1 argument" : `${count} arguments`} and ignores the others`;
-  warnOnce(`${caller} ${rule}${hint === undefined ? "" : `; ${hint}`}`);
+  warnOnce("TUTTI_IGNORED_OPTION", `${caller} ${rule}${hint === undefined ? "" : `; ${hint}`}`);
 }

@@ -60,6 +60,7 @@ export function below(directory: string, file: FoundFile): FoundFile {
 function warnOfSkipped(pattern: string, [first]: readonly string[]): void {
   if (first === undefined) return;
   warnOnce(
+    "TUTTI_DROPPED_DATA",
     `${pattern}: subdirectories that are not partitions (name=value) are not read, such as ${first}; to read one, pass its path`,
   );
 }
@@ -71,11 +72,13 @@ function warnOfMatches(
 ): void {
   if (hidden !== undefined) {
     warnOnce(
+      "TUTTI_DROPPED_DATA",
       `${glob}: wildcards skip directories that start with _, such as ${nameOf(hidden)}; to read one, spell out its name`,
     );
   }
   if (beside !== undefined) {
     warnOnce(
+      "TUTTI_GUESSED_DATA",
       `${glob} also matches the directory ${nameOf(beside)}, whose files are read; to exclude it, narrow the glob`,
     );
   }
@@ -149,6 +152,7 @@ async function checkLogs({ files, table, uncommitted }: Selection, root: Locatio
   const nameOf = (name: string): string => root.nameOf(pathIn(root, name));
   for (const directory of uncommitted) {
     warnOnce(
+      "TUTTI_DROPPED_DATA",
       `${nameOf(directory)}: files that are not in ${sinkLogName} are not read; to read them as a frame, pass rawFiles: true`,
     );
   }

@@ -91,7 +91,10 @@ async function warnOfDenied(cwd: string, pattern: string): Promise<void> {
     if (!entry.isDirectory()) continue;
     await access(name, constants.R_OK | constants.X_OK).catch(({ code }: NodeJS.ErrnoException) => {
       if (code === "EACCES")
-        warnOnce(`the glob ${pattern} skips the directory ${name}, because this user may not read it`);
+        warnOnce(
+          "TUTTI_DROPPED_DATA",
+          `the glob ${pattern} skips the directory ${name}, because this user may not read it`,
+        );
     });
   }
 }

@@ -135,6 +135,7 @@ export function missingCursors(unplaced: readonly LogCursor[], files: readonly L
     const { log, finishedVersion, missingSinceMs = Date.now() } = cursor;
     if (finishedVersion === undefined && cursor.missingSinceMs === undefined)
       warnOnce(
+        "TUTTI_DROPPED_DATA",
         `${log} was truncated or removed, and no rotated copy is beside it; lines that had not been read yet may be lost`,
       );
     const isReplaced = files.some(({ inode }) => inode === cursor.inode);

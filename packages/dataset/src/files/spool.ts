@@ -110,6 +110,7 @@ async function startReading(stream: Chunks, encoding: string | undefined): Promi
   if (first.done === true && wasRead) throw new Error(used);
   if (typeof first.value === "string" && encoding !== undefined && encoding !== "utf-8") {
     warnOnce(
+      "TUTTI_CHANGED_DATA",
       `the stream has strings, which are stored as UTF-8, but the option encoding is ${encoding}; remove the option, or pass a stream of bytes`,
     );
   }

@@ -20,6 +20,7 @@ export async function withoutAliases(files: readonly SelectedFile[], root: Locat
     const own = path.join(targets.get(directory) ?? directory, path.basename(name));
     if (own === path.normalize(name) || !names.has(own)) return true;
     warnOnce(
+      "TUTTI_OPERATION",
       `${root.nameOf(path.join(root.path, directory))} is not read, because it links to ${path.dirname(own)}, which is read`,
     );
     return false;

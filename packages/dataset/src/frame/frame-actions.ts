@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { warnOnce } from "@tutti/stdx";
+import { raiseWarning, warnOnce } from "@tutti/stdx";
 import { untilAborted } from "../base/aborted.ts";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
@@ -128,10 +128,11 @@ export abstract class FrameActions {
         for (const row of batch) rows.push(row);
         if (!hasWarned && rowsMax === Infinity && rows.length > warningRows) {
           hasWarned = true;
-          process.emitWarning(
-            `collect() holds more than ${warningRows} rows in memory; iterate with for await, or set rowsMax`,
-            "TuttiWarning",
-          );
+          raiseWarning({
+            code: "TUTTI_PERFORMANCE",
+            message: `collect() holds more than ${warningRows} rows in memory; iterate with for await, or set rowsMax`,
+            repeats: true,
+          });
         }
       }
       return rows;
@@ -299,6 +300,7 @@ export abstract class FrameActions {
     // JSON.stringify passes the name of the property, and does not wait for the promise.
     if (typeof given !== "string") return this.#jsonText(given);
     warnOnce(
+      "TUTTI_IGNORED_OPTION",
       "toJSON ignores a string argument. JSON.stringify passes one, and writes a frame as {}; pass it the result of await frame.collectJson()",
     );
     return lazyPromise(() => this.#jsonText(undefined));

@@ -42,6 +42,7 @@ function warnOfMixedIds(fields: readonly Field[]): void {
   const numbers = fields.find(({ type }) => isNumeric(type));
   if (strings === undefined || numbers === undefined) return;
   warnOnce(
+    "TUTTI_LIKELY_MISTAKE",
     `createGraph: column "${strings.name}" has strings and column "${numbers.name}" has numbers, so "1" and 1 are different vertices; cast "${numbers.name}" to t.string if they are the same`,
   );
 }

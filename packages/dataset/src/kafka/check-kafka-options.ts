@@ -53,5 +53,8 @@ export const checkSinkOptions: OptionChecker<SinkOptions> = optionChecker<SinkOp
 /** An invalid value counts as `fail`, which loses no record. So it only causes a warning. */
 export function checkDeletedRecords(caller: string, value: unknown): void {
   if (value === "fail" || value === "skip") return;
-  warnOnce(`${caller}: deletedRecords must be "fail" or "skip", got ${shorten(value)}; using "fail"`);
+  warnOnce(
+    "TUTTI_IGNORED_OPTION",
+    `${caller}: deletedRecords must be "fail" or "skip", got ${shorten(value)}; using "fail"`,
+  );
 }

@@ -40,7 +40,10 @@ export class GroupCommits {
         this.#reader ??= await this.#log.openReader();
         await this.#reader.commitOffsets(this.#group, ranges);
       } catch (thrown) {
-        warnOnce(`the offsets of the group ${this.#group} are behind those of the query: ${String(thrown)}`);
+        warnOnce(
+          "TUTTI_OPERATION",
+          `the offsets of the group ${this.#group} are behind those of the query: ${String(thrown)}`,
+        );
         await this.#closeReader();
         if (!signal.aborted) this.#pending ??= ranges;
       }

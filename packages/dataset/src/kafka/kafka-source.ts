@@ -168,7 +168,7 @@ function sourceOfQuery({
         return [name, { offsets: await find(source, name), id: await source.topicId(name) }];
       } catch (thrown) {
         if (after === undefined || !isSkipped(thrown)) throw thrown;
-        warnOnce(`topic ${name} was deleted; the query waits until it is recreated`);
+        warnOnce("TUTTI_OPERATION", `topic ${name} was deleted; the query waits until it is recreated`);
         return [name, { offsets: [], id: positionIn(after, name).id }];
       }
     };

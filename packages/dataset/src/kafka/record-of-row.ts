@@ -26,7 +26,10 @@ export function targetIn({ topic, key, value }: RecordTarget): RecordTarget {
   // Programs share one object of options between readers and writers.
   const isAvro = value instanceof AvroRecords;
   if (value !== undefined && !isAvro)
-    warnOnce(`the option value of a writer must be avro(…), got ${shorten(value)}; it is ignored`);
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `the option value of a writer must be avro(…), got ${shorten(value)}; it is ignored`,
+    );
   return { ...(isAvro && { value }), ...(topic !== undefined && { topic }), ...(key !== undefined && { key }) };
 }
 

@@ -31,6 +31,7 @@ export class RestoreCheck {
       // A broker that lags behind can report an earlier end, so a running query waits for records that it can compare.
       if (last !== undefined)
         warnOnce(
+          "TUTTI_DROPPED_DATA",
           `topic ${topic}, partition ${partition}, ends before the position of the query; if it was restored, restart the query`,
         );
     }
@@ -43,7 +44,10 @@ export class RestoreCheck {
     for (const partition of restored) {
       const problem = `topic ${topic}, partition ${partition}, has other records before offset ${offsets[partition]} than the query has read; the topic was recreated or restored`;
       if (!skipsDeleted) throw new DatasetError("not-found", `${problem}; ${restoredRemedy}`);
-      warnOnce(`${problem}; the query reads the partition from its start, which may repeat rows`);
+      warnOnce(
+        "TUTTI_REPEATED_DATA",
+        `${problem}; the query reads the partition from its start, which may repeat rows`,
+      );
     }
     // The finding is repeated until a batch has a new position.
     if (restored.length > 0) return restored;

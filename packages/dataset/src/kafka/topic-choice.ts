@@ -43,7 +43,7 @@ export function topicLister({
     const all = await reader.topicNames();
     if (all.length > largeCluster.topicsMin) keptUntilMs = performance.now() + largeCluster.keptMs;
     found = all.filter(includes).sort();
-    if (found.length === 0) warnOnce(`no topic matches ${text} yet`);
+    if (found.length === 0) warnOnce("TUTTI_OPERATION", `no topic matches ${text} yet`);
     return found;
   };
 }

@@ -33,7 +33,10 @@ export async function newRanges(
   const recreated = isSame && look.skipsDeleted ? undefined : recreationOf(topic, known, look);
   if (recreated !== undefined && !look.skipsDeleted) throw recreated;
   if (recreated !== undefined)
-    warnOnce(`topic ${topic} was recreated with the id ${id ?? "unknown"}; the query reads it from its start`);
+    warnOnce(
+      "TUTTI_REPEATED_DATA",
+      `topic ${topic} was recreated with the id ${id ?? "unknown"}; the query reads it from its start`,
+    );
   const read =
     recreated === undefined
       ? known.offsets.map((offset, partition) => (restored.includes(partition) ? undefined : offset))

@@ -36,12 +36,17 @@ export function warnOfIgnoredResults(counters: Counters): Counters {
   for (const phase of phases) {
     if (counters[`${prefix}${phase}.hooks`] !== undefined)
       warnOnce(
+        "TUTTI_DROPPED_DATA",
         `setup or cleanup of ${phase} returned a promise, which the job does not await; its later work may be lost`,
       );
     if (counters[`${prefix}${phase}.promises`] !== undefined)
-      warnOnce(`${phase} returned a promise, which the job does not await; pairs that it emits later may be lost`);
+      warnOnce(
+        "TUTTI_DROPPED_DATA",
+        `${phase} returned a promise, which the job does not await; pairs that it emits later may be lost`,
+      );
     else if (counters[`${prefix}${phase}.results`] !== undefined && !counters[`${phase}OutputRecords`])
       warnOnce(
+        "TUTTI_DROPPED_DATA",
         `${phase} emitted no pairs, and the job ignores what it returns or yields; call emit(key, value), or context.write in a class`,
       );
   }

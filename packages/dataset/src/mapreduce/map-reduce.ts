@@ -157,7 +157,7 @@ export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduce
   const { add: report } = totals;
   const isMapOnly = reducers === 0 || openReducer === undefined;
   if (isMapOnly && [openReducer, openCombiner, group].some((one) => one !== undefined))
-    warnOnce("a job with reducers: 0 does not combine, group or reduce");
+    warnOnce("TUTTI_IGNORED_OPTION", "a job with reducers: 0 does not combine, group or reduce");
   let pairs = operate(
     input,
     mapSide({

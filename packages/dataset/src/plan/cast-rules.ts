@@ -59,7 +59,10 @@ export function warnOfWholeDoubles(value: Resolved): void {
   if (!someType(value.type, (one) => one === wholeDoubleType)) return;
   const what = value.kind === "column" ? `column ${JSON.stringify(value.name)}` : "a value";
   const remedy = "pass a schema with t.int or t.long, or cast it to one of them or to t.double";
-  warnOnce(`${what} has integers that were inferred as doubles, so 7 becomes the string "7.0"; ${remedy}`);
+  warnOnce(
+    "TUTTI_CHANGED_DATA",
+    `${what} has integers that were inferred as doubles, so 7 becomes the string "7.0"; ${remedy}`,
+  );
 }
 
 /** Converts the most common literals at once, so that the pruning of files sees their values. */

@@ -8,7 +8,7 @@ export type Pair = readonly [key: unknown, value: unknown];
 /** False for a number or an object without items, which `lookup` skips with a warning, because its result is still right. */
 function hasKey(element: unknown): boolean {
   if (element === null || element === undefined || (element as Partial<Pair>)[0] !== undefined) return true;
-  warnOnce("[not-a-pair] lookup requires [key, value] elements, and skips the others");
+  warnOnce("TUTTI_DROPPED_DATA", "[not-a-pair] lookup requires [key, value] elements, and skips the others");
   return false;
 }
 
@@ -25,10 +25,12 @@ function asPair(element: unknown): Pair {
   if (Array.isArray(element)) return element as unknown as Pair;
   if (typeof element === "string") {
     warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
       "[not-a-pair] a pair operation requires [key, value] elements, got a string; its first character is the key, and its second the value. Create pairs with map or keyBy",
     );
   } else if (typeof element === "object" && element !== null && (0 in element || 1 in element)) {
     warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
       "[not-a-pair] a pair operation requires [key, value] elements, got an array-like object; its item 0 is the key, and its item 1 the value",
     );
   } else throw pairError(element);

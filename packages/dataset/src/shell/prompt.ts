@@ -67,6 +67,9 @@ function writeHistory(file: string, history: readonly string[]): void {
     // Statements can contain private values.
     if (file !== "") writeFileSync(file, `${history.toReversed().join("\n")}\n`, { mode: 0o600 });
   } catch (thrown) {
-    warnOnce(`cannot write the history: ${(thrown as Error).message}; set TUTTI_SQL_HISTORY to another file`);
+    warnOnce(
+      "TUTTI_OPERATION",
+      `cannot write the history: ${(thrown as Error).message}; set TUTTI_SQL_HISTORY to another file`,
+    );
   }
 }

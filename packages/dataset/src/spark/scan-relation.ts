@@ -25,6 +25,7 @@ export function sourceRelation(scan: ScanNode, schema: Schema | undefined = scan
   const odd = scan.format === "external" ? undefined : scan.paths.find((path) => /\*\*|\/_[^/=]*\.\w+$/.test(path));
   if (odd !== undefined)
     warnOnce(
+      "TUTTI_PORTABILITY",
       `${odd}: Spark reads ** as *, and skips files whose names start with _; for all subdirectories, use spark.load with the option recursiveFileLookup`,
     );
   // Spark matches Parquet's columns by name and type, so that a declared type is a cast of the stored one.

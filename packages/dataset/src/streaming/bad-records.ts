@@ -44,7 +44,10 @@ export class BadRecords implements Pick<SourceBatch, "skipsBadRecords" | "reject
     if (!this.skipsBadRecords) throw withRemedy(error);
     this.recordCount += 1;
     if (this.#policy === "skip") {
-      warnOnce(`skipping malformed records of ${this.#source}; the progress of the query counts them`);
+      warnOnce(
+        "TUTTI_DROPPED_DATA",
+        `skipping malformed records of ${this.#source}; the progress of the query counts them`,
+      );
       return;
     }
     const isBytes = content !== null && typeof content !== "string";
@@ -54,14 +57,17 @@ export class BadRecords implements Pick<SourceBatch, "skipsBadRecords" | "reject
 
   readonly tolerates = (record: BadRecord): boolean => {
     if (this.#policy === undefined)
-      warnOnce(`${record.error.message}; to reject such records, set badRecords in writeTo`);
+      warnOnce("TUTTI_CHANGED_DATA", `${record.error.message}; to reject such records, set badRecords in writeTo`);
     else this.reject(record);
     return this.#policy === undefined;
   };
 
   readonly skipFile = (name: string): void => {
     this.missingFileCount += 1;
-    warnOnce(`skipping ${name}, which was removed before it was read; to fail instead, set missingFiles: "fail"`);
+    warnOnce(
+      "TUTTI_DROPPED_DATA",
+      `skipping ${name}, which was removed before it was read; to fail instead, set missingFiles: "fail"`,
+    );
   };
 }
 

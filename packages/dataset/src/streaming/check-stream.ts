@@ -193,7 +193,8 @@ function checkText({ flow }: TextPlan): void {
     const got = flow === undefined ? "" : `, got ${flow.combining}`;
     refuse(`SQL on a stream supports only filters and row-level expressions${got}; use the frame methods instead`);
   }
-  if (flow.isSorting) warnOnce("ORDER BY in SQL on a stream sorts the rows of each batch, not the whole stream");
+  if (flow.isSorting)
+    warnOnce("TUTTI_LIKELY_MISTAKE", "ORDER BY in SQL on a stream sorts the rows of each batch, not the whole stream");
 }
 
 function checkJoin(plan: Extract<ResolvedPlan, { kind: "join" }>, [left, right]: readonly StreamFacts[]): void {

@@ -75,7 +75,7 @@ export class QueryStop {
     if (timeoutMs === Infinity) return;
     this.#after(timeoutMs, () => {
       const message = `a stream query stopped without finishing its batch within ${timeoutMs} ms (stopTimeoutMs)`;
-      warnOnce(`${message}; a query with a checkpoint repeats the batch when it starts again`);
+      warnOnce("TUTTI_REPEATED_DATA", `${message}; a query with a checkpoint repeats the batch when it starts again`);
       this.#abandon.abort(new DatasetError("timeout", message));
     });
   }

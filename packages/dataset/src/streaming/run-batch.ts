@@ -111,6 +111,7 @@ export class BatchRunner {
     const ownZone = this.#parts.session.host.timeZone;
     if (timeZone !== undefined && timeZone !== ownZone && this.steps.size > 0)
       warnOnce(
+        "TUTTI_CHANGED_DATA",
         `checkpoint ${checkpoint} has dates and local times of ${timeZone} in its state, but the query continues in ${ownZone}`,
       );
     const closedMs = log.started(log.finished)?.watermarkMs;

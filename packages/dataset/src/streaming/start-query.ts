@@ -126,9 +126,10 @@ function sourcesOf(plan: StreamPlan, checkpoint: string | undefined): readonly Q
 
 function warnOfUnusedOptions(options: StreamOptions, hasWatermark: boolean): void {
   if (options.olderCheckpoint !== undefined && options.checkpoint === undefined)
-    warnOnce("writeTo: olderCheckpoint has no effect without a checkpoint");
+    warnOnce("TUTTI_IGNORED_OPTION", "writeTo: olderCheckpoint has no effect without a checkpoint");
   for (const name of ["closeWindows", "eventTimeAheadMsMax"] as const) {
-    if (options[name] !== undefined && !hasWatermark) warnOnce(`writeTo: ${name} has no effect without withWatermark`);
+    if (options[name] !== undefined && !hasWatermark)
+      warnOnce("TUTTI_IGNORED_OPTION", `writeTo: ${name} has no effect without withWatermark`);
   }
 }
 

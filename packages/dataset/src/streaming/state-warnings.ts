@@ -21,7 +21,10 @@ export function watchStates(
 ): (report: StreamProgress) => void {
   for (const [step, { layout }] of steps) {
     if (hasWatermark && layout.retention.remedy !== undefined && layout.retention.isUpToProgram !== true)
-      warnOnce(`the state of ${label} grows without end despite the watermark: ${retentionText(step, layout)}`);
+      warnOnce(
+        "TUTTI_PERFORMANCE",
+        `the state of ${label} grows without end despite the watermark: ${retentionText(step, layout)}`,
+      );
   }
   const warnedRows = new Map<string, number>();
   let moved: Pick<StreamProgress, "watermark" | "stateRows"> | undefined;
@@ -36,7 +39,10 @@ export function watchStates(
       if (count < Math.max(rowsMin, 10 * (warnedRows.get(step) ?? 0))) continue;
       warnedRows.set(step, count);
       const cause = `; the watermark is ${watermark?.toISOString() ?? "not set yet"}. If that is too much, look for an idle stream (closeWindows.idleMs), and for times that are NULL or in the future`;
-      warnOnce(`${label} has ${count} rows in one state: ${retentionText(step, layout)}${layout.expires ? cause : ""}`);
+      warnOnce(
+        "TUTTI_PERFORMANCE",
+        `${label} has ${count} rows in one state: ${retentionText(step, layout)}${layout.expires ? cause : ""}`,
+      );
     }
   };
 }

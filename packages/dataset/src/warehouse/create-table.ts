@@ -305,7 +305,10 @@ async function inferLayout(
   const [first] = await findFiles(path, { isRecursive: true, signal });
   const partitionBy = first?.partition.map(({ name }) => name) ?? [];
   if (partitionBy.length > 0)
-    warnOnce(`the new table of ${path} is empty until MSCK REPAIR TABLE registers its partitions`);
+    warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
+      `the new table of ${path} is empty until MSCK REPAIR TABLE registers its partitions`,
+    );
   return {
     columns: columnsOfPlan(plan).map((column) =>
       provider === "csv" ? { ...column, name: column.name.replace(/^column0*(?=\d+$)/, "_c") } : column,
@@ -385,6 +388,7 @@ async function createDelta(
   }
   if (columns.some((column) => column.isNotNull ?? column.lengthMax ?? column.default))
     warnOnce(
+      "TUTTI_PORTABILITY",
       "NOT NULL, DEFAULT and the length of VARCHAR are not stored in a Delta log, so only INSERT by the table's name applies them",
     );
   const mode = ({ replace: "overwrite", keep: "ignore", fail: "errorIfExists" } as const)[ifExists];

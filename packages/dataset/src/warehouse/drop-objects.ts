@@ -44,7 +44,8 @@ export async function ownedFiles(
   const files = all.filter((file) => !others.some((other) => isWithin(file, other)));
   if (files.length < all.length && keepsStaging)
     throw new DatasetError("invalid-argument", `another table has its files in ${others[0]}; drop that table first`);
-  if (files.length < all.length) warnOnce(`the files in ${others[0]} stay, because another table has that location`);
+  if (files.length < all.length)
+    warnOnce("TUTTI_OPERATION", `the files in ${others[0]} stay, because another table has that location`);
   return { files, directories: trees.flatMap((tree) => tree.directories) };
 }
 

@@ -68,7 +68,8 @@ function checkSharedInput(job: TextJob, { key, table }: Target, staticValues: Ta
   if (!job.linked.inputs.flatMap(leavesOf).some((leaf) => leaf.kind === "scan" && leaf.paths.includes(key))) return;
   const message = `the statement reads ${key}, and overwrites it before another INSERT, which would read the new rows; put that overwrite last`;
   // Later inserts may read other partitions.
-  if (staticValues.size > 0 || (isDynamic(job, table) && table.partitionBy.length > 0)) warnOnce(message);
+  if (staticValues.size > 0 || (isDynamic(job, table) && table.partitionBy.length > 0))
+    warnOnce("TUTTI_STALE_DATA", message);
   else throw new DatasetError("invalid-argument", message);
 }
 

@@ -103,7 +103,7 @@ async function listTable(
     const directory = directoryOfPartition(warehouse, table, partition);
     const names = await listDataFiles(directory, signal);
     if (names === undefined && table.isExternal)
-      warnOnce(`${directory} is in the catalog but does not exist, so it is read as empty`);
+      warnOnce("TUTTI_DROPPED_DATA", `${directory} is in the catalog but does not exist, so it is read as empty`);
     const constants = Object.fromEntries(valuesOfPartition(table, partition));
     return (names ?? []).map((path): TableFile => ({ path, format, constants }));
   });

@@ -99,7 +99,7 @@ async function checkReads(key: string, table: StoredTable, reads: TableReads): P
         "write-failed",
         `another writer has changed the rows of ${key} that the statement has read, so nothing was written; run it again`,
       );
-    warnOnce(`${key} is overwritten with cached rows from before its last change`);
+    warnOnce("TUTTI_STALE_DATA", `${key} is overwritten with cached rows from before its last change`);
   }
 }
 

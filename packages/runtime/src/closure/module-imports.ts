@@ -52,6 +52,7 @@ export function readScript(url: string, source: string, isModule: boolean): Scri
   const program = isLinked ? (parseQuietly(source, isModule) ?? parseQuietly(source, !isModule)) : undefined;
   if (isLinked && program === undefined && projectFileOf(toUrl(url)) !== undefined)
     warnOnce(
+      "TUTTI_PORTABILITY",
       `${url} cannot be parsed, so its functions are sent with copies of their imports; compile it to standard JavaScript`,
     );
   const statements = topLevelOf(program);

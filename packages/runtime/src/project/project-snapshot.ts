@@ -65,7 +65,10 @@ export function createProjectSnapshot(options: CheckedProject, state: ThreadStat
   const pack = (selection: Selection): ProjectBundle => {
     const { root, base, files, folders, modules } = selection;
     if (root === undefined && options.include.length > 0)
-      warnOnce("project.include has no effect, because the program has no package.json; set project.root");
+      warnOnce(
+        "TUTTI_IGNORED_OPTION",
+        "project.include has no effect, because the program has no package.json; set project.root",
+      );
     warnOfOmissions(selection);
     warnOfEdits(
       [...modules].filter((file) => !contents.has(file)),

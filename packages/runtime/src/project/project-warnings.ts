@@ -22,6 +22,7 @@ export function warnOfOmissions(selection: Selection): void {
   const { base, root, omitted } = selection;
   for (const file of selection.excludedImports)
     warnOnce(
+      "TUTTI_PORTABILITY",
       `workers cannot load ${file}, which a sent module imports; if functions need it, remove it from project.exclude`,
     );
   if (omitted.size === 0) return;
@@ -54,7 +55,10 @@ export function warnOfOmissions(selection: Selection): void {
       ? "give the project a folder with a package.json"
       : `name them in project.include, up to ${projectBytesMax / 2 ** 20} MiB in all, or else in project.exclude`;
   const condition = selection.namedPackages.size === 0 ? "" : " on workers that lack their package";
-  warnOnce(`workers do not get these files of ${base}: ${list}${more}; if functions read them${condition}, ${remedy}`);
+  warnOnce(
+    "TUTTI_PORTABILITY",
+    `workers do not get these files of ${base}: ${list}${more}; if functions read them${condition}, ${remedy}`,
+  );
 }
 
 /** Warns about modules that were edited after the driver had loaded them. Loaders change texts, so only plain JavaScript is compared. */
@@ -65,6 +69,7 @@ export function warnOfEdits(modules: readonly string[], hasLoader: boolean): voi
     const isPlain = script !== undefined && !hasLoader && /\.[cm]?js$/.test(file);
     if (isPlain && threadInspector()?.sourceOf(script.scriptId) === textOf(file)) continue;
     warnOnce(
+      "TUTTI_STALE_DATA",
       `${file} has changed since the driver started, so workers may run another version of it; start the driver again`,
     );
   }
@@ -87,6 +92,7 @@ export function watchDataFiles(selection: Selection): () => void {
     if (!budget.isDue()) return;
     for (const { file } of budget.spend(() => watched.filter((one) => modifiedAtMs(one.file) !== one.atMs)))
       warnOnce(
+        "TUTTI_STALE_DATA",
         `${file} has changed, but workers keep the version that this executor sent${exception}; pass changing data as an argument or a broadcast`,
       );
   };

@@ -64,7 +64,10 @@ export function walkProject(
   const [included, excluded] = [matcherOf(include), matcherOf(exclude)];
   for (const one of include)
     if (hasWildcard(one) && !one.startsWith("!") && secrets.ignores(path.posix.basename(one)))
-      warnOnce(`project.include: the wildcard in ${one} does not match secrets; name each file`);
+      warnOnce(
+        "TUTTI_IGNORED_OPTION",
+        `project.include: the wildcard in ${one} does not match secrets; name each file`,
+      );
   const namesSecret = (name: string): boolean =>
     include.some(
       (one) =>

@@ -44,7 +44,7 @@ export function createInProcessState({ setup, env }: ThreadState): InProcessStat
     async close() {
       for (const key of running) release(key);
       apply(env);
-      for (const warning of await asOwner(() => threadValues.dispose(user))) warnOnce(warning);
+      for (const warning of await asOwner(() => threadValues.dispose(user))) warnOnce("TUTTI_OPERATION", warning);
       restore(env);
     },
   };
@@ -55,6 +55,7 @@ function apply(env: Variables): void {
     if (!hidden.has(name)) hidden.set(name, process.env[name]);
     else if (process.env[name] !== value)
       warnOnce(
+        "TUTTI_LIKELY_MISTAKE",
         `two executors run in this thread at once with different values of env.${name}; set threads to 1 or more`,
       );
   }

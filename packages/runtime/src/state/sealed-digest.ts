@@ -14,6 +14,7 @@ export function reportWarning({ text, observed, causes = [] }: DriverWarning): v
   if (observed !== undefined && !differs(observed)) return;
   const names = causes.filter(differs).map(({ name }) => name);
   warnOnce(
+    "TUTTI_PORTABILITY",
     names.length === 0 ? text : `${text}. If it depends on ${names.join(" or ")}, pass that variable in the option env`,
   );
 }

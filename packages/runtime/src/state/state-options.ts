@@ -36,6 +36,7 @@ export function threadStateOf({ setup = [], env = {} }: StateOptions): ThreadSta
       throw new RuntimeError("invalid-argument", `env.${name} must be a string, got a ${typeof value}`);
     if (!/^(?:TZ|LANG|LC_ALL|NODE_OPTIONS)$/.test(name)) return true;
     warnOnce(
+      "TUTTI_IGNORED_OPTION",
       `env.${name} has no effect, because it concerns a whole process; set it when you start the driver and the workers`,
     );
     return false;

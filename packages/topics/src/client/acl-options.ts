@@ -56,7 +56,7 @@ export function resolveAcls(acls: readonly NewAcl[]): readonly Acl[] {
     if (!resourceName.includes("*") || (resourceName === "*" && patternType === "literal")) return acl;
     const message = `${caller}: * in ${showValue(resourceName)} is no wildcard; use the prefix alone, with patternType: "prefixed"`;
     if (resourceType === "topic") throw invalidOptions(message);
-    warnOnce(message);
+    warnOnce("TUTTI_LIKELY_MISTAKE", message);
     return acl;
   });
 }

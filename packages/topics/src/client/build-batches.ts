@@ -131,7 +131,7 @@ function checkedCopy(value: Uint8Array | null, what: string): Uint8Array | null 
       const message = `${what} must be a Uint8Array, got ${given.constructor.name}, whose elements are cut to one byte each; pass new Uint8Array(array.buffer, array.byteOffset, array.byteLength)`;
       if (what !== "an encoded key" && !numbers.every((one) => Number.isInteger(one) && one >= -128 && one <= 255))
         throw new TopicsError("invalid-options", message);
-      warnOnce(message);
+      warnOnce("TUTTI_CHANGED_DATA", message);
     }
     return Buffer.from(numbers);
   }

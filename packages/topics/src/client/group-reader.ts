@@ -95,7 +95,10 @@ export class GroupReader {
   async #takeOver(partitions: readonly number[], signal: AbortSignal): Promise<boolean> {
     const [backend, topic, claims, { group, from }] = [this.#backend, this.#topic, this.#claims, this.#options];
     if ((await backend.describeTopics([topic], beginCall(signal))).length === 0)
-      warnOnce(`consumer group ${group}: topic ${topic} does not exist; its consumers wait until it is created again`);
+      warnOnce(
+        "TUTTI_OPERATION",
+        `consumer group ${group}: topic ${topic} does not exist; its consumers wait until it is created again`,
+      );
     const [isRecreated, id] = [this.#isRecreated, backend.topicIdOf(topic)];
     this.#firstPartitionCount ??= backend.partitionCountOf(topic);
     // The commits of a recreated topic do not count, because a member may have made them for the earlier one.
@@ -206,6 +209,7 @@ export class GroupReader {
 
   #warnOfDeleted(partition: number, position: number, start: number): void {
     warnOnce(
+      "TUTTI_DROPPED_DATA",
       `consumer group ${this.#options.group}: offsets ${position} to ${start - 1} of ${this.#topic}-${partition} were deleted before they were read; check the retention of the topic`,
     );
   }

@@ -121,6 +121,7 @@ export class HandlerRun<Value, Key> implements HandlerConsumer {
     const abandon = (): void => {
       const partitions = [...this.#tasks.keys()].join(", ");
       warnOnce(
+        "TUTTI_REPEATED_DATA",
         `consumer group ${group}: handlers for partitions ${partitions} of ${this.#parts.topic} did not end within shutdownTimeoutMs=${shutdownTimeoutMs}; their records will be read again`,
       );
       this.#isAbandoned = true;

@@ -63,10 +63,10 @@ export async function openCheckedTopics(options: TopicsOptions): Promise<Topics>
   if (!(cleanEveryMs >= 1))
     throw new TopicsError("invalid-options", `cleanEveryMs must be at least 1, got ${cleanEveryMs}`);
   if (directory === undefined && durability === "disk")
-    warnOnce("durability has no effect without directory; the topics are kept in memory");
+    warnOnce("TUTTI_IGNORED_OPTION", "durability has no effect without directory; the topics are kept in memory");
   checkByteCounts(options);
   if (directory === undefined && options.diskReserveBytes !== undefined)
-    warnOnce("diskReserveBytes has no effect without directory");
+    warnOnce("TUTTI_IGNORED_OPTION", "diskReserveBytes has no effect without directory");
   const store = directory === undefined ? createMemoryStore() : await openDirectory(directory, options);
   return openTopicsIn(store, options);
 }
@@ -82,8 +82,10 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
     await store.release();
     throw TopicsError.from(thrown, "storage-failed");
   }
-  const backend = localBackend(broker, options.logger || options.onWarning ? warn : warnOnce, () =>
-    broker.close().then(() => store.release()),
+  const backend = localBackend(
+    broker,
+    options.logger || options.onWarning ? warn : (message) => warnOnce("TUTTI_OPERATION", message),
+    () => broker.close().then(() => store.release()),
   );
   const topics = createTopicsApi(backend, () => broker.topics().map(describeTopic));
   brokers.set(topics, broker);

@@ -130,7 +130,10 @@ export function checkTopicOptions(options: Pick<TopicOptions<unknown, unknown>, 
   const { key, value } = options;
   for (const [name, codec] of Object.entries({ key, value })) {
     if (!codec || typeof codec.encode === "function" || typeof codec.decode === "function") continue;
-    warnOnce(`topics.openTopic: ${name} must be a codec, such as json() or bytes, got ${showValue(codec)}`);
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `topics.openTopic: ${name} must be a codec, such as json() or bytes, got ${showValue(codec)}`,
+    );
   }
 }
 
@@ -138,7 +141,10 @@ export function checkTopicOptions(options: Pick<TopicOptions<unknown, unknown>, 
 export function resolveCompression(compression: Compression | undefined): Compression | undefined {
   if (compression === undefined || Object.hasOwn(compressions, compression)) return compression;
   const names = Object.keys(compressions).join(", ");
-  warnOnce(`topics.openTopic: compression must be one of ${names}, got ${shown(compression)}; using "none"`);
+  warnOnce(
+    "TUTTI_IGNORED_OPTION",
+    `topics.openTopic: compression must be one of ${names}, got ${shown(compression)}; using "none"`,
+  );
   return undefined;
 }
 
@@ -156,7 +162,10 @@ export function checkGroupName(caller: string, group: unknown): void {
 /** Only warns, because topics in this process take any value for the name of a group. */
 export function warnOfGroupName(caller: string, group: unknown): void {
   if (typeof group === "string") return;
-  warnOnce(`${caller}: group must be a string, got ${showValue(group)}; all consumers without a name share one group`);
+  warnOnce(
+    "TUTTI_LIKELY_MISTAKE",
+    `${caller}: group must be a string, got ${showValue(group)}; all consumers without a name share one group`,
+  );
 }
 
 export function checkOffsetOptions(options: OffsetOptions): void {
@@ -179,7 +188,10 @@ export function warnOfOtherOptions(
   if (partitions !== undefined && partitions !== topic.partitionCount)
     present.unshift(`partitions=${topic.partitionCount}`);
   if (present.length === 0) return;
-  warnOnce(`topics.openTopic: topic ${topic.name} exists and keeps ${present.join(", ")}; use alterTopic to change it`);
+  warnOnce(
+    "TUTTI_IGNORED_OPTION",
+    `topics.openTopic: topic ${topic.name} exists and keeps ${present.join(", ")}; use alterTopic to change it`,
+  );
 }
 
 export function checkTopicChange(change: TopicChange): void {
@@ -240,7 +252,7 @@ export function checkConsumeOptions(options: ConsumeOptions): void {
   warnOfGroupName("topic.consume", options.group);
   const from: unknown = options.from ?? "start";
   if (from === "start" || from === "end") return;
-  warnOnce(`topic.consume: from must be "start" or "end", got ${shown(from)}; using "start"`);
+  warnOnce("TUTTI_IGNORED_OPTION", `topic.consume: from must be "start" or "end", got ${shown(from)}; using "start"`);
 }
 
 const recordNames: OptionNames<AnyRecord> = {
@@ -289,7 +301,7 @@ export function checkNoOptions(
   remedy: string = "set key, partition and headers in the record",
 ): void {
   if (typeof surplus !== "object" || surplus === null) return;
-  warnOnce(`${caller} ignores its second argument; ${remedy}`);
+  warnOnce("TUTTI_IGNORED_OPTION", `${caller} ignores its second argument; ${remedy}`);
 }
 
 function shown(value: unknown): string {

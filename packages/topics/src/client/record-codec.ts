@@ -40,6 +40,7 @@ export const text: RecordCodec<string> = {
 export function checkedString(value: string): string {
   if (!value.isWellFormed())
     warnOnce(
+      "TUTTI_CHANGED_DATA",
       "a string with half of a surrogate pair is stored with U+FFFD in its place; do not cut strings inside a character, or use the codec json()",
     );
   return value;
@@ -52,10 +53,11 @@ export function stringOf(given: unknown, part: "key" | "value"): string {
   // A key keeps its conversion, because another one would change its partition.
   const value = part === "value" && given instanceof Uint8Array ? Buffer.from(given) : given;
   if (typeof value === "function" || typeof value === "symbol")
-    warnOnce(`a ${typeof value} for a topic of strings is stored as its description`);
+    warnOnce("TUTTI_CHANGED_DATA", `a ${typeof value} for a topic of strings is stored as its description`);
   // Only a warning, because such a key still keeps its records in one partition.
   if (Buffer.isBuffer(value) ? !isUtf8(value) : ArrayBuffer.isView(value))
     warnOnce(
+      "TUTTI_CHANGED_DATA",
       "a topic of strings changes bytes, unless they are a Buffer of UTF-8; open the topic with the codec bytes",
     );
   const converted = Object.getPrototypeOf(value) === null ? undefined : String(value);
@@ -64,9 +66,15 @@ export function stringOf(given: unknown, part: "key" | "value"): string {
     (Buffer.isBuffer(value) || value instanceof Error || !/\[object \w+\]/.test(converted))
   ) {
     if (Array.isArray(value))
-      warnOnce("an array for a topic of strings is joined with commas; open the topic with the codec json()");
+      warnOnce(
+        "TUTTI_CHANGED_DATA",
+        "an array for a topic of strings is joined with commas; open the topic with the codec json()",
+      );
     if (value instanceof Date)
-      warnOnce("a Date for a topic of strings is stored in local time, without milliseconds; use toISOString()");
+      warnOnce(
+        "TUTTI_CHANGED_DATA",
+        "a Date for a topic of strings is stored in local time, without milliseconds; use toISOString()",
+      );
     return converted;
   }
   const [kind, codec] = ArrayBuffer.isView(value) ? ["bytes", "bytes"] : ["an object", "json()"];
@@ -100,14 +108,18 @@ function warnOfLoss(this: Readonly<Record<string, unknown>>, key: string, value:
     )
       lost = `a value of the type ${kind} as a plain object`;
   }
-  if (lost !== undefined) warnOnce(`the codec json() stores ${lost}; convert it before you send it`);
+  if (lost !== undefined)
+    warnOnce("TUTTI_CHANGED_DATA", `the codec json() stores ${lost}; convert it before you send it`);
   return value;
 }
 
 /** A reviver that warns of integers which a number cannot hold. Programs in other languages write them. */
 function warnOfRounding(_key: string, value: unknown, { source = "" }: { readonly source?: string } = {}): unknown {
   if (typeof value === "number" && /^-?\d{16,}$/.test(source) && String(value) !== source)
-    warnOnce("the codec json() rounds an integer above 2^53; send it as a string, or use a codec of your own");
+    warnOnce(
+      "TUTTI_CHANGED_DATA",
+      "the codec json() rounds an integer above 2^53; send it as a string, or use a codec of your own",
+    );
   return value;
 }
 

@@ -1,4 +1,4 @@
-import { guardLogger } from "@tutti/stdx";
+import { emitWarning, guardLogger } from "@tutti/stdx";
 import type { Logger } from "../ports/logger.ts";
 import type { TopicsOptions } from "./topics.ts";
 
@@ -8,7 +8,10 @@ const drop = (): void => undefined;
 export function resolveLogger({ logger, onWarning }: Pick<TopicsOptions, "logger" | "onWarning">): Logger {
   const given = logger ? guardLogger(logger) : { debug: drop, info: drop, warn: drop, error: drop };
   const notify =
-    onWarning ?? (typeof logger?.warn === "function" ? drop : (message: string) => process.emitWarning(message));
+    onWarning ??
+    (typeof logger?.warn === "function"
+      ? drop
+      : (message: string) => emitWarning({ code: "TUTTI_OPERATION", message, repeats: true }));
   return {
     ...given,
     warn: (message) => {

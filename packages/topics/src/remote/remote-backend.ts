@@ -61,7 +61,7 @@ function remoteBackend(cluster: Cluster): Backend {
       return cluster.isMissing(topic);
     },
     every: (intervalMs, run) => processClock.every(intervalMs, run),
-    warn: (message) => (cluster.logger?.warn ?? warnOnce)(message),
+    warn: (message) => (cluster.logger ? cluster.logger.warn(message) : warnOnce("TUTTI_OPERATION", message)),
     acls: remoteAcls(cluster),
     groups: new RemoteGroupAdmin(cluster),
     batchBytesMaxOf,

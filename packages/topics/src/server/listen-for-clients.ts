@@ -42,7 +42,7 @@ export const securityOptionNames: OptionNames<SecurityOptions> = {
 export async function loadSecurity(options: SecurityOptions): Promise<Security | undefined> {
   if (options.tls || options.sasl) return (await import("./security/resolve-security.ts")).resolveSecurity(options);
   if (options.loginTimeoutMs !== undefined || options.pendingLoginsMax !== undefined)
-    warnOnce("loginTimeoutMs and pendingLoginsMax have no effect without tls or sasl");
+    warnOnce("TUTTI_IGNORED_OPTION", "loginTimeoutMs and pendingLoginsMax have no effect without tls or sasl");
   return undefined;
 }
 

@@ -59,7 +59,10 @@ export async function startTestServer(
   const given = orNone(options);
   const durability: string = given.durability ?? "process";
   if (durability !== "process" && durability !== "disk") {
-    warnOnce(`startTestServer: durability must be "process" or "disk", got "${durability}"; using "process"`);
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `startTestServer: durability must be "process" or "disk", got "${durability}"; using "process"`,
+    );
   }
   const store = new FaultyStore(createMemoryStore());
   const topics = await openTopicsIn(store, given);

@@ -146,6 +146,7 @@ async function waitForAdmission(attempt: Attempt, { signal, onWait }: EngineCall
   await promise;
   if (!isMainThread && performance.now() - startedMs > taskWaitMsMax)
     warnOnce(
+      "TUTTI_PERFORMANCE",
       "queries in tasks wait for Node.js's thread pool; to use all threads, set UV_THREADPOOL_SIZE to twice their number",
     );
   endWait?.();

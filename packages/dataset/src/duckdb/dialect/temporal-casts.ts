@@ -142,5 +142,8 @@ function implicitCastsOf(node: SyntaxNode, query: ParsedQuery, types: OperandTyp
 function warnOfHalfDays(operands: readonly Operand[]): void {
   const hasHalfDay = operands.some(({ constant = "" }) => /^\s*\d{4}\D.*:[\d.]+ [ap]m\s*$/i.test(constant));
   if (hasHalfDay && operands.some(({ kind }) => kind === undefined || kind === "timestampNtz"))
-    warnOnce("DuckDB ignores AM and PM if it converts a string to a TIMESTAMP implicitly; use strptime");
+    warnOnce(
+      "TUTTI_CHANGED_DATA",
+      "DuckDB ignores AM and PM if it converts a string to a TIMESTAMP implicitly; use strptime",
+    );
 }

@@ -116,7 +116,7 @@ function warnOfLostDigits(
   { to, rules, path }: Target,
 ): void {
   const warn = (what: string): void =>
-    warnOnce(hideSecrets(`${rules.place}, column ${JSON.stringify(path.join("."))}: ${what}`));
+    warnOnce("TUTTI_CHANGED_DATA", hideSecrets(`${rules.place}, column ${JSON.stringify(path.join("."))}: ${what}`));
   if (digits > decimalPrecisionMax && !(rules.isDeclared && to.kind === "double"))
     warn(
       `decimals of ${digits} digits are read as doubles, which keep 15; to accept that, declare a double with read.schema`,
@@ -126,6 +126,7 @@ function warnOfLostDigits(
   // The message names no file, so that a stream does not warn for each batch.
   if (legacyZone !== undefined && typeId !== DuckDBTypeId.DATE && !/^(Etc\/)?(UTC|GMT|Z)$/.test(legacyZone))
     warnOnce(
+      "TUTTI_CHANGED_DATA",
       `column ${JSON.stringify(path.join("."))} has Spark's legacy calendar, and is rebased in UTC; timestamps before 1900 may differ from those in the writer's time zone`,
     );
 }

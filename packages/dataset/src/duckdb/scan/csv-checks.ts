@@ -51,6 +51,7 @@ export function csvChecks(
       // The query itself reports a file that cannot be read.
       if (open.length === 0 || (await options.engine.rows(spanning(open)).catch(() => [])).length === 0) return;
       warnOnce(
+        "TUTTI_GUESSED_DATA",
         hideSecrets(
           `${scan.paths.join(", ")}: a quoted value spans several lines, so stray quotes may have joined rows; if the value is right, pass multiLine: true`,
         ),

@@ -1,4 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
+import { raiseWarning, warnOnce } from "@tutti/stdx";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { plainName } from "../../files/location.ts";
 import { textFormatOf, type TextFormat } from "../../plan/codecs/text-format.ts";
@@ -118,7 +118,7 @@ function ambiguousColumns({ schema, options }: ScanNode, files: readonly CsvFile
         ? "as a string, because other columns have"
         : "with a decimal point, although other columns may have";
       const what = `${plainName(path)}, column ${JSON.stringify(name)}: "${example}" is read ${reading} decimal commas`;
-      warnOnce(hideSecrets(`${what}; pass decimal: "," and thousands: ".", or decimal: "."`));
+      warnOnce("TUTTI_GUESSED_DATA", hideSecrets(`${what}; pass decimal: "," and thousands: ".", or decimal: "."`));
     }
   }
   return ambiguous;
@@ -134,7 +134,11 @@ function warnOfTexts({ path, form }: CsvFile, format: TextFormat): void {
     const option = hintFor(texts, format);
     if (name === undefined || option === undefined) continue;
     const what = `${plainName(path)}, column ${JSON.stringify(name)}: ${JSON.stringify(texts[0])} is read as a string`;
-    process.emitWarning(`${what}; to parse it, pass the option ${option}`, "TuttiWarning");
+    raiseWarning({
+      code: "TUTTI_GUESSED_DATA",
+      message: hideSecrets(`${what}; to parse it, pass the option ${option}`),
+      repeats: true,
+    });
   }
 }
 

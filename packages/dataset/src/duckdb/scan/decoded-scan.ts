@@ -61,7 +61,10 @@ export async function findDecoded(scan: ScanNode, found: readonly ScanFile[], to
     const [name, types] = [own[0]?.name ?? key, own.map(({ type }) => type)];
     const place = `${scan.paths.join(", ")}, column ${JSON.stringify(name)}`;
     if (isText && own.length < files.length)
-      warnOnce(hideSecrets(`${place}: some workbooks lack the column, so it is NULL for their rows`));
+      warnOnce(
+        "TUTTI_GUESSED_DATA",
+        hideSecrets(`${place}: some workbooks lack the column, so it is NULL for their rows`),
+      );
     if (scan.schema !== undefined)
       return [
         scan.schema.find((field) => field.name.toLowerCase() === key) ?? { name, type: nullType, nullable: true },
@@ -127,7 +130,7 @@ async function openDecoded(
 ): Promise<DecodedFile | undefined> {
   const format = await loadFormat(scan.format as PeerFormat);
   if (file.bytes === 0) {
-    warnOnce(hideSecrets(`${plainName(file.path)}: the file is empty, and is skipped`));
+    warnOnce("TUTTI_DROPPED_DATA", hideSecrets(`${plainName(file.path)}: the file is empty, and is skipped`));
     return undefined;
   }
   const { read, ...whole } = await withFile(file, signal, (own) => format.open(own, scan.options, scan.schema));

@@ -1,3 +1,4 @@
+import { raiseWarning } from "@tutti/stdx";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import { plainName } from "../../files/location.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
@@ -49,6 +50,6 @@ export async function reportMalformed(
   if (count === 0) return;
   const what = `${mode} ${mode === "permissive" ? "kept" : "dropped"} ${count} malformed ${count === 1 ? "row" : "rows"}`;
   const span = moreLines === 0 ? "" : ` of ${count + moreLines} lines`;
-  // Each version of the files has its own count, so this is no warning for once.
-  process.emitWarning(hideSecrets(`${paths.join(", ")}: ${what}${span}${example}`), "TuttiWarning");
+  const code = mode === "permissive" ? "TUTTI_CHANGED_DATA" : "TUTTI_DROPPED_DATA";
+  raiseWarning({ code, message: hideSecrets(`${paths.join(", ")}: ${what}${span}${example}`), repeats: true });
 }

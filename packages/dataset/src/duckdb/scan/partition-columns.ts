@@ -92,6 +92,7 @@ function columnOf(
   if (stray === undefined || stored === undefined) {
     if (stray !== undefined) {
       warnOnce(
+        "TUTTI_GUESSED_DATA",
         `${plainName(stray.path)} is not in a directory ${name}=…, so column ${JSON.stringify(name)} is NULL for its rows`,
       );
     }

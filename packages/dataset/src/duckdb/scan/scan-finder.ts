@@ -168,7 +168,10 @@ function warnOfTextFilter(text: TextPlan, listed: ReadonlyMap<ScanNode, readonly
     );
     if (column === undefined) return;
     const what = `a condition on the partition column ${JSON.stringify(column.name)} in DuckDB's SQL skips no download`;
-    warnOnce(hideSecrets(`${node.scan.paths.join(", ")}: ${what}; write it with columns or with expr(…)`));
+    warnOnce(
+      "TUTTI_PERFORMANCE",
+      hideSecrets(`${node.scan.paths.join(", ")}: ${what}; write it with columns or with expr(…)`),
+    );
   });
 }
 
@@ -177,7 +180,7 @@ function warnOfKeptTypes({ format, paths, options, schema }: ScanNode): void {
   if ((format !== "csv" && format !== "json") || schema !== undefined || options["inferSchema"] === false) return;
   const what =
     "the column types are inferred from the files that the filter keeps, and may differ from those of the whole table";
-  warnOnce(hideSecrets(`${paths.join(", ")}: ${what}; declare them with read.schema`));
+  warnOnce("TUTTI_GUESSED_DATA", hideSecrets(`${paths.join(", ")}: ${what}; declare them with read.schema`));
 }
 
 /** Opens the files of a scan, or `only` some of them. */

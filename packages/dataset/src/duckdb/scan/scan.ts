@@ -192,6 +192,7 @@ function columnFor(scan: ScanNode, { columns }: FoundColumns, field: Field): { r
   if (mayBeAbsent(scan, field)) {
     // The message names no file, so that a stream does not warn for each batch.
     warnOnce(
+      "TUTTI_GUESSED_DATA",
       `column ${JSON.stringify(field.name)} is missing in Parquet files, and mergeSchema reads it as NULL; ${suggest(field.name, names)}`,
     );
     return { column: { ...field, sql: `NULL::${sqlType(field.type)}`, hasNoNull: false } };
@@ -218,7 +219,7 @@ function checkNewType({ paths }: ScanNode, { name, type: now, isWidened }: Found
   const message = `${paths.join(", ")}, column ${JSON.stringify(name)}: ${what}; read the files again, or use read.schema`;
   if (isWidened === true && !isSameType(commonType(now, type) ?? now, type))
     throw new DatasetError("schema-mismatch", message);
-  warnOnce(hideSecrets(message));
+  warnOnce("TUTTI_GUESSED_DATA", hideSecrets(message));
 }
 
 function castSql(scan: ScanNode, column: FoundColumn, field: Field): string {

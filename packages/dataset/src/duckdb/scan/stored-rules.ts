@@ -31,6 +31,7 @@ export function declaredRules(scan: ScanNode): StoredRules {
         throw new DatasetError("schema-mismatch", `${what}, which is declared non-nullable; ${available}`);
       if (!mayBeAbsent(scan, field))
         warnOnce(
+          "TUTTI_GUESSED_DATA",
           hideSecrets(
             `${what}, so it is NULL; ${available}${scan.format === "parquet" ? "; to accept that, pass mergeSchema: true" : ""}`,
           ),

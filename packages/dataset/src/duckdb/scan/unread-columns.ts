@@ -10,5 +10,5 @@ export function warnOfUnread(file: string, names: readonly string[], reason: str
   const shown = names.slice(0, namesMax).map((name) => JSON.stringify(name));
   const list = `${shown.join(", ")}${names.length > namesMax ? ` and ${names.length - namesMax} more` : ""}`;
   const subject = names.length === 1 ? `column ${list} is` : `columns ${list} are`;
-  warnOnce(`${hideSecrets(plainName(file))}: ${subject} not read, ${reason}`);
+  warnOnce("TUTTI_DROPPED_DATA", `${hideSecrets(plainName(file))}: ${subject} not read, ${reason}`);
 }

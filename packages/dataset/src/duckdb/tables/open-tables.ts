@@ -99,7 +99,8 @@ export async function openTables(
       });
   const closers: (() => Promise<void>)[] = [];
   const close = async (): Promise<void> => {
-    for (const one of closers.splice(0)) await one().catch((thrown: unknown) => warnOnce(String(thrown)));
+    for (const one of closers.splice(0))
+      await one().catch((thrown: unknown) => warnOnce("TUTTI_OPERATION", String(thrown)));
   };
   const tables = new Map<AnyTableSource, CheckedTable>();
   const descriptions: string[] = [];

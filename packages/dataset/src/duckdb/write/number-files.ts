@@ -25,6 +25,7 @@ export async function numberFiles(directory: string, fileBytesMax: number = Infi
   for (const { from, to } of moves) {
     if (((await localFiles.look(from))?.bytes ?? 0) > fileBytesMax)
       warnOnce(
+        "TUTTI_IGNORED_OPTION",
         `a file exceeds fileBytesMax (${fileBytesMax}), because files end only after whole batches of rows and blocks of compression; raise the limit`,
       );
     if (from !== to) await localFiles.rename(from, to);

@@ -55,7 +55,10 @@ async function propertiesIn(text: string, files: readonly string[]): Promise<rea
     const [, , href = ""] = /\bhref\s*=\s*(["'])(.*?)\1/.exec(attributes) ?? [];
     const included = await readProperties(path.resolve(path.dirname(file), href.replace(/^file:(\/\/)?/, "")), files);
     if (included === undefined && !fallback.includes(":fallback"))
-      warnOnce(`${file}: the included file ${href} cannot be read, or includes itself; its properties are not used`);
+      warnOnce(
+        "TUTTI_IGNORED_OPTION",
+        `${file}: the included file ${href} cannot be read, or includes itself; its properties are not used`,
+      );
     found.push(...(included ?? (await propertiesIn(fallback, files))));
   }
   return found;
@@ -67,7 +70,7 @@ function expanded(name: string, properties: ReadonlyMap<string, Property>): stri
     value = value.replaceAll(/\$\{([^${}]+)\}/g, (whole, variable: string) => valueOf(variable, properties) ?? whole);
   }
   if (value?.includes("${") === true)
-    warnOnce(`Hadoop's property ${name} has a variable that is not defined: ${value}`);
+    warnOnce("TUTTI_IGNORED_OPTION", `Hadoop's property ${name} has a variable that is not defined: ${value}`);
   return value;
 }
 

@@ -50,7 +50,10 @@ export function createRangeCheck({
     const verdict = compare(pinned, seen, hasExactTags);
     if (verdict === "changed") throw fileChanged(name);
     if (verdict === "unclear")
-      warnOnce(hideSecrets(`${name} may have changed while it was being read: its ETag or Last-Modified varies`));
+      warnOnce(
+        "TUTTI_STALE_DATA",
+        hideSecrets(`${name} may have changed while it was being read: its ETag or Last-Modified varies`),
+      );
     return isRange ? { kind: "range", fileBytes: bytes } : { kind: "whole" };
   };
 }

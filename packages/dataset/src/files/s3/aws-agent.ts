@@ -24,14 +24,20 @@ function parseProxy(text: string | undefined): URL | undefined {
   const url = URL.parse(text.includes("://") ? text : `http://${text}`);
   if (url?.protocol === "http:" || url?.protocol === "https:") return url;
   // The value may contain a password.
-  warnOnce("HTTPS_PROXY must be a URL that starts with http:// or https://; S3 is accessed without a proxy");
+  warnOnce(
+    "TUTTI_IGNORED_OPTION",
+    "HTTPS_PROXY must be a URL that starts with http:// or https://; S3 is accessed without a proxy",
+  );
   return undefined;
 }
 
 async function readAuthorities(bundle: string): Promise<readonly string[] | undefined> {
   const text = await readFile(bundle, "utf8").catch(() => "");
   if (text.includes("CERTIFICATE-----")) return [...tls.getCACertificates("default"), text];
-  warnOnce(`AWS_CA_BUNDLE or ca_bundle must name a readable file of PEM certificates, got ${bundle}; it is not used`);
+  warnOnce(
+    "TUTTI_IGNORED_OPTION",
+    `AWS_CA_BUNDLE or ca_bundle must name a readable file of PEM certificates, got ${bundle}; it is not used`,
+  );
   return undefined;
 }
 

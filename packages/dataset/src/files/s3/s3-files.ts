@@ -161,7 +161,10 @@ function join(directory: string, name: string): string {
 
 function warnOfUnnamed(directory: string): void {
   const prefix = `s3:/${directory.replace(/\/$/, "")}//`;
-  warnOnce(`objects whose names start with ${prefix} are not read; rename them to names with a single slash`);
+  warnOnce(
+    "TUTTI_DROPPED_DATA",
+    `objects whose names start with ${prefix} are not read; rename them to names with a single slash`,
+  );
 }
 
 async function listNamed(directory: string, signal: Signal): Promise<readonly FileEntry[]> {

@@ -93,7 +93,10 @@ function numberType(key: string, values: readonly (number | bigint)[]): DataType
   );
   if (misfit === undefined) return isIntegral ? longType : doubleType;
   const reason = `${misfit} does not fit in a ${isIntegral ? "long" : "double"}`;
-  warnOnce(`JSON key ${JSON.stringify(key)} is read as a string, because ${reason}; declare its type with read.schema`);
+  warnOnce(
+    "TUTTI_GUESSED_DATA",
+    `JSON key ${JSON.stringify(key)} is read as a string, because ${reason}; declare its type with read.schema`,
+  );
   return stringType;
 }
 

@@ -34,10 +34,14 @@ export function warnOfMisspelledKeys(values: readonly unknown[], fields: Schema,
     const subject = `the declared field ${JSON.stringify(above + name)} is NULL`;
     if (key !== undefined)
       warnOnce(
+        "TUTTI_DROPPED_DATA",
         `${subject} if the JSON has the key ${JSON.stringify(key)} instead; names must match exactly, also in case`,
       );
     else if (found.size === 0 && others.size > 0 && name === fields[0]?.name)
-      warnOnce(`${subject}, because the JSON has none of the declared keys; compare the schema with the data`);
+      warnOnce(
+        "TUTTI_DROPPED_DATA",
+        `${subject}, because the JSON has none of the declared keys; compare the schema with the data`,
+      );
     if (someType(type, ({ kind }) => kind === "struct"))
       checkParts(
         objects.map((one) => one[name]),

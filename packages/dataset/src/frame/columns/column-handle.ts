@@ -43,6 +43,7 @@ class ColumnHandle implements Methods {
       );
     }
     warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
       `${text} was converted to a string at ${callSite() ?? "an unknown place"}, which gives none of its values; use concat or formatString`,
     );
     return text;
@@ -106,7 +107,10 @@ class ColumnHandle implements Methods {
     if (!Array.isArray(values))
       return new ColumnHandle({ kind: "inSubquery", input: this.expression, plan: planOf("isIn", values) });
     if (values.length > quickListLengthMax)
-      warnOnce(`isIn is slow with more than ${quickListLengthMax} values; pass them as a frame with one column`);
+      warnOnce(
+        "TUTTI_PERFORMANCE",
+        `isIn is slow with more than ${quickListLengthMax} values; pass them as a frame with one column`,
+      );
     return new ColumnHandle({ kind: "call", name: "in", args: [this.expression, ...Array.from(values, toExpression)] });
   }
   isNull(): ColumnHandle {

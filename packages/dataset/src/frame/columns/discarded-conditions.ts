@@ -35,6 +35,7 @@ export function buildColumns(callback: (...columns: never[]) => unknown, ...colu
     if (typeof result === "object" && result !== null) Object.values(result).forEach(noteUse);
     if (own.size > 0 || isCut) {
       warnOnce(
+        "TUTTI_LIKELY_MISTAKE",
         `a condition on columns has no effect at ${callSite() ?? "an unknown place"}, because &&, || and ? : treat every column as true; ` +
           "use a.and(b), a.or(b) and when(a, b).otherwise(c)",
       );

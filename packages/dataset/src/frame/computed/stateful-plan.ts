@@ -46,6 +46,7 @@ export function statefulPlan(
   const plan = session.later(schema, async (scope) => {
     if (session.host.isOnSpark === true)
       warnOnce(
+        "TUTTI_PERFORMANCE",
         "mapWithState fetches all rows and runs in this process, not on Spark; use a udaf, or groupByKey of an RDD",
       );
     const names = (await session.analyze(named, scope)).schema.map(({ name }) => name);

@@ -83,6 +83,7 @@ function warnOfShape(answer: object): void {
   const kind = Array.isArray(answer) ? "an array" : answer instanceof Promise ? "a promise" : undefined;
   const other = Object.keys(answer).find((key) => !answerKeys.includes(key));
   warnOnce(
+    "TUTTI_LIKELY_MISTAKE",
     `mapWithState ignores ${kind ?? `the property ${JSON.stringify(other)}`} that its function returned; return { state, rows, timeoutAt }`,
   );
 }

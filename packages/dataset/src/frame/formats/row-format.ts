@@ -45,7 +45,7 @@ export interface WrittenRows {
 /** Converts a count to the next larger unit, with a warning if that changes it. */
 export function truncated(count: bigint, column: string, what: string): bigint {
   const rest = ((count % 1000n) + 1000n) % 1000n;
-  if (rest !== 0n) warnOnce(`column ${JSON.stringify(column)}: ${what}`);
+  if (rest !== 0n) warnOnce("TUTTI_CHANGED_DATA", `column ${JSON.stringify(column)}: ${what}`);
   return (count - rest) / 1000n;
 }
 

@@ -79,7 +79,7 @@ export function toJson<const X extends Arg<object> | Valued<string | null>>(
   options?: ToJsonOptions | Valued<unknown>,
 ): Column<string | NullOf<X, object>> {
   if (isColumn(options) && toExpression(options).kind !== "lambdaVariable")
-    warnOnce("toJson ignores a column as its second argument; pass the options as an object");
+    warnOnce("TUTTI_IGNORED_OPTION", "toJson ignores a column as its second argument; pass the options as an object");
   const formats = isColumn(options) ? [] : optionMap(options as ToJsonOptions | undefined);
   return call("to_json", typeof value === "string" ? columnOf(value) : value, ...formats);
 }

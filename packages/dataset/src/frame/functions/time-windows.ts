@@ -34,7 +34,10 @@ export function timeWindows(
   slide: string,
 ): Column<readonly TimeWindow[]> {
   if (arguments.length > 3)
-    warnOnce("timeWindows takes three arguments, and ignores a start time; its windows start at multiples of slide");
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      "timeWindows takes three arguments, and ignores a start time; its windows start at multiples of slide",
+    );
   const [size, step] = [microsOf(width), microsOf(slide)];
   const count = step <= 0n ? 0 : Number((size + step - 1n) / step);
   if (count < 1 || count > windowsMax) {

@@ -350,6 +350,7 @@ function warnOfNullValue(stored: Schema, { nullValue = "" }: WriteOptions): void
   const field = stored.find(({ type }) => spellings[type.kind]?.test(nullValue) === true);
   if (field === undefined) return;
   warnOnce(
+    "TUTTI_CHANGED_DATA",
     `write.csv: nullValue ${shorten(nullValue)} is a possible value of column ${JSON.stringify(field.name)}, and such a value is read back as NULL; use a nullValue such as "NA"`,
   );
 }
@@ -375,6 +376,7 @@ export function checkWrittenColumns(
   const span = stored.find(({ type }) => someType(type, ({ kind }) => kind === "interval"));
   if (format === "parquet" && span !== undefined)
     warnOnce(
+      "TUTTI_CHANGED_DATA",
       `write.parquet: the intervals of column ${JSON.stringify(span.name)} are truncated to milliseconds, and must not be negative; to keep them, cast them to strings`,
     );
   const nested = schema.find(({ type }) => ["array", "map", "struct", "interval"].includes(type.kind));

@@ -62,7 +62,10 @@ export function layoutOfWrite(plan: PlanNode, schema: Schema): RowLayout | undef
   for (const [node, divider] of dividers) {
     if (node.kind === "repartition") {
       const operator = operatorNames[(divider ?? node).kind] ?? "a sort, a limit or an aggregate";
-      warnOnce(`repartition and coalesce do not set the number of files if ${operator} follows; call them last`);
+      warnOnce(
+        "TUTTI_IGNORED_OPTION",
+        `repartition and coalesce do not set the number of files if ${operator} follows; call them last`,
+      );
       break;
     }
     for (const input of inputsOf(node)) dividers.set(input, divider ?? (isNarrow(node) ? undefined : node));
@@ -76,6 +79,7 @@ function withKeysOf(schema: Schema, layout: RowLayout): RowLayout {
   );
   if (keys.length === layout.keys.length) return { ...layout, keys };
   warnOnce(
+    "TUTTI_IGNORED_OPTION",
     `repartition: the result lacks one of the columns ${layout.keys.join(", ")}, so rows go to the parts in turn`,
   );
   return { ...layout, keys: [] };

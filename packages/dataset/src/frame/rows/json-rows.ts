@@ -20,7 +20,10 @@ export function outputJson(value: unknown): string {
 }
 
 function warnOfNull(): string {
-  warnOnce("NaN or infinity is written as null, because JSON lacks it; to keep it, cast the column to a string");
+  warnOnce(
+    "TUTTI_CHANGED_DATA",
+    "NaN or infinity is written as null, because JSON lacks it; to keep it, cast the column to a string",
+  );
   return "null";
 }
 

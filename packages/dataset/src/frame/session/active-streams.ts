@@ -41,7 +41,7 @@ export class ActiveStreams {
     const label = streamLabel(query);
     const totals = { batches: 0, inputRows: 0, lateRows: 0, badRecords: 0 };
     if (query.name !== undefined && this.all.some(({ name }) => name === query.name))
-      warnOnce(`two active stream queries have the name ${query.name}; give each its own`);
+      warnOnce("TUTTI_LIKELY_MISTAKE", `two active stream queries have the name ${query.name}; give each its own`);
     this.#queries.set(query, totals);
     this.#logger?.info(`${label} has started`);
     const end = (failure?: { readonly error: unknown }): void => {

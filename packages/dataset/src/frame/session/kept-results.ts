@@ -102,6 +102,7 @@ export class KeptResults {
   #add({ attachment, input, isState }: KeptPlan): KeptResult {
     if (isState === true)
       warnOnce(
+        "TUTTI_DROPPED_DATA",
         "the frame of a batch was read after its sink had returned, so the result lacks the rows that depend on earlier batches; await the frame's action in the sink",
       );
     const id = this.#all.has(attachment) ? this.#host.newKey() : attachment;

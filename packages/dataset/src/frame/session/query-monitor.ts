@@ -1,6 +1,5 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import type { EventSource, JobEvents } from "@tutti/runtime";
-import { guardLogger, prometheusMetric, warningSinks, type WithWarningSinks } from "@tutti/stdx";
+import { guardLogger, logWarnings, prometheusMetric, withWarningSink, type WarningSink } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { jobLabel } from "../../base/job-label.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -14,8 +13,6 @@ interface Emitter extends EventSource<JobEvents> {
   listenerCount?(name: keyof JobEvents): number;
 }
 
-/** A warning that recurs is logged again after this time. */
-const warningEveryMs = 60_000;
 /** The caller has ended these queries, so they are no failures for an operator. */
 const endedByCaller: ReadonlySet<string> = new Set(["canceled", "executor-closed"]);
 
@@ -32,20 +29,17 @@ export class QueryMonitor implements QueryObserver {
     queuedMs: 0,
     rowCount: 0,
   };
-  readonly #warned: Set<string> = new Set();
-  #warnedSinceMs: number = 0;
+  readonly #warn: WarningSink | undefined;
 
   constructor(events: EventSource<JobEvents>, logger: Logger | undefined) {
     this.#emitter = events;
+    this.#warn = logWarnings(logger);
     this.logger = logger ? guardLogger(logger) : undefined;
   }
 
   /** Sends the warnings of a step to the logger. Without loggers there is no asynchronous context, which would cost time. */
   around<T>(step: () => T): T {
-    const global = globalThis as WithWarningSinks;
-    if (this.logger !== undefined) global[warningSinks] ??= new AsyncLocalStorage();
-    const sinks = global[warningSinks];
-    return sinks === undefined ? step() : sinks.run(this.logger && this.#warn, step);
+    return withWarningSink(this.#warn, step);
   }
 
   onStart(query: RunningQuery): ReturnType<QueryObserver["onStart"]> {
@@ -117,13 +111,4 @@ export class QueryMonitor implements QueryObserver {
     );
     this.#emitter.emit?.("queryFinished", event);
   }
-
-  readonly #warn = (message: string): void => {
-    if (performance.now() - this.#warnedSinceMs > warningEveryMs) {
-      this.#warned.clear();
-      this.#warnedSinceMs = performance.now();
-    }
-    if (!this.#warned.has(message)) this.logger?.warn(message);
-    this.#warned.add(message);
-  };
 }

@@ -96,6 +96,7 @@ export class RunningQueries {
     clearTimeout(timer);
     for (const { call } of this.#running)
       warnOnce(
+        "TUTTI_OPERATION",
         `${call.name} has not ended ${closeWaitMsMax} ms after close(); a source or a sink may ignore its signal`,
       );
   }

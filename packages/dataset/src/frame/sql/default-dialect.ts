@@ -13,6 +13,7 @@ export const sparkReadings: WeakMap<readonly string[], SparkReading> = new WeakM
 /** `difference` describes a construct that has two meanings. */
 export function warnOfDialect(difference: string): void {
   warnOnce(
+    "TUTTI_PORTABILITY",
     `this SQL text runs in DuckDB's dialect, where ${difference}; set sqlDialect to "spark" or "duckdb" in createContext`,
   );
 }

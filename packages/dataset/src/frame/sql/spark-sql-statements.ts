@@ -108,6 +108,7 @@ function planOfStatement(session: FrameSession, text: ParsedText): PlanNode {
   if (undefinedVariable !== undefined) {
     if (!keepsUndefinedVariables.has(statement.kind)) throw undefinedVariable;
     warnOnce(
+      "TUTTI_PORTABILITY",
       `${undefinedVariable.plainMessage.replace(/;[^]*/, "")}, so the query keeps it as text; Spark would remove it`,
     );
   }
@@ -155,7 +156,8 @@ function runInCatalog(session: FrameSession, command: ReadingCommand | WritingCo
         "unknown-table",
         `view ${JSON.stringify(command.name.join())} not found; use DROP VIEW IF EXISTS`,
       );
-    if (isOnSpark) warnOnce("without the option sqlWritesFiles, DROP VIEW drops only temporary views");
+    if (isOnSpark)
+      warnOnce("TUTTI_IGNORED_OPTION", "without the option sqlWritesFiles, DROP VIEW drops only temporary views");
     return noResult(session);
   }
   if (isWriting && !mayWrite) throw readOnlyError(isOnSpark);

@@ -41,6 +41,7 @@ export function warnOfViewZone({ host }: FrameSession, name: string, created: st
   const now = host.sql.settings.get(timeZoneKey);
   if (created !== undefined && created !== now)
     warnOnce(
+      "TUTTI_PORTABILITY",
       `view ${name} was created in the time zone ${created}, which Spark would use, but is computed in ${now}; create it again`,
     );
 }

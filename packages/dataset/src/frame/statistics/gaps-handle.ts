@@ -42,7 +42,10 @@ export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknow
       const isByColumn = typeof value === "object" && value !== null;
       if (!isByColumn) checkColumns("na.fill", columns);
       else if (columns !== undefined)
-        warnOnce("na.fill ignores its second argument, because the first one names the columns");
+        warnOnce(
+          "TUTTI_IGNORED_OPTION",
+          "na.fill ignores its second argument, because the first one names the columns",
+        );
       const fills = isByColumn
         ? Object.entries(value).map(([name, one]) => ({ names: [name], value: literalOf(one) }))
         : [{ value: literalOf(value), ...(columns === undefined ? {} : { names: columns }) }];
@@ -51,7 +54,10 @@ export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknow
     replace(pairs: ReadonlyMap<unknown, unknown>, columns?: readonly string[]): unknown {
       checkColumns("na.replace", columns);
       if (!(Symbol.iterator in Object(pairs)))
-        warnOnce("na.replace replaces nothing, because pairs is not a Map; use new Map([[from, to]])");
+        warnOnce(
+          "TUTTI_IGNORED_OPTION",
+          "na.replace replaces nothing, because pairs is not a Map; use new Map([[from, to]])",
+        );
       const literals = Array.from(pairs, ([from, to]) => [literalOf(from), literalOf(to)] as const);
       return derive({
         kind: "replaceValues",

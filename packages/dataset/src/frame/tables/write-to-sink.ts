@@ -57,7 +57,10 @@ async function runWrite(
   if (engine.stage === undefined)
     throw new DatasetError("invalid-argument", `Spark cannot write to the sink ${sink.name}; use write.saveAsTable`);
   if (layoutOf(plan)?.isMaximum === false)
-    warnOnce("write.to ignores repartition; the option partitionCount of the context decides the number of tasks");
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      "write.to ignores repartition; the option partitionCount of the context decides the number of tasks",
+    );
   const resolved = withVariantsAsText(await session.resolve(plan, scope));
   const schema = withoutOrigins(resolved.schema);
   const partitionBy = call.partitionBy.map((name) => schema[indexOfName(schema, name)]?.name ?? name);
@@ -94,7 +97,10 @@ async function runWrite(
     return finish(rowCount);
   } catch (thrown) {
     await callStore(sink, () => write.abort()).catch((failure: unknown) =>
-      warnOnce(`${sink.name}: staged rows of a failed write may remain: ${(failure as Error).message}`),
+      warnOnce(
+        "TUTTI_OPERATION",
+        `${sink.name}: staged rows of a failed write may remain: ${(failure as Error).message}`,
+      ),
     );
     throw thrown;
   }

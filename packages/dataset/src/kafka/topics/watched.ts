@@ -6,6 +6,7 @@ const patienceMs = 5_000;
 export async function watched<T>(subject: string, call: () => Promise<T>): Promise<T> {
   const timer = setTimeout(() => {
     warnOnce(
+      "TUTTI_OPERATION",
       `still waiting for ${subject} after ${patienceMs / 1000} s; check that the brokers are reachable, and that a majority of them is running`,
     );
   }, patienceMs).unref();

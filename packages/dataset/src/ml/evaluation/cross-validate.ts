@@ -121,5 +121,5 @@ function checkPreference(prefer: string): void {
   if (prefer === "highest" || prefer === "lowest") return;
   const message = `crossValidate: prefer must be "highest" or "lowest", got ${shorten(prefer)}`;
   if (!/^(min|low|small|least)/i.test(prefer)) throw new DatasetError("invalid-argument", message);
-  warnOnce(`${message}; using "lowest"`);
+  warnOnce("TUTTI_IGNORED_OPTION", `${message}; using "lowest"`);
 }

@@ -135,6 +135,7 @@ async function readClassCount(frame: DataFrame, { signal }: FitOptions): Promise
 /** It is no error, because the label may tell the last class from all others. */
 function warnOfMoreClasses(classCount: number): void {
   warnOnce(
+    "TUTTI_LIKELY_MISTAKE",
     `evaluateClassification: the model has ${classCount} classes, so column "probability" belongs to the last one, not to class 1; use evaluateClasses, or set the option probability to the column that predicts the label 1`,
   );
 }

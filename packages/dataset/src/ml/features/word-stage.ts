@@ -24,6 +24,7 @@ export function createWordStage<T>({ operation, kind, settings, recreate }: Word
     const stage = recreate(Object.fromEntries(Object.keys(settings).map((name) => [name, saved[name]])));
     for (const name of changed)
       warnOnce(
+        "TUTTI_IGNORED_OPTION",
         `load: ${operation} was saved with ${name} ${shorten(saved[name])}, got ${shorten(settings[name])}; using the saved value, so fit the pipeline again to change it`,
       );
     return stage;

@@ -78,7 +78,7 @@ async function fitSparse(blocks: Blocks, names: readonly string[], settings: Gra
   const lossMin = ridge === 0 && loss !== "squares" ? separatedLoss * total : 0;
   const found = await minimizeLoss(new Float64Array(last + scoreCount), { lossAt, rounds, tolerance, lossMin });
   const hasConverged = found.hasConverged && found.loss >= lossMin;
-  if (found.loss < lossMin) warnOnce(`${operation} did not converge: ${separatedText(names)}`);
+  if (found.loss < lossMin) warnOnce("TUTTI_NOT_CONVERGED", `${operation} did not converge: ${separatedText(names)}`);
   else if (!hasConverged && found.roundCount < rounds)
     warnUnconverged(
       operation,

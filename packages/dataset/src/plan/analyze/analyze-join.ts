@@ -51,6 +51,7 @@ function broadcastOf({ left, right, how }: JoinNode): Pick<Sides, "broadcast"> {
   if (hasHint(left) && (how === "inner" || how === "cross" || how === "right")) return { broadcast: "left" };
   if (hasHint(left) || hasHint(right))
     warnOnce(
+      "TUTTI_IGNORED_OPTION",
       `the ${how} join cannot broadcast its ${hasHint(left) ? "left" : "right"} side, so the hint has no effect`,
     );
   return {};

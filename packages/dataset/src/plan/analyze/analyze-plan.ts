@@ -313,6 +313,7 @@ function sqlOf(
   const variant = read.find(({ name, type }) => someType(type, isVariant) && schema.some((one) => one.name === name));
   if (variant !== undefined && plan.isFilter !== true)
     warnOnce(
+      "TUTTI_PORTABILITY",
       `the engine's SQL returns the variant ${JSON.stringify(variant.name)} as a string; use sparkSql, or parse it again`,
     );
   const [first] = holes;

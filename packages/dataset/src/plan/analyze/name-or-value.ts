@@ -15,7 +15,10 @@ export function nameOrValue(scope: Scope, string: string, role: StringRole): Res
   const quoted = JSON.stringify(string);
   if (role === "value") {
     if (scope.columns.some((column) => isNameIn(column, string)))
-      warnOnce(`the argument ${quoted} is a constant; for the column write col(${quoted}), or else lit(${quoted})`);
+      warnOnce(
+        "TUTTI_LIKELY_MISTAKE",
+        `the argument ${quoted} is a constant; for the column write col(${quoted}), or else lit(${quoted})`,
+      );
     return value;
   }
   const column = columnNamed(scope, string);
@@ -23,7 +26,10 @@ export function nameOrValue(scope: Scope, string: string, role: StringRole): Res
   if (column !== undefined) return column;
   if (castable.test(string)) return value;
   if (role === "name") return resolveColumn(scope, string, undefined);
-  warnOnce(`there is no column ${quoted}, so the argument is a constant; for a constant write lit(${quoted})`);
+  warnOnce(
+    "TUTTI_LIKELY_MISTAKE",
+    `there is no column ${quoted}, so the argument is a constant; for a constant write lit(${quoted})`,
+  );
   return value;
 }
 

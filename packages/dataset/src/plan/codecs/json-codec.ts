@@ -158,6 +158,7 @@ export function decodeJsonKey(text: string, type: DataType, { file }: JsonDialec
 /** A decoder cannot tell the spellings apart, and stored data has each of them. */
 export function warnOfJsonKeys(): void {
   warnOnce(
+    "TUTTI_PORTABILITY",
     "binary and nested keys of maps have different JSON in files, functions and sinks, so only the matching reader restores them; convert the keys to strings",
   );
 }

@@ -37,6 +37,7 @@ function patternOf(option: Options[string]): string | undefined {
     ? "two-digit years are read as 1969 to 2068, but as 2000 to 2099"
     : "the missing year is read as 1900, but as 1970";
   warnOnce(
+    "TUTTI_PORTABILITY",
     `with the pattern ${JSON.stringify(pattern)}, ${what} by toDate, toTimestamp and Spark; for their result, read a string and convert it`,
   );
   return pattern;

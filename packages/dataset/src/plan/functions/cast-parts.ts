@@ -27,7 +27,7 @@ export function castParts(
   const sources = sourcesOf(to.fields, from.fields);
   if (sources.some((source, index) => source !== from.fields[index])) {
     const what = `the cast of ${typeText(from)} to ${typeText(to)} matches the fields by name, but by position on Spark`;
-    warnOnce(`${what}; build the struct from its fields to get the same result on both`);
+    warnOnce("TUTTI_PORTABILITY", `${what}; build the struct from its fields to get the same result on both`);
   }
   const fields = to.fields.map(({ name, type }, index) => {
     const source = sources[index] as Field;

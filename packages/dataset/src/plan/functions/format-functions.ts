@@ -76,7 +76,10 @@ const byPattern: Rewrite = ([value, pattern]) => {
   if (pattern.type.kind !== "string") return undefined;
   const text = literalValue(pattern);
   if (typeof text === "string" && /^[1-9]\d?$/.test(text)) {
-    warnOnce(`format_number takes the string "${text}" for a number of digits, but Spark for a pattern; pass a number`);
+    warnOnce(
+      "TUTTI_PORTABILITY",
+      `format_number takes the string "${text}" for a number of digits, but Spark for a pattern; pass a number`,
+    );
     return call("format_number", value, Number(text));
   }
   if (typeof text === "string") decimalFormat(text);

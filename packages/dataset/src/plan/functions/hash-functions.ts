@@ -46,6 +46,7 @@ const rewrite: Rewrite = (args, { name, origin }) => {
   if (origin === "statement") return call(`spark_${name}`, ...args.map(withoutUnits));
   const remedy = "for Spark's values everywhere, call it in sparkSql";
   warnOnce(
+    "TUTTI_PORTABILITY",
     `${name} as a column function or in expr() has other values on the embedded engine than on Spark; ${remedy}`,
   );
   return undefined;

@@ -13,7 +13,7 @@ export function warnOfStringEscapes(sql: string, tokens: readonly SqlToken[]): v
   for (const { kind, at, end } of tokens) {
     if (kind !== "text" || sql[at]?.toLowerCase() === "r") continue;
     for (const one of escapedPatternCharacters(sql.slice(at, end)))
-      warnOnce(`Spark SQL reads \\${one} in a string as ${one}; ${remedyFor(one)}`);
+      warnOnce("TUTTI_LIKELY_MISTAKE", `Spark SQL reads \\${one} in a string as ${one}; ${remedyFor(one)}`);
   }
 }
 
@@ -21,7 +21,8 @@ export function warnOfStringEscapes(sql: string, tokens: readonly SqlToken[]): v
 export function warnOfTemplateEscapes(rawParts: readonly string[]): void {
   // A template needs a backslash in `${` to keep it as text.
   const escaped = rawParts.flatMap((part) => escapedPatternCharacters(part.replaceAll(/\$\\?\{/g, "n")));
-  for (const one of escaped) warnOnce(`JavaScript reads \\${one} in a template as ${one}; ${remedyFor(one)}`);
+  for (const one of escaped)
+    warnOnce("TUTTI_LIKELY_MISTAKE", `JavaScript reads \\${one} in a template as ${one}; ${remedyFor(one)}`);
 }
 
 function remedyFor(character: string): string {

@@ -108,7 +108,10 @@ export function createFrameBridge(
         } catch (thrown) {
           const error = DatasetError.from(thrown);
           if (error.code !== "cannot-travel") throw error;
-          warnOnce(`${step.method} fetches all rows and runs in this process, not on Spark: ${error.plainMessage}`);
+          warnOnce(
+            "TUTTI_PERFORMANCE",
+            `${step.method} fetches all rows and runs in this process, not on Spark: ${error.plainMessage}`,
+          );
           return undefined;
         }
         const key = randomUUID();

@@ -125,7 +125,10 @@ export class JarClient {
     const [major, minor = 0] = version.split(".").map((part) => Number.parseInt(part, 10));
     if (major !== 4) throw untestedSpark(`the server runs Spark ${version}`);
     if (minor > 3)
-      warnOnce(`JavaScript on Spark is tested with Spark ${testedVersions}, but the server runs ${version}`);
+      warnOnce(
+        "TUTTI_PORTABILITY",
+        `JavaScript on Spark is tested with Spark ${testedVersions}, but the server runs ${version}`,
+      );
     const jar = brotliDecompressSync(Buffer.from((await import("./jar.ts")).jarText, "base64"));
     try {
       await addArtifact(this.session, `jars/tutti-${hashOf(jar).slice(0, 16)}.jar`, jar, { signal });

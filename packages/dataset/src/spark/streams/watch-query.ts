@@ -135,6 +135,7 @@ class WatchedQuery implements StreamQuery {
           if (!isBusy || performance.now() >= this.#stopAtMs) {
             if (isBusy)
               warnOnce(
+                "TUTTI_REPEATED_DATA",
                 "a stream query stopped without finishing its batch (stopTimeoutMs); it repeats the batch when it starts again",
               );
             await this.#send({ case: "stop", value: true });

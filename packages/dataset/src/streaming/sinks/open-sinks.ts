@@ -38,12 +38,14 @@ export async function openSinks(
       // In complete mode, the next batch has all rows of the first sink.
       if (batch < expected && (mode !== "complete" || index > 0))
         warnOnce(
+          "TUTTI_DROPPED_DATA",
           `${output} lacks the rows of batches ${batch + 1} to ${expected}, which this stream has written; unless you have moved them, restore the checkpoint together with the output, or start again with a new checkpoint and output`,
         );
     };
     const reportOtherQuery = (output: string = sink.location ?? "the sink"): void => {
       if (query.startedBatch === -1 && query.isReplayable)
         warnOnce(
+          "TUTTI_REPEATED_DATA",
           `another stream has written ${output}; if this one has lost its checkpoint, it may repeat those rows: restore the checkpoint, or write to a new output`,
         );
     };
@@ -60,6 +62,6 @@ export async function openSinks(
       "output-exists",
       `${problem}; use the latest checkpoint, write to another output, or pass olderCheckpoint: "continue", which ${effect}`,
     );
-  warnOnce(`${problem}; the query continues with batch ${last.batch + 1}, and ${effect}`);
+  warnOnce("TUTTI_REPEATED_DATA", `${problem}; the query continues with batch ${last.batch + 1}, and ${effect}`);
   return { skippedCount: last.batch - query.startedBatch, outputBatches };
 }

@@ -59,7 +59,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
     }
     const { files, path: base } = locate(baseOf(path));
     if (isGlob(path) && (await files.look(base)) !== undefined) return [];
-    warnOnce(`the stream waits for files in ${path}, but the directory ${base} does not exist`);
+    warnOnce("TUTTI_OPERATION", `the stream waits for files in ${path}, but the directory ${base} does not exist`);
     return undefined;
   };
   const withoutOutputs = (listed: readonly FoundFile[]): readonly FoundFile[] => {
@@ -80,6 +80,7 @@ export function fileSource(parts: FileSourceParts): StreamSource<FileOffset> {
     });
     if (changed !== undefined)
       warnOnce(
+        "TUTTI_DROPPED_DATA",
         `${changed.path} has changed, but a stream reads each name once; use a new name, or tail() for a growing file`,
       );
     await found.forgetRemoved(forgotten, (name) => versions.has(name));

@@ -68,12 +68,18 @@ export function tailSource(
     const files = await findLogFiles(pattern, []);
     const sinceMs = Math.max(0, ...files.filter(isCompressed).map(({ modifiedMs }) => modifiedMs));
     if (!files.some(isLive))
-      warnOnce(`tail waits for ${pattern}, which is not a file yet; for the logs of a directory, use a glob`);
+      warnOnce(
+        "TUTTI_OPERATION",
+        `tail waits for ${pattern}, which is not a file yet; for the logs of a directory, use a glob`,
+      );
     const old = files.find(
       (file) => !isLive(file) && start === "earliest" && path.matchesGlob(file.name, path.resolve(pattern)),
     );
     if (old !== undefined)
-      warnOnce(`tail takes ${old.name} for a rotated file of ${old.log}, and skips the lines that it has now`);
+      warnOnce(
+        "TUTTI_DROPPED_DATA",
+        `tail takes ${old.name} for a rotated file of ${old.log}, and skips the lines that it has now`,
+      );
     const skipped = files.filter((file) => !isCompressed(file) && (start === "latest" || !isLive(file)));
     const cursors = await Promise.all(skipped.map(cursorAtEnd));
     return { sinceMs, cursors };

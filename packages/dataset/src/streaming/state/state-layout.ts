@@ -102,6 +102,7 @@ export function matchLayouts(checkpoint: string, stored: StoredLayouts, wanted: 
       throw mismatch(step, `its state is of ${before.meaning}, but the query has ${layout.meaning}`);
     if (before.meaning !== layout.meaning)
       warnOnce(
+        "TUTTI_CHANGED_DATA",
         `checkpoint ${checkpoint}, step ${step}: an earlier release stored ${before.meaning}, which continues as ${layout.meaning}`,
       );
     if (before.expires && !layout.expires)
@@ -124,7 +125,10 @@ export function matchLayouts(checkpoint: string, stored: StoredLayouts, wanted: 
         throw mismatch(step, `${column.exact} is stored as ${old.type}, but the query has ${column.type}`);
       const have = old === undefined ? "NULL" : old.exact;
       if (old?.exact !== column.exact)
-        warnOnce(`checkpoint ${checkpoint}, step ${step}: rows of earlier batches have ${have} for ${column.exact}`);
+        warnOnce(
+          "TUTTI_CHANGED_DATA",
+          `checkpoint ${checkpoint}, step ${step}: rows of earlier batches have ${have} for ${column.exact}`,
+        );
       return old && { position, type };
     });
     return [step, columns] as const;

@@ -161,7 +161,7 @@ test("events, the logger and metrics report each query", async () => {
   expect(await tutti.metrics()).toContain('tutti_queries_finished_total{outcome="timeout"} 1\n');
   await tutti
     .rangeFrame(3)
-    .mapAsync(async (row) => (warnOnce("a recurring problem"), row), struct({ id: t.long }))
+    .mapAsync(async (row) => (warnOnce("TUTTI_OPERATION", "a recurring problem"), row), struct({ id: t.long }))
     .count();
   expect(warnings).toEqual([expect.stringContaining("[timeout]"), "a recurring problem"]);
 });

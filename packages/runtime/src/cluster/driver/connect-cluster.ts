@@ -154,6 +154,7 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
       );
       if (!hasProject || !(thrown instanceof RuntimeError) || thrown.code !== "too-large") throw thrown;
       warnOnce(
+        "TUTTI_PORTABILITY",
         "the masters cannot store the whole project, so detached jobs get only its modules and project.include; give them a blobDirectory",
       );
       const bundle = program.snapshot.minimalBundle();

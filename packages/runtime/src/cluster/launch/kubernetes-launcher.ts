@@ -126,6 +126,7 @@ function needsDriverTls(worker: PodContainer): boolean {
     ? ["envFrom", "use env with secretKeyRef instead"]
     : ["command", 'run "tutti worker" in it'];
   warnOnce(
+    "TUTTI_OPERATION",
     `kubernetesLauncher: workers do not get the driver's TLS key, because podTemplate's ${source} may give them their own; if it does not, ${remedy}`,
   );
   return false;
@@ -146,14 +147,21 @@ function warnAboutTemplate(podTemplate: PodTemplate): void {
   checkOptions<PodTemplate>(where, podTemplate, { metadata: true, spec: true });
   const { restartPolicy = "Never", containers } = podTemplate.spec;
   if (restartPolicy !== "Never")
-    warnOnce(`${where}: restartPolicy ${showValue(restartPolicy)} has no effect, because the Job replaces failed pods`);
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      `${where}: restartPolicy ${showValue(restartPolicy)} has no effect, because the Job replaces failed pods`,
+    );
   if (containers[0]?.env?.some((variable) => Reflect.get(variable, "name") === "TUTTI_SECRET_FILE") === true)
     warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
       `${where}: TUTTI_SECRET_FILE overrides the launcher's secret; remove it, unless the file has the option secret`,
     );
   if (containers.length > 1) {
     const remedy = 'move them to initContainers, with restartPolicy "Always"';
-    warnOnce(`${where}: further containers keep a pod running after its worker has ended; ${remedy}`);
+    warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
+      `${where}: further containers keep a pod running after its worker has ended; ${remedy}`,
+    );
   }
 }
 

@@ -20,7 +20,10 @@ export async function startLauncher(
   });
   if (typeof launched?.close !== "function") {
     const what = `start must return { scale, explain, close }, got ${showValue(launched)}`;
-    warnOnce(`startClusterExecutor: launch: ${what}; without close, the workers outlive the executor`);
+    warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
+      `startClusterExecutor: launch: ${what}; without close, the workers outlive the executor`,
+    );
   }
   if (!launched) return undefined;
   return {
@@ -36,5 +39,5 @@ export async function startLauncher(
 
 /** Reports that the workers of a failed start could not be ended. */
 export function warnOfLeftWorkers(cause: unknown): void {
-  warnOnce(`startClusterExecutor: workers may be left behind: ${String(cause)}`);
+  warnOnce("TUTTI_OPERATION", `startClusterExecutor: workers may be left behind: ${String(cause)}`);
 }

@@ -62,7 +62,7 @@ export class WorkerSupervisor {
         (thrown: unknown) => (this.#reasons = { ...this.#reasons, current: String(thrown) }),
       );
       if (round === 2 * repeatRounds && this.#isShort() && this.reason() !== undefined)
-        warnOnce(`lost workers are not replaced yet: ${this.reason()}`);
+        warnOnce("TUTTI_OPERATION", `lost workers are not replaced yet: ${this.reason()}`);
       await delay(roundMs, undefined, { signal: this.#closing.signal }).catch(() => undefined);
     }
     this.#isReplacing = false;
@@ -83,7 +83,7 @@ export class WorkerSupervisor {
       recent(this.#lostAtMs).length > lossesMax * scaler.wantedCount()
     ) {
       const what = `lost workers are not replaced, because they keep failing: ${this.reason() ?? "see their logs"}`;
-      warnOnce(what);
+      warnOnce("TUTTI_OPERATION", what);
       if (isFinal && registeredCount() === 0) onHopeless(new RuntimeError("no-workers", what));
     } else if (isFinal || round % repeatRounds === 0) {
       if (isFinal) this.#failedAtMs = [...recent(this.#failedAtMs), performance.now()];

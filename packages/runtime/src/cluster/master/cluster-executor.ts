@@ -124,7 +124,7 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   const warnings: string[] = [];
   const admission = createAdmission(options, (line) => {
     warnings.push(line);
-    warnOnce(line);
+    warnOnce("TUTTI_OPERATION", line);
   });
   const server = await listenForLinks(listen, {
     ...linkOptions("master", {}, options),
@@ -152,7 +152,7 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
       timeoutMs: workerWaitMs,
       launched,
       warnings: () => warnings.slice(-3),
-      warn: warnOnce,
+      warn: (message) => warnOnce("TUTTI_OPERATION", message),
     });
   const scale = async (count: number): Promise<void> => {
     if (scaler === undefined) throw new RuntimeError("invalid-argument", "scale requires the option launch");
@@ -241,7 +241,8 @@ function checkWorkerCount(name: string, count: number): void {
 function withLaunchDefaults(options: ClusterExecutorOptions): ClusterExecutorOptions {
   const { launch, secret = Buffer.from(randomBytes(32).toString("hex")) } = options;
   if (launch === undefined) {
-    if (options.advertise !== undefined) warnOnce("startClusterExecutor: advertise has no effect without launch");
+    if (options.advertise !== undefined)
+      warnOnce("TUTTI_IGNORED_OPTION", "startClusterExecutor: advertise has no effect without launch");
     return options;
   }
   if (typeof launch?.start !== "function")

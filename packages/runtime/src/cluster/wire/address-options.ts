@@ -14,7 +14,7 @@ export function withParsedAddresses<Options extends object>(where: string, optio
     const address = typeof given === "string" ? parseAddress(given) : undefined;
     if (address !== undefined) parsed[name] = address;
     else if (given && typeof (given as Partial<ClusterAddress>).host !== "string")
-      warnOnce(`${where}: ${name} must be { host, port }, got ${showValue(given)}`);
+      warnOnce("TUTTI_IGNORED_OPTION", `${where}: ${name} must be { host, port }, got ${showValue(given)}`);
   }
   return Object.keys(parsed).length === 0 ? options : { ...options, ...parsed };
 }

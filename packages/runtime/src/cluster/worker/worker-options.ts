@@ -153,7 +153,7 @@ export function limitsOf(options: WorkerSettings): WorkerLimits {
     options.heapBytesMax ?? Math.min(heapBytesLargest, Math.floor((processBytes * 4) / 5 / slotCount), memoryBytesMax);
   if (heapBytesMax > memoryBytesMax) {
     const what = `heapBytesMax (--heap) should be at most memoryBytesMax (--memory), got ${heapBytesMax} and ${memoryBytesMax}`;
-    warnOnce(`startWorker: ${what}; tasks fail with out-of-memory before they fill their heap`);
+    warnOnce("TUTTI_PERFORMANCE", `startWorker: ${what}; tasks fail with out-of-memory before they fill their heap`);
   }
   return { slotCount, workBytesMax, heapBytesMax, memoryBytesMax };
 }

@@ -56,7 +56,10 @@ async function openBatches({
   const start = await reader.read(0, 16);
   if (start.toString("hex", 0, 4) === "ffffffff") {
     if ((await reader.read(Math.max(0, bytes - 8), 8)).toString("hex") !== "ffffffff00000000")
-      warnOnce(hideSecrets(`${name}: the Arrow stream has no end marker, so it may be truncated`));
+      warnOnce(
+        "TUTTI_DROPPED_DATA",
+        hideSecrets(`${name}: the Arrow stream has no end marker, so it may be truncated`),
+      );
     return (await (
       await arrow.RecordBatchReader.from(chunksOf(reader, 0, bytes))
     ).open({ autoDestroy: false })) as AsyncRecordBatchStreamReader;

@@ -152,7 +152,10 @@ const map: Decoder = (type, name) => {
       const pairs = (entriesAt(row) as object[]).map((entry) => Object.values(entry) as [unknown, unknown]);
       const distinct = new Map(pairs);
       if (distinct.size < pairs.length)
-        warnOnce(`column ${JSON.stringify(name)}: a map repeats a key, and only its last value is read`);
+        warnOnce(
+          "TUTTI_DROPPED_DATA",
+          `column ${JSON.stringify(name)}: a map repeats a key, and only its last value is read`,
+        );
       return distinct;
     };
   };

@@ -163,7 +163,10 @@ function recordOf(node: AvroNode, scope: Scope): AvroCodec {
         misfit(value, "a struct", scope);
       for (const name in value)
         if (!names.has(name))
-          warnOnce(`${JSON.stringify(name)} is not written, because the Avro record ${node.name} has no such field`);
+          warnOnce(
+            "TUTTI_DROPPED_DATA",
+            `${JSON.stringify(name)} is not written, because the Avro record ${node.name} has no such field`,
+          );
       const stored: Stored = {};
       for (const { name, key, codec, default: json } of fields)
         stored[key] = codec.encode(

@@ -142,9 +142,12 @@ function resolveRecord(writer: AvroCodec, reader: AvroCodec, { type, isStruct }:
   const names = written.map(({ name }) => name);
   // Java's reader also accepts another name, so topics have such records.
   if (!isStruct && !hasName(reader, writer))
-    warnOnce(`${subject} is read as ${reader.node?.name}; if that is right, add its name to the aliases`);
+    warnOnce(
+      "TUTTI_GUESSED_DATA",
+      `${subject} is read as ${reader.node?.name}; if that is right, add its name to the aliases`,
+    );
   if (read[0] !== undefined && sources.every((one) => one === undefined))
-    warnOnce(`${subject} has none of the declared fields; ${suggest(read[0].name, names)}`);
+    warnOnce("TUTTI_DROPPED_DATA", `${subject} has none of the declared fields; ${suggest(read[0].name, names)}`);
   const fields = read.map(({ name, codec, default: json }, index): readonly [string, Resolve] => {
     const own = sources[index];
     const resolve = resolveAvro(own?.codec ?? codec, codec, {

@@ -98,7 +98,8 @@ export type WrittenCell = string | number | boolean | null | { readonly value: n
 
 /** A string is never a formula. A value that no cell of its type holds is a string, with a warning. */
 export function encodeCell(text: string, { name, type }: Field): WrittenCell {
-  const warn = (what: string): void => warnOnce(`write.excel, column ${JSON.stringify(name)}: ${what}`);
+  const warn = (what: string): void =>
+    warnOnce("TUTTI_CHANGED_DATA", `write.excel, column ${JSON.stringify(name)}: ${what}`);
   if (type.kind === "boolean") return text === "true";
   if (isNumeric(type)) {
     const value = Number(text);

@@ -30,7 +30,7 @@ const batchCells = 50_000;
 export const openSheet: RowFormat["open"] = async (file, options, declared) => {
   const { sheet, skipRows, header = true, nullValue, expandedBytesMax = defaultBytesMax } = options;
   const isInferred = declared === undefined && options["inferSchema"] !== false;
-  const warn: Warn = (what) => warnOnce(hideSecrets(`${file.name}: ${what}`));
+  const warn: Warn = (what) => warnOnce("TUTTI_GUESSED_DATA", hideSecrets(`${file.name}: ${what}`));
   const read = await openParts(file, Number(expandedBytesMax));
   const { rows: filled, is1904 } = await readSheet(read, sheet as string | undefined, warn);
   const rows = filled.splice(0).filter(({ line }) => line > Number(skipRows ?? 0));

@@ -39,7 +39,7 @@ export const writeSheet: RowFormat["write"] = async function* (
         return text === null ? null : encodeCell(text, field);
       });
       if (cells.every((cell) => cell === null))
-        warnOnce("write.excel: a row of only NULL is an empty row, which read.excel skips");
+        warnOnce("TUTTI_DROPPED_DATA", "write.excel: a row of only NULL is an empty row, which read.excel skips");
       rows.push(cells);
     }
   }

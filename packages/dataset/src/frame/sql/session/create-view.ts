@@ -40,7 +40,7 @@ export function createView(
     const view = views.get(key);
     if (view !== undefined) return planOfView(session, view);
     const problem = `view ${JSON.stringify(name)} reads the dropped view ${JSON.stringify(key)}, which is an error in Spark`;
-    warnOnce(`${problem}; it uses an earlier definition until you create that view again`);
+    warnOnce("TUTTI_STALE_DATA", `${problem}; it uses an earlier definition until you create that view again`);
     return undefined;
   };
   return {

@@ -69,7 +69,7 @@ export function checkSetting(key: string, value: string, { isOnSpark }: { readon
     (one) => one !== key && isSameName(one.replace(/^.*\.(?=\w{9})/, ""), key.replace(/^.*\.(?=\w{9})/, "")),
   );
   if (meant !== undefined && key.startsWith("spark."))
-    warnOnce(`the setting ${key} has no effect; did you mean ${meant}?`);
+    warnOnce("TUTTI_IGNORED_OPTION", `the setting ${key} has no effect; did you mean ${meant}?`);
 }
 
 /** Checks the settings or variables that a program passes. */

@@ -44,13 +44,14 @@ function checkType(type: DataType, { name, origin }: CallSite): undefined {
   const remedy = "cast intervals and nested keys to strings";
   if (origin === "statement")
     throw new DatasetError("type-mismatch", `${name} does not support the type ${sparkTypeText(type)}; ${remedy}`);
-  warnOnce(`the JSON of ${sparkTypeText(type)} differs from Spark's; ${remedy}`);
+  warnOnce("TUTTI_PORTABILITY", `the JSON of ${sparkTypeText(type)} differs from Spark's; ${remedy}`);
 }
 
 function checkWritten([value]: Arguments, site: CallSite): undefined {
   warnOfWholeDoubles(value);
   if (someType(value.type, (one) => one.kind === "map" && one.key.kind === "timestamp"))
     warnOnce(
+      "TUTTI_CHANGED_DATA",
       `${site.name}: timestamps as keys are local times, which a change of the clocks makes ambiguous; format them first`,
     );
   checkType(value.type, site);

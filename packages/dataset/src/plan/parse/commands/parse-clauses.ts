@@ -68,7 +68,7 @@ export function parseColumnDefinition(parser: Parser): ColumnDefinition {
   if (parser.sees("constraint") || parser.isAt(1, "key")) throw parser.unsupported("a constraint");
   const name = parser.name();
   if (parser.sees("char"))
-    warnOnce("CHAR(n) works as VARCHAR(n) in this process: its values are not padded with spaces");
+    warnOnce("TUTTI_PORTABILITY", "CHAR(n) works as VARCHAR(n) in this process: its values are not padded with spaces");
   const lengthMax = parser.sees("varchar") || parser.sees("char") ? Number(parser.peek(2).text) : undefined;
   let column: ColumnDefinition = { name, type: parseDataType(parser), lengthMax };
   for (;;) {

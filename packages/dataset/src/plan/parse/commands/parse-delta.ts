@@ -76,7 +76,10 @@ export function parseOptimize(parser: Parser): Command {
   if (parser.take("zorder", "by")) {
     if (parser.sees("(")) parser.names();
     else parser.list(() => parser.name());
-    warnOnce("ZORDER BY has no effect in this process: OPTIMIZE compacts the files without sorting their rows");
+    warnOnce(
+      "TUTTI_IGNORED_OPTION",
+      "ZORDER BY has no effect in this process: OPTIMIZE compacts the files without sorting their rows",
+    );
   }
   return { kind: "optimize", name, where };
 }

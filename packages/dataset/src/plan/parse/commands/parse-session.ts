@@ -32,6 +32,7 @@ export function parseSetting(sql: string): Command | undefined {
   const swallowed = /^ *\S+[^]*?\n\s*(insert|create|drop|alter|merge|set|use)\s/i.exec(value ?? "")?.[1];
   if (swallowed !== undefined)
     warnOnce(
+      "TUTTI_LIKELY_MISTAKE",
       `the ${swallowed.toUpperCase()} after SET ${key} is a part of its value, and does not run; end SET with a semicolon`,
     );
   return { kind: "set", key, value: value?.trim().replace(/^`([^`]*)`$/, "$1") };

@@ -110,6 +110,7 @@ function parsePartitionColumn(parser: Parser, { columns }: Clauses): string {
 
 function parseBuckets(parser: Parser): void {
   warnOnce(
+    "TUTTI_IGNORED_OPTION",
     "CLUSTERED BY and CLUSTER BY of a table have no effect in this process: its rows are the same, but its files are no buckets",
   );
   parser.names();

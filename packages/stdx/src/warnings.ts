@@ -1,0 +1,71 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+
+/** `docs/guide/warnings.md` gives their meanings. */
+export const warningCodes = [
+  "TUTTI_DROPPED_DATA",
+  "TUTTI_REPEATED_DATA",
+  "TUTTI_GUESSED_DATA",
+  "TUTTI_CHANGED_DATA",
+  "TUTTI_STALE_DATA",
+  "TUTTI_IGNORED_OPTION",
+  "TUTTI_LIKELY_MISTAKE",
+  "TUTTI_NOT_CONVERGED",
+  "TUTTI_PORTABILITY",
+  "TUTTI_PERFORMANCE",
+  "TUTTI_OPERATION",
+] as const;
+
+export type WarningCode = (typeof warningCodes)[number];
+
+export interface Warning {
+  readonly code: WarningCode;
+  readonly message: string;
+  /** True if each occurrence counts, so that the process emits it every time, also beside a logger. */
+  readonly repeats?: boolean;
+}
+
+export type WarningSink = (warning: Warning) => void;
+
+/**
+ * Holds the sink of the current asynchronous context. It is global, because each package bundles its own copy of this module, and
+ * because functions that are sent to threads must not capture it.
+ */
+const sinks: unique symbol = Symbol.for("tutti.warningSink");
+type Holder = { [sinks]?: AsyncLocalStorage<WarningSink | undefined> };
+
+const emitted = new Set<string>();
+const emittedMax = 1000;
+
+/** Passes a warning to the current sink. Without one, it becomes a process warning. */
+export function raiseWarning(warning: Warning): void {
+  (currentWarningSink() ?? emitWarning)(warning);
+}
+
+/** Raises a warning that the process emits once for each message. */
+export function warnOnce(code: WarningCode, message: string): void {
+  raiseWarning({ code, message });
+}
+
+/** The default sink. It emits at most 1,000 different messages, apart from those that repeat. */
+export function emitWarning({ code, message, repeats }: Warning): void {
+  if (repeats !== true) {
+    if (emitted.has(message) || emitted.size >= emittedMax) return;
+    emitted.add(message);
+  }
+  process.emitWarning(message, { type: "TuttiWarning", code });
+}
+
+export function currentWarningSink(): WarningSink | undefined {
+  return (globalThis as Holder)[sinks]?.getStore();
+}
+
+/** Sends the warnings of `work`, and of all that it starts, to `sink`. A process without sinks pays for no asynchronous context. */
+export function withWarningSink<T>(sink: WarningSink | undefined, work: () => T): T {
+  if (sink === currentWarningSink()) return work();
+  return ((globalThis as Holder)[sinks] ??= new AsyncLocalStorage()).run(sink, work);
+}
+
+/** Lets the process emit each message again, for tests that share a process. */
+export function forgetWarnings(): void {
+  emitted.clear();
+}
