@@ -1,6 +1,5 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { warningSinks, type WithWarningSinks } from "@tutti/stdx";
+import { withWarningSink } from "@tutti/stdx";
 
 /** Runs `work`, and returns its result with the messages of the process warnings that it caused. */
 export async function collectWarnings<T>(work: () => Promise<T>): Promise<{ result: T; warnings: string[] }> {
@@ -19,6 +18,5 @@ export async function collectWarnings<T>(work: () => Promise<T>): Promise<{ resu
 /** Like `collectWarnings`, but also returns the warnings that the process has emitted before. Actions of frames bypass it. */
 export async function collectRepeatedWarnings<T>(work: () => Promise<T>): Promise<{ result: T; warnings: string[] }> {
   const warnings: string[] = [];
-  const sinks = ((globalThis as WithWarningSinks)[warningSinks] ??= new AsyncLocalStorage());
-  return { result: await sinks.run((message) => void warnings.push(message), work), warnings };
+  return { result: await withWarningSink(({ message }) => void warnings.push(message), work), warnings };
 }
