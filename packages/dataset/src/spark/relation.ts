@@ -48,114 +48,117 @@ export interface StreamHooks {
 
 /** Compiles a plan. The relation has the columns of the plan under the names of the compiler. */
 export function compileRelation(plan: ResolvedPlan, leaves: PlanLeaves): NamedRelation {
-  return createCompiler(leaves)(plan, undefined);
+  return new RelationCompiler(leaves).compile(plan, undefined);
 }
 
 /** Returns the relation of an SQL text as it stands. Its columns have Spark's names. */
 export function compileText(plan: ResolvedPlan, leaves: PlanLeaves): NamedRelation {
-  return { relation: textRelation(plan as TextPlan, createCompiler(leaves)), columns: [] };
+  return { relation: textRelation(plan as TextPlan, new RelationCompiler(leaves)), columns: [] };
 }
-
-type Compiler = (plan: ResolvedPlan, outer: NameScope | undefined) => NamedRelation;
 
 /**
  * Each node that makes columns gives them new names, such as `t7_0`. Spark then resolves no name of a user, so that self joins and
  * columns of any name work.
  */
-function createCompiler({ leaf, answerOf, pipe, stream }: PlanLeaves): Compiler {
-  let nodeCount = 0;
-  let planCount = 0n;
+class RelationCompiler {
+  readonly #leaves: PlanLeaves;
+  #nodeCount: number = 0;
+  #planCount: bigint = 0n;
 
-  const namesFor = ({ schema }: Pick<ResolvedPlan, "schema">): string[] => {
-    nodeCount += 1;
-    return schema.map((_, index) => `t${nodeCount}_${index}`);
-  };
+  constructor(leaves: PlanLeaves) {
+    this.#leaves = leaves;
+  }
+
+  compile(plan: ResolvedPlan, outer: NameScope | undefined): NamedRelation {
+    const made = this.#compileNode(plan, outer);
+    return this.#leaves.stream?.withWatermark(plan, made) ?? made;
+  }
+
+  #namesFor({ schema }: Pick<ResolvedPlan, "schema">): string[] {
+    this.#nodeCount += 1;
+    return schema.map((_, index) => `t${this.#nodeCount}_${index}`);
+  }
 
   /** Compiles a node whose expressions may have subqueries, which stand beside the node. */
-  const withSubqueries = (
+  #withSubqueries(
     columns: readonly string[],
     outer: NameScope | undefined,
     make: (scope: NameScope) => RelationInit,
-  ): RelationInit => {
+  ): RelationInit {
     const references: RelationInit[] = [];
     const scope: NameScope = {
       columns,
       outer,
       subquery: (mode, plan, condition) => {
-        planCount += 1n;
-        const made = compile(plan, scope);
+        this.#planCount += 1n;
+        const made = this.compile(plan, scope);
         const column = made.columns[0];
         const relation =
           condition === undefined || column === undefined
             ? made.relation
             : filtered(made.relation, condition(attribute(column)));
-        references.push(withId(relation, planCount));
+        references.push(withId(relation, this.#planCount));
         const subqueryType = mode === "exists" ? SubqueryType.EXISTS : SubqueryType.SCALAR;
-        return { exprType: { case: "subqueryExpression", value: { planId: planCount, subqueryType } } };
+        return { exprType: { case: "subqueryExpression", value: { planId: this.#planCount, subqueryType } } };
       },
     };
     const root = make(scope);
     return references.length === 0 ? root : { relType: { case: "withRelations", value: { root, references } } };
-  };
+  }
 
-  const compile: Compiler = (plan, outer) => {
-    const made = compileNode(plan, outer);
-    return stream?.withWatermark(plan, made) ?? made;
-  };
-
-  const compileNode: Compiler = (plan, outer) => {
+  #compileNode(plan: ResolvedPlan, outer: NameScope | undefined): NamedRelation {
     switch (plan.kind) {
       case "scan":
       case "local":
       case "kept": {
-        const columns = namesFor(plan);
-        return { relation: leaf(plan, columns), columns };
+        const columns = this.#namesFor(plan);
+        return { relation: this.#leaves.leaf(plan, columns), columns };
       }
       case "range": {
         const value = { start: BigInt(plan.start), end: BigInt(plan.end), step: BigInt(plan.step) };
-        return renamed({ relType: { case: "range", value } }, namesFor(plan));
+        return renamed({ relType: { case: "range", value } }, this.#namesFor(plan));
       }
       case "sql":
-        return renamed(answerOf(plan) ?? textRelation(plan, compile), namesFor(plan));
+        return renamed(this.#leaves.answerOf(plan) ?? textRelation(plan, this), this.#namesFor(plan));
       case "project":
-        return plan.columns.some(isJsCall) ? projectWithCalls(plan, outer) : project(plan, outer);
+        return plan.columns.some(isJsCall) ? this.#projectWithCalls(plan, outer) : this.#project(plan, outer);
       case "generate":
-        return project(plan, outer);
+        return this.#project(plan, outer);
       case "filter": {
-        const input = compile(plan.input, outer);
-        const relation = withSubqueries(input.columns, outer, (scope) =>
+        const input = this.compile(plan.input, outer);
+        const relation = this.#withSubqueries(input.columns, outer, (scope) =>
           filtered(input.relation, compilePredicate(plan.predicate, scope)),
         );
         return { ...input, relation };
       }
       case "aggregate":
-        return aggregate(plan, outer);
+        return this.#aggregate(plan, outer);
       case "sort": {
-        const input = compile(plan.input, outer);
-        const relation = withSubqueries(input.columns, outer, (scope) => {
+        const input = this.compile(plan.input, outer);
+        const relation = this.#withSubqueries(input.columns, outer, (scope) => {
           const order = plan.keys.map((key) => compileSortKey(key, scope));
           return { relType: { case: "sort", value: { input: input.relation, order, isGlobal: true } } };
         });
         return { ...input, relation };
       }
       case "limit":
-        return limited(plan, compile(plan.input, outer));
+        return limited(plan, this.compile(plan.input, outer));
       case "distinct":
-        return deduplicated(plan, compile(plan.input, outer), stream !== undefined);
+        return deduplicated(plan, this.compile(plan.input, outer), this.#leaves.stream !== undefined);
       case "join":
-        return join(plan, outer);
+        return this.#join(plan, outer);
       case "setOperation": {
-        const [left, right] = [compile(plan.left, outer), compile(plan.right, outer)];
+        const [left, right] = [this.compile(plan.left, outer), this.compile(plan.right, outer)];
         const value = {
           leftInput: left.relation,
           rightInput: right.relation,
           setOpType: setOperations[plan.operation],
           isAll: plan.isAll,
         };
-        return renamed({ relType: { case: "setOp", value } }, namesFor(plan));
+        return renamed({ relType: { case: "setOp", value } }, this.#namesFor(plan));
       }
       case "sample": {
-        const input = compile(plan.input, outer);
+        const input = this.compile(plan.input, outer);
         const value = {
           input: input.relation,
           lowerBound: plan.from,
@@ -169,15 +172,15 @@ function createCompiler({ leaf, answerOf, pipe, stream }: PlanLeaves): Compiler 
       case "input":
         throw new DatasetError("invalid-plan", "a stage of another engine cannot run on Spark");
     }
-  };
+  }
 
-  const project = (
+  #project(
     plan: Plan<"project" | "generate">,
     outer: NameScope | undefined,
-    input: NamedRelation = compile(plan.input, outer),
-  ): NamedRelation => {
-    const names = namesFor(plan);
-    const relation = withSubqueries(input.columns, outer, (scope) => {
+    input: NamedRelation = this.compile(plan.input, outer),
+  ): NamedRelation {
+    const names = this.#namesFor(plan);
+    const relation = this.#withSubqueries(input.columns, outer, (scope) => {
       const expressions =
         plan.kind === "project"
           ? plan.columns.map((column, index) => alias(compileExpression(column, scope), names[index] ?? ""))
@@ -188,20 +191,23 @@ function createCompiler({ leaf, answerOf, pipe, stream }: PlanLeaves): Compiler 
       return projected(input.relation, expressions);
     });
     return { relation, columns: names };
-  };
+  }
 
-  const projectWithCalls = (plan: Plan<"project">, outer: NameScope | undefined): NamedRelation => {
+  #projectWithCalls(plan: Plan<"project">, outer: NameScope | undefined): NamedRelation {
     const { before, pipe: own, after } = splitAtCalls(plan.columns);
-    const input = project({ ...plan, columns: before, schema: [...own.held, ...own.sent] }, outer).relation;
-    const piped = renamed(pipe({ ...own, input }), namesFor({ schema: [...own.held, ...own.results] }));
-    const made = project({ ...plan, columns: after }, outer, piped);
-    return stream?.afterPipe(plan, made) ?? made;
-  };
+    const input = this.#project({ ...plan, columns: before, schema: [...own.held, ...own.sent] }, outer).relation;
+    const piped = renamed(
+      this.#leaves.pipe({ ...own, input }),
+      this.#namesFor({ schema: [...own.held, ...own.results] }),
+    );
+    const made = this.#project({ ...plan, columns: after }, outer, piped);
+    return this.#leaves.stream?.afterPipe(plan, made) ?? made;
+  }
 
-  const aggregate = (plan: Plan<"aggregate">, outer: NameScope | undefined): NamedRelation => {
-    const rows = compile(plan.input, outer);
-    const input = stream?.groupedInput(plan, rows) ?? rows;
-    const relation = withSubqueries(input.columns, outer, (scope) => {
+  #aggregate(plan: Plan<"aggregate">, outer: NameScope | undefined): NamedRelation {
+    const rows = this.compile(plan.input, outer);
+    const input = this.#leaves.stream?.groupedInput(plan, rows) ?? rows;
+    const relation = this.#withSubqueries(input.columns, outer, (scope) => {
       const keys = plan.keys.map((key, index) =>
         index === plan.session
           ? call("session_window", compileExpression(key, scope), gapOf(plan, key))
@@ -220,15 +226,15 @@ function createCompiler({ leaf, answerOf, pipe, stream }: PlanLeaves): Compiler 
       };
       return { relType: { case: "aggregate", value } };
     });
-    return renamed(relation, namesFor(plan));
-  };
+    return renamed(relation, this.#namesFor(plan));
+  }
 
-  const join = (plan: Plan<"join">, outer: NameScope | undefined): NamedRelation => {
-    const [left, right] = [compile(plan.left, outer), compile(plan.right, outer)];
+  #join(plan: Plan<"join">, outer: NameScope | undefined): NamedRelation {
+    const [left, right] = [this.compile(plan.left, outer), this.compile(plan.right, outer)];
     const both = [...left.columns, ...right.columns];
     const isHalf = plan.how === "semi" || plan.how === "anti";
     const isCross = plan.condition === undefined && (plan.how === "cross" || plan.how === "inner");
-    const relation = withSubqueries(both, outer, (scope) => {
+    const relation = this.#withSubqueries(both, outer, (scope) => {
       const condition =
         plan.condition === undefined ? literal(true, { kind: "boolean" }) : compilePredicate(plan.condition, scope);
       const value = {
@@ -240,9 +246,7 @@ function createCompiler({ leaf, answerOf, pipe, stream }: PlanLeaves): Compiler 
       return { relType: { case: "join", value } };
     });
     return { relation, columns: isHalf ? left.columns : both };
-  };
-
-  return compile;
+  }
 }
 
 function withBroadcastHint(input: RelationInit): RelationInit {
@@ -332,11 +336,11 @@ function generatorOf({ generator, isOuter, withPosition }: Plan<"generate">, sco
 }
 
 /** Returns an SQL text with its frames as named relations and its values as parameters. Neither becomes text. */
-function textRelation({ parts, holes, views }: TextPlan, compile: Compiler): RelationInit {
+function textRelation({ parts, holes, views }: TextPlan, compiler: RelationCompiler): RelationInit {
   const namedArguments: Record<string, ExpressionInit> = {};
   const references: RelationInit[] = [];
   const refer = (name: string, plan: ResolvedPlan): void => {
-    const input = withNames(compile(plan, undefined), plan);
+    const input = withNames(compiler.compile(plan, undefined), plan);
     references.push({ relType: { case: "subqueryAlias", value: { input, alias: name } } });
   };
   const inserted = holes.map((hole: ResolvedHole, index) => {

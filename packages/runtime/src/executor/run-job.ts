@@ -12,7 +12,7 @@ import {
   type TaskAttempt,
 } from "../core/job.ts";
 import {
-  createScheduler,
+  Scheduler,
   type Launch,
   type OutputName,
   type SchedulerEffects,
@@ -123,7 +123,7 @@ class JobLoop<Block, R> {
     this.#lane = lane;
     this.#run = run;
     this.#clock = run.clock ?? processClock;
-    this.#scheduler = createScheduler(job, { taskAttemptsMax, stageRunsMax, speculation: run.speculation });
+    this.#scheduler = new Scheduler(job, { taskAttemptsMax, stageRunsMax, speculation: run.speculation });
     this.#outputs = job.stages.map(() => []);
     this.#unfinishedReaders = job.stages.map(() => 0);
     for (const stage of job.stages) {

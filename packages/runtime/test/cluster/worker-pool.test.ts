@@ -4,14 +4,14 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { JobEvents } from "../../src/core/job-events.ts";
 import { AttemptStopper } from "../../src/cluster/master/attempt-stopper.ts";
 import { encodeMessage } from "../../src/cluster/wire/messages.ts";
-import { createWorkerPool, type WorkerPool } from "../../src/cluster/master/worker-pool.ts";
+import { WorkerPool } from "../../src/cluster/master/worker-pool.ts";
 import type { WorkerHandle } from "../../src/cluster/master/worker-handle.ts";
 
 let pool: WorkerPool;
 afterEach(() => pool.close());
 
 function open(): void {
-  pool = createWorkerPool({ emitter: new EventEmitter<JobEvents>(), workerWaitMs: 1_000, workerGraceMs: 100 });
+  pool = new WorkerPool({ emitter: new EventEmitter<JobEvents>(), workerWaitMs: 1_000, workerGraceMs: 100 });
 }
 
 /** Registers a worker that does nothing. */

@@ -2,12 +2,7 @@ import { createPrng, type Prng } from "@tutti/stdx";
 import { scaledSeeds } from "@tutti/testkit";
 import { expect, test } from "vitest";
 import type { JobGraph, Stage, StageInput, TaskAttempt } from "../../src/core/job.ts";
-import {
-  createScheduler,
-  type OutputName,
-  type SchedulerEffects,
-  type SchedulerInput,
-} from "../../src/core/scheduler.ts";
+import { Scheduler, type OutputName, type SchedulerEffects, type SchedulerInput } from "../../src/core/scheduler.ts";
 
 const seeds = scaledSeeds(500);
 
@@ -60,7 +55,7 @@ class World {
     this.#prng = createPrng(seed);
     this.#job = randomJob(this.#prng);
     this.#lossesLeft = this.#prng.nextBelow(4);
-    this.#scheduler = createScheduler(this.#job, { taskAttemptsMax: 4, stageRunsMax: 5 });
+    this.#scheduler = new Scheduler(this.#job, { taskAttemptsMax: 4, stageRunsMax: 5 });
     const slotCount = 1 + this.#prng.nextBelow(4);
     for (let slot = 0; slot < slotCount; slot += 1) this.#workers.push((this.#workerCount += 1));
     this.#step({ kind: "start", slotCount, monotonicMs: 0 });

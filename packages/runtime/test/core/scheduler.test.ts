@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { JobGraph, Stage, TaskAttempt } from "../../src/core/job.ts";
-import { createScheduler, type Scheduler, type SchedulerEffects } from "../../src/core/scheduler.ts";
+import { Scheduler, type SchedulerEffects } from "../../src/core/scheduler.ts";
 
 function jobOf(...stages: Partial<Stage>[]): JobGraph {
   return {
@@ -26,7 +26,7 @@ const names = (effects: SchedulerEffects): string[] =>
 const task = (stage: number, partition: number, attempt = 0): TaskAttempt => ({ stage, partition, attempt });
 
 test("the number of running tasks never exceeds the slots", () => {
-  const scheduler = createScheduler(jobOf({ partitionCount: 5 }), options);
+  const scheduler = new Scheduler(jobOf({ partitionCount: 5 }), options);
   expect(names(scheduler.step({ kind: "start", slotCount: 2, monotonicMs: 0 }))).toEqual(["0.0.0", "0.1.0"]);
   expect(names(scheduler.step({ kind: "succeeded", task: task(0, 1), rowCount: 1, monotonicMs: 1 }))).toEqual([
     "0.2.0",
@@ -44,7 +44,7 @@ test("a stage waits for all stages from which it reads", () => {
       ],
     },
   );
-  const scheduler = createScheduler(job, options);
+  const scheduler = new Scheduler(job, options);
   expect(names(scheduler.step({ kind: "start", slotCount: 9, monotonicMs: 0 }))).toEqual(["0.0.0", "0.1.0", "1.0.0"]);
   expect(names(scheduler.step({ kind: "succeeded", task: task(0, 0), rowCount: 1, monotonicMs: 1 }))).toEqual([]);
   expect(names(scheduler.step({ kind: "succeeded", task: task(1, 0), rowCount: 1, monotonicMs: 2 }))).toEqual([]);
@@ -54,7 +54,7 @@ test("a stage waits for all stages from which it reads", () => {
 });
 
 test("a task whose worker was lost gets another attempt, up to the limit", () => {
-  const scheduler = createScheduler(jobOf({}), { ...options, taskAttemptsMax: 2 });
+  const scheduler = new Scheduler(jobOf({}), { ...options, taskAttemptsMax: 2 });
   scheduler.step({ kind: "start", slotCount: 1, monotonicMs: 0 });
   const lost = { kind: "failed", message: "gone", cause: "worker", monotonicMs: 1 } as const;
   expect(names(scheduler.step({ ...lost, task: task(0, 0) }))).toEqual(["0.0.1"]);
@@ -63,7 +63,7 @@ test("a task whose worker was lost gets another attempt, up to the limit", () =>
 });
 
 test("a task whose own code fails ends the job at once, and later reports have no effect", () => {
-  const scheduler = createScheduler(jobOf({ partitionCount: 3 }), options);
+  const scheduler = new Scheduler(jobOf({ partitionCount: 3 }), options);
   scheduler.step({ kind: "start", slotCount: 2, monotonicMs: 0 });
   const failed = { kind: "failed", task: task(0, 0), message: "boom", cause: "task", monotonicMs: 1 } as const;
   expect(scheduler.step(failed).outcome).toMatchObject({ kind: "failed", attemptCount: 1 });
@@ -73,7 +73,7 @@ test("a task whose own code fails ends the job at once, and later reports have n
 });
 
 test("a stage with rowsWanted starts one partition, then four times as many in each wave", () => {
-  const scheduler = createScheduler(jobOf({ partitionCount: 100, rowsWanted: 50 }), options);
+  const scheduler = new Scheduler(jobOf({ partitionCount: 100, rowsWanted: 50 }), options);
   expect(names(scheduler.step({ kind: "start", slotCount: 99, monotonicMs: 0 }))).toEqual(["0.0.0"]);
   const second = scheduler.step({ kind: "succeeded", task: task(0, 0), rowCount: 10, monotonicMs: 1 });
   expect(names(second)).toEqual(["0.1.0", "0.2.0", "0.3.0", "0.4.0"]);
@@ -87,13 +87,13 @@ test("a stage with rowsWanted starts one partition, then four times as many in e
 
 test("stages without partitions end at once, one after another", () => {
   const job = jobOf({ partitionCount: 0 }, { partitionCount: 0, inputs: [{ kind: "all", from: { stage: 0 } }] });
-  const effects = createScheduler(job, options).step({ kind: "start", slotCount: 1, monotonicMs: 0 });
+  const effects = new Scheduler(job, options).step({ kind: "start", slotCount: 1, monotonicMs: 0 });
   expect(effects.stagesFinished).toHaveLength(2);
   expect(effects.outcome).toEqual({ kind: "succeeded" });
 });
 
 test("cancel ends the job", () => {
-  const scheduler = createScheduler(jobOf({ partitionCount: 3 }), options);
+  const scheduler = new Scheduler(jobOf({ partitionCount: 3 }), options);
   scheduler.step({ kind: "start", slotCount: 1, monotonicMs: 0 });
   expect(scheduler.step({ kind: "cancel" }).outcome).toEqual({ kind: "canceled" });
 });
@@ -114,7 +114,7 @@ test("every job ends in any order of answers, and no task runs again after it su
           inputs: reads.filter((stage) => stage < id).map((stage) => ({ kind: "all" as const, from: { stage } })),
         })),
       );
-      const scheduler = createScheduler(job, { ...options, taskAttemptsMax: 1000 });
+      const scheduler = new Scheduler(job, { ...options, taskAttemptsMax: 1000 });
       const roll = (): number => dice.next().value ?? 0;
       const succeeded = new Map<string, number>();
       const running: TaskAttempt[] = [];
@@ -149,7 +149,7 @@ const done = (stage: number, partition: number, attempt = 0) =>
   ({ kind: "succeeded", task: task(stage, partition, attempt), rowCount: 1, monotonicMs: 1 }) as const;
 
 test("only lost outputs are recomputed, before anything reads them", () => {
-  const scheduler = createScheduler(twoStages, options);
+  const scheduler = new Scheduler(twoStages, options);
   scheduler.step({ kind: "start", slotCount: 3, monotonicMs: 0 });
   for (const partition of [0, 1, 2]) scheduler.step(done(0, partition));
   // Both readers run. One of them cannot read the output of partition 1.
@@ -163,7 +163,7 @@ test("only lost outputs are recomputed, before anything reads them", () => {
 
 test("lost outputs that are not needed are recomputed only if later outputs are lost, too", () => {
   const reads = (stage: number) => [{ kind: "all", from: { stage } }] as const;
-  const scheduler = createScheduler(jobOf({}, { inputs: reads(0) }, { partitionCount: 2, inputs: reads(1) }), options);
+  const scheduler = new Scheduler(jobOf({}, { inputs: reads(0) }, { partitionCount: 2, inputs: reads(1) }), options);
   scheduler.step({ kind: "start", slotCount: 2, monotonicMs: 0 });
   scheduler.step(done(0, 0));
   expect(names(scheduler.step(done(1, 0)))).toEqual(["2.0.0", "2.1.0"]);
@@ -176,7 +176,7 @@ test("lost outputs that are not needed are recomputed only if later outputs are 
 });
 
 test("the report of a superseded attempt is ignored", () => {
-  const scheduler = createScheduler(twoStages, options);
+  const scheduler = new Scheduler(twoStages, options);
   scheduler.step({ kind: "start", slotCount: 3, monotonicMs: 0 });
   scheduler.step({ kind: "failed", task: task(0, 0), message: "gone", cause: "worker", monotonicMs: 1 });
   // The worker was not lost after all, and reports a task that has been restarted elsewhere.
@@ -188,7 +188,7 @@ test("the report of a superseded attempt is ignored", () => {
 });
 
 test("a stage that loses its outputs repeatedly ends the job", () => {
-  const scheduler = createScheduler(twoStages, { ...options, stageRunsMax: 2 });
+  const scheduler = new Scheduler(twoStages, { ...options, stageRunsMax: 2 });
   scheduler.step({ kind: "start", slotCount: 3, monotonicMs: 0 });
   for (const partition of [0, 1, 2]) scheduler.step(done(0, partition));
   const lost = { kind: "outputsLost", outputs: [{ stage: 0, partition: 0 }] } as const;
@@ -211,7 +211,7 @@ describe("a slow task", () => {
 
   /** Three of four tasks took 100 ms. The last one has been running on w1 since 0 ms. */
   function slow(stage: Partial<Stage> = {}): Scheduler {
-    const scheduler = createScheduler(jobOf({ partitionCount: 4, ...stage }), careful);
+    const scheduler = new Scheduler(jobOf({ partitionCount: 4, ...stage }), careful);
     scheduler.step({ kind: "start", slotCount: 9, monotonicMs: 0 });
     for (const partition of [0, 1, 2, 3]) scheduler.step(started(partition, "w1", 0));
     for (const partition of [0, 1]) scheduler.step(doneAt(partition, 100));
@@ -236,7 +236,7 @@ describe("a slow task", () => {
     expect(end).toMatchObject({ isAccepted: true, stops: [task(0, 3, 0)], outcome: { kind: "succeeded" } });
     expect(end.stagesFinished).toMatchObject([{ taskCount: 4, rowCount: 4 }]);
 
-    const other = createScheduler(
+    const other = new Scheduler(
       jobOf({ partitionCount: 4 }, { inputs: [{ kind: "all", from: { stage: 0 } }] }),
       careful,
     );
@@ -251,7 +251,7 @@ describe("a slow task", () => {
 
   test("gets no speculative attempt if it has effects, or if no slot is free", () => {
     expect(slow({ hasEffects: true }).step(tick(900)).launches).toEqual([]);
-    const scheduler = createScheduler(jobOf({ partitionCount: 2 }), {
+    const scheduler = new Scheduler(jobOf({ partitionCount: 2 }), {
       ...careful,
       speculation: { ...careful.speculation, quantile: 0.5 },
     });

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { startWorker } from "../../src/cluster/index.ts";
 import { decodeBody } from "../../src/cluster/master/detached-body.ts";
 import { openClusterLane } from "../../src/cluster/master/worker-lane.ts";
-import { createWorkerPool } from "../../src/cluster/master/worker-pool.ts";
+import { WorkerPool } from "../../src/cluster/master/worker-pool.ts";
 import { defaultListen, linkOptions } from "../../src/cluster/wire/cluster-link.ts";
 import { createJobEmitter } from "../../src/executor/job-emitter.ts";
 import { runJob } from "../../src/executor/run-job.ts";
@@ -30,7 +30,7 @@ function graphIn(folder: string, closures: readonly AnyFunction[]): JobGraph {
 
 test("a detached job that 0.1.2 has stored still runs", async () => {
   const emitter = createJobEmitter();
-  const pool = createWorkerPool({ emitter, workerWaitMs: 30_000, workerGraceMs: 1_000 });
+  const pool = new WorkerPool({ emitter, workerWaitMs: 30_000, workerGraceMs: 1_000 });
   const server = await listenForLinks(defaultListen, {
     ...linkOptions("master", {}, {}),
     onLink: (link) => pool.register(link),

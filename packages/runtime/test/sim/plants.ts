@@ -35,7 +35,7 @@ export const plants: readonly Plant[] = [
     "`${log.state.termCount}-`",
     '""',
   ]),
-  planted(146, "a worker that was given up may come back", pool, ["isForeign || lostNames.has(id)", "isForeign"]),
+  planted(146, "a worker that was given up may come back", pool, ["isForeign || this.#lostNames.has(id)", "isForeign"]),
   planted(3, "a slot of an inherited task is never free", handle, [
     "worker.busySlotCount -= 1;\n      if (answer.kind",
     "if (answer.kind",
@@ -117,8 +117,8 @@ export const plants: readonly Plant[] = [
   planted(5, "jobs that have ended stay whole", detached, ["await blobs.remove(body.name)", "await Promise.resolve()"]),
   planted(2, "both attempts at a task count", scheduler, ["return one.isGivenUp ? undefined : one;", "return one;"]),
   planted(171, "a second attempt begins although what it reads is gone", scheduler, [
-    "states.filter((one) => isReady(one, states))",
-    "states",
+    "this.#states.filter((one) => isReady(one, this.#states))",
+    "this.#states",
   ]),
   planted(1, "a task is overtaken whose output is on its way", scheduler, ["one.isEnding = true;", ""]),
   planted(3, "a worker where tasks break gets more of them", exclusions, [

@@ -44,141 +44,163 @@ interface Select {
  * Compiles a plan to one SQL query. Its columns are named `c0`, `c1`, …, so that names of users stay out of it, except for files.
  */
 export function compilePlan(plan: ResolvedPlan, leaves: LeafCompiler): string {
-  const { text, definitions } = createCompiler(leaves, repeatedPlans(plan));
-  const query = text(plan, undefined);
+  const compiler = new PlanCompiler(leaves, repeatedPlans(plan));
+  const query = compiler.text(plan, undefined);
+  const { definitions } = compiler;
   return definitions.length === 0 ? query : `WITH ${definitions.join(",\n")}\n${query}`;
 }
 
 /** Returns the SQL text of a user with its frames inserted. */
 export function compileSqlText(plan: SqlPlan, leaves: LeafCompiler): string {
-  return createCompiler(leaves, new Map()).sqlText(plan, undefined);
+  return new PlanCompiler(leaves, new Map()).sqlText(plan, undefined);
 }
 
 type SqlPlan = Extract<ResolvedPlan, { kind: "sql" }>;
 
-interface Compiler {
-  readonly sqlText: (plan: SqlPlan, outer: ExpressionScope | undefined) => string;
-  readonly text: (plan: ResolvedPlan, outer: ExpressionScope | undefined) => string;
+class PlanCompiler {
   /** The common table expressions that the texts so far refer to, each after those that it reads. */
-  readonly definitions: readonly string[];
-}
+  readonly definitions: string[] = [];
+  readonly #defined: Set<string> = new Set();
+  readonly #leaves: LeafCompiler;
+  readonly #repeated: ReadonlyMap<ResolvedPlan, number>;
+  readonly #isWide: boolean;
+  #aliasCount: number = 0;
 
-function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan, number>): Compiler {
-  const { isWide = false } = leaves;
-  let aliasCount = 0;
-  const named = (query: string, columnCount: number): Select => {
-    aliasCount += 1;
-    const alias = `t${aliasCount}`;
+  constructor(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan, number>) {
+    this.#leaves = leaves;
+    this.#repeated = repeated;
+    this.#isWide = leaves.isWide ?? false;
+  }
+
+  text(plan: ResolvedPlan, outer: ExpressionScope | undefined): string {
+    return print(this.#select(plan, outer));
+  }
+
+  sqlText(plan: SqlPlan, outer: ExpressionScope | undefined): string {
+    const holes = plan.holes.map((hole) =>
+      hole.kind === "value"
+        ? `(${compileExpression(hole.value, this.#scopeOf({ columns: [] }, outer))})`
+        : `(${withNames(this.text(hole.plan, outer), hole.plan)})`,
+    );
+    const query = plan.parts.map((part, index) => `${part}${holes[index] ?? ""}`).join("");
+    const views = plan.views.map(
+      (view) => `${sqlName(view.name)} AS NOT MATERIALIZED (${withNames(this.text(view.plan, outer), view.plan)})`,
+    );
+    // The text has its own lines, because it may end in a comment.
+    return views.length === 0 ? `${query}\n` : `WITH ${views.join(", ")} SELECT * FROM (\n${query}\n)`;
+  }
+
+  #named(query: string, columnCount: number): Select {
+    this.#aliasCount += 1;
+    const alias = `t${this.#aliasCount}`;
     const table = /^SELECT \* FROM ("\w+"|\w+)$/.exec(query)?.[1];
     const columns = Array.from({ length: columnCount }, (_, index) => `${alias}.c${index}`);
     if (table !== undefined) return { from: `${table} ${alias}`, columns, isPlain: true };
     return { from: `(${query}) ${alias}`, columns, starColumns: columns, isPlain: true };
-  };
+  }
 
-  const scopeOf = (select: Select, outer: ExpressionScope | undefined): ExpressionScope => ({
-    columns: select.columns,
-    outer,
-    isWide,
-    compileSubquery: (plan, scope) => text(plan, scope),
-  });
-
-  const text = (plan: ResolvedPlan, outer: ExpressionScope | undefined): string => print(select(plan, outer));
+  #scopeOf(select: Pick<Select, "columns">, outer: ExpressionScope | undefined): ExpressionScope {
+    return {
+      columns: select.columns,
+      outer,
+      isWide: this.#isWide,
+      compileSubquery: (plan, scope) => this.text(plan, scope),
+    };
+  }
 
   /** Returns a query to which a `where`, `group by` or `select` can be added. */
-  const base = (plan: ResolvedPlan, outer: ExpressionScope | undefined): Select => {
-    const made = select(plan, outer);
+  #base(plan: ResolvedPlan, outer: ExpressionScope | undefined): Select {
+    const made = this.#select(plan, outer);
     const isOpen =
       made.isPlain && !("groupBy" in made) && !("limit" in made) && !("distinct" in made) && !("orderBy" in made);
-    return isOpen ? made : named(print(made), plan.schema.length);
-  };
+    return isOpen ? made : this.#named(print(made), plan.schema.length);
+  }
 
-  const select = (plan: ResolvedPlan, outer: ExpressionScope | undefined): Select =>
-    repeated.has(plan) ? shared(plan) : selectOwn(plan, outer);
+  #select(plan: ResolvedPlan, outer: ExpressionScope | undefined): Select {
+    return this.#repeated.has(plan) ? this.#shared(plan) : this.#selectOwn(plan, outer);
+  }
 
-  const selectOwn = (plan: ResolvedPlan, outer: ExpressionScope | undefined): Select => {
+  #selectOwn(plan: ResolvedPlan, outer: ExpressionScope | undefined): Select {
     switch (plan.kind) {
       case "scan":
       case "local":
       case "kept":
       case "input":
-        return named(leaves.leaf(plan), plan.schema.length);
+        return this.#named(this.#leaves.leaf(plan), plan.schema.length);
       case "range":
-        return named(rangeSql(plan), 1);
+        return this.#named(rangeSql(plan), 1);
       case "sql":
-        return named(typedSql(plan, sqlText(plan, outer)), plan.schema.length);
+        return this.#named(typedSql(plan, this.sqlText(plan, outer)), plan.schema.length);
       case "project":
-        return project(withOperandsBelow(withRunningForms(plan)), outer);
+        return this.#project(withOperandsBelow(withRunningForms(plan)), outer);
       case "filter":
-        return filter(plan, outer);
+        return this.#filter(plan, outer);
       case "aggregate":
-        return aggregate(withOperandsBelow(plan), outer);
+        return this.#aggregate(withOperandsBelow(plan), outer);
       case "sort": {
-        const input = base(plan.input, outer);
-        const scope = scopeOf(input, outer);
+        const input = this.#base(plan.input, outer);
+        const scope = this.#scopeOf(input, outer);
         return { ...input, orderBy: plan.keys.map((key) => compileSortKey(key, scope)).join(", ") };
       }
       case "limit": {
-        const made = select(plan.input, outer);
-        const input = "limit" in made ? named(print(made), plan.schema.length) : made;
+        const made = this.#select(plan.input, outer);
+        const input = "limit" in made ? this.#named(print(made), plan.schema.length) : made;
         const count = plan.count === undefined ? "" : ` LIMIT ${plan.count}`;
         return { ...input, limit: `${count}${plan.offset === 0 ? "" : ` OFFSET ${plan.offset}`}` };
       }
       case "distinct": {
-        const input = base(plan.input, outer);
+        const input = this.#base(plan.input, outer);
         const on = plan.on?.map((index) => input.columns[index]).join(", ");
         return { ...input, distinct: on === undefined ? "DISTINCT" : `DISTINCT ON (${on})` };
       }
       case "join":
-        return join(plan, outer);
+        return this.#join(plan, outer);
       case "setOperation": {
         const operator = `${plan.operation.toUpperCase()}${plan.isAll ? " ALL" : ""}`;
-        const operands = operandsOf(plan).map((operand) => `(${text(operand, outer)})`);
-        return named(operands.join(` ${operator} `), plan.schema.length);
+        const operands = operandsOf(plan).map((operand) => `(${this.text(operand, outer)})`);
+        return this.#named(operands.join(` ${operator} `), plan.schema.length);
       }
       case "sample":
-        return sample(plan, outer);
+        return this.#sample(plan, outer);
       case "generate":
-        return generate(plan, outer);
+        return this.#generate(plan, outer);
     }
-  };
+  }
 
-  const filter = (plan: Extract<ResolvedPlan, { kind: "filter" }>, outer: ExpressionScope | undefined): Select => {
+  #filter(plan: Extract<ResolvedPlan, { kind: "filter" }>, outer: ExpressionScope | undefined): Select {
     const plain = withNumbersBelow(plan);
-    const input = base(plain.input, outer);
-    const predicate = compileCondition(asPredicate(plain.predicate), scopeOf(input, outer));
+    const input = this.#base(plain.input, outer);
+    const predicate = compileCondition(asPredicate(plain.predicate), this.#scopeOf(input, outer));
     return {
       ...input,
       columns: input.columns.slice(0, plan.schema.length),
       where: [...(input.where ?? []), predicate],
     };
-  };
+  }
 
-  const project = (plan: Extract<ResolvedPlan, { kind: "project" }>, outer: ExpressionScope | undefined): Select => {
-    const made = select(plan.input, outer);
+  #project(plan: Extract<ResolvedPlan, { kind: "project" }>, outer: ExpressionScope | undefined): Select {
+    const made = this.#select(plan.input, outer);
     const isWindow = plan.columns.some((column) => someExpression(column, (one) => one.kind === "window"));
     const hasNumbers = plan.columns.some((column) => someExpression(column, isNumbered));
     // In the same query, windows and row numbers are computed before the sort and the limit. A window would undo an earlier sort.
     const isTooEarly = "limit" in made ? isWindow || hasNumbers : "orderBy" in made && hasNumbers && !isWindow;
     const isOpen = made.isPlain && !("groupBy" in made) && !("distinct" in made) && !isTooEarly;
-    const input = isOpen ? made : named(print(made), plan.input.schema.length);
-    const scope = scopeOf(input, outer);
+    const input = isOpen ? made : this.#named(print(made), plan.input.schema.length);
+    const scope = this.#scopeOf(input, outer);
     const columns = plan.columns.map((column) => compileExpression(column, scope));
     return {
       ...input,
       columns,
       isPlain: plan.columns.every((column) => column.kind === "column" && column.level === 0),
     };
-  };
+  }
 
-  const aggregate = (
-    plan: Extract<ResolvedPlan, { kind: "aggregate" }>,
-    outer: ExpressionScope | undefined,
-  ): Select => {
-    const rows = base(plan.input, outer);
+  #aggregate(plan: Extract<ResolvedPlan, { kind: "aggregate" }>, outer: ExpressionScope | undefined): Select {
+    const rows = this.#base(plan.input, outer);
     // A column and its copy have the same SQL, which the engine would take for one key of the grouping sets.
     const hasCopy = plan.groupingSets.length > 1 && new Set(rows.columns).size < rows.columns.length;
-    const input = hasCopy ? named(print(rows), plan.input.schema.length) : rows;
-    const scope = scopeOf(input, outer);
+    const input = hasCopy ? this.#named(print(rows), plan.input.schema.length) : rows;
+    const scope = this.#scopeOf(input, outer);
     const keys = plan.keys.map((key) => compileExpression(key, scope));
     const columns = [...keys, ...plan.aggregates.map((one) => compileExpression(one, scope))];
     const sets = plan.groupingSets.map((set) => `(${set.map((index) => keys[index]).join(", ")})`);
@@ -188,72 +210,56 @@ function createCompiler(leaves: LeafCompiler, repeated: ReadonlyMap<ResolvedPlan
       : `GROUPING SETS (${sets.join(", ")})`;
     const fence = groupBy && mayFailAfterJoin(plan) ? pushdownFence : "";
     return { ...input, columns, isPlain: false, groupBy: (groupBy ?? "") + fence };
-  };
+  }
 
-  const definitions: string[] = [];
-  const defined = new Set<string>();
-  const shared = (plan: ResolvedPlan): Select => {
-    const name = `tutti_shared_${repeated.get(plan)}`;
+  #shared(plan: ResolvedPlan): Select {
+    const name = `tutti_shared_${this.#repeated.get(plan)}`;
     const keyword = isMaterialized(plan) ? "AS MATERIALIZED" : "AS";
-    if (!defined.has(name)) definitions.push(`${name} ${keyword} (${print(selectOwn(plan, undefined))})`);
-    defined.add(name);
-    return named(`SELECT * FROM ${name}`, plan.schema.length);
-  };
+    if (!this.#defined.has(name))
+      this.definitions.push(`${name} ${keyword} (${print(this.#selectOwn(plan, undefined))})`);
+    this.#defined.add(name);
+    return this.#named(`SELECT * FROM ${name}`, plan.schema.length);
+  }
 
-  const side = (plan: ResolvedPlan, outer: ExpressionScope | undefined): Select => {
-    const made = base(plan, outer);
-    return "where" in made ? named(print(made), plan.schema.length) : made;
-  };
+  #side(plan: ResolvedPlan, outer: ExpressionScope | undefined): Select {
+    const made = this.#base(plan, outer);
+    return "where" in made ? this.#named(print(made), plan.schema.length) : made;
+  }
 
-  const join = (plan: Extract<ResolvedPlan, { kind: "join" }>, outer: ExpressionScope | undefined): Select => {
-    const left = side(plan.left, outer);
-    const right = side(plan.right, outer);
+  #join(plan: Extract<ResolvedPlan, { kind: "join" }>, outer: ExpressionScope | undefined): Select {
+    const left = this.#side(plan.left, outer);
+    const right = this.#side(plan.right, outer);
     const both = { from: "", columns: [...left.columns, ...right.columns], isPlain: true };
     const isHalf = plan.how === "semi" || plan.how === "anti";
-    const condition = plan.condition === undefined ? "true" : compileCondition(plan.condition, scopeOf(both, outer));
+    const condition =
+      plan.condition === undefined ? "true" : compileCondition(plan.condition, this.#scopeOf(both, outer));
     const isCross = plan.condition === undefined && (plan.how === "cross" || plan.how === "inner");
     const rightFrom = right.isJoin === true ? `(${right.from})` : right.from;
     const from = isCross
       ? `${left.from} CROSS JOIN ${rightFrom}`
       : `${left.from} ${plan.how === "cross" ? "INNER" : plan.how.toUpperCase()} JOIN ${rightFrom} ON ${condition}`;
     return { from, columns: isHalf ? left.columns : both.columns, isPlain: true, isJoin: true };
-  };
+  }
 
   /** Samples by a hash of the row number. Equal seeds give equal rows, and the parts of a split are disjoint. */
-  const sample = (plan: Extract<ResolvedPlan, { kind: "sample" }>, outer: ExpressionScope | undefined): Select => {
-    const input = base(plan.input, outer);
+  #sample(plan: Extract<ResolvedPlan, { kind: "sample" }>, outer: ExpressionScope | undefined): Select {
+    const input = this.#base(plan.input, outer);
     const count = input.columns.length;
     const numbered = print({ ...input, columns: [...input.columns, "row_number() OVER ()"], isPlain: false });
-    const made = named(numbered, count + 1);
+    const made = this.#named(numbered, count + 1);
     const at = `(hash(${made.columns[count]}, ${plan.seed}) / 18446744073709551616.0)::DOUBLE`;
     return { ...made, columns: made.columns.slice(0, count), where: [`${at} >= ${plan.from} AND ${at} < ${plan.to}`] };
-  };
+  }
 
-  const generate = (plan: Extract<ResolvedPlan, { kind: "generate" }>, outer: ExpressionScope | undefined): Select => {
+  #generate(plan: Extract<ResolvedPlan, { kind: "generate" }>, outer: ExpressionScope | undefined): Select {
     // The lists repeat the collection.
     const below = columnsBelow(plan.input);
     const generator = drawsAgain(plan.generator) ? below.add(plan.generator) : plan.generator;
-    const input = base(below.input(), outer);
-    const lists = listsOf(plan, compileExpression(generator, scopeOf(input, outer)));
+    const input = this.#base(below.input(), outer);
+    const lists = listsOf(plan, compileExpression(generator, this.#scopeOf(input, outer)));
     const columns = [...input.columns.slice(0, plan.input.schema.length), ...lists];
-    return named(print({ ...input, columns, isPlain: false }), plan.schema.length);
-  };
-
-  const sqlText = (plan: SqlPlan, outer: ExpressionScope | undefined): string => {
-    const holes = plan.holes.map((hole) =>
-      hole.kind === "value"
-        ? `(${compileExpression(hole.value, { columns: [], outer, isWide, compileSubquery: text })})`
-        : `(${withNames(text(hole.plan, outer), hole.plan)})`,
-    );
-    const query = plan.parts.map((part, index) => `${part}${holes[index] ?? ""}`).join("");
-    const views = plan.views.map(
-      (view) => `${sqlName(view.name)} AS NOT MATERIALIZED (${withNames(text(view.plan, outer), view.plan)})`,
-    );
-    // The text has its own lines, because it may end in a comment.
-    return views.length === 0 ? `${query}\n` : `WITH ${views.join(", ")} SELECT * FROM (\n${query}\n)`;
-  };
-
-  return { text, sqlText, definitions };
+    return this.#named(print({ ...input, columns, isPlain: false }), plan.schema.length);
+  }
 }
 
 /** Writes a chain of ANDs without nesting it, which the engine parses faster. */

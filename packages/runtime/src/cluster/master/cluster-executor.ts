@@ -27,7 +27,7 @@ import { withBoundPort, withParsedAddresses } from "../wire/address-options.ts";
 import { addressToAdvertise } from "../wire/own-address.ts";
 import { createAdmission } from "./admission.ts";
 import { checkSpeculationNames, speculationOf, type SpeculationSettings } from "./speculation.ts";
-import { createWorkerPool, disposeValues, type WorkerPool } from "./worker-pool.ts";
+import { WorkerPool, disposeValues } from "./worker-pool.ts";
 import { createDriverProgram, programNames, type ProgramOptions } from "../wire/driver-program.ts";
 import { WorkerSupervisor } from "../launch/supervise-workers.ts";
 import { encodeTls } from "../wire/shared-tls.ts";
@@ -113,7 +113,7 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
   const program = createDriverProgram("startClusterExecutor", options);
   const emitter = createJobEmitter();
   // Every program counts its jobs from 1, so the outputs of an earlier program would pass for results of this one.
-  const pool = createWorkerPool({
+  const pool = new WorkerPool({
     emitter,
     workerWaitMs,
     workerGraceMs,

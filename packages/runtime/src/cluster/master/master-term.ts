@@ -24,7 +24,7 @@ import type { MasterLog } from "./master-log.ts";
 import type { JobReport, JobStageReport, MasterReport, WorkerReport } from "../wire/master-report.ts";
 import type { ClusterBlock } from "../wire/messages.ts";
 import { runLoggedJob } from "./run-logged-job.ts";
-import { createWorkerPool, type WorkerPool } from "./worker-pool.ts";
+import { WorkerPool } from "./worker-pool.ts";
 
 export interface TermOptions {
   readonly workerWaitMs: number;
@@ -119,7 +119,7 @@ class Term implements MasterTerm {
     const { workerWaitMs, workerGraceMs, log, clock } = parts;
     this.#jobCount = log.state.jobCount;
     this.#progress = createJobProgress(log);
-    this.#pool = createWorkerPool({
+    this.#pool = new WorkerPool({
       emitter: this.#emitter,
       workerWaitMs,
       workerGraceMs,

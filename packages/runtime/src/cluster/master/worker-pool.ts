@@ -5,70 +5,22 @@ import { createBatchLeases, type WithLease } from "../../calls/batch-leases.ts";
 import { processClock, type Clock } from "../../clock.ts";
 import type { JobEvents } from "../../core/job-events.ts";
 import { jobOf } from "../../core/master-state.ts";
-import { createTaskPace } from "../../core/task-pace.ts";
+import { createTaskPace, type TaskPace } from "../../core/task-pace.ts";
 import { chooseWorker, type WorkerLoad } from "../../core/placement.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import type { Exclusion, KnownExclusion, WorkerFailure } from "../../core/worker-health.ts";
 import type { DriverWarning } from "../../state/expected-state.ts";
 import { openChannel, type Channel } from "../wire/channel.ts";
 import { stageKeyOf, type ClusterBlock, type Registration, type ToMaster } from "../wire/messages.ts";
-import { createSlotQueue, type BorrowWish, type Waiter } from "./slot-queue.ts";
+import { createSlotQueue, type BorrowWish, type SlotQueue, type Waiter } from "./slot-queue.ts";
 import { createWorkerHandle, type PoolWorker, type WorkerHandle } from "./worker-handle.ts";
-import { createWorkerExclusions } from "./worker-exclusions.ts";
+import { createWorkerExclusions, type WorkerExclusions } from "./worker-exclusions.ts";
 
 /** Tasks of a brisk stage that wait on a worker for each of its slots. */
 const aheadMax = 15;
 
 /** Maximum number of remembered lost workers. A remembered worker cannot register again under its old name. */
 const lostNamesMax = 10_000;
-
-/** Registered workers of a cluster. Jobs borrow their slots one at a time. */
-export interface WorkerPool {
-  /** Slots of all registered workers, busy ones included. */
-  slotCount(): number;
-  /** Accepts the link of a worker that wants to register. */
-  register(link: Link): void;
-  /**
-   * Waits for a free slot, preferably on the worker that holds most of the task's input. Rejects with `no-workers` if
-   * no worker is available for `workerWaitMs`.
-   *
-   * The job with the fewest slots is served first, and each job in the order of its calls. Tasks of a brisk stage may wait on their
-   * worker instead, if many of them are left.
-   */
-  borrow(job: string, wish?: BorrowWish): Promise<WorkerHandle>;
-  giveBack(worker: WorkerHandle, job: string): void;
-  /** True if a call of `borrow` waits. */
-  hasWaiters(): boolean;
-  /** Records how long a task ran. */
-  ended(stageKey: string, ranMs: number): void;
-  /** Records a task failure caused by a worker. Repeated failures exclude it from the stage, then from all stages. */
-  blame(failure: Omit<WorkerFailure, "monotonicMs">): void;
-  exclusionsOf(worker: string): readonly Exclusion[];
-  /** Deletes blocks on the workers that hold them. */
-  drop(blocks: readonly ClusterBlock[]): void;
-  /** Protects the outputs of these stages, or of all stages of these jobs, from `dropUnclaimed`. */
-  claim(keys: readonly string[]): void;
-  unclaim(keys: readonly string[]): void;
-  /** Stops unclaimed tasks of earlier masters and deletes their outputs. */
-  dropUnclaimed(): void;
-  /** Stops the tasks of these stages and deletes their outputs. */
-  dropStages(stageKeys: readonly string[]): void;
-  all(): Iterable<PoolWorker>;
-  /** Returns an id for a batch of calls. It is unique across masters. */
-  newId(): string;
-  /** Calls `listener` with the id of each lost worker. Returns a function that removes the listener. */
-  onLost(listener: (worker: string) => void): () => void;
-  /** Declares a worker lost, even if its link is up. */
-  lose(worker: string, why: string): void;
-  /** Attempts at a partition that earlier masters sent. For each worker, finished attempts come first. */
-  inherited(partitionId: string): readonly InheritedTask[];
-  /** Resolves when `count` workers are registered. */
-  untilWorkers(count: number): Promise<void>;
-  /** Rejects the calls of `borrow` that wait. */
-  rejectWaiting(error: RuntimeError): void;
-  /** Closes all links. Workers keep their tasks and outputs. */
-  close(): void;
-}
 
 export interface InheritedTask {
   readonly id: string;
@@ -128,13 +80,6 @@ function slotCountOf(workers: ReadonlyMap<string, PoolWorker>): number {
   return [...workers.values()].reduce((sum, worker) => sum + worker.slotCount, 0);
 }
 
-/** Returns a function that gives names which no other process gives. */
-function createIds(): () => string {
-  const prefix = randomUUID();
-  let count = 0;
-  return () => `${prefix}/${(count += 1)}`;
-}
-
 function hasRoom(worker: PoolWorker): boolean {
   return worker.freeSlotCountWith(aheadMax) > 0;
 }
@@ -144,88 +89,268 @@ function isSameWorker({ link: one }: Channel, { link: other }: Channel): boolean
   return ["machine", "pid", "host", "port"].every((field) => one.peer.about?.[field] === other.peer.about?.[field]);
 }
 
-export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
-  const { emitter, workerWaitMs, workerGraceMs, clock = processClock } = options;
-  const workers = new Map<string, PoolWorker>();
-  const graceTimers = new Map<string, () => void>();
-  const lostNames = new Set<string>();
-  const queue = createSlotQueue<PoolWorker>();
-  const pace = createTaskPace();
-  const exclusions = createWorkerExclusions({ ...options, clock, workers, onExpiry: () => assignSlots() });
+/** Registered workers of a cluster. Jobs borrow their slots one at a time. */
+export class WorkerPool {
+  readonly #options: WorkerPoolOptions;
+  readonly #clock: Clock;
+  readonly #workers: Map<string, PoolWorker> = new Map();
+  readonly #graceTimers: Map<string, () => void> = new Map();
+  readonly #lostNames: Set<string> = new Set();
+  readonly #queue: SlotQueue<PoolWorker> = createSlotQueue();
+  readonly #pace: TaskPace = createTaskPace();
+  readonly #exclusions: WorkerExclusions;
   /** Keys of the stages and jobs whose outputs `dropUnclaimed` keeps. */
-  const claimed = new Set<string>();
-  const lostListeners = new Set<(worker: string) => void>();
-  const countWaiters = new Set<() => void>();
-  let workerCount = 0;
-  let isClosed = false;
-  let cancelNoWorker: (() => void) | undefined;
+  readonly #claimed: Set<string> = new Set();
+  readonly #lostListeners: Set<(worker: string) => void> = new Set();
+  readonly #countWaiters: Set<() => void> = new Set();
+  readonly #idPrefix: string = randomUUID();
+  #idCount: number = 0;
+  #workerCount: number = 0;
+  #isClosed: boolean = false;
+  #cancelNoWorker: (() => void) | undefined;
 
-  const choose = (waiter: Waiter): PoolWorker | undefined => {
-    const monotonicMs = clock.monotonicMs();
+  constructor(options: WorkerPoolOptions) {
+    this.#options = options;
+    this.#clock = options.clock ?? processClock;
+    this.#exclusions = createWorkerExclusions({
+      ...options,
+      clock: this.#clock,
+      workers: this.#workers,
+      onExpiry: () => this.#assignSlots(),
+    });
+  }
+
+  /** Slots of all registered workers, busy ones included. */
+  slotCount(): number {
+    return slotCountOf(this.#workers);
+  }
+
+  /** Accepts the link of a worker that wants to register. */
+  register(link: Link): void {
+    if (this.#isClosed) return link.destroy();
+    let worker: PoolWorker | undefined;
+    const channel = openChannel({
+      link,
+      directory: undefined,
+      onMessage: (message) => {
+        const received = message as ToMaster;
+        if (received.kind === "register") worker = this.#admit(channel, received);
+        else if (received.kind === "leave") this.lose(worker?.id ?? "", "it was closed");
+        else if (worker?.channel !== channel) return;
+        else if (received.kind === "drain") {
+          worker.isDraining = true;
+          this.#assignSlots();
+        } else if (received.kind === "pause") {
+          const { isPaused, residentBytes } = received;
+          Object.assign(worker, { isPaused, residentBytes });
+          this.#options.emitter.emit("workerPaused", {
+            worker: worker.id,
+            isPaused,
+            residentBytes,
+            atMs: this.#clock.monotonicMs(),
+          });
+          this.#assignSlots();
+        } else if (received.kind === "beat") worker.residentBytes = received.residentBytes;
+        else if (received.kind === "warning") this.#options.onWarning?.(received);
+        else worker.answer(received);
+      },
+      onDown: (reason) => {
+        if (worker?.channel === channel) this.#onDown(worker, reason.message);
+      },
+    });
+  }
+
+  /**
+   * Waits for a free slot, preferably on the worker that holds most of the task's input. Rejects with `no-workers` if
+   * no worker is available for `workerWaitMs`.
+   *
+   * The job with the fewest slots is served first, and each job in the order of its calls. Tasks of a brisk stage may wait on their
+   * worker instead, if many of them are left.
+   */
+  borrow(job: string, wish: BorrowWish = {}): Promise<WorkerHandle> {
+    if (this.#isClosed) return Promise.reject(new RuntimeError("executor-closed", "the cluster executor is closed"));
+    const waiter: Waiter = { ...wish, job, lent: Promise.withResolvers<WorkerHandle>() };
+    this.#queue.add(waiter);
+    this.#assignSlots();
+    return waiter.lent.promise;
+  }
+
+  /** Records a task failure caused by a worker. Repeated failures exclude it from the stage, then from all stages. */
+  blame(failure: Omit<WorkerFailure, "monotonicMs">): void {
+    this.#exclusions.blame(failure);
+  }
+
+  exclusionsOf(worker: string): readonly Exclusion[] {
+    return this.#exclusions.exclusionsOf(worker);
+  }
+
+  giveBack({ id }: WorkerHandle, job: string): void {
+    this.#queue.giveBack(job);
+    const worker = this.#workers.get(id);
+    if (worker === undefined) return;
+    worker.busySlotCount -= 1;
+    this.#assignSlots();
+  }
+
+  /** True if a call of `borrow` waits. */
+  hasWaiters(): boolean {
+    return this.#queue.size > 0;
+  }
+
+  /** Rejects the calls of `borrow` that wait. */
+  rejectWaiting(error: RuntimeError): void {
+    this.#queue.rejectAll(error);
+  }
+
+  /** Records how long a task ran. */
+  ended(stageKey: string, ranMs: number): void {
+    this.#pace.ended(stageKey, ranMs);
+  }
+
+  /** Deletes blocks on the workers that hold them. */
+  drop(blocks: readonly ClusterBlock[]): void {
+    const held = blocks.filter((block) => block.kind === "held");
+    for (const [id, own] of Map.groupBy(held, (block) => block.worker)) this.#workers.get(id)?.dropFiles(own);
+  }
+
+  /** Protects the outputs of these stages, or of all stages of these jobs, from `dropUnclaimed`. */
+  claim(keys: readonly string[]): void {
+    for (const key of keys) this.#claimed.add(key);
+  }
+
+  unclaim(keys: readonly string[]): void {
+    for (const key of keys) this.#claimed.delete(key);
+  }
+
+  /** Stops the tasks of these stages and deletes their outputs. */
+  dropStages(stageKeys: readonly string[]): void {
+    for (const key of stageKeys) this.#claimed.delete(key);
+    this.#exclusions.forgetStages(stageKeys);
+    this.#pace.forget(stageKeys);
+    const dropped = new Set(stageKeys);
+    for (const worker of this.#workers.values()) worker.forgetInherited(dropped);
+    for (const worker of this.#workers.values()) worker.channel.send({ kind: "dropStages", stageKeys });
+  }
+
+  all(): Iterable<PoolWorker> {
+    return this.#workers.values();
+  }
+
+  /** Returns an id for a batch of calls. It is unique across masters. */
+  newId(): string {
+    return `${this.#idPrefix}/${(this.#idCount += 1)}`;
+  }
+
+  /** Calls `listener` with the id of each lost worker. Returns a function that removes the listener. */
+  onLost(listener: (worker: string) => void): () => void {
+    this.#lostListeners.add(listener);
+    return () => this.#lostListeners.delete(listener);
+  }
+
+  /** Stops unclaimed tasks of earlier masters and deletes their outputs. */
+  dropUnclaimed(): void {
+    for (const worker of this.#workers.values()) this.#dropUnclaimed(worker.channel, worker.inherited());
+  }
+
+  /** Attempts at a partition that earlier masters sent. For each worker, finished attempts come first. */
+  inherited(partitionId: string): readonly InheritedTask[] {
+    return [...this.#workers.values()].flatMap((worker) =>
+      worker.inheritedOf(partitionId).map((id) => ({ id, worker })),
+    );
+  }
+
+  /** Resolves when `count` workers are registered. */
+  untilWorkers(count: number): Promise<void> {
+    return new Promise((resolve) => {
+      const check = (): void => {
+        if (this.#workers.size < count) return;
+        this.#countWaiters.delete(check);
+        resolve();
+      };
+      this.#countWaiters.add(check);
+      check();
+    });
+  }
+
+  /** Closes all links. Workers keep their tasks and outputs. */
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelNoWorker?.();
+    for (const cancel of this.#graceTimers.values()) cancel();
+    this.#exclusions.close();
+    this.#queue.rejectAll(new RuntimeError("executor-closed", "the executor was closed"));
+    for (const worker of [...this.#workers.values()]) this.lose(worker.id, "the executor was closed");
+  }
+
+  /** Declares a worker lost, even if its link is up. */
+  lose(id: string, why: string): void {
+    const worker = this.#workers.get(id);
+    if (worker === undefined) return;
+    this.#workers.delete(id);
+    this.#graceTimers.get(id)?.();
+    this.#graceTimers.delete(id);
+    this.#exclusions.forgetWorker(id);
+    this.#lostNames.add(id);
+    const [oldest] = this.#lostNames;
+    if (this.#lostNames.size > lostNamesMax && oldest !== undefined) this.#lostNames.delete(oldest);
+    // Listeners run before the worker's tasks fail: retries must know which outputs are lost.
+    for (const listener of [...this.#lostListeners]) listener(id);
+    worker.lose(new RuntimeError("worker-lost", `worker ${id} is lost: ${why}`));
+    this.#options.emitter.emit("workerLost", { worker: id, reason: why, atMs: this.#clock.monotonicMs() });
+    if (!this.#isClosed) this.#assignSlots();
+  }
+
+  #choose(waiter: Waiter): PoolWorker | undefined {
+    const monotonicMs = this.#clock.monotonicMs();
     // The last tasks of a stage wait for free slots, so that all workers end at about the same time.
-    const areMany = queue.waitingCountOf(waiter.job) > aheadMax * slotCountOf(workers);
-    const aheadCount = areMany && waiter.overtakes === undefined && pace.isBrisk(waiter.stageKey) ? aheadMax : 0;
-    const loads = Array.from(workers.values(), (worker) => loadOf(worker, aheadCount));
+    const areMany = this.#queue.waitingCountOf(waiter.job) > aheadMax * slotCountOf(this.#workers);
+    const aheadCount = areMany && waiter.overtakes === undefined && this.#pace.isBrisk(waiter.stageKey) ? aheadMax : 0;
+    const loads = Array.from(this.#workers.values(), (worker) => loadOf(worker, aheadCount));
     const suitable = loads.filter(
       ({ worker, id, freeSlotCount }) =>
         freeSlotCount > 0 &&
         waiter.overtakes?.includes(id) !== true &&
-        !exclusions.isAvoided(worker, waiter, monotonicMs),
+        !this.#exclusions.isAvoided(worker, waiter, monotonicMs),
     );
     return chooseWorker(suitable, waiter.localBytes ?? noLocalBytes)?.worker;
-  };
+  }
 
-  const assignSlots = (): void => {
-    queue.serve({
-      hasRoom: () => [...workers.values()].some(hasRoom),
-      choose,
+  #assignSlots(): void {
+    this.#queue.serve({
+      hasRoom: () => [...this.#workers.values()].some(hasRoom),
+      choose: (waiter) => this.#choose(waiter),
       give: (worker) => (worker.busySlotCount += 1),
     });
-    cancelNoWorker?.();
-    cancelNoWorker = undefined;
-    const hasNoWorker = [...workers.values()].every((worker) => worker.isDraining);
-    if (queue.size === 0 || !hasNoWorker || isClosed || workerWaitMs === Infinity) return;
+    this.#cancelNoWorker?.();
+    this.#cancelNoWorker = undefined;
+    const hasNoWorker = [...this.#workers.values()].every((worker) => worker.isDraining);
+    if (this.#queue.size === 0 || !hasNoWorker || this.#isClosed || this.#options.workerWaitMs === Infinity) return;
     const giveUp = (): void => {
-      const what = `no worker has been available for ${workerWaitMs} ms, and ${queue.size} tasks are waiting`;
-      queue.rejectAll(new RuntimeError("no-workers", [what, options.explain?.() ?? []].flat().join("; ")));
+      const what = `no worker has been available for ${this.#options.workerWaitMs} ms, and ${this.#queue.size} tasks are waiting`;
+      this.#queue.rejectAll(new RuntimeError("no-workers", [what, this.#options.explain?.() ?? []].flat().join("; ")));
     };
-    cancelNoWorker = clock.after(workerWaitMs, giveUp);
-  };
+    this.#cancelNoWorker = this.#clock.after(this.#options.workerWaitMs, giveUp);
+  }
 
-  const lose = (id: string, why: string): void => {
-    const worker = workers.get(id);
-    if (worker === undefined) return;
-    workers.delete(id);
-    graceTimers.get(id)?.();
-    graceTimers.delete(id);
-    exclusions.forgetWorker(id);
-    lostNames.add(id);
-    const [oldest] = lostNames;
-    if (lostNames.size > lostNamesMax && oldest !== undefined) lostNames.delete(oldest);
-    // Listeners run before the worker's tasks fail: retries must know which outputs are lost.
-    for (const listener of [...lostListeners]) listener(id);
-    worker.lose(new RuntimeError("worker-lost", `worker ${id} is lost: ${why}`));
-    emitter.emit("workerLost", { worker: id, reason: why, atMs: clock.monotonicMs() });
-    if (!isClosed) assignSlots();
-  };
+  #isClaimed(stageKey: string): boolean {
+    return this.#claimed.has(stageKey) || this.#claimed.has(jobOf(stageKey));
+  }
 
-  const isClaimed = (stageKey: string): boolean => claimed.has(stageKey) || claimed.has(jobOf(stageKey));
-
-  const dropUnclaimed = (channel: Channel, ids: Iterable<string>): void => {
-    const stageKeys = new Set([...ids].flatMap((id) => stageKeyOf(id) ?? []).filter((key) => !isClaimed(key)));
+  #dropUnclaimed(channel: Channel, ids: Iterable<string>): void {
+    const stageKeys = new Set([...ids].flatMap((id) => stageKeyOf(id) ?? []).filter((key) => !this.#isClaimed(key)));
     if (stageKeys.size > 0) channel.send({ kind: "dropStages", stageKeys: [...stageKeys] });
-  };
+  }
 
-  const admit = (channel: Channel, registration: Registration): PoolWorker | undefined => {
-    const { namePrefix = "w", inheritsFrom = () => true } = options;
-    const id = registration.worker ?? `${namePrefix}${(workerCount += 1)}`;
-    const known = workers.get(id);
+  #admit(channel: Channel, registration: Registration): PoolWorker | undefined {
+    const { namePrefix = "w", inheritsFrom = () => true } = this.#options;
+    const id = registration.worker ?? `${namePrefix}${(this.#workerCount += 1)}`;
+    const known = this.#workers.get(id);
     // A name that another master has given can look like one of the coordination service.
     const isInherited = channel.link.peer.about?.["namedBy"] !== "master" && inheritsFrom(id);
     const isForeign =
       known === undefined ? registration.worker !== undefined && !isInherited : !isSameWorker(known.channel, channel);
-    if (isForeign || lostNames.has(id)) {
-      const reason = lostNames.has(id)
+    if (isForeign || this.#lostNames.has(id)) {
+      const reason = this.#lostNames.has(id)
         ? "it was declared lost, and its tasks were given to other workers"
         : "its name and its outputs belong to an earlier master";
       channel.send({ kind: "reset", reason });
@@ -236,22 +361,22 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       channel.link.destroy();
       return undefined;
     }
-    graceTimers.get(id)?.();
-    graceTimers.delete(id);
+    this.#graceTimers.get(id)?.();
+    this.#graceTimers.delete(id);
     channel.send({ kind: "registered", worker: id });
     if (known !== undefined) {
       known.attach(channel, registration);
       // Messages sent while the link was down are lost, so the pool repeats its requests to drop stages.
-      dropUnclaimed(channel, [...registration.running, ...registration.done.map((done) => done.id)]);
-      assignSlots();
+      this.#dropUnclaimed(channel, [...registration.running, ...registration.done.map((done) => done.id)]);
+      this.#assignSlots();
       return known;
     }
     const { slots = "1", host = "", port = "0", machine = host } = channel.link.peer.about ?? {};
-    const about = { id, slotCount: Number(slots), host, port: Number(port), onFree: assignSlots };
+    const about = { id, slotCount: Number(slots), host, port: Number(port), onFree: () => this.#assignSlots() };
     const worker = createWorkerHandle(about, channel, registration);
-    workers.set(id, worker);
-    const atMs = clock.monotonicMs();
-    emitter.emit("workerJoined", {
+    this.#workers.set(id, worker);
+    const atMs = this.#clock.monotonicMs();
+    this.#options.emitter.emit("workerJoined", {
       worker: id,
       slotCount: worker.slotCount,
       host: machine,
@@ -259,118 +384,18 @@ export function createWorkerPool(options: WorkerPoolOptions): WorkerPool {
       atMs,
     });
     // Exclusions inherited from earlier masters. Listeners of this master have not seen them yet.
-    exclusions.report(id, atMs);
-    assignSlots();
-    for (const check of [...countWaiters]) check();
+    this.#exclusions.report(id, atMs);
+    this.#assignSlots();
+    for (const check of [...this.#countWaiters]) check();
     return worker;
-  };
+  }
 
-  const onDown = (worker: PoolWorker, why: string): void => {
-    if (isClosed || workers.get(worker.id) !== worker) return;
+  #onDown(worker: PoolWorker, why: string): void {
+    if (this.#isClosed || this.#workers.get(worker.id) !== worker) return;
     worker.isUp = false;
-    graceTimers.set(
+    this.#graceTimers.set(
       worker.id,
-      clock.after(workerGraceMs, () => lose(worker.id, why)),
+      this.#clock.after(this.#options.workerGraceMs, () => this.lose(worker.id, why)),
     );
-  };
-
-  return {
-    slotCount: () => slotCountOf(workers),
-    register(link) {
-      if (isClosed) return link.destroy();
-      let worker: PoolWorker | undefined;
-      const channel = openChannel({
-        link,
-        directory: undefined,
-        onMessage(message) {
-          const received = message as ToMaster;
-          if (received.kind === "register") worker = admit(channel, received);
-          else if (received.kind === "leave") lose(worker?.id ?? "", "it was closed");
-          else if (worker?.channel !== channel) return;
-          else if (received.kind === "drain") {
-            worker.isDraining = true;
-            assignSlots();
-          } else if (received.kind === "pause") {
-            const { isPaused, residentBytes } = received;
-            Object.assign(worker, { isPaused, residentBytes });
-            emitter.emit("workerPaused", { worker: worker.id, isPaused, residentBytes, atMs: clock.monotonicMs() });
-            assignSlots();
-          } else if (received.kind === "beat") worker.residentBytes = received.residentBytes;
-          else if (received.kind === "warning") options.onWarning?.(received);
-          else worker.answer(received);
-        },
-        onDown(reason) {
-          if (worker?.channel === channel) onDown(worker, reason.message);
-        },
-      });
-    },
-    borrow(job, wish = {}) {
-      if (isClosed) return Promise.reject(new RuntimeError("executor-closed", "the cluster executor is closed"));
-      const waiter: Waiter = { ...wish, job, lent: Promise.withResolvers<WorkerHandle>() };
-      queue.add(waiter);
-      assignSlots();
-      return waiter.lent.promise;
-    },
-    blame: exclusions.blame,
-    exclusionsOf: exclusions.exclusionsOf,
-    giveBack({ id }, job) {
-      queue.giveBack(job);
-      const worker = workers.get(id);
-      if (worker === undefined) return;
-      worker.busySlotCount -= 1;
-      assignSlots();
-    },
-    hasWaiters: () => queue.size > 0,
-    rejectWaiting: (error) => queue.rejectAll(error),
-    ended: (stageKey, ranMs) => pace.ended(stageKey, ranMs),
-    drop(blocks) {
-      const held = blocks.filter((block) => block.kind === "held");
-      for (const [id, own] of Map.groupBy(held, (block) => block.worker)) workers.get(id)?.dropFiles(own);
-    },
-    claim(keys) {
-      for (const key of keys) claimed.add(key);
-    },
-    unclaim(keys) {
-      for (const key of keys) claimed.delete(key);
-    },
-    dropStages(stageKeys) {
-      for (const key of stageKeys) claimed.delete(key);
-      exclusions.forgetStages(stageKeys);
-      pace.forget(stageKeys);
-      const dropped = new Set(stageKeys);
-      for (const worker of workers.values()) worker.forgetInherited(dropped);
-      for (const worker of workers.values()) worker.channel.send({ kind: "dropStages", stageKeys });
-    },
-    all: () => workers.values(),
-    newId: createIds(),
-    onLost(listener) {
-      lostListeners.add(listener);
-      return () => lostListeners.delete(listener);
-    },
-    lose,
-    dropUnclaimed() {
-      for (const worker of workers.values()) dropUnclaimed(worker.channel, worker.inherited());
-    },
-    inherited(partitionId) {
-      return [...workers.values()].flatMap((worker) => worker.inheritedOf(partitionId).map((id) => ({ id, worker })));
-    },
-    untilWorkers: (wanted) =>
-      new Promise((resolve) => {
-        const check = (): void => {
-          if (workers.size < wanted) return;
-          countWaiters.delete(check);
-          resolve();
-        };
-        countWaiters.add(check);
-        check();
-      }),
-    close() {
-      isClosed = true;
-      cancelNoWorker?.();
-      for (const cancel of graceTimers.values()) cancel();
-      exclusions.close();
-      queue.rejectAll(new RuntimeError("executor-closed", "the executor was closed"));
-      for (const worker of [...workers.values()]) lose(worker.id, "the executor was closed");
-    },
-  };
+  }
 }

@@ -3,7 +3,7 @@ import { openChannel, type Channel } from "../wire/channel.ts";
 import type { BlockSource } from "./fetch-inputs.ts";
 import type { ToWorker } from "../wire/messages.ts";
 import type { createPeers } from "./worker-peers.ts";
-import { createWorkerTasks, type WorkerTasks, type WorkerTasksParts } from "./worker-tasks.ts";
+import { WorkerTasks, type WorkerTasksParts } from "./worker-tasks.ts";
 
 /** Interval of reports to the master. Links have heartbeats of their own. */
 const beatAfterMs = 3_000;
@@ -40,7 +40,7 @@ export function createWorkerLife(parts: WorkerLifeParts, given: string | undefin
   const begin = (name: string): void => {
     const { fetch, directoryOf } = peers;
     const source: BlockSource = { worker: name, directory, fetch, directoryOf };
-    const tasks = createWorkerTasks({
+    const tasks = new WorkerTasks({
       ...parts,
       source,
       send: (answer) => channel?.send(answer),
