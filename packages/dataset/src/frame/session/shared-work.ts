@@ -1,10 +1,12 @@
 import { throwIfAborted, untilAborted } from "../../base/aborted.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
+import { EnclosingWork } from "./enclosing-work.ts";
 
 interface Attempt<T> {
   readonly controller: AbortController;
   readonly deadline: number;
   readonly promise: Promise<T>;
+  readonly enclosing: EnclosingWork;
   waiterCount: number;
 }
 
@@ -38,6 +40,7 @@ export class SharedWork<T> {
       const attempt = (this.#attempt ??= this.#start(scope));
       const own = attempt.controller.signal;
       attempt.waiterCount += 1;
+const leave = attempt.enclosing.join();
       try {
         return await untilAborted(() => attempt.promise, signal);
       } catch (thrown) {
@@ -45,7 +48,8 @@ export class SharedWork<T> {
         const isOthersTimeout = (thrown as { code?: unknown })?.code === "timeout" && attempt.deadline < scope.deadline;
         if (!own.aborted && !isOthersTimeout) throw thrown;
       } finally {
-        attempt.waiterCount -= 1;
+        leave();
+attempt.waiterCount -= 1;
         if (attempt.waiterCount === 0 && this.#attempt === attempt) {
           attempt.controller.abort(signal.reason);
           await attempt.promise.catch(() => undefined);
@@ -59,11 +63,12 @@ export class SharedWork<T> {
     const controller = new AbortController();
     const scope = first.child(controller.signal);
     const run = async (): Promise<T> => (this.#done = { value: await this.#work(scope) }).value;
+const enclosing = new EnclosingWork();
     return {
-      controller,
+      controller, enclosing,
       deadline: scope.deadline,
       waiterCount: 0,
-      promise: run().finally(() => (this.#attempt = undefined)),
+      promise: enclosing.run(run).finally(() => (this.#attempt = undefined)),
     };
   }
 }

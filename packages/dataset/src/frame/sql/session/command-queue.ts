@@ -1,4 +1,3 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import { untilAborted } from "../../../base/aborted.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { reportUnreceived } from "../../../base/unreceived-error.ts";
@@ -6,13 +5,14 @@ import { findInPlan } from "../../../plan/leaves.ts";
 import type { PlanNode } from "../../../plan/plan-node.ts";
 import type { QueryOptions } from "../../data-frame.ts";
 import { deferredNode, isDeferred } from "../../session/deferred-plan.ts";
+import { EnclosingWork, type EnclosingCommand } from "../../session/enclosing-work.ts";
 import type { FrameSession } from "../../session/frame-session.ts";
 import type { RunningQuery } from "../../session/running-query.ts";
 import { noResult } from "./results.ts";
 
 export type CommandWork = (query: RunningQuery) => Promise<PlanNode | undefined | void>;
 
-interface QueuedCommand {
+interface QueuedCommand extends EnclosingCommand {
   readonly controller: AbortController;
   /** The actions that wait for its result. */
   readonly readers: Set<RunningQuery>;
@@ -25,7 +25,6 @@ interface QueuedCommand {
   markReceived?: () => void;
 }
 
-const runningCommand = new AsyncLocalStorage<QueuedCommand>();
 
 /**
  * Runs the commands of a session one after the other. If a command fails whose frame the program has not read, the later commands do
@@ -33,9 +32,12 @@ const runningCommand = new AsyncLocalStorage<QueuedCommand>();
  */
 export class CommandQueue {
   readonly #session: () => FrameSession;
+  /** The private side of the plans that `add` returns. */
   readonly #commands: WeakMap<object, QueuedCommand> = new WeakMap();
   /** The commands that have not succeeded yet, and whose outcome no action will report. */
   readonly #unread: Set<QueuedCommand> = new Set();
+  /** Each releases a call of `waitFor` if a command waits for its caller. */
+readonly #releases: Set<() => void> = new Set();
   #last: QueuedCommand | undefined;
 
   constructor(session: () => FrameSession) {
@@ -54,18 +56,19 @@ export class CommandQueue {
     const [turn, earlier] = [this.pending, isInCommand() ? [] : [...this.#unread].slice(-1)];
     const command: QueuedCommand = {
       controller: new AbortController(),
-      readers: new Set(),
+      queue: this,
+readers: new Set(),
       ended: Promise.resolve(),
       hasEnded: false,
     };
     const onProgress: QueryOptions["onProgress"] = (progress) =>
       command.readers.forEach(({ call }) => call.options.onProgress?.(progress));
     const run = async (): Promise<PlanNode> => {
-      await untilAborted(async () => await turn, command.controller.signal);
+      await this.waitFor(turn, command.controller.signal);
       const failure = earlier[0]?.failure;
       if (failure !== undefined) throw (command.failure = failure);
       const call = { name: "sparkSql", options: { signal: command.controller.signal, onProgress } };
-      return (await runningCommand.run(command, () => session.queries.run(call, work))) ?? noResult(session);
+      return (await new EnclosingWork(command).run(() => session.queries.run(call, work))) ?? noResult(session);
     };
     const result = (command.result = run());
     const fail = (cause: unknown): void => {
@@ -76,15 +79,18 @@ export class CommandQueue {
         { cause },
       );
     };
-    command.ended = result
-      .then(() => void this.#unread.delete(command), fail)
+    const settled = result.then(() => void this.#unread.delete(command), fail);
+command.ended = settled
       .then(() => turn)
       .then(() => void (command.hasEnded = true));
     command.markReceived = reportUnreceived(result, statementLabel(sql), "its frame");
     const plan = deferredNode(() => result.finally(() => this.#receive(command)));
     this.#commands.set(plan, command);
     this.#unread.add(command);
-    if (!isInCommand()) this.#last = command;
+    if (isInCommand()) return plan;
+this.#last = command;
+const enclosing = EnclosingWork.current;
+if (enclosing !== undefined) enclosing.ownCommands = Promise.all([enclosing.ownCommands, settled]).then(() => undefined);
     return plan;
   }
 
@@ -113,13 +119,31 @@ export class CommandQueue {
   finish(signal?: AbortSignal): Promise<void> | undefined {
     const { pending } = this;
     if (pending === undefined && this.#unread.size === 0) return undefined;
-    return untilAborted(async () => await pending, signal).then(() => {
+    return this.waitFor(pending, signal).then(() => {
       const failed = [...this.#unread].find(({ failure }) => failure !== undefined);
       if (failed?.failure === undefined) return;
       this.#receive(failed);
       throw failed.failure;
     });
   }
+
+/**
+ * Waits for a value of `pending`. If a command waits for the work that encloses the caller, that work is a part of the command, and
+ * waits only for the commands that it has queued itself.
+ */
+async waitFor(pending: Promise<void> | undefined, signal: AbortSignal | undefined): Promise<void> {
+const work = EnclosingWork.current;
+const ownCommands = work?.ownCommands;
+const released = Promise.withResolvers<unknown>();
+const release = (): void => {
+if (work?.waitingCommands.some(({ queue }) => queue === this) === true) released.resolve(ownCommands);
+};
+if (work !== undefined) this.#releases.add(release);
+release();
+try { await untilAborted(() => Promise.race([pending, released.promise]), signal); } finally { this.#releases.delete(release); }
+}
+
+onWait(): void { for (const release of this.#releases) release(); }
 
   /** The program learns the outcome of a command, and so of all that share its failure. */
   #receive(command: QueuedCommand): void {
@@ -145,7 +169,7 @@ function cancelThrough(query: RunningQuery, commands: readonly QueuedCommand[]):
 }
 
 function isInCommand(): boolean {
-  return runningCommand.getStore()?.hasEnded === false;
+  return EnclosingWork.current?.command?.hasEnded === false;
 }
 
 /** Returns the start of a statement, for messages. */

@@ -1,4 +1,3 @@
-import { untilAborted } from "../../../base/aborted.ts";
 import type { FunctionDefinition, Name } from "../../../plan/parse/commands/command-tree.ts";
 import type { PlanNode } from "../../../plan/plan-node.ts";
 import type { Resolved } from "../../../plan/resolved-plan.ts";
@@ -112,6 +111,6 @@ export class SqlSession {
     const { pending } = this.commands;
     return pending === undefined
       ? assigned.value
-      : ({ signal }) => untilAborted(() => pending.then(() => assigned.value), signal);
+      : ({ signal }) => this.commands.waitFor(pending, signal).then(() => assigned.value);
   }
 }
