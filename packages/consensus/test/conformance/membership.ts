@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import {
   ConsensusError,
   createMemoryDisk,
@@ -8,6 +8,7 @@ import {
   type Members,
   type Protocol,
   type Replica,
+  type ReplicaStatus,
 } from "../../src/index.ts";
 import { bytesOf, Ledger } from "./ledger.ts";
 
@@ -58,6 +59,17 @@ class Changing implements AsyncDisposable {
     }
   }
 
+  /** Returns the leader once it knows that these members have its log. Before that, it may reject them as voters. */
+  async leaderOf(ids: readonly number[]): Promise<number> {
+    const leads = ({ id, role, committed, followers }: ReplicaStatus): boolean =>
+      role === "leading" &&
+      ids.every(
+        (one) => one === id || followers.some((peer) => peer.id === one && peer.isInStep && peer.durable >= committed),
+      );
+    const find = (): ReplicaStatus | undefined => Array.from(this.replicas.values(), (one) => one.status()).find(leads);
+    return (await vi.waitUntil(find, { interval: 1, timeout: 30_000 })).id;
+  }
+
   async balanceAt(id: number): Promise<number | undefined> {
     return this.replica(id).read(() => this.ledgers.get(id)?.balance);
   }
@@ -97,6 +109,7 @@ export function describeMembership(name: string, protocol: () => Protocol): void
           await joined.read(() => undefined);
         }
         const next = [...voters, ...(joining === undefined ? [] : [joining])].filter((id) => id !== leaving);
+        await ensemble.leaderOf(next);
         await ensemble.replica(asked).reconfigure({ voters: next, observers: [] });
         if (leaving !== undefined) await ensemble.stop(leaving);
         voters = next;
@@ -133,7 +146,7 @@ export function describeMembership(name: string, protocol: () => Protocol): void
       const members: Members = { voters: [1, 2, 3], observers: [] };
       for (const id of members.voters) await ensemble.open(id, members);
       await ensemble.replica(1).propose(bytesOf("3"));
-      const leader = ensemble.replica(1).status().leader ?? expect.unreachable();
+      const leader = await ensemble.leaderOf(members.voters);
       const voters = members.voters.filter((id) => id !== leader);
       const seen: unknown[] = [];
       for (const id of voters) ensemble.replica(id).events.on("members", (change) => seen.push([id, change.outgoing]));
