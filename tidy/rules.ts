@@ -39,6 +39,36 @@ const bannedWords: readonly (readonly [pattern: RegExp, instead: string])[] = [
   [/\bTODO\b(?!\(#\d+\))/, "write TODO(#number) with the number of an issue"],
 ];
 
+const queryCode = /^packages\/(dataset|connectors)\//;
+
+/** Ways around the scope of a query, the fields of errors and the codes of warnings, with the files that may use them. */
+const hiddenState: readonly { pattern: RegExp; within: RegExp; except: readonly string[]; instead: string }[] = [
+  {
+    pattern: /\bWeak(?:Map|Set)<\s*AbortSignal\b/g,
+    within: queryCode,
+    except: ["query-scope.ts"],
+    instead: "keep no state by signal: make it a field of QueryScope",
+  },
+  {
+    pattern: /\bWeak(?:(?:Map|Set)<\s*\w*Error\b|Set<object>)/g,
+    within: queryCode,
+    except: ["per-query.ts"],
+    instead: "mark an error by a field or a subclass, and name the type of other members",
+  },
+  {
+    pattern: /\bnew AsyncLocalStorage\b/g,
+    within: queryCode,
+    except: ["accumulator.ts", "enclosing-work.ts", "job-label.ts", "location.ts", "query-stop.ts"],
+    instead: "pass the state as an argument, or as a field of QueryScope",
+  },
+  {
+    pattern: /\bprocess\.emitWarning\(/g,
+    within: /^packages\//,
+    except: ["warnings.ts"],
+    instead: "call warnOnce with a code",
+  },
+];
+
 /** Beginnings of comments that hide the subject. Begin with "Returns", "True if", or the subject. */
 const unclearOpening =
   /(?:\/\*\*?\s+(?:\*\s*)?|^\s*\/\/ )(What|Who|Whoever|Whatever|Whom|Whose|Of|Those|Where|Whether|Nobody)\s/gm;
@@ -90,9 +120,12 @@ function openingFindings(text: string): Finding[] {
 
 /** State that hangs on a signal is lost when code derives another signal. */
 function scopeFindings(file: string, text: string): Finding[] {
-  if (!/^packages\/(dataset|connectors)\//.test(file) || file.endsWith("/base/query-scope.ts")) return [];
-  return [...text.matchAll(/\bWeak(?:Map|Set)<\s*AbortSignal\b/g)].map(({ index }) =>
-    finding("scope", text.slice(0, index).split("\n").length, "keep no state by signal: make it a field of QueryScope"),
+  return hiddenState.flatMap(({ pattern, within, except, instead }) =>
+    within.test(file) && !except.includes(path.basename(file))
+      ? [...text.matchAll(pattern)].map(({ index }) =>
+          finding("scope", text.slice(0, index).split("\n").length, instead),
+        )
+      : [],
   );
 }
 

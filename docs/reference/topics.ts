@@ -83,7 +83,7 @@ const runtime: readonly TopicGroup[] = [
   group(
     "Threads",
     "",
-    ["Create an executor", "create", /^create|ExecutorOptions|StateOptions|^nativeMemory/],
+    ["Create an executor", "create", /^create|ExecutorOptions|StateOptions|Logger|^nativeMemory/],
     ["Executor", "executor", /^(Executor|Submitter)$/],
     ["Options of calls", "calls", /^(Call|Map|Run)Options|MapProgress|Awaitable|^reportProgress|ProgressSource/],
     ["Share and move values", "values", /broadcast|closures|^mov|Bindings|ModuleReference|perThread/i],
@@ -101,7 +101,7 @@ const runtime: readonly TopicGroup[] = [
 ];
 
 const dataset: readonly TopicGroup[] = [
-  group("Start", "", ["Create a context, run SQL", "context"], ["Handle errors", "errors", /Error/]),
+  group("Start", "", ["Create a context, run SQL", "context"], ["Handle errors", "errors", /Error|Warning/]),
   group(
     "DataFrames",
     "",

@@ -1,6 +1,7 @@
 import { broadcast } from "@tutti/runtime";
 import { randomUUID } from "node:crypto";
 import { checkFunction, checkPartitionCount } from "./base/check-argument.ts";
+import { routeWarnings } from "./base/context-warnings.ts";
 import { DatasetError } from "./base/dataset-error.ts";
 import type { Logger } from "./base/logger.ts";
 import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
@@ -45,6 +46,7 @@ export interface ContextParts
       SourceParts,
       | "openEngine"
       | "checkOpen"
+      | "warnings"
       | "timeZone"
       | "sqlDialect"
       | "sqlAccess"
@@ -79,6 +81,7 @@ export function assembleContext(
   let keyCount = 0;
   const host: RddHost = {
     module: workerModule,
+    warnings: parts.warnings,
     executor: () => {
       parts.checkOpen();
       return executor;
@@ -106,12 +109,15 @@ export function assembleContext(
   });
   return {
     frames,
-    members: {
-      ...frames.source,
-      ...rddMembers(host, executor),
-      events: executor.events,
-      metrics: () => monitor.metrics(frames.session),
-    },
+    members: routeWarnings(
+      {
+        ...frames.source,
+        ...rddMembers(host, executor),
+        events: executor.events,
+        metrics: () => monitor.metrics(frames.session),
+      },
+      () => parts.warnings,
+    ),
     afterCommands: (close) => async () => {
       const finishing = frames.session.host.sql.commands.finish();
       try {

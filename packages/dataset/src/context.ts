@@ -9,11 +9,13 @@ import {
 } from "@tutti/runtime";
 import { checkFlag, checkLoggerMethods, warnOnce } from "@tutti/stdx";
 import { contextClosed } from "./base/aborted.ts";
+import { ContextWarnings } from "./base/context-warnings.ts";
 import { DatasetError } from "./base/dataset-error.ts";
 import { keepingCallSite } from "./base/job-label.ts";
 import type { Logger } from "./base/logger.ts";
 import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
 import { shorten } from "./base/shorten.ts";
+import type { WarningCode } from "./base/warning-code.ts";
 import { assembleContext } from "./context-handle.ts";
 import { openEmbeddedEngine, sharePinnedSlots } from "./embedded-engine.ts";
 import { engineSettings, type PartitionedPlans } from "./engine-settings.ts";
@@ -52,11 +54,10 @@ export interface ContextOptions extends StateOptions {
   readonly engineMemoryBytesMax?: number;
   /** Number of threads that compute one query on frames. Default: the number of cores. */
   readonly engineThreads?: number;
-  /**
-   * Receives the warnings and failures of queries on frames as `warn`, and other ends of queries as `debug`. Default: warnings go to
-   * `process.emitWarning`.
-   */
+  /** Receives the warnings of the context and the failures of queries on frames as `warn`, and other ends of queries as `debug`. Default: none. */
   readonly logger?: Logger;
+  /** Codes of warnings that fail their call with `warning-as-error`, each time and before it commits. Default: none. */
+  readonly failOnWarnings?: readonly WarningCode[];
   /** Time zone of timestamps, such as `Europe/Berlin`. Default: `UTC`. Spark: `spark.sql.session.timeZone`. */
   readonly timeZone?: string;
   /**
@@ -135,6 +136,7 @@ const checkContextOptions: OptionChecker<ContextOptions> = optionChecker<Context
     engineMemoryBytesMax: true,
     engineThreads: true,
     logger: true,
+    failOnWarnings: true,
     timeZone: true,
     partitionedPlans: true,
     partitionCount: true,
@@ -209,6 +211,11 @@ export interface Context extends FrameSource, AsyncDisposable {
  */
 export function createContext(options: ContextOptions = {}): Context {
   options ??= {};
+  const warnings = new ContextWarnings(options);
+  return warnings.around(() => openContext(options, warnings));
+}
+
+function openContext(options: ContextOptions, warnings: ContextWarnings): Context {
   checkContextOptions("createContext", options);
   checkSqlDialect(options.sqlDialect);
   checkFlag("createContext: ownsExecutor", options.ownsExecutor);
@@ -227,6 +234,7 @@ export function createContext(options: ContextOptions = {}): Context {
   const settings = engineSettings({ ...options, timeZone: sqlAccess.settings.get(timeZoneKey) ?? "UTC" }, openExecutor);
   const { members, release, afterCommands } = assembleContext(executor, {
     logger: options.logger,
+    warnings,
     checkOpen: () => void openExecutor(),
     openEngine: () => openEmbeddedEngine(settings),
     timeZone: settings.timeZone,
@@ -287,6 +295,7 @@ function checkCatalog(catalog: TableCatalog | undefined): TableCatalog | undefin
 
 function executorFor({
   executor,
+  logger,
   setup,
   env,
   threads,
@@ -311,11 +320,12 @@ function executorFor({
     );
   if (executor !== undefined) return executor;
   try {
-    if (threads === undefined) return createInProcessExecutor({ setup, env });
+    if (threads === undefined) return createInProcessExecutor({ setup, env, ...(logger && { logger }) });
     return createExecutor({
       setup,
       env,
       threads,
+      ...(logger && { logger }),
       ...(memoryBytesMax === undefined ? {} : { memoryBytesMax }),
       ...(heapBytesMax === undefined ? {} : { heapBytesMax }),
       ...(spillDirectory === undefined ? {} : { spillDirectory }),

@@ -15,6 +15,7 @@ export type { Broadcast } from "@tutti/runtime";
 export { DatasetError, type DatasetErrorCode } from "./base/dataset-error.ts";
 export { withJobName } from "./base/job-label.ts";
 export type { Logger } from "./base/logger.ts";
+export type { WarningCode } from "./base/warning-code.ts";
 export type { Accumulator } from "./rdd/accumulator.ts";
 export type { Rdd } from "./rdd/rdd.ts";
 export type { ActionOptions, Actions, Aggregator, Histogram, RddCollectOptions, SavedFiles } from "./rdd/actions.ts";

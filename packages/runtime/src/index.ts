@@ -8,6 +8,7 @@ export { withBindings } from "./closure/bindings.ts";
 export { createExecutor, type ExecutorOptions } from "./executor/create-executor.ts";
 export { perThread } from "./state/per-thread.ts";
 export type { ProjectOptions } from "./project/project-options.ts";
+export type { Logger } from "./logger.ts";
 export type { StateOptions } from "./state/state-options.ts";
 export { reportProgress } from "./calls/call-notes.ts";
 export { move, type Movable } from "./calls/moved.ts";

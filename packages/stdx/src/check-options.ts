@@ -1,4 +1,5 @@
 import { checkFlag } from "./check-flag.ts";
+import { withLogger, type Logger } from "./logger.ts";
 import { nearestName, spellingOf } from "./nearest-name.ts";
 import { warnOnce } from "./warnings.ts";
 
@@ -59,7 +60,9 @@ export function checkOptions<Options extends object>(
     if (isUnknown(name, options, names)) hasUnknown = true;
     else if (typeof value === "string" && rules?.flags?.includes(name)) checkFlag(`${caller}: ${name}`, value);
   }
-  if (hasUnknown) reportUnknown(caller, options, names, rules);
+  if (!hasUnknown) return;
+  const { logger } = options as { readonly logger?: Logger };
+  withLogger("logger" in names ? logger : undefined, () => reportUnknown(caller, options, names, rules));
 }
 
 function isUnknown(name: string, options: object, names: object): boolean {

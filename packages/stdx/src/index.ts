@@ -6,7 +6,15 @@ export { ChurningMap } from "./churning-map.ts";
 export { copyBytes } from "./copy-bytes.ts";
 export { guardListeners, runGuarded, type EventNames } from "./guard-listeners.ts";
 export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
-export { checkLoggerMethods, guardLogger, lineLogger, logWarnings, type LineLoggerOptions } from "./logger.ts";
+export {
+  checkLoggerMethods,
+  guardLogger,
+  lineLogger,
+  logWarnings,
+  warnLate,
+  withLogger,
+  type LineLoggerOptions,
+} from "./logger.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
 export { processClock, type ProcessClock } from "./process-clock.ts";
 export { prometheusMetric, type MetricSample } from "./prometheus-metric.ts";

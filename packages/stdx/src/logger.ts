@@ -1,13 +1,22 @@
 import { runGuarded } from "./guard-listeners.ts";
 import { showValue } from "./show-value.ts";
-import { warnOnce, type WarningSink } from "./warnings.ts";
+import {
+  currentWarningSink,
+  emitWarning,
+  raiseWarning,
+  warnOnce,
+  withWarningSink,
+  type Warning,
+  type WarningCode,
+  type WarningSink,
+} from "./warnings.ts";
 
 /** Levels from the most to the least detailed. */
 const levels = ["debug", "info", "warn", "error"] as const;
 
 type LogLevel = (typeof levels)[number];
 /** Each package that takes a logger documents this type as its own. */
-type Logger = Readonly<Record<LogLevel, (message: string) => void>>;
+export type Logger = Readonly<Record<LogLevel, (message: string) => void>>;
 
 /** Wraps a logger, so that its exceptions do not reach the caller. Drops messages for which it has no method. */
 export function guardLogger(logger: Logger): Logger {
@@ -19,10 +28,17 @@ export function guardLogger(logger: Logger): Logger {
 
 /** A warning that recurs is logged again after this time. */
 const warningEveryMs = 60_000;
+/** A context and its executor may have the same logger, which then gets each warning once. */
+const sinks = new WeakMap<Logger, WarningSink>();
 
 /** Returns a sink that logs warnings with their codes. undefined: there is no logger that takes warnings. */
 export function logWarnings(logger: Logger | undefined): WarningSink | undefined {
   if (typeof logger?.warn !== "function") return undefined;
+  if (!sinks.has(logger)) sinks.set(logger, createLogSink(logger));
+  return sinks.get(logger);
+}
+
+function createLogSink(logger: Logger): WarningSink {
   const logged = new Set<string>();
   let sinceMs = performance.now();
   return ({ code, message, repeats }) => {
@@ -34,6 +50,27 @@ export function logWarnings(logger: Logger | undefined): WarningSink | undefined
     logged.add(message);
     runGuarded(() => logger.warn(`[${code}] ${message}`));
   };
+}
+
+/** Runs `work`, and logs its warnings on their way. */
+export function withLogger<T>(logger: Logger | undefined, work: () => T): T {
+  const log = logWarnings(logger);
+  if (log === undefined) return work();
+  // Without skipping an outer logger, work that schedules itself would build an endless chain.
+  const outer: WarningSink & { readonly next?: WarningSink } = currentWarningSink() ?? emitWarning;
+  const { next = outer } = outer;
+  const sink = (warning: Warning): void => {
+    next(warning);
+    log(warning);
+  };
+  return withWarningSink(Object.assign(sink, { next }), work);
+}
+
+/** Like `warnOnce` for background work, and after a commit. It never throws. `logger` gets the warning, too. */
+export function warnLate(code: WarningCode, message: string, logger?: Logger): void {
+  const warning: Warning = { code, message, isLate: true };
+  raiseWarning(warning);
+  logWarnings(logger)?.(warning);
 }
 
 /** Throws if a logger lacks the method `required`, which `caller` always calls. Warns if it lacks only other methods. */

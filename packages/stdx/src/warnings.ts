@@ -22,6 +22,8 @@ export interface Warning {
   readonly message: string;
   /** True if each occurrence counts, so that the process emits it every time, also beside a logger. */
   readonly repeats?: boolean;
+  /** True if it comes from background work or after a commit, so that no sink may throw. */
+  readonly isLate?: boolean;
 }
 
 export type WarningSink = (warning: Warning) => void;
@@ -41,7 +43,7 @@ export function raiseWarning(warning: Warning): void {
   (currentWarningSink() ?? emitWarning)(warning);
 }
 
-/** Raises a warning that the process emits once for each message. */
+/** Raises a warning that the process emits once for each message. It throws if the context fails on its code, never for `TUTTI_OPERATION`. */
 export function warnOnce(code: WarningCode, message: string): void {
   raiseWarning({ code, message });
 }

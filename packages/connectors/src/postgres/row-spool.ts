@@ -46,7 +46,7 @@ async function openUnnamed(): Promise<FileHandle | undefined> {
   const name = path.join(tmpdir(), `tutti-rows-${randomUUID()}`);
   const file = await open(name, "ax+", 0o600).catch((thrown: unknown) => {
     warnOnce(
-      "TUTTI_PERFORMANCE",
+      "TUTTI_OPERATION",
       `rows for PostgreSQL stay in memory, because TMPDIR is not writable: ${messageOf(thrown).split(",")[0]}`,
     );
     return undefined;

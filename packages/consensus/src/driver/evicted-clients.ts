@@ -1,4 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
 
 const wordBytes = 8;
 
@@ -29,7 +29,7 @@ export class EvictedClients {
     sequences.set(client, Math.max(sequence, sequences.get(client) ?? 0));
     if (sequences.size >= this.#countMax / 2) {
       const effect = `above ${this.#countMax}, requests of the lowest ids end with proposal-expired`;
-      warnOnce(
+      warnLate(
         "TUTTI_LIKELY_MISTAKE",
         `request.client has had ${this.#countMax / 2} values or more; ${effect}. Reuse ids, or let them increase`,
       );

@@ -1,4 +1,4 @@
-import { checkOptions, type OptionNames, showValue } from "@tutti/stdx";
+import { checkLoggerMethods, checkOptions, showValue, withLogger, type OptionNames } from "@tutti/stdx";
 import type { NodeId } from "../core/entry.ts";
 import { type Members, membersOf } from "../core/configuration.ts";
 import { ConsensusError } from "../consensus-error.ts";
@@ -6,6 +6,7 @@ import { resetMarkOn } from "../log/reset-mark.ts";
 import { checkCluster } from "../log/cluster-name.ts";
 import { openWal, type WalOptions } from "../log/wal.ts";
 import type { Clock } from "../ports/clock.ts";
+import type { Logger } from "../ports/logger.ts";
 import { type MemberList, parseMembers, problemsOfMembers } from "./change-members.ts";
 import type { Disk } from "../ports/disk.ts";
 import { type HeldDisk, holdDisk } from "./hold-disk.ts";
@@ -31,6 +32,7 @@ const optionNames: OptionNames<ReplicaOptions> = {
   bootstrap: true,
   tickMs: true,
   snapshotEntries: true,
+  logger: true,
   snapshotBytes: true,
   requestBytesMax: true,
   segmentBytes: true,
@@ -98,6 +100,8 @@ export interface ReplicaOptions<M extends AsyncMachine = Machine> {
   readonly growsStandalone?: boolean;
   /** For simulators. Default: {@link processClock}. */
   readonly clock?: Clock;
+  /** Also receives the warnings of the replica. Default: none. */
+  readonly logger?: Logger;
 }
 
 const snapshotBytesDefault = 64 * 1024 * 1024;
@@ -128,7 +132,14 @@ const snapshotBytesDefault = 64 * 1024 * 1024;
  * ```
  */
 export async function openReplica(options: ReplicaOptions<AsyncMachine>): Promise<Replica> {
+  return await withLogger(options?.logger, () => checkAndOpen(options));
+}
+
+async function checkAndOpen(options: ReplicaOptions<AsyncMachine>): Promise<Replica> {
   checkOptions("openReplica", options, optionNames, { flags: ["bootstrap"] });
+  checkLoggerMethods("openReplica", options?.logger, {
+    toError: (message) => new ConsensusError("invalid-options", message),
+  });
   const settings = parseOptions(options);
   try {
     const held = await holdDisk(options.storage);

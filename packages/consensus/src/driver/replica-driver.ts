@@ -1,5 +1,5 @@
 // One file, because the order of a replica's effects is decided here and nowhere else.
-import { warnOnce } from "@tutti/stdx";
+import { logWarnings, warnLate, withLogger } from "@tutti/stdx";
 import type { EventEmitter } from "eventemitter3";
 import type { CoreEvent, Effects, Send } from "../core/effects.ts";
 import type { NodeId } from "../core/entry.ts";
@@ -11,6 +11,7 @@ import { explainStatus } from "../core/zab/zab-status.ts";
 import { ConsensusError } from "../consensus-error.ts";
 import type { Wal } from "../log/wal.ts";
 import type { Clock } from "../ports/clock.ts";
+import type { Logger } from "../ports/logger.ts";
 import { type MemberList, parseMembers, problemsOfMembers, strictChange } from "./change-members.ts";
 import { ownBytes } from "./call-machine.ts";
 import { chooseSuccessor } from "./choose-successor.ts";
@@ -83,6 +84,7 @@ export class ReplicaDriver implements Replica {
   readonly #calls: OpenCalls;
   readonly #closing: AbortController = new AbortController();
   readonly #counts = { proposed: 0, applied: 0, lost: 0, snapshots: 0 };
+  readonly #logger: Logger | undefined;
   #resolveStopped: (error: ConsensusError | undefined) => void = () => undefined;
   #held: Send<ReplicaMessage>[] = [];
   /** Batches that are persisted and sent, and wait for an asynchronous machine. */
@@ -105,6 +107,7 @@ export class ReplicaDriver implements Replica {
     const { wal, runner, activity, identity } = parts;
     const { id, machine, protocol, transport } = options;
     const { clock } = settings;
+    this.#logger = options.logger;
     this.#identity = identity;
     this.#settings = settings;
     this.#machine = machine;
@@ -180,8 +183,10 @@ export class ReplicaDriver implements Replica {
 
   #warn(message: string): void {
     this.#reports.push(() => {
-      if (this.#emitter.listenerCount("warning") > 0) this.#emitter.emit("warning", { message });
-      else warnOnce("TUTTI_OPERATION", `replica ${this.#core.status().id}: ${message}`);
+      const text = `replica ${this.#core.status().id}: ${message}`;
+      if (this.#emitter.listenerCount("warning") === 0) return warnLate("TUTTI_OPERATION", text, this.#logger);
+      this.#emitter.emit("warning", { message });
+      logWarnings(this.#logger)?.({ code: "TUTTI_OPERATION", message: text });
     });
   }
 
@@ -246,7 +251,8 @@ export class ReplicaDriver implements Replica {
         throw new ConsensusError("proposal-rejected", new TextDecoder().decode(answer), { answer, cause: thrown });
       });
     const isWarned = warning.length > 0 && options.requireInStep === undefined;
-    if (isWarned) warnOnce("TUTTI_OPERATION", `replica.reconfigure: ${new TextDecoder().decode(warning)}`);
+    if (isWarned)
+      warnLate("TUTTI_OPERATION", `replica.reconfigure: ${new TextDecoder().decode(warning)}`, this.#logger);
     const left = deadlineMs === undefined ? {} : { timeoutMs: Math.max(1, deadlineMs - this.#monotonicMs()) };
     let stopWaiting = (): void => undefined;
     await this.#calls.wait<void>(
@@ -354,7 +360,7 @@ export class ReplicaDriver implements Replica {
     try {
       for (let isDue = true; isDue && this.#error === undefined;) {
         const hasEffects = this.#persistAndSend(this.#core.effects());
-        isDue = this.#applyAndAnswer(coreEvents) || hasEffects;
+        isDue = withLogger(this.#logger, () => this.#applyAndAnswer(coreEvents)) || hasEffects;
       }
     } catch (thrown) {
       this.#stop(ConsensusError.from(thrown, "machine-failed"));

@@ -1,4 +1,4 @@
-import { copyBytes, warnOnce } from "@tutti/stdx";
+import { copyBytes, warnLate } from "@tutti/stdx";
 import { ConsensusError } from "../consensus-error.ts";
 import type { ResetMark } from "../log/reset-mark.ts";
 import { isPromise, messageOf } from "./call-machine.ts";
@@ -34,7 +34,7 @@ export async function resetMachine(
   } catch (thrown) {
     if (isNeeded) throw thrown;
     failure = messageOf(thrown);
-    warnOnce(
+    warnLate(
       "TUTTI_REPEATED_DATA",
       `${rule}, but failed (${failure}); a state that outlives the process gets its transactions twice`,
     );
@@ -57,7 +57,7 @@ export async function resetMachine(
     const remedy = isLogEmpty
       ? ""
       : ", and the log is applied to it; if that state is kept on disk, remove it before the start";
-    warnOnce(
+    warnLate(
       "TUTTI_LIKELY_MISTAKE",
       `${rule}, but changed it; the machine keeps the state that it had before${remedy}`,
     );

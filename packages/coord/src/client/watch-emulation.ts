@@ -1,8 +1,8 @@
-import { warnOnce } from "@tutti/stdx";
 import { CoordError, type CoordErrorCode } from "../coord-error.ts";
 import type { WatchEvent } from "../core/client/watch-registry.ts";
 import { childPath } from "../core/zookeeper-path.ts";
 import type { Stat } from "../protocol/records.ts";
+import { warnOfSession } from "./session-warnings.ts";
 import type { Session } from "./session.ts";
 
 /** The methods of a session that the emulation uses. */
@@ -142,7 +142,8 @@ class Emulation implements Disposable {
       if (!(thrown instanceof CoordError) || thrown.code !== "no-auth" || path === this.#parts.path) throw thrown;
       // An unreadable node does not end a persistent watch, either.
       if ((this.#known.get(path)?.numChildren ?? 0) > 0)
-        warnOnce(
+        warnOfSession(
+          this.#session,
           "TUTTI_DROPPED_DATA",
           `the watch of ${this.#parts.path} misses the children of nodes that this session may not read`,
         );

@@ -1,5 +1,6 @@
-import { checkOptions, guardListeners, warnOnce, type EventNames } from "@tutti/stdx";
+import { checkOptions, guardListeners, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
+import { warnOfSession } from "../client/session-warnings.ts";
 import type { CallOptions, EventSource, NodeData, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
@@ -176,7 +177,11 @@ class WatchedCache implements NodeCache {
 
   #isSkipped(path: string, thrown: unknown): boolean {
     if (!this.#skipsUnreadable || path === this.#root || !hasCode(thrown, "no-auth")) return false;
-    warnOnce("TUTTI_DROPPED_DATA", `${this.#root} has nodes that this session may not read; they are left out`);
+    warnOfSession(
+      this.#session,
+      "TUTTI_DROPPED_DATA",
+      `${this.#root} has nodes that this session may not read; they are left out`,
+    );
     return true;
   }
 
@@ -243,7 +248,8 @@ export function createCache(session: Session, root: string, options: CacheOption
   );
   const { scope = "tree" } = options;
   if (Object.hasOwn(depths, scope)) return new WatchedCache(session, root, options);
-  warnOnce(
+  warnOfSession(
+    session,
     "TUTTI_IGNORED_OPTION",
     `createCache: scope must be "node", "children" or "tree", got "${scope}"; using "tree"`,
   );

@@ -1,4 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
+import { warnOfSession } from "../client/session-warnings.ts";
 import type { Session } from "../client/session.ts";
 import type { CoordError } from "../coord-error.ts";
 import { createCache, type NodeCache } from "./cache.ts";
@@ -21,7 +21,11 @@ export function createChildrenCache(session: Session, path: string, what: string
   });
   const children = function* (): Generator<readonly [string, Uint8Array]> {
     if (failure !== undefined)
-      warnOnce("TUTTI_STALE_DATA", `${what} is out of date, because its updates have ended: ${failure.message}`);
+      warnOfSession(
+        session,
+        "TUTTI_STALE_DATA",
+        `${what} is out of date, because its updates have ended: ${failure.message}`,
+      );
     for (const [child, { data }] of cache.nodes) if (child !== path) yield [child, data];
   };
   return { cache, failure: () => failure, children };

@@ -1,4 +1,5 @@
-import { createPrng, type OptionNames, type Prng, showValue, warnOnce } from "@tutti/stdx";
+import { createPrng, showValue, type OptionNames, type Prng } from "@tutti/stdx";
+import { warnOfSession } from "../client/session-warnings.ts";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
@@ -102,7 +103,8 @@ export async function registerService(
   checkNodeName(id, "instance id");
   checkWeight(instance);
   if (typeof instance.address !== "string")
-    warnOnce(
+    warnOfSession(
+      session,
       "TUTTI_LIKELY_MISTAKE",
       `registerService: an instance of ${name} must have an address, or clients may not find it`,
     );
@@ -125,7 +127,8 @@ export async function registerService(
     update: async (change, limits) => {
       const merged = { ...current, ...change };
       if (merged.name !== name || merged.id !== id)
-        warnOnce(
+        warnOfSession(
+          session,
           "TUTTI_IGNORED_OPTION",
           "registration.update ignores name and id; register another instance to change them",
         );
@@ -174,7 +177,8 @@ export async function discoverService(
     ...limits
   } = checked("discoverService", options, discoveryNames);
   if (!["random", "roundRobin"].includes(strategy)) {
-    warnOnce(
+    warnOfSession(
+      session,
       "TUTTI_IGNORED_OPTION",
       `discoverService: strategy must be "random" or "roundRobin", got "${strategy}"; using "roundRobin"`,
     );

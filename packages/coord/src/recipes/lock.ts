@@ -1,4 +1,5 @@
-import { checkOptions, type OptionNames, warnOnce } from "@tutti/stdx";
+import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { warnOfSession } from "../client/session-warnings.ts";
 import type { CallOptions, Session } from "../client/session.ts";
 import type { Contender } from "./contenders.ts";
 import { holdLease, type HoldOptions } from "./hold-lease.ts";
@@ -80,7 +81,11 @@ export function createLock(session: Session, path: string, options: LockOptions 
   const { id = "", names = "curator" } = options;
   const problem = problemOfNames(names);
   if (problem !== undefined)
-    warnOnce("TUTTI_PORTABILITY", `createLock: ${problem}; Curator and kazoo will not recognize this lock`);
+    warnOfSession(
+      session,
+      "TUTTI_PORTABILITY",
+      `createLock: ${problem}; Curator and kazoo will not recognize this lock`,
+    );
   return createExclusiveLock({ session, parent: path, names, data: id });
 }
 
@@ -138,7 +143,8 @@ export function createReadWriteLock(session: Session, path: string, options: Loc
   const { id = "", names: given = "curator" } = options;
   // Readers recognize a writer by the name of its node. With other names they would not wait for it.
   const problem = problemOfNames(given);
-  if (problem !== undefined) warnOnce("TUTTI_IGNORED_OPTION", `createReadWriteLock: ${problem}; using "curator"`);
+  if (problem !== undefined)
+    warnOfSession(session, "TUTTI_IGNORED_OPTION", `createReadWriteLock: ${problem}; using "curator"`);
   const names = problem === undefined ? given : "curator";
   const shared = { session, parent: path, names, data: id };
   return {

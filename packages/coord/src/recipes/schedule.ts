@@ -1,6 +1,7 @@
-import { checkOptions, type OptionNames, runGuarded, showValue, warnOnce } from "@tutti/stdx";
+import { checkOptions, runGuarded, showValue, type OptionNames } from "@tutti/stdx";
 import { checked } from "../client/call-options.ts";
 import { ignore } from "../client/composite-calls.ts";
+import { warnOfSession } from "../client/session-warnings.ts";
 import type { CallOptions, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath, parentOf } from "../core/zookeeper-path.ts";
@@ -111,7 +112,11 @@ export function startSchedule(session: Session, path: string, options: ScheduleO
     (thrown: unknown) => {
       const error = CoordError.from(thrown, "system-error");
       if (error.code !== "closed")
-        warnOnce("TUTTI_OPERATION", `the schedule ${path} has stopped on this instance: ${error.message}`);
+        warnOfSession(
+          session,
+          "TUTTI_OPERATION",
+          `the schedule ${path} has stopped on this instance: ${error.message}`,
+        );
       return error;
     },
   );
@@ -223,12 +228,13 @@ async function commitInSession(
 }
 
 /** Runs the task. Returns false if its signal aborted before its end. */
-async function runTick({ node, options: { run, onError } }: Term, tick: Tick): Promise<boolean> {
+async function runTick({ session, node, options: { run, onError } }: Term, tick: Tick): Promise<boolean> {
   try {
     await run(tick);
   } catch (thrown) {
     if (tick.signal.aborted) return false;
-    if (onError === undefined) warnOnce("TUTTI_OPERATION", `the task of ${parentOf(node)} failed: ${String(thrown)}`);
+    if (onError === undefined)
+      warnOfSession(session, "TUTTI_OPERATION", `the task of ${parentOf(node)} failed: ${String(thrown)}`);
     else runGuarded(() => onError(thrown, tick));
   }
   return !tick.signal.aborted;

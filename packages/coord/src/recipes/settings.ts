@@ -1,6 +1,7 @@
 import { checkOptions, guardListeners, showValue, warnOnce, type EventNames } from "@tutti/stdx";
 import { EventEmitter } from "eventemitter3";
 import type { DataCodec } from "../client/codecs.ts";
+import { warnOfSession } from "../client/session-warnings.ts";
 import type { CallOptions, EventSource, Session } from "../client/session.ts";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
@@ -194,14 +195,16 @@ class SharedSettings<Values extends object> implements Settings<Values> {
         queueMicrotask(() => {
           // At the start, the program has had no chance to add a listener.
           if (!this.events.emit("invalid", { name, error }))
-            warnOnce(
+            warnOfSession(
+              this.#session,
               "TUTTI_STALE_DATA",
               `the stored value of ${path} is invalid, so the last valid value or the default applies: ${error.message}`,
             );
         });
       } else {
         if (decoded !== undefined && decoded.value === undefined && this.#schema[name].default !== undefined)
-          warnOnce(
+          warnOfSession(
+            this.#session,
             "TUTTI_LIKELY_MISTAKE",
             `the codec of ${path} has returned undefined; the function given to json must return the value`,
           );

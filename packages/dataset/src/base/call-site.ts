@@ -20,7 +20,7 @@ function withSlashes(name: string): string {
  * Returns the position of the caller as `file:line:column`: the first stack frame outside of this package. The frames of awaiting
  * callers count, too.
  */
-export function callSite(framesMax: number = Error.stackTraceLimit): string | undefined {
+export function callSite(framesMax: number = 20): string | undefined {
   const { stackTraceLimit } = Error;
   // Unlike an assignment, this does not throw under --frozen-intrinsics.
   Reflect.set(Error, "stackTraceLimit", framesMax);
@@ -29,6 +29,8 @@ export function callSite(framesMax: number = Error.stackTraceLimit): string | un
   for (const line of stack.split("\n").slice(2)) {
     const place = /\(?((?:file:\/\/)?[^()\s]+:\d+:\d+)\)?$/.exec(line)?.[1];
     if (place === undefined || place.startsWith("node:")) continue;
+    // Only the built package has this function of stdx in its own folder.
+    if (line.includes("withWarningSink")) continue;
     if (inside.some((folder) => withSlashes(place).startsWith(folder))) continue;
     return place.replace(/^file:\/\/(?:\/(?=[a-z]:\/))?/i, "");
   }

@@ -1,6 +1,7 @@
 import { RuntimeError } from "@tutti/runtime";
 import { withoutCode } from "@tutti/stdx";
 import { hideSecrets } from "./hide-secrets.ts";
+import type { WarningCode } from "./warning-code.ts";
 
 /**
  * Stable error codes. Programs should use `code`, because messages may change.
@@ -63,6 +64,8 @@ import { hideSecrets } from "./hide-secrets.ts";
  *   and the server, and connect again.
  * - `not-authorized`: A server rejected the credentials, or the user lacks a permission. Remedy: Correct the
  *   credentials, or grant the permission.
+ * - `warning-as-error`: The call met a warning whose code is in the option `failOnWarnings`. Remedy: Follow the
+ *   message, or remove `warningCode` from that option.
  */
 export type DatasetErrorCode =
   | "invalid-argument"
@@ -96,7 +99,8 @@ export type DatasetErrorCode =
   | "timeout"
   | "executor-closed"
   | "connection-lost"
-  | "not-authorized";
+  | "not-authorized"
+  | "warning-as-error";
 
 /** The only error class of the package. */
 export class DatasetError extends Error {
@@ -106,11 +110,19 @@ export class DatasetError extends Error {
   override readonly name: string = "DatasetError";
   /** The stable reason of the error. */
   readonly code: DatasetErrorCode;
+  /** Only for `warning-as-error`: the code of the warning. */
+  declare readonly warningCode?: WarningCode;
 
   /** Creates an error whose message starts with the code in brackets. */
-  constructor(code: DatasetErrorCode, message: string, options: ErrorOptions = {}) {
+  constructor(
+    code: DatasetErrorCode,
+    message: string,
+    options: ErrorOptions & { readonly warningCode?: WarningCode } = {},
+  ) {
     super(`[${code}] ${hideSecrets(message)}`, options);
     this.code = code;
+    const warningCode = options?.warningCode ?? (options?.cause as Partial<DatasetError> | undefined)?.warningCode;
+    if (warningCode !== undefined) this.warningCode = warningCode;
   }
 
   /** The message without the code at its start. */

@@ -1,5 +1,6 @@
 import type { AnyFunction } from "@tutti/runtime";
 import { linkSignals } from "@tutti/stdx";
+import { routeWarnings } from "../base/context-warnings.ts";
 import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { Rdd } from "../rdd/rdd.ts";
@@ -251,6 +252,7 @@ class FrameHandle extends FrameActions implements Methods {
     const read: StatefulParts["read"] = (plan, { signal }) =>
       new FrameHandle(this.session, plan).toLocalIterator({ signal });
     return createGroupedFrame(parts, {
+      warnings: this.session.host.warnings,
       derive: (shape) => this.derive(shape),
       mapWithState: (groups, update, columns) =>
         new FrameHandle(this.session, statefulPlan(this.session, groups, { update, columns, read })),
@@ -328,7 +330,10 @@ class FrameHandle extends FrameActions implements Methods {
   }
 
   get na(): unknown {
-    return createGaps(this.plan, (shape) => this.derive(shape));
+    return routeWarnings(
+      createGaps(this.plan, (shape) => this.derive(shape)),
+      () => this.session.host.warnings,
+    );
   }
 
   get stat(): unknown {
@@ -475,6 +480,8 @@ warnOfSurplusArguments("frame", FrameHandle.prototype, {
     persist: "frames have no storage levels",
   },
 });
+for (const { prototype } of [FrameActions, FrameHandle])
+  routeWarnings(prototype, ({ session }) => session.host.warnings);
 
 /** Creates a frame of an RDD's elements. They are computed when a query first needs them. */
 export function frameOfRdd(

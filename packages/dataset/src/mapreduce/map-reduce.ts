@@ -179,8 +179,10 @@ export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduce
     end: () => [],
   }));
   const nameOf = (index: number): string => `part-${isMapOnly ? "m" : "r"}-${String(index).padStart(5, "0")}`;
-  await (lines as unknown as ActionsHandle).saveTextAs(output, nameOf, { signal, timeoutMs });
-  return { counters: warnOfIgnoredResults(totals.value()), output };
+  let counters: Counters = {};
+  const beforeCommit = (): void => void (counters = warnOfIgnoredResults(totals.value()));
+  await (lines as unknown as ActionsHandle).saveTextAs(output, { nameOf, beforeCommit }, { signal, timeoutMs });
+  return { counters, output };
 }
 
 /** As Hadoop's `TextOutputFormat`: a pair of two nulls has no line. */

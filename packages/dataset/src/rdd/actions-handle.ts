@@ -27,6 +27,11 @@ interface Aggregation {
   readonly merge: Call;
 }
 
+interface SaveHooks {
+  readonly nameOf?: (index: number) => string;
+  readonly beforeCommit?: () => void;
+}
+
 /** Implements {@link Actions}. The types are in the interface. */
 export class ActionsHandle extends PairTransformationsHandle {
   toDF(schema: Struct<unknown>): unknown {
@@ -290,8 +295,8 @@ export class ActionsHandle extends PairTransformationsHandle {
   }
 
   /** Like `saveAsTextFile`, with other names of the files. For other modules of this package. */
-  async saveTextAs(directory: string, nameOf: (index: number) => string, options?: ActionOptions): Promise<SavedFiles> {
-    return await this.#save("saveAsTextFile", { kind: "file", as: "text", directory }, options, nameOf);
+  async saveTextAs(directory: string, hooks: SaveHooks, options?: ActionOptions): Promise<SavedFiles> {
+    return await this.#save("saveAsTextFile", { kind: "file", as: "text", directory }, options, hooks);
   }
 
   async saveAsObjectFile(directory: string, options?: ActionOptions): Promise<SavedFiles> {
@@ -338,7 +343,7 @@ export class ActionsHandle extends PairTransformationsHandle {
     name: string,
     sink: Extract<ActionSink, { kind: "file" }>,
     options: ActionOptions | undefined,
-    nameOf = partName,
+    { nameOf = partName, beforeCommit }: SaveHooks = {},
   ): Promise<SavedFiles> {
     const { directory } = sink;
     const written = await writeDirectory(
@@ -346,6 +351,7 @@ export class ActionsHandle extends PairTransformationsHandle {
       "errorIfExists",
       async (pending) => {
         const result = await this.runJob(name, { sink: { ...sink, directory: pending }, options });
+        beforeCommit?.();
         // These are the attempts that count.
         const files = result.partitions.flat() as (readonly [attempt: string, rowCount: number])[];
         const parts = files.map(([attempt], index) => ({ attempt, kind: "file", name: nameOf(index) }) as const);

@@ -1,9 +1,10 @@
+import { routeWarnings } from "../base/context-warnings.ts";
 import { warnOfSurplusArguments } from "../base/surplus-arguments.ts";
 import type { Lineage } from "./lineage.ts";
 import { ActionsHandle } from "./actions-handle.ts";
 import { PairTransformationsHandle } from "./pair-transformations-handle.ts";
 import { TransformationsHandle } from "./transformations-handle.ts";
-import type { RddHost } from "./rdd-handle.ts";
+import { RddHandle, type RddHost } from "./rdd-handle.ts";
 import type { Rdd } from "./rdd.ts";
 
 /** All names of the interface. A missing method in the classes is a compile error. */
@@ -22,6 +23,8 @@ warnOfSurplusArguments("rdd", PairTransformationsHandle.prototype, {
   hints: { sortByKey: "use sortByKey({ ascending, partitionCount })" },
 });
 warnOfSurplusArguments("rdd", ActionsHandle.prototype, { counts: { takeOrdered: 3, top: 3, takeSample: 3 } });
+for (const { prototype } of [RddHandle, TransformationsHandle, PairTransformationsHandle, ActionsHandle])
+  routeWarnings(prototype, (rdd) => RddHandle.partsOf(rdd).host.warnings);
 
 /** Creates the RDD of a lineage. The interface has the types; the classes work on unknown elements. */
 export function createRdd<T>(host: RddHost, lineage: Lineage): Rdd<T> {

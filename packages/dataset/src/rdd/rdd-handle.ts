@@ -2,11 +2,13 @@ import { inspect } from "node:util";
 import type { AnyFunction, Executor, JobResult, TaskModule } from "@tutti/runtime";
 import { linkSignals } from "@tutti/stdx";
 import { reportingAbort } from "../base/aborted.ts";
+import type { ContextWarnings } from "../base/context-warnings.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { jobLabel } from "../base/job-label.ts";
 import { QueryScope } from "../base/query-scope.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
 import { shorten } from "../base/shorten.ts";
+import { raiseWarningNotes } from "../base/task-warnings.ts";
 import { planParquetRanges } from "../embedded-engine.ts";
 import { withLocator, type Locator } from "../files/location.ts";
 import { planTextSplits } from "../formats/text/text.ts";
@@ -24,6 +26,7 @@ export type JobRunner = Pick<Executor, "run" | "release" | "slotCount" | "isRemo
 /** The parts of the context that RDDs use. */
 export interface RddHost {
   readonly module: TaskModule;
+  readonly warnings: ContextWarnings;
   /** Throws `executor-closed` if the context is closed. */
   readonly executor: () => JobRunner;
   /** Finds the files of RDDs. undefined: paths mean what they mean in this process. */
@@ -134,6 +137,13 @@ export class RddHandle {
       else if (keeps.size > 0) source.persisted.reads = reads;
     }
     const result = await executor.run({ ...graph, label }, { signal: parent.signal, timeoutMs: options?.timeoutMs });
+    try {
+      raiseWarningNotes(result.notes);
+    } catch (thrown) {
+      // The next job must meet the warning again.
+      for (const key of keeps.keys()) executor.release(key);
+      throw thrown;
+    }
     for (const [key, partitionCount] of keeps) {
       if (result.kept.includes(key)) this.host.kept.set(key, partitionCount);
     }

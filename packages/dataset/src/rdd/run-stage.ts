@@ -1,5 +1,6 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
 import { assert } from "@tutti/stdx";
+import { withWarningNotes } from "../base/task-warnings.ts";
 import { watchTask } from "../base/watch-task.ts";
 import { withAccumulators } from "./accumulator.ts";
 import { openOutput } from "./open-output.ts";
@@ -22,7 +23,7 @@ export async function runRddStage(context: TaskContext): Promise<TaskOutput> {
   // A remote store may retry a request for many seconds, and a query may wait for admission.
   const stopWatching = mayWait ? watchTask(context, () => ended.abort()) : undefined;
   try {
-    return await withAccumulators(() => runProgram(context, ended.signal));
+    return await withWarningNotes(() => withAccumulators(() => runProgram(context, ended.signal)));
   } finally {
     stopWatching?.();
   }

@@ -1,5 +1,6 @@
 import { env } from "node:process";
 import { checkFlag, checkLoggerMethods, isLoopback } from "@tutti/stdx";
+import { ContextWarnings } from "../base/context-warnings.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { shorten } from "../base/shorten.ts";
@@ -28,7 +29,7 @@ import { createSparkRunner } from "./spark-runner.ts";
 import { AnalyzePlanRequest_Explain_ExplainMode as ExplainMode } from "./wire/base_pb.js";
 
 /** Options of a connection to Spark. */
-export interface SparkOptions extends JavaScriptOptions, Pick<ContextOptions, "logger"> {
+export interface SparkOptions extends JavaScriptOptions, Pick<ContextOptions, "logger" | "failOnWarnings"> {
   /**
    * A bearer token, or a function that returns one and is called for each request, for tokens that expire. It needs TLS, unless the
    * server is on this machine. Default: the `token` of the address, or the variable `SPARK_CONNECT_AUTHENTICATE_TOKEN`.
@@ -83,6 +84,7 @@ const checkSparkOptions: OptionChecker<SparkOptions> = optionChecker<SparkOption
     sqlDialect: true,
     sqlWritesFiles: true,
     logger: true,
+    failOnWarnings: true,
     setup: true,
     env: true,
     project: true,
@@ -113,6 +115,11 @@ export async function connectSpark(
   options: SparkOptions = {},
 ): Promise<Spark> {
   options ??= {};
+  const warnings = new ContextWarnings(options);
+  return await warnings.around(() => connect(address, options, warnings));
+}
+
+async function connect(address: string, options: SparkOptions, warnings: ContextWarnings): Promise<Spark> {
   const { tls } = checkSparkOptions("connectSpark", options);
   if (typeof tls === "object") checkTls("the option tls of connectSpark", tls);
   checkSqlDialect(options.sqlDialect);
@@ -129,7 +136,12 @@ export async function connectSpark(
   try {
     const version = await startSession(session, options);
     const jar = new JarClient(session, { version, slotCount: await countSlots(session) });
-    return createSpark(new SparkExecutor({ jar, driver, options, isNear: isLoopback(parsed.host) }), version, options);
+    return createSpark(
+      new SparkExecutor({ jar, driver, options, isNear: isLoopback(parsed.host) }),
+      version,
+      options,
+      warnings,
+    );
   } catch (thrown) {
     await session.close();
     throw thrown;
@@ -189,6 +201,7 @@ function createSpark(
   executor: SparkExecutor,
   version: string,
   { sqlDialect, logger, sqlWritesFiles, settings, timeZone = "UTC" }: SparkOptions,
+  warnings: ContextWarnings,
 ): Spark {
   const { jar } = executor;
   const { session } = jar;
@@ -197,6 +210,7 @@ function createSpark(
   const engine = createSparkEngine(sparkHost, queries);
   const { members, frames, afterCommands } = assembleContext(executor, {
     logger,
+    warnings,
     checkOpen: session.checkOpen,
     accumulators: sparkHost.accumulators,
     locator: clusterLocator(async (request, options) => {

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { warnOnce } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { StreamOptions } from "./stream-query.ts";
 
@@ -75,7 +75,7 @@ export class QueryStop {
     if (timeoutMs === Infinity) return;
     this.#after(timeoutMs, () => {
       const message = `a stream query stopped without finishing its batch within ${timeoutMs} ms (stopTimeoutMs)`;
-      warnOnce("TUTTI_REPEATED_DATA", `${message}; a query with a checkpoint repeats the batch when it starts again`);
+      warnLate("TUTTI_REPEATED_DATA", `${message}; a query with a checkpoint repeats the batch when it starts again`);
       this.#abandon.abort(new DatasetError("timeout", message));
     });
   }

@@ -43,6 +43,8 @@ export interface BatchRunnerParts {
   readonly deadLetters: StreamSink | undefined;
   readonly engine: FrameEngine;
   readonly limits: StateLimits;
+  /** Aborts at a warning that the context fails on. A source may have taken its error for that of a malformed record. */
+  readonly failedByWarning: AbortSignal;
 }
 
 /** A batch to run, and its surroundings. */
@@ -137,7 +139,7 @@ export class BatchRunner {
 
   async run(batch: Batch): Promise<BatchResult> {
     const { number, start, previous, previousEnd, stop, enter } = batch;
-    const { sources, sink, deadLetters } = this.#parts;
+    const { sources, sink, deadLetters, failedByWarning } = this.#parts;
     const plans = this.#plans;
     const startedMs = performance.now();
     const news = new Map<QuerySource, SourceRows>();
@@ -151,7 +153,7 @@ export class BatchRunner {
       );
     };
     const rejected = [...news.values()].flatMap(({ bad }) => bad.deadLetters);
-    stop.signal.throwIfAborted();
+    for (const signal of [stop.signal, failedByWarning]) signal.throwIfAborted();
     if (deadLetters !== undefined && rejected.length > 0)
       await write(deadLetters, plans.inMemory(rejected, deadLetterColumns.schema));
     const rows = new Map(Array.from(news, ([{ attachment }, one]) => [attachment, one.rows]));
@@ -161,7 +163,7 @@ export class BatchRunner {
     // Everything that reads the state runs before the state changes.
     const { output, changes } = await this.#computeRows(planned);
     const { counts, lateRows, wakeAtMs, seen } = await this.#measure(planned, [...news.values()], start);
-    stop.signal.throwIfAborted();
+    for (const signal of [stop.signal, failedByWarning]) signal.throwIfAborted();
     const writing = write(sink, output).then(() => {
       enter("committing");
       return performance.now();

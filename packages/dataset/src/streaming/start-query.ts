@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { warnOnce } from "@tutti/stdx";
+import { warnOnce, withWarningSink } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { entryName } from "../files/location.ts";
 import { streamLabel } from "../frame/session/active-streams.ts";
@@ -32,17 +32,28 @@ export interface TestHooks extends Partial<StateLimits> {
   readonly reached?: SequenceParts["reached"];
 }
 
+interface StreamCall {
+  readonly target: unknown;
+  readonly options: StreamOptions;
+}
+
 /** Starts the query of `frame.writeTo`. */
-export function startQuery(...call: Parameters<typeof start>): Promise<StreamQuery> {
-  // The warnings of all batches go to the logger of the context.
-  return call[0].host.observer?.around(() => start(...call)) ?? start(...call);
+export function startQuery(
+  session: FrameSession,
+  node: PlanNode,
+  call: StreamCall,
+  hooks: TestHooks = {},
+): Promise<StreamQuery> {
+  const failed = new AbortController();
+  const sink = session.host.warnings.sinkOfQuery((error) => failed.abort(error));
+  return withWarningSink(sink, () => start(session, node, { ...call, failedByWarning: failed.signal }, hooks));
 }
 
 async function start(
   session: FrameSession,
   node: PlanNode,
-  { target, options }: { readonly target: unknown; readonly options: StreamOptions },
-  { reached, ...limits }: TestHooks = {},
+  { target, options, failedByWarning }: StreamCall & { readonly failedByWarning: AbortSignal },
+  { reached, ...limits }: TestHooks,
 ): Promise<StreamQuery> {
   checkStreamOptions(options);
   const { mode = "append", checkpoint, badRecords } = options;
@@ -69,6 +80,7 @@ async function start(
     sink,
     deadLetters,
     engine,
+    failedByWarning,
     limits: { ...stateLimits, ...limits },
   });
   const { id, log } =

@@ -1,4 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
+import { warnLate, warnOnce } from "@tutti/stdx";
 import type { StateLayout } from "./state/state-layout.ts";
 import type { StateStep } from "./state/state-steps.ts";
 import type { StreamProgress } from "./stream-progress.ts";
@@ -39,7 +39,7 @@ export function watchStates(
       if (count < Math.max(rowsMin, 10 * (warnedRows.get(step) ?? 0))) continue;
       warnedRows.set(step, count);
       const cause = `; the watermark is ${watermark?.toISOString() ?? "not set yet"}. If that is too much, look for an idle stream (closeWindows.idleMs), and for times that are NULL or in the future`;
-      warnOnce(
+      warnLate(
         "TUTTI_PERFORMANCE",
         `${label} has ${count} rows in one state: ${retentionText(step, layout)}${layout.expires ? cause : ""}`,
       );

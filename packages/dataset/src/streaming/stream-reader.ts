@@ -1,3 +1,4 @@
+import { routeWarnings } from "../base/context-warnings.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { deepCopy } from "../base/deep-copy.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
@@ -285,5 +286,5 @@ function readerFor(session: FrameSession, schema: Schema | undefined): StreamRea
       };
     },
   };
-  return reader as unknown as StreamReader;
+  return routeWarnings(reader, () => session.host.warnings) as unknown as StreamReader;
 }

@@ -45,13 +45,19 @@ const kinds: Record<string, (frame: Frame, tutti: Context) => Frame> = {
     frame.mapBatchesAsync((batch, { signal }) => frame.count({ signal }).then(() => batch), Row),
   "a function that runs a job": (frame) =>
     frame.mapBatchesAsync((batch, { signal }) => frame.rdd.count({ signal }).then(() => batch), Row),
-"a function that passes no signal": (frame) => frame.mapBatchesAsync((batch) => frame.count().then(() => batch), Row),
-"a function that passes a derived signal": (frame) => frame.mapBatchesAsync((batch, { signal }) => frame.count({ signal: AbortSignal.any([signal]) }).then(() => batch), Row),
-"a function that runs commands and names a table": (frame, tutti) => frame.mapBatchesAsync(async (batch, { signal }) => {
-const name = `inner_${(innerCount += 1)}`;
-await tutti.sparkSql(`create table ${name} using parquet as select 1 as id`).collect();
-expect(await tutti.table(name).count({ signal })).toBe(1);
-return batch; }, Row),
+  "a function that passes no signal": (frame) => frame.mapBatchesAsync((batch) => frame.count().then(() => batch), Row),
+  "a function that passes a derived signal": (frame) =>
+    frame.mapBatchesAsync(
+      (batch, { signal }) => frame.count({ signal: AbortSignal.any([signal]) }).then(() => batch),
+      Row,
+    ),
+  "a function that runs commands and names a table": (frame, tutti) =>
+    frame.mapBatchesAsync(async (batch, { signal }) => {
+      const name = `inner_${(innerCount += 1)}`;
+      await tutti.sparkSql(`create table ${name} using parquet as select 1 as id`).collect();
+      expect(await tutti.table(name).count({ signal })).toBe(1);
+      return batch;
+    }, Row),
   "a source that runs a query": queryingSource,
 };
 
@@ -73,13 +79,14 @@ test.each(Object.entries(kinds))("an action ends beside a command that reads the
 });
 
 test("the commands of a function keep their order while another command waits for its frame", async () => {
-const { tutti, run } = openWarehouse();
-const frame = tutti.createDataFrame(rows, Row).mapBatchesAsync(async () => {
-void tutti.sparkSql`create table own using parquet as select 1 as id`;
-void tutti.sparkSql`insert into own select id + 1 from own`;
-return [{ id: await tutti.table("own").count() }]; }, Row);
-await Promise.all([frame.count(), tutti.sparkSql`create table x using parquet as select * from ${frame}`.collect()]);
-expect(await run("table x")).toEqual(["2"]);
+  const { tutti, run } = openWarehouse();
+  const frame = tutti.createDataFrame(rows, Row).mapBatchesAsync(async () => {
+    void tutti.sparkSql`create table own using parquet as select 1 as id`;
+    void tutti.sparkSql`insert into own select id + 1 from own`;
+    return [{ id: await tutti.table("own").count() }];
+  }, Row);
+  await Promise.all([frame.count(), tutti.sparkSql`create table x using parquet as select * from ${frame}`.collect()]);
+  expect(await run("table x")).toEqual(["2"]);
 });
 
 test("a query of one context waits for the commands of another context whose frame it reads", async () => {
@@ -120,9 +127,7 @@ test.each(scaledSeeds(8))(
 
     const applied: number[] = [];
     const act = async (step: number, frame: Frame): Promise<void> => {
-      const count = await withRandomEnd(prng, (options) =>
-        pick(actions)(frame, options, `${directory}/${step}`),
-      );
+      const count = await withRandomEnd(prng, (options) => pick(actions)(frame, options, `${directory}/${step}`));
       expect(count).toBeOneOf([3, undefined]);
     };
     const insert = async (step: number, frame: Frame): Promise<void> => {
@@ -135,9 +140,9 @@ test.each(scaledSeeds(8))(
 
     const running: Promise<unknown>[] = [];
     for (let step = 0; step < 16; step += 1) {
-// Actions and commands meet only on a frame that is not computed yet, so most steps take the newest one.
-if (step % 4 === 0) frames.unshift(pick(Object.values(kinds))(pick(frames), tutti));
-const frame = pick(prng.nextBelow(4) === 0 ? frames : frames.slice(0, 1));
+      // Actions and commands meet only on a frame that is not computed yet, so most steps take the newest one.
+      if (step % 4 === 0) frames.unshift(pick(Object.values(kinds))(pick(frames), tutti));
+      const frame = pick(prng.nextBelow(4) === 0 ? frames : frames.slice(0, 1));
       running.push(pick([act, act, insert, insert, readLog])(step, frame).catch((thrown: unknown) => thrown));
       if (prng.nextBelow(3) === 0) await nextTurn();
     }

@@ -1,4 +1,5 @@
 import { checkOptions, type OptionNames } from "@tutti/stdx";
+import { checkLogger } from "../logger.ts";
 import type { Executor } from "./executor.ts";
 import { createInProcessExecutor } from "./in-process.ts";
 import { createCheckedThreadExecutor, type ThreadExecutorOptions } from "./threads.ts";
@@ -37,7 +38,13 @@ const optionNames: OptionNames<ExecutorOptions> = {
  */
 export function createExecutor(options: ExecutorOptions = {}): Executor {
   checkOptions("createExecutor", options, optionNames, poolRules("threads"));
+  checkLogger("createExecutor", options?.logger);
   const { threads, ...others } = options ?? {};
-  if (threads === 0) return createInProcessExecutor({ setup: others.setup, env: others.env });
+  if (threads === 0)
+    return createInProcessExecutor({
+      setup: others.setup,
+      env: others.env,
+      ...(others.logger && { logger: others.logger }),
+    });
   return createCheckedThreadExecutor(threads === undefined ? others : { ...others, threadsMax: threads }, "threads");
 }

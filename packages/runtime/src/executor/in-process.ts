@@ -4,6 +4,7 @@ import { assert, checkOptions } from "@tutti/stdx";
 import { createInProcessCalls } from "../calls/in-process-calls.ts";
 import { checkClosuresWherePossible } from "../closure/check-where-possible.ts";
 import type { AnyFunction, JobGraph, TaskAttempt } from "../core/job.ts";
+import { checkLogger } from "../logger.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { openAttemptBlocks } from "./attempt-blocks.ts";
 import { createExecutorFrom } from "./base-executor.ts";
@@ -38,7 +39,8 @@ type RowBlock = readonly unknown[] | SpilledBlock;
  */
 export function createInProcessExecutor(options: StateOptions = {}): Executor {
   checkOptions("createInProcessExecutor", options, stateNames);
-  const state = createInProcessState(threadStateOf(options ?? {}));
+  checkLogger("createInProcessExecutor", options?.logger);
+  const state = createInProcessState(threadStateOf(options ?? {}), options?.logger);
   const store = createBlockStore({ memoryBytesMax: Infinity, workBytesMax: Infinity, spillDirectory: tmpdir() });
   return createExecutorFrom<RowBlock, AnyFunction>({
     slotCount: 1,

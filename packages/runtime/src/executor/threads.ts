@@ -1,9 +1,10 @@
 import { availableParallelism, tmpdir, totalmem } from "node:os";
-import { assert, checkOptions, type OptionNames, showValue } from "@tutti/stdx";
+import { assert, checkOptions, showValue, type OptionNames } from "@tutti/stdx";
 import type { SentFunction } from "../calls/function-table.ts";
 import { createThreadCalls } from "../calls/thread-calls.ts";
 import { captureWithState } from "../closure/capture.ts";
 import type { JobGraph, TaskAttempt } from "../core/job.ts";
+import { checkLogger } from "../logger.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { createExecutorFrom } from "./base-executor.ts";
 import { createBlockStore, type BlockStore } from "./block-store.ts";
@@ -76,6 +77,7 @@ export interface ThreadExecutorOptions extends StateOptions {
  */
 export function createThreadExecutor(options: ThreadExecutorOptions = {}): Executor {
   checkOptions("createThreadExecutor", options, optionNames, poolRules("threadsMax"));
+  checkLogger("createThreadExecutor", options?.logger);
   return createCheckedThreadExecutor(options ?? {}, "threadsMax");
 }
 
@@ -117,7 +119,7 @@ export function createCheckedThreadExecutor(
     heapBytesMax,
     profile: state,
     followsProcess: true,
-    onWarning: reportWarning,
+    onWarning: (warning) => reportWarning(warning, options.logger),
   });
   let laneCount = 0;
   return createExecutorFrom<StoredBlock, SentFunction>({

@@ -86,7 +86,7 @@ export function createHostedDriver(options: HostedOptions): HostedDriver {
   setMaxListeners(0, closing.signal);
   let packer: Promise<ProgramPacker> | undefined;
   let jobCount = 0;
-  const warn: HostedDriver["warn"] = ({ warnings }) => warnings.forEach(reportWarning);
+  const warn: HostedDriver["warn"] = ({ warnings }) => warnings.forEach((one) => reportWarning(one, options.logger));
 
   const capture: HostedDriver["capture"] = (stages) => {
     const captured = stages.map((stage) => ({ stage, ...captureWithState(stage.closures, watch) }));

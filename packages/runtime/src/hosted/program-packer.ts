@@ -27,7 +27,7 @@ export function createProgramPacker(
   state: ThreadState,
 ): ProgramPacker {
   checkModuleFile(options.entry, "@tutti/dataset");
-  const snapshot = createProjectSnapshot(project, state);
+  const snapshot = createProjectSnapshot(project, state, options.logger);
   const main = path.dirname(projectFileOf(mainFile() ?? "") ?? path.resolve("[program]"));
   const root = project.root ?? rootAround(main) ?? main;
   let packed: Imports = { modules: state.setup, loaderUrls: [options.entry] };

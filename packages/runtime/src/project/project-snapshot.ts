@@ -4,9 +4,10 @@ import { isBuiltin } from "node:module";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
-import { warnOnce } from "@tutti/stdx";
+import { warnOnce, withLogger } from "@tutti/stdx";
 import { createSync, type WriteEntry } from "tar";
 import type { ModuleReference } from "../closure/graph.ts";
+import type { Logger } from "../logger.ts";
 import { RuntimeError } from "../runtime-error.ts";
 import { hasState, type ThreadState } from "../state/state-options.ts";
 import { entriesOf, readContent, type FileContent } from "./archive-entries.ts";
@@ -41,7 +42,7 @@ export interface ProjectSnapshot {
     | undefined;
 }
 
-export function createProjectSnapshot(options: CheckedProject, state: ThreadState): ProjectSnapshot {
+export function createProjectSnapshot(options: CheckedProject, state: ThreadState, logger?: Logger): ProjectSnapshot {
   const flags = ownModuleFlags();
   const withoutFiles = hasState(state) ? bundleOf(undefined, state) : undefined;
   /** A later archive has the same versions of these files, so that no job runs two. */
@@ -112,13 +113,13 @@ export function createProjectSnapshot(options: CheckedProject, state: ThreadStat
       if (current === undefined || !met.has(key)) {
         const all = joinNeeds(needs, added);
         if (current === undefined || !meets(current.selection, added)) {
-          const selection = selectFiles(options, all);
-          current = { bundle: pack(selection), selection, check: watchDataFiles(selection) };
+          const selection = withLogger(logger, () => selectFiles(options, all));
+          current = { bundle: withLogger(logger, () => pack(selection)), selection, check: watchDataFiles(selection) };
         }
         needs = all;
         met.add(key);
       }
-      current.check();
+      withLogger(logger, current.check);
       return current.bundle;
     },
     contents() {

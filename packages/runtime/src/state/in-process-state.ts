@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { warnOnce } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
 import { importModules } from "../closure/import-modules.ts";
+import type { Logger } from "../logger.ts";
 import { setVariables, type ThreadState, type Variables } from "./state-options.ts";
 import { threadValues } from "./thread-values.ts";
 
@@ -16,7 +17,7 @@ export interface InProcessState {
 const applied = new Set<Variables>();
 const hidden = new Map<string, string | undefined>();
 
-export function createInProcessState({ setup, env }: ThreadState): InProcessState {
+export function createInProcessState({ setup, env }: ThreadState, logger: Logger | undefined): InProcessState {
   const user = { id: randomUUID() };
   const hasEnv = Object.keys(env).length > 0;
   const running = new Set<object>();
@@ -31,7 +32,7 @@ export function createInProcessState({ setup, env }: ThreadState): InProcessStat
     release,
     async run(key, work) {
       if (running.add(key).size === 1) {
-        if (hasEnv) apply(env);
+        if (hasEnv) apply(env, logger);
         else threadValues.activeUsers.add(user);
       }
       try {
@@ -43,20 +44,22 @@ export function createInProcessState({ setup, env }: ThreadState): InProcessStat
     },
     async close() {
       for (const key of running) release(key);
-      apply(env);
-      for (const warning of await asOwner(() => threadValues.dispose(user))) warnOnce("TUTTI_OPERATION", warning);
+      apply(env, logger);
+      for (const warning of await asOwner(() => threadValues.dispose(user)))
+        warnLate("TUTTI_OPERATION", warning, logger);
       restore(env);
     },
   };
 }
 
-function apply(env: Variables): void {
+function apply(env: Variables, logger: Logger | undefined): void {
   for (const [name, value] of Object.entries(env)) {
     if (!hidden.has(name)) hidden.set(name, process.env[name]);
     else if (process.env[name] !== value)
-      warnOnce(
+      warnLate(
         "TUTTI_LIKELY_MISTAKE",
         `two executors run in this thread at once with different values of env.${name}; set threads to 1 or more`,
+        logger,
       );
   }
   applied.add(env);

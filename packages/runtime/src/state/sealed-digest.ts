@@ -1,5 +1,6 @@
 import { createHmac, randomBytes } from "node:crypto";
-import { warnOnce } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
+import type { Logger } from "../logger.ts";
 import type { DriverWarning, Observation, SealedDigest } from "./expected-state.ts";
 
 /** Never leaves this process, so a receiver cannot test guesses of a short secret against its seal. */
@@ -10,12 +11,13 @@ export function sealDigest(name: string, digest: number): SealedDigest {
 }
 
 /** Emits the warning of a thread, unless the thread has observed the driver's own value. */
-export function reportWarning({ text, observed, causes = [] }: DriverWarning): void {
+export function reportWarning({ text, observed, causes = [] }: DriverWarning, logger: Logger | undefined): void {
   if (observed !== undefined && !differs(observed)) return;
   const names = causes.filter(differs).map(({ name }) => name);
-  warnOnce(
+  warnLate(
     "TUTTI_PORTABILITY",
     names.length === 0 ? text : `${text}. If it depends on ${names.join(" or ")}, pass that variable in the option env`,
+    logger,
   );
 }
 

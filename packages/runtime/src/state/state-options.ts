@@ -1,8 +1,9 @@
 import { realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { showValue, warnOnce, type OptionNames } from "@tutti/stdx";
+import { showValue, warnOnce, withLogger, type OptionNames } from "@tutti/stdx";
 import type { ModuleReference } from "../closure/graph.ts";
+import type { Logger } from "../logger.ts";
 import { fileOf } from "../project/project-paths.ts";
 import { RuntimeError } from "../runtime-error.ts";
 
@@ -15,6 +16,8 @@ export interface StateOptions {
    * In process, they are set while functions run. Ray: `env_vars`.
    */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Also receives the warnings of the executor. Default: none. */
+  readonly logger?: Logger;
 }
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -25,9 +28,9 @@ export interface ThreadState {
   readonly env: Variables;
 }
 
-export const stateNames: OptionNames<StateOptions> = { setup: true, env: true };
+export const stateNames: OptionNames<StateOptions> = { setup: true, env: true, logger: true };
 
-export function threadStateOf({ setup = [], env = {} }: StateOptions): ThreadState {
+export function threadStateOf({ setup = [], env = {}, logger }: StateOptions): ThreadState {
   // The messages have no values, because those may be secrets.
   if (typeof env !== "object" || env === null || Symbol.iterator in env)
     throw new RuntimeError("invalid-argument", "env must be an object such as { NAME: process.env.NAME }");
@@ -35,9 +38,11 @@ export function threadStateOf({ setup = [], env = {} }: StateOptions): ThreadSta
     if (value !== undefined && typeof value !== "string")
       throw new RuntimeError("invalid-argument", `env.${name} must be a string, got a ${typeof value}`);
     if (!/^(?:TZ|LANG|LC_ALL|NODE_OPTIONS)$/.test(name)) return true;
-    warnOnce(
-      "TUTTI_IGNORED_OPTION",
-      `env.${name} has no effect, because it concerns a whole process; set it when you start the driver and the workers`,
+    withLogger(logger, () =>
+      warnOnce(
+        "TUTTI_IGNORED_OPTION",
+        `env.${name} has no effect, because it concerns a whole process; set it when you start the driver and the workers`,
+      ),
     );
     return false;
   });

@@ -1,9 +1,11 @@
+import type { WarningCode } from "@tutti/stdx";
 import type { Isolation } from "../broker/partition.ts";
 import type { FetchedBatches } from "../broker/visible-records.ts";
 import type { Acl, AclFilter } from "../core/acl.ts";
 import type { JoinAnswer, JoinRequest, MemberRequest, SyncAnswer, SyncRequest } from "../core/group.ts";
 import type { GivenSettings } from "../core/topic-settings.ts";
 import type { PendingOffset, TopicPartition } from "../core/transaction.ts";
+import type { Logger } from "../ports/logger.ts";
 import type { TopicsErrorCode } from "../topics-error.ts";
 import type { PendingBatch } from "./build-batches.ts";
 import type { PartitionOffsets, TopicDescription } from "./topics.ts";
@@ -132,7 +134,9 @@ export interface Backend {
   /** Starts a timer, and returns a function that stops it. */
   every(intervalMs: number, run: () => void): () => void;
   /** Reports a problem of a consumer to the logger, or else to the process. */
-  warn(message: string): void;
+  warn(code: WarningCode, message: string): void;
+  /** Also gets the process warnings of its topics and consumers. */
+  readonly logger: Logger | undefined;
   /** As last known. undefined: the topic does not exist. */
   partitionCountOf(topic: string): number | undefined;
   /** As last known. undefined: the topic does not exist, or its server has no ids. */

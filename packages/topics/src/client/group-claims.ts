@@ -123,6 +123,7 @@ export class GroupClaims implements ClaimOwner {
       if (performance.now() < warnsAtMs) continue;
       warnsAtMs = Infinity;
       this.backend.warn(
+        "TUTTI_OPERATION",
         `consumer group ${this.group}: a consumer of ${this.topic} waits until an open transaction with its offsets ends or times out`,
       );
     } while ((await backoff.wait()) && !this.#membership.mustJoin());

@@ -1,4 +1,4 @@
-import { warnOnce } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
 import { visibleRecords, type VisibleRecord, type VisibleRecords } from "../broker/visible-records.ts";
 import { closedError, TopicsError, type TopicsErrorCode } from "../topics-error.ts";
 import { type Backend, beginCall, type Positions, type RecordFeed } from "./backend.ts";
@@ -95,9 +95,10 @@ export class GroupReader {
   async #takeOver(partitions: readonly number[], signal: AbortSignal): Promise<boolean> {
     const [backend, topic, claims, { group, from }] = [this.#backend, this.#topic, this.#claims, this.#options];
     if ((await backend.describeTopics([topic], beginCall(signal))).length === 0)
-      warnOnce(
+      warnLate(
         "TUTTI_OPERATION",
         `consumer group ${group}: topic ${topic} does not exist; its consumers wait until it is created again`,
+        this.#backend.logger,
       );
     const [isRecreated, id] = [this.#isRecreated, backend.topicIdOf(topic)];
     this.#firstPartitionCount ??= backend.partitionCountOf(topic);
@@ -181,6 +182,7 @@ export class GroupReader {
     );
     if (late === undefined || this.#isPaused) return;
     this.#backend.warn(
+      "TUTTI_REPEATED_DATA",
       `consumer group ${group}: a record of ${topic}-${late[0]} is not done after recordTimeoutMs=${rebalanceTimeoutMs}; its consumer leaves the group until it continues`,
     );
     void this.pause({ commits: true });
@@ -208,9 +210,10 @@ export class GroupReader {
   }
 
   #warnOfDeleted(partition: number, position: number, start: number): void {
-    warnOnce(
+    warnLate(
       "TUTTI_DROPPED_DATA",
       `consumer group ${this.#options.group}: offsets ${position} to ${start - 1} of ${this.#topic}-${partition} were deleted before they were read; check the retention of the topic`,
+      this.#backend.logger,
     );
   }
 

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { createBackoff, runGuarded, warnOnce } from "@tutti/stdx";
+import { createBackoff, runGuarded, warnLate } from "@tutti/stdx";
 import type { VisibleRecord } from "../broker/visible-records.ts";
 import { TopicsError } from "../topics-error.ts";
 import type { Backend } from "./backend.ts";
@@ -120,9 +120,10 @@ export class HandlerRun<Value, Key> implements HandlerConsumer {
     let timer: NodeJS.Timeout | undefined;
     const abandon = (): void => {
       const partitions = [...this.#tasks.keys()].join(", ");
-      warnOnce(
+      warnLate(
         "TUTTI_REPEATED_DATA",
         `consumer group ${group}: handlers for partitions ${partitions} of ${this.#parts.topic} did not end within shutdownTimeoutMs=${shutdownTimeoutMs}; their records will be read again`,
+        this.#parts.backend.logger,
       );
       this.#isAbandoned = true;
       this.#revoked.abort();

@@ -19,7 +19,11 @@ export function describeTopic({ name, uuid, partitions, settings }: Topic): Topi
 }
 
 /** Returns the backend for a broker in this process. `close` closes the broker and its store. */
-export function localBackend(broker: Broker, warn: Backend["warn"], close: () => Promise<void>): Backend {
+export function localBackend(
+  broker: Broker,
+  { warn, logger }: Pick<Backend, "warn" | "logger">,
+  close: () => Promise<void>,
+): Backend {
   const partitionsOf = (name: string): readonly Partition[] => {
     const topic = broker.findTopic(name);
     if (topic === undefined) throw unknownTopic(name);
@@ -35,6 +39,7 @@ export function localBackend(broker: Broker, warn: Backend["warn"], close: () =>
     isTopicMissing: (topic) => broker.findTopic(topic) === undefined,
     every: (intervalMs, run) => broker.every(intervalMs, run),
     warn,
+    logger,
     groups: localGroupAdmin(broker),
     acls: {
       find: async (filter) => broker.table.acls.find(filter),

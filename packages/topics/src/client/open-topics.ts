@@ -1,5 +1,5 @@
 import type { Clock } from "@tutti/consensus";
-import { warnOnce } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
 import type { Broker } from "../broker/broker.ts";
 import { openBroker } from "../broker/open-broker.ts";
 import { createMemoryStore } from "../log/memory-store.ts";
@@ -63,10 +63,14 @@ export async function openCheckedTopics(options: TopicsOptions): Promise<Topics>
   if (!(cleanEveryMs >= 1))
     throw new TopicsError("invalid-options", `cleanEveryMs must be at least 1, got ${cleanEveryMs}`);
   if (directory === undefined && durability === "disk")
-    warnOnce("TUTTI_IGNORED_OPTION", "durability has no effect without directory; the topics are kept in memory");
+    warnLate(
+      "TUTTI_IGNORED_OPTION",
+      "durability has no effect without directory; the topics are kept in memory",
+      options.logger,
+    );
   checkByteCounts(options);
   if (directory === undefined && options.diskReserveBytes !== undefined)
-    warnOnce("TUTTI_IGNORED_OPTION", "diskReserveBytes has no effect without directory");
+    warnLate("TUTTI_IGNORED_OPTION", "diskReserveBytes has no effect without directory", options.logger);
   const store = directory === undefined ? createMemoryStore() : await openDirectory(directory, options);
   return openTopicsIn(store, options);
 }
@@ -84,7 +88,7 @@ export async function openTopicsIn(store: LogStore, options: TopicsOptions, cloc
   }
   const backend = localBackend(
     broker,
-    options.logger || options.onWarning ? warn : (message) => warnOnce("TUTTI_OPERATION", message),
+    { logger: options.logger, warn: options.logger || options.onWarning ? (_, message) => warn(message) : warnLate },
     () => broker.close().then(() => store.release()),
   );
   const topics = createTopicsApi(backend, () => broker.topics().map(describeTopic));

@@ -1,3 +1,4 @@
+import { withLogger } from "@tutti/stdx";
 import type { Isolation } from "../broker/partition.ts";
 import { type VisibleRecord, visibleRecords } from "../broker/visible-records.ts";
 import type { KeyedTurns } from "../broker/keyed-turns.ts";
@@ -95,7 +96,9 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
     records: readonly NewRecord<Value, Key>[],
     producer: ProducerChannel | undefined,
   ): Promise<readonly RecordPosition[]> {
-    const { records: encoded, pending } = encodeNewRecords(records, this.#parts, this.#backend.nowMs());
+    const { records: encoded, pending } = withLogger(this.#backend.logger, () =>
+      encodeNewRecords(records, this.#parts, this.#backend.nowMs()),
+    );
     return await this.#parts.sends.start(this.name, () => this.#store(encoded, producer), pending);
   }
 

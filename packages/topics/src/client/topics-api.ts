@@ -1,3 +1,4 @@
+import { withLogger } from "@tutti/stdx";
 import { checkTopicName } from "../broker/topic.ts";
 import { KeyedTurns } from "../broker/keyed-turns.ts";
 import { unknownTopic } from "../topics-error.ts";
@@ -63,6 +64,7 @@ export function createTopicsApi(backend: Backend, listTopics: Topics["listTopics
     if (sends.keys().length > 0)
       await untilAborted(sends.idle(), AbortSignal.timeout(encodingMsMax)).catch(() =>
         backend.warn(
+          "TUTTI_DROPPED_DATA",
           `records for ${sends.keys().join(", ")} are not stored, because their codec did not finish before close`,
         ),
       );
@@ -74,14 +76,14 @@ export function createTopicsApi(backend: Backend, listTopics: Topics["listTopics
     openTopic: async (name, given) => {
       const options = orNone(given);
       checkTopicName(name);
-      checkTopicOptions(options);
+      withLogger(backend.logger, () => checkTopicOptions(options));
       const { partitions = 1, settings = {}, value, key } = options;
-      const compression = resolveCompression(options.compression);
+      const compression = withLogger(backend.logger, () => resolveCompression(options.compression));
       const scope = beginCall();
       const [existing] = await backend.describeTopics([name], scope);
       if (existing === undefined && options.mustExist) throw unknownTopic(name);
       if (existing === undefined) await backend.ensureTopic(name, { partitions, settings }, scope);
-      else warnOfOtherOptions(existing, options);
+      else withLogger(backend.logger, () => warnOfOtherOptions(existing, options));
       // Without codecs both types are strings.
       return new TopicHandle(name, {
         ...{ backend, handlers, sends, compression },

@@ -1,4 +1,4 @@
-import { processClock, warnOnce } from "@tutti/stdx";
+import { processClock, warnLate } from "@tutti/stdx";
 import type { Backend } from "../client/backend.ts";
 import { invalidOptions } from "../client/option-checks.ts";
 import type { PortableTopics } from "../client/topics.ts";
@@ -61,7 +61,8 @@ function remoteBackend(cluster: Cluster): Backend {
       return cluster.isMissing(topic);
     },
     every: (intervalMs, run) => processClock.every(intervalMs, run),
-    warn: (message) => (cluster.logger ? cluster.logger.warn(message) : warnOnce("TUTTI_OPERATION", message)),
+    logger: cluster.logger,
+    warn: (code, message) => (cluster.logger ? cluster.logger.warn(message) : warnLate(code, message)),
     acls: remoteAcls(cluster),
     groups: new RemoteGroupAdmin(cluster),
     batchBytesMaxOf,

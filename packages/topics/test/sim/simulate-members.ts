@@ -151,11 +151,7 @@ async function sendPairs(ensemble: Ensemble, witness: Witness, isOver: () => boo
     try {
       run ??= await ask(ensemble, chance, async (broker) => {
         const api = createTopicsApi(
-          localBackend(
-            broker,
-            () => undefined,
-            () => broker.close(),
-          ),
+          localBackend(broker, { warn: () => undefined, logger: undefined }, () => broker.close()),
           () => [],
         );
         const topics: Topic[] = [];

@@ -1,5 +1,5 @@
 import { isMainThread } from "node:worker_threads";
-import { warnOnce } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
 import { engineCallsMax, sharePinnedSlots, type PinnedSlots } from "./pinned-slots.ts";
 
 /** A call of the engine that may hold a thread of libuv's pool for a long time. */
@@ -145,7 +145,7 @@ async function waitForAdmission(attempt: Attempt, { signal, onWait }: EngineCall
   const startedMs = performance.now();
   await promise;
   if (!isMainThread && performance.now() - startedMs > taskWaitMsMax)
-    warnOnce(
+    warnLate(
       "TUTTI_PERFORMANCE",
       "queries in tasks wait for Node.js's thread pool; to use all threads, set UV_THREADPOOL_SIZE to twice their number",
     );

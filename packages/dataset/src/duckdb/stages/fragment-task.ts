@@ -1,4 +1,5 @@
 import type { TaskContext, TaskOutput } from "@tutti/runtime";
+import { withWarningNotes } from "../../base/task-warnings.ts";
 
 /**
  * Runs a fragment. Loads the engine for the first one, so that workers that run only RDDs do not need it.
@@ -6,5 +7,5 @@ import type { TaskContext, TaskOutput } from "@tutti/runtime";
  */
 export async function runFragment(context: TaskContext): Promise<TaskOutput> {
   const { runSqlFragment } = await import("./run-fragment.ts");
-  return await runSqlFragment(context);
+  return await withWarningNotes(() => runSqlFragment(context));
 }

@@ -2,6 +2,7 @@ import { version } from "@duckdb/node-api";
 import type { AnyFunction, Executor, JobGraph, SliceDivision, Stage, StageInput } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { jobLabel } from "../../base/job-label.ts";
+import { raiseWarningNotes } from "../../base/task-warnings.ts";
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
@@ -274,7 +275,9 @@ export async function runStages(
   { executor, scope: { signal } }: StagesRun,
 ): Promise<readonly (readonly unknown[])[]> {
   try {
-    return (await executor.run({ ...job, label: jobLabel(job.name) }, { signal })).partitions;
+    const { partitions, notes } = await executor.run({ ...job, label: jobLabel(job.name) }, { signal });
+    raiseWarningNotes(notes);
+    return partitions;
   } catch (thrown) {
     throw DatasetError.from(thrown);
   }

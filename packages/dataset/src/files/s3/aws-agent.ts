@@ -25,7 +25,7 @@ function parseProxy(text: string | undefined): URL | undefined {
   if (url?.protocol === "http:" || url?.protocol === "https:") return url;
   // The value may contain a password.
   warnOnce(
-    "TUTTI_IGNORED_OPTION",
+    "TUTTI_OPERATION",
     "HTTPS_PROXY must be a URL that starts with http:// or https://; S3 is accessed without a proxy",
   );
   return undefined;
@@ -35,7 +35,7 @@ async function readAuthorities(bundle: string): Promise<readonly string[] | unde
   const text = await readFile(bundle, "utf8").catch(() => "");
   if (text.includes("CERTIFICATE-----")) return [...tls.getCACertificates("default"), text];
   warnOnce(
-    "TUTTI_IGNORED_OPTION",
+    "TUTTI_OPERATION",
     `AWS_CA_BUNDLE or ca_bundle must name a readable file of PEM certificates, got ${bundle}; it is not used`,
   );
   return undefined;

@@ -72,7 +72,7 @@ export class RowBuffer {
     return (this.#creating ??= createPrivateDirectory(this.#directory).then(
       () => true,
       ({ plainMessage }: DatasetError) => {
-        warnOnce("TUTTI_PERFORMANCE", `rows stay in the heap, because ${plainMessage}`);
+        warnOnce("TUTTI_OPERATION", `rows stay in the heap, because ${plainMessage}`);
         return false;
       },
     ));

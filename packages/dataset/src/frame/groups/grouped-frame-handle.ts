@@ -1,3 +1,4 @@
+import { routeWarnings, type ContextWarnings } from "../../base/context-warnings.ts";
 import { warnOfSurplusArguments } from "../../base/surplus-arguments.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Expression, LiteralValue } from "../../plan/expression.ts";
@@ -28,6 +29,7 @@ export interface GroupedHandle {
 
 /** The functions of a frame that its groups use. */
 export interface GroupHost {
+  readonly warnings: ContextWarnings;
   readonly derive: (shape: PlanShape) => unknown;
   readonly mapWithState: (parts: GroupParts, update: unknown, columns: unknown) => unknown;
 }
@@ -65,10 +67,11 @@ export function createGroupedFrame(parts: GroupParts, host: GroupHost): GroupedH
     },
     mapWithState: (update, columns) => host.mapWithState(parts, update, columns),
   };
-  return warnOfSurplusArguments("groups", methods, {
+  warnOfSurplusArguments("groups", methods, {
     counts: { sum: Infinity, avg: Infinity, min: Infinity, max: Infinity },
     hints: { agg: "return all aggregates in one object", count: "to count the values of a column, use agg" },
   });
+  return routeWarnings(methods, () => host.warnings);
 }
 
 /** Rejects `agg({ price: "max" })` of PySpark and pandas, whose strings would be constants. */

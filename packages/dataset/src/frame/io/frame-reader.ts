@@ -1,3 +1,4 @@
+import { routeWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { textFormatOf } from "../../plan/codecs/text-format.ts";
 import type { FileFormat } from "../../plan/plan-node.ts";
@@ -162,7 +163,7 @@ export function createFrameReader(session: FrameSession, schema?: Schema, basePa
       }),
     );
   };
-  return {
+  const reader: FrameReader = {
     schema: <R extends Shape>(struct: Struct<R>) => {
       if (!Array.isArray(struct?.schema)) {
         throw new DatasetError("invalid-argument", `schema: expected a struct({ … }), got ${shorten(struct)}`);
@@ -187,6 +188,7 @@ export function createFrameReader(session: FrameSession, schema?: Schema, basePa
       return createFrame(session, schema === undefined ? input : session.node({ kind: "conform", input, schema }));
     },
   };
+  return routeWarnings(reader, () => session.host.warnings);
 }
 
 const textSchema: Schema = [{ name: "value", type: { kind: "string" }, nullable: false }];

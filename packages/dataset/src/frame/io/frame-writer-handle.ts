@@ -2,6 +2,7 @@ import type { Readable } from "node:stream";
 import { warnOnce } from "@tutti/stdx";
 import { reportingAbort } from "../../base/aborted.ts";
 import { checkCount } from "../../base/check-argument.ts";
+import { routeWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
 import { shorten } from "../../base/shorten.ts";
@@ -149,7 +150,7 @@ export function createFrameWriter(
       writeFrame({ session, plan, state, format }, directory, options ?? {});
   const toStream = (format: FileFormat, options?: WriteOptions) =>
     streamFrame({ session, plan, state, format }, options ?? {});
-  return {
+  const writer: FrameWriter = {
     mode(mode) {
       if (!modes.includes(mode))
         throw new DatasetError(
@@ -181,6 +182,7 @@ export function createFrameWriter(
     saveAsTable: (table, options = {}) => writeTable({ session, plan, state, isInsert: false }, table, options ?? {}),
     insertInto: (table, options = {}) => writeTable({ session, plan, state, isInsert: true }, table, options ?? {}),
   };
+  return routeWarnings(writer, () => session.host.warnings);
 }
 
 interface TableParts extends Omit<WriteParts, "format"> {

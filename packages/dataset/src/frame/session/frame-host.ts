@@ -1,4 +1,5 @@
 import type { StreamReport } from "@tutti/runtime";
+import type { ContextWarnings } from "../../base/context-warnings.ts";
 import type { Query, QueryInput } from "../../plan/parse/syntax-tree.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import type { Lineage } from "../../rdd/lineage.ts";
@@ -52,6 +53,7 @@ export interface FrameHost {
   /** True if an RDD belongs to this context. */
   readonly ownsRdd?: (rdd: unknown) => boolean;
   readonly observer?: QueryObserver;
+  readonly warnings: ContextWarnings;
   /** Number of tasks that run at once. */
   readonly slotCount: () => number;
   /** True if tasks run in other processes. */

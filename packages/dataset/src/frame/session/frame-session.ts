@@ -50,7 +50,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
   const spools = createSpools();
   const rows = new AttachedRows();
   const kept = new KeptResults(host, rows);
-  const queries = new RunningQueries(host.observer, (query) => host.sql.commands.turnOf(query));
+  const queries = new RunningQueries(host, (query) => host.sql.commands.turnOf(query));
   const analysis = createPlanAnalysis(host, {
     spools,
     readValues: (values, scope) =>

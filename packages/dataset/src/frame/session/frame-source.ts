@@ -106,6 +106,7 @@ export interface SourceParts extends Pick<
   | "createRdd"
   | "ownsRdd"
   | "observer"
+  | "warnings"
   | "slotCount"
   | "isRemote"
   | "startStream"

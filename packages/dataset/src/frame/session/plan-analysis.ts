@@ -76,7 +76,7 @@ export function createPlanAnalysis(host: FrameHost, { spools, readValues }: Anal
     const state = { schemas, conditions };
     const plan = withWholeScans(withOwnScan(Object.freeze(shape), state), state);
     try {
-      analyzePlan(plan, environment);
+      host.warnings.around(() => analyzePlan(plan, environment));
       return plan;
     } catch (thrown) {
       if (isStackOverflow(thrown)) throw frameTooDeep(thrown);

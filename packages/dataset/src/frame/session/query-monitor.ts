@@ -1,5 +1,5 @@
 import type { EventSource, JobEvents } from "@tutti/runtime";
-import { guardLogger, logWarnings, prometheusMetric, withWarningSink, type WarningSink } from "@tutti/stdx";
+import { guardLogger, prometheusMetric } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { jobLabel } from "../../base/job-label.ts";
 import type { Logger } from "../../base/logger.ts";
@@ -29,17 +29,10 @@ export class QueryMonitor implements QueryObserver {
     queuedMs: 0,
     rowCount: 0,
   };
-  readonly #warn: WarningSink | undefined;
 
   constructor(events: EventSource<JobEvents>, logger: Logger | undefined) {
     this.#emitter = events;
-    this.#warn = logWarnings(logger);
     this.logger = logger ? guardLogger(logger) : undefined;
-  }
-
-  /** Sends the warnings of a step to the logger. Without loggers there is no asynchronous context, which would cost time. */
-  around<T>(step: () => T): T {
-    return withWarningSink(this.#warn, step);
   }
 
   onStart(query: RunningQuery): ReturnType<QueryObserver["onStart"]> {

@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { warnOnce } from "@tutti/stdx";
 import { contextClosed, throwIfAborted } from "../../base/aborted.ts";
+import type { ContextWarnings } from "../../base/context-warnings.ts";
 import type { Logger } from "../../base/logger.ts";
 import { QueryScope } from "../../base/query-scope.ts";
 import { RunningQuery, type QueryCall } from "./running-query.ts";
@@ -10,8 +11,6 @@ export interface QueryObserver {
   /** Returns the function to call at the end of the query. undefined as its argument: the query has succeeded. */
   readonly onStart: (query: RunningQuery) => (failure: { readonly error: unknown } | undefined) => void;
   readonly logger: Logger | undefined;
-  /** Runs a step of a query. */
-  readonly around: <T>(step: () => T) => T;
 }
 
 /** A source or a sink of the program may ignore its signal. */
@@ -32,6 +31,7 @@ const abandoned = new FinalizationRegistry<IteratorState>(({ query }) => query?.
 /** The queries of one context that have not ended. */
 export class RunningQueries {
   readonly #observer: QueryObserver | undefined;
+  readonly #warnings: ContextWarnings;
   readonly #turnOf: (query: RunningQuery) => Promise<void> | undefined;
   readonly #running: Set<RunningQuery> = new Set();
   readonly #closing: AbortController = new AbortController();
@@ -39,9 +39,13 @@ export class RunningQueries {
   readonly scope: QueryScope = this.scopeWith(this.#closing.signal);
 
   /** `turnOf` returns what a query must wait for. */
-  constructor(observer: QueryObserver | undefined, turnOf: (query: RunningQuery) => Promise<void> | undefined) {
+  constructor(
+    { observer, warnings }: { readonly observer?: QueryObserver; readonly warnings: ContextWarnings },
+    turnOf: (query: RunningQuery) => Promise<void> | undefined,
+  ) {
     this.#turnOf = turnOf;
     this.#observer = observer;
+    this.#warnings = warnings;
     setMaxListeners(0, this.#closing.signal);
   }
 
@@ -59,7 +63,7 @@ export class RunningQueries {
     try {
       const turn = this.#turnOf(query);
       if (turn !== undefined) await turn;
-      const result = await this.#around(() => work(query));
+      const result = await query.around(() => work(query));
       end(undefined);
       return result;
     } catch (thrown) {
@@ -111,10 +115,12 @@ export class RunningQueries {
     const inner = open(query);
     let finishing: Promise<unknown> | undefined;
     const finish = (failure?: { readonly error: unknown }): Promise<unknown> =>
-      (finishing ??= this.#around(() => inner.return(undefined)).finally(() => {
-        delete state.query;
-        end(failure);
-      }));
+      (finishing ??= query
+        .around(() => inner.return(undefined))
+        .finally(() => {
+          delete state.query;
+          end(failure);
+        }));
     // The caller gets the error at its next call.
     const onAbort = (): void => void finish({ error: query.errorOf(query.signal.reason) }).catch(() => undefined);
     query.signal.addEventListener("abort", onAbort);
@@ -124,7 +130,7 @@ export class RunningQueries {
       if (turn !== undefined) await turn;
       for (;;) {
         state.isWaiting = true;
-        const step = await this.#around(() => inner.next());
+        const step = await query.around(() => inner.next());
         state.isWaiting = false;
         throwIfAborted(query.signal);
         if (step.done === true) return;
@@ -142,7 +148,7 @@ export class RunningQueries {
 
   #start(call: QueryCall): { readonly query: RunningQuery; readonly end: ReturnType<QueryObserver["onStart"]> } {
     throwIfAborted(this.#closing.signal);
-    const query = new RunningQuery(call, this);
+    const query = new RunningQuery(call, this, this.#warnings);
     this.#running.add(query);
     const report = this.#observer?.onStart(query);
     return {
@@ -153,9 +159,5 @@ export class RunningQueries {
         report?.(failure);
       },
     };
-  }
-
-  #around<T>(step: () => T): T {
-    return this.#observer === undefined ? step() : this.#observer.around(step);
   }
 }

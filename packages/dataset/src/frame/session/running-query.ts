@@ -1,5 +1,6 @@
-import { showValue } from "@tutti/stdx";
+import { showValue, withWarningSink, type WarningSink } from "@tutti/stdx";
 import { contextClosed, throwIfAborted } from "../../base/aborted.ts";
+import type { ContextWarnings } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { QueryScope, type QueryWaits } from "../../base/query-scope.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
@@ -34,12 +35,15 @@ export class RunningQuery {
   readonly unpersisted: Set<string> = new Set();
   /** While it is set, it gets the cancellation and the timeout, and `signal` does not abort for them. */
   onCancel: ((reason: unknown) => void) | undefined;
+  readonly #warningSink: WarningSink | undefined;
+  /** The error of its first warning that the context fails on. */
+  #warningError: DatasetError | undefined;
   readonly #parent: QueryScope;
   readonly #controller: AbortController = new AbortController();
   readonly #timer: NodeJS.Timeout | undefined;
   readonly #ended: PromiseWithResolvers<void> = Promise.withResolvers();
 
-  constructor(call: QueryCall, turn: object) {
+  constructor(call: QueryCall, turn: object, warnings: ContextWarnings) {
     const { timeoutMs } = call.options;
     if (timeoutMs !== undefined && !(Number.isFinite(timeoutMs) && timeoutMs >= 0))
       throw new DatasetError(
@@ -47,6 +51,7 @@ export class RunningQuery {
         `timeoutMs must be a finite non-negative number, got ${showValue(timeoutMs)}`,
       );
     this.call = call;
+    this.#warningSink = warnings.sinkOfQuery((error) => this.#controller.abort((this.#warningError ??= error)));
     this.#parent = call.parent ?? QueryScope.ofCaller(call.options.signal);
     this.isNested = this.#parent.turns.includes(turn);
     this.signal = this.#controller.signal;
@@ -62,6 +67,11 @@ export class RunningQuery {
     return this.#ended.promise;
   }
 
+  /** Runs a step of the query. */
+  around<T>(step: () => T): T {
+    return withWarningSink(this.#warningSink, step);
+  }
+
   cancel(reason: unknown): void {
     if (this.onCancel === undefined) this.#controller.abort(reason);
     else this.onCancel(reason);
@@ -73,6 +83,7 @@ export class RunningQuery {
 
   /** Returns the error for the caller. Jobs and stores call every abort a cancellation, whatever its reason was. */
   errorOf(thrown: unknown): unknown {
+    if (this.#warningError !== undefined) return this.#warningError;
     try {
       if (thrown === this.signal.reason || (thrown instanceof DatasetError && thrown.code === "canceled"))
         throwIfAborted(this.signal);

@@ -40,7 +40,7 @@ export class SharedWork<T> {
       const attempt = (this.#attempt ??= this.#start(scope));
       const own = attempt.controller.signal;
       attempt.waiterCount += 1;
-const leave = attempt.enclosing.join();
+      const leave = attempt.enclosing.join();
       try {
         return await untilAborted(() => attempt.promise, signal);
       } catch (thrown) {
@@ -49,7 +49,7 @@ const leave = attempt.enclosing.join();
         if (!own.aborted && !isOthersTimeout) throw thrown;
       } finally {
         leave();
-attempt.waiterCount -= 1;
+        attempt.waiterCount -= 1;
         if (attempt.waiterCount === 0 && this.#attempt === attempt) {
           attempt.controller.abort(signal.reason);
           await attempt.promise.catch(() => undefined);
@@ -63,9 +63,10 @@ attempt.waiterCount -= 1;
     const controller = new AbortController();
     const scope = first.child(controller.signal);
     const run = async (): Promise<T> => (this.#done = { value: await this.#work(scope) }).value;
-const enclosing = new EnclosingWork();
+    const enclosing = new EnclosingWork();
     return {
-      controller, enclosing,
+      controller,
+      enclosing,
       deadline: scope.deadline,
       waiterCount: 0,
       promise: enclosing.run(run).finally(() => (this.#attempt = undefined)),

@@ -22,7 +22,7 @@ const checkDropOptions: OptionChecker<DropOptions> = optionChecker<DropOptions>(
 );
 
 /** Implements `frame.na`. */
-export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknown): unknown {
+export function createGaps(input: PlanNode, derive: (shape: PlanShape) => unknown): object {
   return warnOfSurplusArguments("na", {
     drop(options?: DropOptions): unknown {
       const { how = "any", presentMin, columns } = checkDropOptions("na.drop", options);

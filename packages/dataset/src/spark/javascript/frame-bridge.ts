@@ -4,6 +4,7 @@ import type { AnyFunction, Stage } from "@tutti/runtime";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
 import { retryLostOutputs } from "../../base/retry-lost-outputs.ts";
+import { raiseWarningNotes } from "../../base/task-warnings.ts";
 import type { AsyncStep } from "../../frame/computed/map-async.ts";
 import {
   transferOptionsOf,
@@ -125,6 +126,7 @@ export function createFrameBridge(
               { name: step.method, stages: [stage] },
               { signal: own.signal },
             );
+            raiseWarningNotes(notes);
             addNotes(notes, host.accumulators);
             return partitions.flat();
           }).catch((thrown: unknown) => Promise.reject(DatasetError.from(thrown)));

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { warnOnce } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
 import { type ActiveStreams, streamLabel } from "../../frame/session/active-streams.ts";
 import { defaultTimeoutsMs } from "../../streaming/query-stop.ts";
 import { ProgressFeed } from "../../streaming/stream-progress.ts";
@@ -134,7 +134,7 @@ class WatchedQuery implements StreamQuery {
           const isBusy = status.isTriggerActive && status.isDataAvailable && batch === (stopBatch ??= batch);
           if (!isBusy || performance.now() >= this.#stopAtMs) {
             if (isBusy)
-              warnOnce(
+              warnLate(
                 "TUTTI_REPEATED_DATA",
                 "a stream query stopped without finishing its batch (stopTimeoutMs); it repeats the batch when it starts again",
               );

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInProcessExecutor } from "@tutti/runtime";
 import { afterAll, expect, test } from "vitest";
+import { ContextWarnings } from "../../../src/base/context-warnings.ts";
 import { createFrameSource } from "../../../src/frame/session/frame-source.ts";
 import { struct, t } from "../../../src/index.ts";
 import { createHandle, createRdd } from "../../../src/rdd/create-rdd.ts";
@@ -16,6 +17,7 @@ const host: RddHost = {
   module: workerModule,
   executor: () => executor,
   locator: undefined,
+  warnings: new ContextWarnings({}),
   reusesSplits: true,
   kept: new Map(),
   accumulators: new Map(),
@@ -25,6 +27,7 @@ const host: RddHost = {
 };
 const frames = createFrameSource({
   openEngine: () => Promise.resolve(createSmallEngine()),
+  warnings: host.warnings,
   checkOpen: () => undefined,
   newKey: host.newKey,
   createRdd: (lineage) => createRdd(host, lineage),

@@ -163,7 +163,7 @@ test("events, the logger and metrics report each query", async () => {
     .rangeFrame(3)
     .mapAsync(async (row) => (warnOnce("TUTTI_OPERATION", "a recurring problem"), row), struct({ id: t.long }))
     .count();
-  expect(warnings).toEqual([expect.stringContaining("[timeout]"), "a recurring problem"]);
+  expect(warnings).toEqual([expect.stringContaining("[timeout]"), "[TUTTI_OPERATION] a recurring problem"]);
 });
 
 test("an RDD prints its steps", () => {

@@ -1,6 +1,7 @@
 import type { Executor } from "@tutti/runtime";
 import fc from "fast-check";
 import { expect } from "vitest";
+import { ContextWarnings } from "../../../src/base/context-warnings.ts";
 import { sqlLookups } from "../../../src/frame/sql/sql-members.ts";
 import { SqlSession } from "../../../src/frame/sql/session/sql-session.ts";
 import { DuckDbEngine } from "../../../src/duckdb/duckdb-engine.ts";
@@ -99,6 +100,7 @@ export function openSession(place: PlanPlace): FrameSession {
     frames: () => {
       throw new Error("the plans write no tables");
     },
+    warnings: new ContextWarnings({}),
     checkOpen: () => undefined,
     newKey: () => `plan_${(keyCount += 1)}`,
     sql: new SqlSession(access, () => session),

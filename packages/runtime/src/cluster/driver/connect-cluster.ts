@@ -1,13 +1,14 @@
 import { hostname } from "node:os";
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { checkOptions, linkSignals, type OptionNames, warnOnce, withValidCallback } from "@tutti/stdx";
+import { checkOptions, linkSignals, warnLate, withValidCallback, type OptionNames } from "@tutti/stdx";
 import { createJobEmitter } from "../../executor/job-emitter.ts";
 import { createCallLoop } from "../../calls/call-loop.ts";
 import { createSubmitter } from "../../calls/create-submitter.ts";
 import type { JobGraph } from "../../core/job.ts";
 import { checkJob } from "../../executor/check-job.ts";
 import type { Executor, JobResult, RunOptions } from "../../executor/executor.ts";
+import { checkLogger, eventListenerOf } from "../../logger.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { captureJob } from "../wire/captured-job.ts";
 import { installedVersions, packagesField } from "../wire/package-versions.ts";
@@ -103,8 +104,10 @@ export interface ClusterDriver extends Executor {
  */
 export async function connectCluster(coord: string, options: ConnectClusterOptions = {}): Promise<ClusterDriver> {
   checkOptions("connectCluster", options, driverOptionNames);
+  checkLogger("connectCluster", options?.logger);
   options = withValidCallback("connectCluster", options ?? {}, "onEvent");
-  const { slotsMin = 1, masterWaitMs = 30_000, onEvent = () => undefined } = options;
+  const { slotsMin = 1, masterWaitMs = 30_000 } = options;
+  const onEvent = eventListenerOf(options);
   const driver = randomUUID();
   const emitter = createJobEmitter();
   const program = createDriverProgram("connectCluster", options, driver);
@@ -153,9 +156,10 @@ export async function connectCluster(coord: string, options: ConnectClusterOptio
         ({ bundle }) => bundle !== undefined && "project" in bundle && bundle.project !== undefined,
       );
       if (!hasProject || !(thrown instanceof RuntimeError) || thrown.code !== "too-large") throw thrown;
-      warnOnce(
+      warnLate(
         "TUTTI_PORTABILITY",
         "the masters cannot store the whole project, so detached jobs get only its modules and project.include; give them a blobDirectory",
+        options.logger,
       );
       const bundle = program.snapshot.minimalBundle();
       return await connection.detach({ ...captured, code: captured.code.map((one) => ({ ...one, bundle })) }, detach);

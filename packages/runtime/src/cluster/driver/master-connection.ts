@@ -95,7 +95,7 @@ export function createMasterConnection(options: MasterConnectionOptions): Master
         jobs.handle(message);
         break;
       case "warning":
-        reportWarning(message);
+        reportWarning(message, options.program.logger);
         break;
       case "note":
         batches.get(message.id)?.onNote(message.note);

@@ -1,11 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { listenForLinks } from "@tutti/link";
-import { checkOptions, showValue, warnOnce, type OptionNames } from "@tutti/stdx";
+import { checkOptions, showValue, warnOnce, withLogger, type OptionNames } from "@tutti/stdx";
 import { createJobEmitter } from "../../executor/job-emitter.ts";
 import type { SentFunction } from "../../calls/function-table.ts";
 import { createExecutorFrom } from "../../executor/base-executor.ts";
 import type { Executor } from "../../executor/executor.ts";
+import { checkLogger } from "../../logger.ts";
 import { RuntimeError } from "../../runtime-error.ts";
 import { createClusterCalls } from "./cluster-calls.ts";
 import { captureJob } from "../wire/captured-job.ts";
@@ -103,6 +104,11 @@ export interface ClusterExecutor extends Executor {
  * ```
  */
 export async function startClusterExecutor(options: ClusterExecutorOptions = {}): Promise<ClusterExecutor> {
+  checkLogger("startClusterExecutor", options?.logger);
+  return await withLogger(options?.logger, () => openClusterExecutor(options));
+}
+
+async function openClusterExecutor(options: ClusterExecutorOptions): Promise<ClusterExecutor> {
   checkOptions("startClusterExecutor", options, optionNames);
   checkSpeculationNames("startClusterExecutor", options.speculation);
   options = withLaunchDefaults(withParsedAddresses("startClusterExecutor", options));
@@ -118,7 +124,7 @@ export async function startClusterExecutor(options: ClusterExecutorOptions = {})
     workerWaitMs,
     workerGraceMs,
     inheritsFrom: () => false,
-    onWarning: reportWarning,
+    onWarning: (warning) => reportWarning(warning, options.logger),
     explain: () => supervisor?.reason(),
   });
   const warnings: string[] = [];

@@ -1,7 +1,8 @@
 import { listenForLinks, type Link } from "@tutti/link";
 import type { Lease } from "@tutti/coord/recipes";
 import { setTimeout as delay } from "node:timers/promises";
-import { checkOptions, formatAddress, type OptionNames, withValidCallback } from "@tutti/stdx";
+import { checkOptions, formatAddress, withLogger, withValidCallback, type OptionNames } from "@tutti/stdx";
+import { checkLogger, eventListenerOf, type Logger } from "../../logger.ts";
 import {
   checkBind,
   type ClusterAddress,
@@ -48,6 +49,7 @@ export const masterOptionNames: OptionNames<MasterOptions> = {
   web: true,
   metrics: true,
   onEvent: true,
+  logger: true,
   ...sessionNames,
   ...securityNames,
 };
@@ -97,6 +99,8 @@ export interface MasterOptions extends ClusterSecurity, CoordOptions {
   readonly metrics?: ClusterAddress;
   /** Called with a line for people when something happens. */
   readonly onEvent?: (line: string) => void;
+  /** Receives the same lines, and the warnings. Default: none. */
+  readonly logger?: Logger;
 }
 
 /** A process that leads the cluster or is a standby. */
@@ -126,10 +130,15 @@ export interface ClusterMaster extends AsyncDisposable {
  * ```
  */
 export async function startMaster(options: MasterOptions): Promise<ClusterMaster> {
+  checkLogger("startMaster", options?.logger);
+  return await withLogger(options?.logger, () => openMaster(options));
+}
+
+async function openMaster(options: MasterOptions): Promise<ClusterMaster> {
   checkOptions("startMaster", options, masterOptionNames);
   options = withParsedAddresses("startMaster", withValidCallback("startMaster", options, "onEvent"));
   checkSpeculationNames("startMaster", options.speculation);
-  const { onEvent = () => undefined } = options;
+  const onEvent = eventListenerOf(options);
   const peer = firstServerOf(options);
   const listen = options.listen ?? (await defaultListenToward(peer, options, onEvent));
   checkBind(listen.host, options);

@@ -1,4 +1,5 @@
 import type { OptionNames } from "@tutti/stdx";
+import type { Logger } from "../../logger.ts";
 import { checkProject, type ProjectOptions } from "../../project/project-options.ts";
 import { createProjectSnapshot, type ProjectSnapshot } from "../../project/project-snapshot.ts";
 import { stateNames, threadStateOf, type StateOptions } from "../../state/state-options.ts";
@@ -16,13 +17,15 @@ export const programNames: OptionNames<ProgramOptions> = { ...stateNames, projec
 export interface DriverProgram {
   readonly snapshot: ProjectSnapshot;
   readonly watch: StateWatch;
+  readonly logger: Logger | undefined;
 }
 
 /** Checks the options. It reads the project only when a function needs it. */
 export function createDriverProgram(caller: string, options: ProgramOptions, driver?: string): DriverProgram {
   const state = threadStateOf(options);
   return {
-    snapshot: createProjectSnapshot(checkProject(caller, options.project), state),
+    snapshot: createProjectSnapshot(checkProject(caller, options.project), state, options.logger),
+    logger: options.logger,
     watch: createStateWatch({ ...state, isRemote: true, driver }),
   };
 }

@@ -2,12 +2,13 @@ import { availableParallelism } from "node:os";
 import {
   checkOptions,
   isLoopback,
-  type OptionNames,
-  type OptionRules,
   showValue,
   warnOnce,
   withValidCallback,
+  type OptionNames,
+  type OptionRules,
 } from "@tutti/stdx";
+import type { Logger } from "../../logger.ts";
 import {
   checkBind,
   type ClusterAddress,
@@ -37,6 +38,7 @@ export const workerOptionNames: OptionNames<WorkerSettings & CoordOptions & { re
   masterWaitMs: true,
   metrics: true,
   onEvent: true,
+  logger: true,
   ...sessionNames,
   ...securityNames,
 };
@@ -115,6 +117,8 @@ export interface WorkerSettings extends ClusterSecurity {
   readonly metrics?: ClusterAddress;
   /** Called with a line for people when something happens. */
   readonly onEvent?: (line: string) => void;
+  /** Receives the same lines, and the warnings. Default: none. */
+  readonly logger?: Logger;
 }
 
 /** Options of {@link startWorker}. */

@@ -1,7 +1,8 @@
 import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import type { LinkOptions } from "@tutti/link";
-import { checkOptions } from "@tutti/stdx";
+import { checkOptions, withLogger } from "@tutti/stdx";
+import { checkLogger, eventListenerOf } from "../../logger.ts";
 import { type CoordOptions, endOf, openCoord, workerNameOf } from "../coordination/coord-place.ts";
 import { followMaster } from "../coordination/follow-master.ts";
 import { fixedLeader, watchElection, type LeaderWatch } from "../coordination/leader-watch.ts";
@@ -46,8 +47,14 @@ export interface ClusterWorker extends AsyncDisposable {
  * ```
  */
 export async function startWorker(options: WorkerOptions): Promise<ClusterWorker> {
+  checkLogger("startWorker", options?.logger);
+  return await withLogger(options?.logger, () => openWorker(options));
+}
+
+async function openWorker(options: WorkerOptions): Promise<ClusterWorker> {
   options = checkWorkerOptions(options);
-  const { onEvent = () => undefined, masterWaitMs, allowClosures = true } = options;
+  const onEvent = eventListenerOf(options);
+  const { masterWaitMs, allowClosures = true } = options;
   const limits = limitsOf(options);
   const node = `worker ${process.pid}`;
   let life: WorkerLife | undefined;

@@ -25,7 +25,6 @@ interface QueuedCommand extends EnclosingCommand {
   markReceived?: () => void;
 }
 
-
 /**
  * Runs the commands of a session one after the other. If a command fails whose frame the program has not read, the later commands do
  * not run, and the next action or `close` gets the error.
@@ -37,7 +36,7 @@ export class CommandQueue {
   /** The commands that have not succeeded yet, and whose outcome no action will report. */
   readonly #unread: Set<QueuedCommand> = new Set();
   /** Each releases a call of `waitFor` if a command waits for its caller. */
-readonly #releases: Set<() => void> = new Set();
+  readonly #releases: Set<() => void> = new Set();
   #last: QueuedCommand | undefined;
 
   constructor(session: () => FrameSession) {
@@ -57,7 +56,7 @@ readonly #releases: Set<() => void> = new Set();
     const command: QueuedCommand = {
       controller: new AbortController(),
       queue: this,
-readers: new Set(),
+      readers: new Set(),
       ended: Promise.resolve(),
       hasEnded: false,
     };
@@ -80,17 +79,16 @@ readers: new Set(),
       );
     };
     const settled = result.then(() => void this.#unread.delete(command), fail);
-command.ended = settled
-      .then(() => turn)
-      .then(() => void (command.hasEnded = true));
+    command.ended = settled.then(() => turn).then(() => void (command.hasEnded = true));
     command.markReceived = reportUnreceived(result, statementLabel(sql), "its frame");
     const plan = deferredNode(() => result.finally(() => this.#receive(command)));
     this.#commands.set(plan, command);
     this.#unread.add(command);
     if (isInCommand()) return plan;
-this.#last = command;
-const enclosing = EnclosingWork.current;
-if (enclosing !== undefined) enclosing.ownCommands = Promise.all([enclosing.ownCommands, settled]).then(() => undefined);
+    this.#last = command;
+    const enclosing = EnclosingWork.current;
+    if (enclosing !== undefined)
+      enclosing.ownCommands = Promise.all([enclosing.ownCommands, settled]).then(() => undefined);
     return plan;
   }
 
@@ -127,23 +125,29 @@ if (enclosing !== undefined) enclosing.ownCommands = Promise.all([enclosing.ownC
     });
   }
 
-/**
- * Waits for a value of `pending`. If a command waits for the work that encloses the caller, that work is a part of the command, and
- * waits only for the commands that it has queued itself.
- */
-async waitFor(pending: Promise<void> | undefined, signal: AbortSignal | undefined): Promise<void> {
-const work = EnclosingWork.current;
-const ownCommands = work?.ownCommands;
-const released = Promise.withResolvers<unknown>();
-const release = (): void => {
-if (work?.waitingCommands.some(({ queue }) => queue === this) === true) released.resolve(ownCommands);
-};
-if (work !== undefined) this.#releases.add(release);
-release();
-try { await untilAborted(() => Promise.race([pending, released.promise]), signal); } finally { this.#releases.delete(release); }
-}
+  /**
+   * Waits for a value of `pending`. If a command waits for the work that encloses the caller, that work is a part of the command, and
+   * waits only for the commands that it has queued itself.
+   */
+  async waitFor(pending: Promise<void> | undefined, signal: AbortSignal | undefined): Promise<void> {
+    const work = EnclosingWork.current;
+    const ownCommands = work?.ownCommands;
+    const released = Promise.withResolvers<unknown>();
+    const release = (): void => {
+      if (work?.waitingCommands.some(({ queue }) => queue === this) === true) released.resolve(ownCommands);
+    };
+    if (work !== undefined) this.#releases.add(release);
+    release();
+    try {
+      await untilAborted(() => Promise.race([pending, released.promise]), signal);
+    } finally {
+      this.#releases.delete(release);
+    }
+  }
 
-onWait(): void { for (const release of this.#releases) release(); }
+  onWait(): void {
+    for (const release of this.#releases) release();
+  }
 
   /** The program learns the outcome of a command, and so of all that share its failure. */
   #receive(command: QueuedCommand): void {

@@ -1,0 +1,12 @@
+/** The codes of warnings that the option `failOnWarnings` can turn into errors. The guide on warnings gives their meanings. */
+export type WarningCode =
+  | "TUTTI_DROPPED_DATA"
+  | "TUTTI_REPEATED_DATA"
+  | "TUTTI_GUESSED_DATA"
+  | "TUTTI_CHANGED_DATA"
+  | "TUTTI_STALE_DATA"
+  | "TUTTI_IGNORED_OPTION"
+  | "TUTTI_LIKELY_MISTAKE"
+  | "TUTTI_NOT_CONVERGED"
+  | "TUTTI_PORTABILITY"
+  | "TUTTI_PERFORMANCE";

@@ -1,0 +1,160 @@
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { forgetWarnings, warnLate } from "@tutti/stdx";
+import { collectWarnings } from "@tutti/testkit";
+import { describe, expect, test } from "vitest";
+import { createContext, struct, t, type Context, type WarningCode } from "../../src/index.ts";
+import { mapReduce } from "../../src/mapreduce/index.ts";
+import { stream } from "../../src/streaming/index.ts";
+import { openWarehouse } from "../warehouse/open-warehouse.ts";
+
+const Row = struct({ id: t.int });
+
+function input(directory: string, ...texts: string[]): string {
+  mkdirSync(`${directory}/in`);
+  texts.forEach((text, index) => writeFileSync(`${directory}/in/${index}.txt`, text));
+  return `${directory}/in`;
+}
+
+const malformed = (tutti: Context, directory: string) =>
+  tutti.read.schema(Row).csv(input(directory, "id\n1\nx\n"), { mode: "dropMalformed" });
+const written = (frame: { write: { json(path: string): unknown } }) => (output: string) => frame.write.json(output);
+
+/** Each prepares a call that warns. */
+const causes: [string, WarningCode, (tutti: Context, directory: string) => (output: string) => unknown][] = [
+  ["dropped rows", "TUTTI_DROPPED_DATA", (...parts) => written(malformed(...parts))],
+  ["a cache", "TUTTI_DROPPED_DATA", (...parts) => written(malformed(...parts).cache())],
+  [
+    "a computed frame",
+    "TUTTI_DROPPED_DATA",
+    (...parts) => written(malformed(...parts).mapBatches((rows) => rows, Row)),
+  ],
+  [
+    "a command",
+    "TUTTI_DROPPED_DATA",
+    (tutti, directory) => {
+      const frame = malformed(tutti, directory);
+      return () => tutti.sparkSql`create table x using parquet as select * from ${frame}`.collect();
+    },
+  ],
+  [
+    "a column of a later file",
+    "TUTTI_DROPPED_DATA",
+    (tutti, directory) => written(tutti.read.csv(input(directory, "a\n1\n", "a,b\n2,3\n"))),
+  ],
+  [
+    "an ambiguous date",
+    "TUTTI_GUESSED_DATA",
+    (tutti, directory) => written(tutti.read.csv(input(directory, "a,day\n1,01/02/2026\n"))),
+  ],
+  [
+    "an option of a writer",
+    "TUTTI_CHANGED_DATA",
+    (tutti) => (output) => tutti.createDataFrame([{ x: 0 }]).write.csv(output, { nullValue: "0" }),
+  ],
+  [
+    "a surplus argument",
+    "TUTTI_IGNORED_OPTION",
+    (tutti) => () => tutti.rangeFrame(1).distinct(...(["id"] as never as [])),
+  ],
+  [
+    "a task of a persisted RDD",
+    "TUTTI_LIKELY_MISTAKE",
+    (tutti) => {
+      const rdd = tutti
+        .parallelize<[string, string]>(["ab" as never])
+        .mapValues(String)
+        .keys()
+        .persist();
+      return (output) => rdd.saveAsTextFile(output);
+    },
+  ],
+  [
+    "a mapper that emits nothing",
+    "TUTTI_DROPPED_DATA",
+    (tutti) => (output) =>
+      mapReduce(tutti, { input: tutti.range(3), map: (n) => [n, 1], reducers: 0, output } as never),
+  ],
+];
+
+function recorder() {
+  const lines: string[] = [];
+  return { lines, logger: { debug() {}, info() {}, error() {}, warn: (line: string) => void lines.push(line) } };
+}
+
+describe.each([
+  ["in process", {}],
+  ["on threads", { threads: 1, partitionedPlans: "always" }],
+] as const)("%s", (_, options) => {
+  test("a chosen warning fails its call each time, and nothing is written", async () => {
+    const { tutti, directory, run } = openWarehouse({ ...options, failOnWarnings: causes.map(([, code]) => code) });
+    for (const [name, warningCode, prepare] of causes) {
+      const own = `${directory}/${name}`;
+      mkdirSync(own);
+      const call = prepare(tutti, own);
+      const fail = (output: string) =>
+        expect
+          .soft((async () => await call(`${own}/${output}`))(), name)
+          .rejects.toMatchObject({ code: "warning-as-error", warningCode });
+      await Promise.all([fail("a"), fail("b")]);
+      await fail("c");
+      expect
+        .soft(
+          ["a", "b", "c"].filter((output) => existsSync(`${own}/${output}`)),
+          name,
+        )
+        .toEqual([]);
+    }
+    expect(await run("show tables")).toEqual([]);
+  });
+
+  test("other warnings reach the logger with their code", async () => {
+    const { lines, logger } = recorder();
+    const { tutti, directory } = openWarehouse({ ...options, logger, failOnWarnings: ["TUTTI_STALE_DATA"] });
+    for (const [name, code, prepare] of causes) {
+      const own = `${directory}/${name}`;
+      mkdirSync(own);
+      await collectWarnings(async () => await prepare(tutti, own)(`${own}/out`));
+      expect.soft(lines.splice(0).join(), name).toContain(`[${code}] `);
+    }
+  });
+});
+
+test("a stream fails before its sink gets the batch", async () => {
+  const { tutti, directory } = openWarehouse({ failOnWarnings: ["TUTTI_DROPPED_DATA"] });
+  const batches: number[] = [];
+  const query = await stream(tutti)
+    .schema(Row)
+    .json(input(directory, '{"id":1}\n{"id":\n'))
+    .writeTo((_, batch) => void batches.push(batch), { badRecords: "skip", trigger: "available-now" });
+  await expect(query.finished).rejects.toMatchObject({ code: "warning-as-error" });
+  expect(batches).toEqual([]);
+});
+
+test("another context and background work only warn within a strict query", async () => {
+  const [{ tutti }, other] = [openWarehouse({ failOnWarnings: ["TUTTI_DROPPED_DATA"] }), openWarehouse()];
+  const frame = tutti.rangeFrame(1).mapAsync(async () => {
+    warnLate("TUTTI_DROPPED_DATA", "from the background");
+    return { id: await malformed(other.tutti, other.directory).count() };
+  }, Row);
+  expect(await collectWarnings(() => frame.count())).toEqual([
+    "from the background",
+    expect.stringContaining("dropped 1"),
+  ]);
+});
+
+test("dropped rows and wrong calls stay process warnings beside a logger", async () => {
+  forgetWarnings();
+  const { lines, logger } = recorder();
+  const warnings = await collectWarnings(async () => {
+    const { tutti, directory } = openWarehouse({ logger, timezone: "UTC" } as never);
+    await malformed(tutti, directory).count();
+  });
+  expect(lines).toEqual([`[TUTTI_IGNORED_OPTION] ${warnings[0]}`, `[TUTTI_DROPPED_DATA] ${warnings[1]}`]);
+});
+
+test.each([[true], ["TUTTI_DROPPED_DATA"], [["dropped"]], [["TUTTI_OPERATION"]]])(
+  "failOnWarnings rejects %j, and lists the codes",
+  (codes) => {
+    expect(() => createContext({ failOnWarnings: codes as never })).toThrow(/invalid-argument.*TUTTI_GUESSED_DATA/);
+  },
+);
