@@ -5,7 +5,7 @@
  *     [--elections 2] [--joins 1] [--late-writes] [--plant NAME] [--states 1000000]
  */
 import { parseArgs } from "node:util";
-import { explore } from "../src/sim/explore.ts";
+import { explore } from "./explorer/explore.ts";
 import { plantedFaults } from "../src/sim/index.ts";
 import { slotPlants } from "./slot-plants.ts";
 import { explorerWith } from "./text-plants.ts";

@@ -11,7 +11,7 @@ import {
   type SimProtocol,
 } from "../src/sim/index.ts";
 import { slowPlants } from "../src/sim/stack-plants.ts";
-import { simulateOperator } from "../src/sim/simulate-operator.ts";
+import { simulateOperator } from "./operator/simulate-operator.ts";
 
 export interface SeedOptions {
   readonly level: "A" | "B";

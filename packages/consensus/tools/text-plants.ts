@@ -1,5 +1,5 @@
 import { importPlanted, type PlantBed, type SourcePlant, textsWith } from "@tutti/testkit";
-import type * as Explorer from "../src/sim/explore.ts";
+import type * as Explorer from "./explorer/explore.ts";
 import type * as Simulator from "../src/sim/index.ts";
 
 /** A planted mistake that replaces source text in files below `src`. */
@@ -18,7 +18,11 @@ export async function simulatorWith(plant: TextPlant): Promise<typeof Simulator>
 
 /** Loads the explorer of all states with the mistake in the source. */
 export async function explorerWith(plant: TextPlant): Promise<typeof Explorer> {
-  return (await importPlanted(new URL("sim/explore.ts", sources), plant, bed)) as typeof Explorer;
+  const explorer = new URL("explorer/", import.meta.url);
+  return (await importPlanted(new URL("explore.ts", explorer), plant, {
+    ...bed,
+    copied: [sources, explorer],
+  })) as typeof Explorer;
 }
 
 /** Returns the changed files of a mistake. Throws with its name if a text that it replaces is not in the code. */

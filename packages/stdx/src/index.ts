@@ -5,6 +5,7 @@ export { checkOptions, type ForeignOption, type OptionNames, type OptionRules } 
 export { ChurningMap } from "./churning-map.ts";
 export { copyBytes } from "./copy-bytes.ts";
 export { guardListeners, runGuarded, type EventNames } from "./guard-listeners.ts";
+export { inParallel } from "./in-parallel.ts";
 export { linkSignals, type LinkedSignal } from "./linked-signal.ts";
 export {
   checkLoggerMethods,
@@ -15,9 +16,11 @@ export {
   withLogger,
   type LineLoggerOptions,
 } from "./logger.ts";
+export { editDistance } from "./nearest-name.ts";
 export { createPrng, mixSeed, type Prng } from "./prng.ts";
 export { processClock, type ProcessClock } from "./process-clock.ts";
 export { prometheusMetric, type MetricSample } from "./prometheus-metric.ts";
+export { raceAbort } from "./race-abort.ts";
 export { createBackoff, retry, type Backoff, type RetryPolicy } from "./retry.ts";
 export { showValue } from "./show-value.ts";
 export {

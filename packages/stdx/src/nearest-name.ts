@@ -55,7 +55,7 @@ function isSameWord(left: string, right: string): boolean {
 }
 
 /** The Levenshtein distance, with a swap of two neighbours as one edit. */
-function editDistance(left: string, right: string): number {
+export function editDistance(left: string, right: string): number {
   const rows = [Array.from({ length: right.length + 1 }, (_, index) => index)];
   for (let i = 1; i <= left.length; i++) {
     const [above, row] = [rows[i - 1]!, [i]];

@@ -1,8 +1,8 @@
 import { scaled } from "@tutti/testkit";
 import { describe, expect, test } from "vitest";
 import { plantedFaults } from "../../src/sim/index.ts";
-import { explore } from "../../src/sim/explore.ts";
-import type { Action, Bounds } from "../../src/sim/explored-world.ts";
+import { explore } from "../../tools/explorer/explore.ts";
+import type { Action, Bounds } from "../../tools/explorer/explored-world.ts";
 
 const none: Bounds = { servers: 3, lateWrites: false, proposals: 0, crashes: 0, cuts: 0, elections: 0, joins: 0 };
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { simulateOperator } from "../../src/sim/simulate-operator.ts";
+import { simulateOperator } from "../../tools/operator/simulate-operator.ts";
 
 test.each(["zab", "paxos", "slot-paxos"] as const)("%s survives the mistakes of an operator", async (protocol) => {
   for (const seed of [1, 2, 3]) {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { operatorPlants } from "../../src/sim/operator-plants.ts";
-import { simulateOperator } from "../../src/sim/simulate-operator.ts";
+import { operatorPlants } from "../../tools/operator/operator-plants.ts";
+import { simulateOperator } from "../../tools/operator/simulate-operator.ts";
 
 describe.each(["zab", "paxos", "slot-paxos"] as const)("with %s", (protocol) => {
   test.each([...operatorPlants.keys()])("%s lets an operator's mistake reach the clients", async (plant) => {

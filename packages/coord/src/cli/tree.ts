@@ -1,5 +1,5 @@
+import { inParallel } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
-import { inWindow } from "../client/in-window.ts";
 import type { Session } from "../client/session.ts";
 import { childOf, jsonLine, type TreeCommand } from "./tree-command.ts";
 
@@ -45,9 +45,13 @@ async function readTree(session: Session, root: Branch, depthMax: number): Promi
   let parents: readonly Branch[] = [];
   let level: readonly Branch[] = [root];
   for (let depth = 0; level.length > 0; depth += 1) {
-    await inWindow(level, readsMax, async (branch) => {
-      if (!(await readBranch(session, branch, depth < depthMax))) missing.add(branch);
-    });
+    await inParallel(
+      level,
+      async (branch) => {
+        if (!(await readBranch(session, branch, depth < depthMax))) missing.add(branch);
+      },
+      readsMax,
+    );
     // Nodes that were deleted after they were listed.
     if (missing.size > 0) for (const one of parents) one.children = one.children.filter((child) => !missing.has(child));
     parents = level;

@@ -1,8 +1,8 @@
+import { inParallel } from "@tutti/stdx";
 import { CoordError } from "../coord-error.ts";
 import { childPath } from "../core/zookeeper-path.ts";
 import { sharedLimits } from "./call-limits.ts";
 import { ignore } from "./composite-calls.ts";
-import { inWindow } from "./in-window.ts";
 import type { CallOptions, Session } from "./session.ts";
 import type { Transaction } from "./transaction.ts";
 
@@ -26,15 +26,19 @@ async function subtreeOf(session: Session, root: string, limits: () => CallOptio
   for (let start = 0; start < paths.length;) {
     const level = paths.slice(start);
     start = paths.length;
-    await inWindow(level, readsMax, async (path) => {
-      try {
-        for (const name of await session.children(path, limits())) paths.push(childPath(path, name));
-      } catch (thrown) {
-        const isSkipped = thrown instanceof CoordError && (thrown.code === "no-auth" || thrown.code === "no-node");
-        if (!isSkipped || (thrown.code === "no-node" && path === root)) throw thrown;
-        if (thrown.code === "no-auth") unreadable ??= thrown;
-      }
-    });
+    await inParallel(
+      level,
+      async (path) => {
+        try {
+          for (const name of await session.children(path, limits())) paths.push(childPath(path, name));
+        } catch (thrown) {
+          const isSkipped = thrown instanceof CoordError && (thrown.code === "no-auth" || thrown.code === "no-node");
+          if (!isSkipped || (thrown.code === "no-node" && path === root)) throw thrown;
+          if (thrown.code === "no-auth") unreadable ??= thrown;
+        }
+      },
+      readsMax,
+    );
   }
   return { paths, unreadable };
 }
@@ -62,12 +66,16 @@ export async function deleteRecursive(session: Session, root: string, options?: 
   const { paths, unreadable } = await subtreeOf(session, root, limits);
   const left: (readonly string[])[] = [];
   // Children are deleted before their parents. The server applies the transactions in the order of the requests.
-  await inWindow(chunksOf(paths.toReversed()), transactionsMax, async (chunk) => {
-    let transaction: Transaction<readonly unknown[]> = session.transaction();
-    for (const path of chunk) transaction = transaction.delete(path);
-    const isDone = await transaction.commit(limits()).then(() => true, ignore("no-node", "not-empty", "no-auth"));
-    if (isDone !== true) left.push(chunk);
-  });
+  await inParallel(
+    chunksOf(paths.toReversed()),
+    async (chunk) => {
+      let transaction: Transaction<readonly unknown[]> = session.transaction();
+      for (const path of chunk) transaction = transaction.delete(path);
+      const isDone = await transaction.commit(limits()).then(() => true, ignore("no-node", "not-empty", "no-auth"));
+      if (isDone !== true) left.push(chunk);
+    },
+    transactionsMax,
+  );
   let failure = unreadable;
   for (const path of left.flat()) {
     const problem = await deleteOne(session, path, limits);

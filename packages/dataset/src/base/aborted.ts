@@ -1,3 +1,4 @@
+import { raceAbort } from "@tutti/stdx";
 import { DatasetError } from "./dataset-error.ts";
 
 export function contextClosed(): DatasetError {
@@ -6,10 +7,13 @@ export function contextClosed(): DatasetError {
 
 /** Throws `timeout`, `executor-closed` or `canceled` if the signal of a query is aborted. */
 export function throwIfAborted(signal: AbortSignal | undefined): void {
-  if (signal?.aborted !== true) return;
-  if (signal.reason instanceof DatasetError && signal.reason.code === "executor-closed") throw contextClosed();
+  if (signal?.aborted === true) throw abortError(signal);
+}
+
+function abortError(signal: AbortSignal): DatasetError {
+  if (signal.reason instanceof DatasetError && signal.reason.code === "executor-closed") return contextClosed();
   const isTimeout = signal.reason instanceof DOMException && signal.reason.name === "TimeoutError";
-  throw new DatasetError(
+  return new DatasetError(
     isTimeout ? "timeout" : "canceled",
     isTimeout ? "the query timed out" : "the query was canceled",
     {
@@ -31,14 +35,5 @@ export async function reportingAbort<T>(work: () => Promise<T>, signal: AbortSig
 /** Rejects as soon as the signal is aborted. Only for work without side effects, because the work may continue in the background. */
 export async function untilAborted<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   throwIfAborted(signal);
-  const aborted = Promise.withResolvers<never>();
-  signal?.addEventListener("abort", aborted.reject, { once: true });
-  try {
-    return await Promise.race([work(), aborted.promise]);
-  } catch (thrown) {
-    throwIfAborted(signal);
-    throw thrown;
-  } finally {
-    signal?.removeEventListener("abort", aborted.reject);
-  }
+  return await reportingAbort(() => raceAbort(work(), signal, abortError), signal);
 }

@@ -1,3 +1,5 @@
+import { editDistance } from "@tutti/stdx";
+
 /** Returns the names that are most similar to a wrong one, best first. Empty: none is similar. */
 export function nearestNames(wrong: string, names: readonly string[]): readonly string[] {
   const near = names
@@ -16,18 +18,4 @@ export function suggest(wrong: string, names: readonly string[]): string {
   if (near.length > 0) return `did you mean ${near.map((name) => JSON.stringify(name)).join(", ")}?`;
   const shown = names.slice(0, namesMax).map((name) => JSON.stringify(name));
   return `available: ${shown.join(", ")}${names.length > namesMax ? `, and ${names.length - namesMax} more` : ""}`;
-}
-
-/** Computes the Levenshtein distance row by row. */
-function editDistance(a: string, b: string): number {
-  let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let i = 1; i <= a.length; i += 1) {
-    const current = [i];
-    for (let j = 1; j <= b.length; j += 1) {
-      const substitution = (previous[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      current.push(Math.min(substitution, (previous[j] ?? 0) + 1, (current[j - 1] ?? 0) + 1));
-    }
-    previous = current;
-  }
-  return previous[b.length] ?? 0;
 }

@@ -1,11 +1,10 @@
 import path from "node:path";
-import { warnOnce } from "@tutti/stdx";
+import { inParallel, warnOnce } from "@tutti/stdx";
 import { reportingAbort } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { absoluteName } from "../files/commits/directory-tree.ts";
 import { copyAcross, removalOf } from "../files/commits/file-steps.ts";
 import { findFiles } from "../files/find-files.ts";
-import { inParallel } from "../files/in-parallel.ts";
 import { entryName, locate } from "../files/location.ts";
 import type { OutputPart } from "../files/output-committer.ts";
 import { partName, writeDirectory } from "../files/output-directory.ts";

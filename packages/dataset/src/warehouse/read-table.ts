@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { warnOnce } from "@tutti/stdx";
+import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { QueryScope } from "../base/query-scope.ts";
 import { listDataFiles } from "../files/commits/directory-tree.ts";
-import { inParallel } from "../files/in-parallel.ts";
 import { prunePartitions } from "../frame/tables/hive-partitions.ts";
 import { planOfSource } from "../frame/tables/source-scan.ts";
 import type { FileScan, OpenTable, ScanRequest, TableFile } from "../frame/tables/table-source.ts";

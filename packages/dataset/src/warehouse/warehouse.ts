@@ -1,11 +1,11 @@
 import path from "node:path";
 import { randomUUID } from "node:crypto";
+import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import { CommitLog, type LogTransaction } from "../files/commits/commit-log.ts";
 import { absoluteName, isWithin, realName, relativeName, removeName } from "../files/commits/directory-tree.ts";
 import { directoriesOf, type FileStep } from "../files/commits/file-steps.ts";
 import { createVersioned, readVersioned } from "../files/commits/numbered-versions.ts";
-import { inParallel } from "../files/in-parallel.ts";
 import { entryName } from "../files/location.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { CommandCall, CommandContext } from "../frame/sql/session/command-runner.ts";

@@ -1,12 +1,11 @@
 import { dirname } from "node:path";
-import { warnOnce } from "@tutti/stdx";
+import { inParallel, warnOnce } from "@tutti/stdx";
 import { reportingAbort } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { TableReads } from "../base/table-reads.ts";
 import { findPartitions } from "../files/commits/directory-tree.ts";
 import type { FileStep } from "../files/commits/file-steps.ts";
 import { commitStaged, stepsOfWrite, type StagedOutput } from "../files/commits/staged-output.ts";
-import { inParallel } from "../files/in-parallel.ts";
 import { entryName } from "../files/location.ts";
 import type { OutputCommitter } from "../files/output-committer.ts";
 import { ancestorsOf } from "../files/paths/listing.ts";

@@ -1,5 +1,5 @@
+import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
-import { inParallel } from "../../files/in-parallel.ts";
 import { isRemote } from "../../files/location.ts";
 import { transferOptionsOf, type QueryRun } from "../../frame/session/frame-engine.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";

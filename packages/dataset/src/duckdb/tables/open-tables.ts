@@ -1,9 +1,8 @@
 import { availableParallelism } from "node:os";
-import { warnOnce } from "@tutti/stdx";
+import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { hideSecrets } from "../../base/hide-secrets.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
-import { inParallel } from "../../files/in-parallel.ts";
 import type { RemoteCopies } from "../../files/remote-copies.ts";
 import type { QueryRun } from "../../frame/session/frame-engine.ts";
 import { openSource, sourceOfScan, type CheckedTable } from "../../frame/tables/source-scan.ts";

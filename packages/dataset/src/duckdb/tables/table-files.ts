@@ -1,7 +1,7 @@
+import { inParallel } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { versionOf } from "../../files/file-version.ts";
 import type { FoundFile } from "../../files/find-files.ts";
-import { inParallel } from "../../files/in-parallel.ts";
 import { locate, plainName } from "../../files/location.ts";
 import type { RemoteCopies } from "../../files/remote-copies.ts";
 import type { FileScan, TableFile } from "../../frame/tables/table-source.ts";

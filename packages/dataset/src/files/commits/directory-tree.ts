@@ -1,8 +1,8 @@
 import path from "node:path";
+import { inParallel } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileEntry, FileStatus } from "../file-access.ts";
-import { inParallel } from "../in-parallel.ts";
 import { localFiles } from "../local-files.ts";
 import { entryName, isRemote, locate, plainName } from "../location.ts";
 import { parsePartitionName } from "../paths/partition-name.ts";

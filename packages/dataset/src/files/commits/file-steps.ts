@@ -1,7 +1,7 @@
 import path from "node:path";
 import { randomUUID } from "node:crypto";
+import { inParallel } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
-import { inParallel } from "../in-parallel.ts";
 import { entryName, isRemote, locate } from "../location.ts";
 import { chunksOfWhole, openWriter, writeWhole } from "../read-file.ts";
 import { syncDirectory, syncFile } from "../sync-files.ts";

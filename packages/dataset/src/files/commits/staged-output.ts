@@ -1,7 +1,7 @@
 import path from "node:path";
 import { randomUUID } from "node:crypto";
+import { inParallel } from "@tutti/stdx";
 import { successName } from "../commit-by-rename.ts";
-import { inParallel } from "../in-parallel.ts";
 import { entryName, locate } from "../location.ts";
 import type { OutputCommitter, PendingOutput } from "../output-committer.ts";
 import { placesOf, uniqueName } from "../part-names.ts";

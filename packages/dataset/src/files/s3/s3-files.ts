@@ -1,12 +1,11 @@
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { warnOnce } from "@tutti/stdx";
+import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { FileAccess, FileEntry, FileStatus } from "../file-access.ts";
 import { tagOf } from "../file-version.ts";
 import type { HttpAnswer } from "../http/http-client.ts";
 import { createHttpReader } from "../http/http-reader.ts";
-import { inParallel } from "../in-parallel.ts";
 import { matchByListing } from "../match-by-listing.ts";
 import { childOf } from "../paths/listing.ts";
 import { parsePartitionName } from "../paths/partition-name.ts";

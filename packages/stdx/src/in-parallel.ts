@@ -1,8 +1,9 @@
-/** Requests to a store that are in flight at once. */
-const requestsMax = 16;
-
-/** Maps items, several at once. After a failure no work starts, and all that runs has ended when this rejects. */
-export async function inParallel<T, R>(items: Iterable<T>, work: (item: T) => Promise<R>): Promise<R[]> {
+/** Maps items, in order and `runningMax` at once. After a failure no work starts, and all that runs has ended when this rejects. */
+export async function inParallel<T, R>(
+  items: Iterable<T>,
+  work: (item: T) => Promise<R>,
+  runningMax: number = 16,
+): Promise<R[]> {
   const all = [...items];
   const left = all.entries();
   const results: R[] = [];
@@ -16,7 +17,7 @@ export async function inParallel<T, R>(items: Iterable<T>, work: (item: T) => Pr
       });
     }
   };
-  for (const end of await Promise.allSettled(Array.from({ length: Math.min(all.length, requestsMax) }, run)))
+  for (const end of await Promise.allSettled(Array.from({ length: Math.min(all.length, runningMax) }, run)))
     if (end.status === "rejected") throw end.reason;
   return results;
 }

@@ -1,10 +1,10 @@
 import { assert } from "@tutti/stdx";
-import type { Apply, Send } from "../core/effects.ts";
-import type { NodeId } from "../core/entry.ts";
-import type { ReplicaMessage } from "../core/messages.ts";
-import type { CoreStatus, Input, ReplicaCore } from "../core/replica-core.ts";
-import type { Zxid } from "../core/zxid.ts";
-import type { RecordDisk } from "./record-disk.ts";
+import type { Apply, Send } from "../../src/core/effects.ts";
+import type { NodeId } from "../../src/core/entry.ts";
+import type { ReplicaMessage } from "../../src/core/messages.ts";
+import type { CoreStatus, Input, ReplicaCore } from "../../src/core/replica-core.ts";
+import type { Zxid } from "../../src/core/zxid.ts";
+import type { RecordDisk } from "../../src/sim/record-disk.ts";
 
 /** A violated property. */
 export class Violation extends Error {}

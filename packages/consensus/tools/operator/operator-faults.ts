@@ -1,7 +1,7 @@
-import type { NodeId } from "../core/entry.ts";
-import { recoverQuorum } from "../driver/recover-quorum.ts";
-import { seedStorage } from "../driver/seed-storage.ts";
-import { encodeJson } from "../wire/json-bytes.ts";
+import type { NodeId } from "../../src/core/entry.ts";
+import { recoverQuorum } from "../../src/driver/recover-quorum.ts";
+import { seedStorage } from "../../src/driver/seed-storage.ts";
+import { encodeJson } from "../../src/wire/json-bytes.ts";
 import { type Directory, OperatedEnsemble } from "./operated-ensemble.ts";
 
 /** A mistake or a task of an operator, followed by its documented remedy. */

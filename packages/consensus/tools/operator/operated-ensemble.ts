@@ -1,16 +1,16 @@
 import { assert, type Prng } from "@tutti/stdx";
-import { areSameMembers } from "../core/configuration.ts";
-import type { NodeId } from "../core/entry.ts";
-import type { Machine } from "../driver/machine.ts";
-import { openReplica, type ReplicaOptions } from "../driver/open-replica.ts";
-import type { Protocol } from "../driver/protocol.ts";
-import type { Replica } from "../driver/replica.ts";
-import { replaceFile } from "../log/replace-file.ts";
-import { createMemoryNetwork } from "../memory/memory-network.ts";
-import { decodeJson, encodeJson } from "../wire/json-bytes.ts";
-import type { SimProcess } from "./sim-process.ts";
-import { createSimWorld, type SimWorld } from "./sim-world.ts";
-import { streamOf } from "./stream-of.ts";
+import { areSameMembers } from "../../src/core/configuration.ts";
+import type { NodeId } from "../../src/core/entry.ts";
+import type { Machine } from "../../src/driver/machine.ts";
+import { openReplica, type ReplicaOptions } from "../../src/driver/open-replica.ts";
+import type { Protocol } from "../../src/driver/protocol.ts";
+import type { Replica } from "../../src/driver/replica.ts";
+import { replaceFile } from "../../src/log/replace-file.ts";
+import { createMemoryNetwork } from "../../src/memory/memory-network.ts";
+import { decodeJson, encodeJson } from "../../src/wire/json-bytes.ts";
+import type { SimProcess } from "../../src/sim/sim-process.ts";
+import { createSimWorld, type SimWorld } from "../../src/sim/sim-world.ts";
+import { streamOf } from "../../src/sim/stream-of.ts";
 
 export interface OperatedOptions {
   readonly seed: number;

@@ -1,13 +1,13 @@
 import { assert } from "@tutti/stdx";
-import type { Send } from "../core/effects.ts";
-import { requestKey, type NodeId } from "../core/entry.ts";
-import type { ReplicaMessage } from "../core/messages.ts";
-import type { LeaderHooks } from "../core/replica-core.ts";
-import { createSlotPaxosCore } from "../core/slot-paxos/slot-paxos-core.ts";
+import type { Send } from "../../src/core/effects.ts";
+import { requestKey, type NodeId } from "../../src/core/entry.ts";
+import type { ReplicaMessage } from "../../src/core/messages.ts";
+import type { LeaderHooks } from "../../src/core/replica-core.ts";
+import { createSlotPaxosCore } from "../../src/core/slot-paxos/slot-paxos-core.ts";
 import { ExploredEnsemble, Violation, type Actor } from "./explored-ensemble.ts";
 import type { Action, Bounds, ExploredWorld } from "./explored-world.ts";
-import { createRecordDisk } from "./record-disk.ts";
-import { SlotChecker } from "./slot-checker.ts";
+import { createRecordDisk } from "../../src/sim/record-disk.ts";
+import { SlotChecker } from "../../src/sim/slot-checker.ts";
 
 /** The messages of phase 1, including those with which a candidate fetches missing slots. */
 const phase1: ReadonlySet<string> = new Set(["prepare", "promise", "lead", "followed", "ask", "learn", "told"]);

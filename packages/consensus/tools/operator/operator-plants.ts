@@ -1,10 +1,10 @@
-import type { Entry } from "../core/entry.ts";
-import type { RecoveredLog } from "../core/log-mirror.ts";
-import type { ReplicaMessage } from "../core/messages.ts";
-import { parseMembers } from "../driver/change-members.ts";
-import type { ReplicaOptions } from "../driver/open-replica.ts";
-import { decodeGreeting } from "../history/greeting.ts";
-import { encodeJson } from "../wire/json-bytes.ts";
+import type { Entry } from "../../src/core/entry.ts";
+import type { RecoveredLog } from "../../src/core/log-mirror.ts";
+import type { ReplicaMessage } from "../../src/core/messages.ts";
+import { parseMembers } from "../../src/driver/change-members.ts";
+import type { ReplicaOptions } from "../../src/driver/open-replica.ts";
+import { decodeGreeting } from "../../src/history/greeting.ts";
+import { encodeJson } from "../../src/wire/json-bytes.ts";
 
 function asBlank(message: ReplicaMessage): ReplicaMessage {
   if (message.kind !== "greeting") return message;

@@ -1,4 +1,4 @@
-import type { NodeId } from "../core/entry.ts";
+import type { NodeId } from "../../src/core/entry.ts";
 
 /** One choice of the search. Independent choices lead to the same state in either order. */
 export type Action =

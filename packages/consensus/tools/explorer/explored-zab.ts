@@ -1,14 +1,14 @@
-import type { Entry, NodeId } from "../core/entry.ts";
-import type { ReplicaMessage } from "../core/messages.ts";
-import type { CoreStatus, LeaderHooks } from "../core/replica-core.ts";
-import { epochOf, formatZxid, type Zxid } from "../core/zxid.ts";
-import { nextBallot } from "../core/paxos/ballot-number.ts";
-import { createVariantCore } from "../core/zab/zab-core.ts";
-import { beginLooking, enter, request, type Variant } from "../core/zab/zab-state.ts";
+import type { Entry, NodeId } from "../../src/core/entry.ts";
+import type { ReplicaMessage } from "../../src/core/messages.ts";
+import type { CoreStatus, LeaderHooks } from "../../src/core/replica-core.ts";
+import { epochOf, formatZxid, type Zxid } from "../../src/core/zxid.ts";
+import { nextBallot } from "../../src/core/paxos/ballot-number.ts";
+import { createVariantCore } from "../../src/core/zab/zab-core.ts";
+import { beginLooking, enter, request, type Variant } from "../../src/core/zab/zab-state.ts";
 import { ExploredEnsemble, Violation, type Actor } from "./explored-ensemble.ts";
 import type { Action, Bounds, ExploredWorld } from "./explored-world.ts";
-import type { PlantedFault, VariantProtocol } from "./faults.ts";
-import { createRecordDisk } from "./record-disk.ts";
+import type { PlantedFault, VariantProtocol } from "../../src/sim/faults.ts";
+import { createRecordDisk } from "../../src/sim/record-disk.ts";
 
 const discoveryKinds: ReadonlySet<string> = new Set([
   "followerInfo",

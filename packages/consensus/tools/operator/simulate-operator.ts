@@ -1,13 +1,13 @@
-import { messageOf } from "../driver/call-machine.ts";
-import type { SimProtocol } from "./faults.ts";
+import { messageOf } from "../../src/driver/call-machine.ts";
+import type { SimProtocol } from "../../src/sim/faults.ts";
 import { OperatedEnsemble } from "./operated-ensemble.ts";
 import { type OperatorFault, operatorFaults, unequalImports } from "./operator-faults.ts";
 import { operatorPlants } from "./operator-plants.ts";
-import { simProtocols } from "./sim-protocols.ts";
-import { simTiming } from "./sim-timing.ts";
-import type { StackReport } from "./simulate-stack.ts";
-import { streamOf } from "./stream-of.ts";
-import { createTrace } from "./trace.ts";
+import { simProtocols } from "../../src/sim/sim-protocols.ts";
+import { simTiming } from "../../src/sim/sim-timing.ts";
+import type { StackReport } from "../../src/sim/simulate-stack.ts";
+import { streamOf } from "../../src/sim/stream-of.ts";
+import { createTrace } from "../../src/sim/trace.ts";
 
 interface OperatorOptions {
   readonly seed: number;
