@@ -21,8 +21,8 @@ const datasetLayers: readonly (readonly string[])[] = [
 
 type Exceptions = Readonly<Record<string, readonly string[]>>;
 
-/** Upward imports of types that the public API needs: `toDF` and `writeTo`. */
-const upwardTypes: Exceptions = { "rdd/": ["frame/"], "frame/": ["streaming/"] };
+/** Upward imports of types that the public API needs: `toDF`. */
+const upwardTypes: Exceptions = { "rdd/": ["frame/"] };
 /** Upward imports of values: RDDs read Parquet through DuckDB. */
 const upwardValues: Exceptions = { "rdd/": ["embedded-engine.ts"] };
 
@@ -54,6 +54,13 @@ const orderRules: IForbiddenRuleType[] = datasetLayers.flatMap((layer, index) =>
 /** The rules of dependency-cruiser for the layers. */
 export const datasetLayerRules: readonly IForbiddenRuleType[] = [
   ...orderRules,
+  {
+    name: "dataset-has-no-cycle-through-the-engine",
+    comment: "a public interface must not import the file that implements it",
+    severity: "error",
+    from: { path: inDataset(["embedded-engine.ts"]) },
+    to: { circular: true },
+  },
   {
     name: "dataset-lists-every-layer",
     comment: "add a new top-level file or folder to datasetLayers",

@@ -2,7 +2,7 @@ import { DatasetError } from "./base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
 import { timeZoneOf } from "./engine-settings.ts";
 import { absoluteName } from "./files/commits/directory-tree.ts";
-import { checkReadOptions } from "./frame/io/frame-reader.ts";
+import { checkReadOptions } from "./frame/io/frame-reader-handle.ts";
 import { declaredReadOptions, fileOptionsOf } from "./frame/sql/file-options.ts";
 import { isBuiltIn } from "./frame/sql/session/link-text.ts";
 import { checkScript, statementOf } from "./frame/sql/session/run-script.ts";

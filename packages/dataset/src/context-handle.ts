@@ -7,10 +7,12 @@ import type { Logger } from "./base/logger.ts";
 import { optionChecker, type OptionChecker } from "./base/option-checker.ts";
 import { shorten } from "./base/shorten.ts";
 import type { Context, ParquetOptions, RangeOptions, SourceOptions, TextFileOptions } from "./context.ts";
+import { planParquetRanges } from "./embedded-engine.ts";
 import { encodingOf } from "./formats/text/text-encoding.ts";
 import { findPlan } from "./frame/frame-plan.ts";
 import { registerValueClasses } from "./frame/rows/values.ts";
-import { createFrameSource, type Frames, type FrameSource, type SourceParts } from "./frame/session/frame-source.ts";
+import { createFrameSource, type Frames, type SourceParts } from "./frame/session/create-frame-source.ts";
+import type { FrameSource } from "./frame/session/frame-source.ts";
 import { QueryMonitor } from "./frame/session/query-monitor.ts";
 import { createAccumulator } from "./rdd/accumulator.ts";
 import { createHandle, createRdd } from "./rdd/create-rdd.ts";
@@ -89,6 +91,7 @@ export function assembleContext(
     kept: new Map(),
     accumulators,
     locator,
+    planParquetRanges,
     reusesSplits: parts.isOnSpark !== true,
     // Contexts can share an executor, so keys contain the context.
     newKey: () => `${contextKey}/${(keyCount += 1)}`,

@@ -430,7 +430,7 @@ export {
 } from "./frame/functions/special-functions.ts";
 export type { AsyncCall, MapAsyncOptions, MapBatchesAsyncOptions } from "./frame/computed/map-async.ts";
 
-export type { ArrowInput } from "./frame/formats/arrow/arrow-rows.ts";
+export type { ArrowInput } from "./frame/formats/arrow/arrow-input.ts";
 export type { UdfRegistration } from "./frame/session/frame-source.ts";
-export type { SqlResult, SqlScriptOptions, SqlStatement } from "./frame/sql/session/run-script.ts";
+export type { SqlResult, SqlScriptOptions, SqlStatement } from "./frame/sql/session/script-options.ts";
 export { checkSqlScript, type SqlCheckOptions, type SqlProblem } from "./check-script.ts";

@@ -12,7 +12,7 @@ import type { Rdd } from "../rdd/rdd.ts";
 import { fileSource } from "../streaming/sources/file-source.ts";
 import { iterableSource } from "../streaming/sources/iterable-source.ts";
 import { socketLines } from "../streaming/sources/socket-lines.ts";
-import type { StreamSource } from "../streaming/stream-source.ts";
+import type { StreamSource } from "../frame/streams/stream-source.ts";
 import { DStream, type BatchNumber, type StreamGraph } from "./dstream.ts";
 
 /** Options of a {@link StreamingContext}. */

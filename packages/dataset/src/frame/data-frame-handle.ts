@@ -12,7 +12,7 @@ import { checkCount, checkFunction, checkFraction, checkSeed } from "../base/che
 import { parseDuration } from "../plan/parse/parse-duration.ts";
 import type { PlanNode, PlanShape } from "../plan/plan-node.ts";
 import { shorten } from "../base/shorten.ts";
-import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";
+import type { StreamOptions, StreamQuery } from "./streams/stream-query.ts";
 import { createColumn, isColumn, toExpression, toSortKey } from "./columns/column-handle.ts";
 import type { DataFrame, JoinOptions } from "./data-frame.ts";
 import { FrameActions } from "./frame-actions.ts";

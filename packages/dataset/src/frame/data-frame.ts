@@ -1,6 +1,5 @@
 import type * as Arrow from "apache-arrow";
-import type { StreamTarget } from "../streaming/sinks/sink-of.ts";
-import type { StreamOptions, StreamQuery } from "../streaming/stream-query.ts";
+import type { StreamOptions, StreamQuery } from "./streams/stream-query.ts";
 import type { Column } from "./columns/column.ts";
 import type {
   AnyFrame,
@@ -19,6 +18,7 @@ import type { OrderKey } from "./columns/order-key.ts";
 import type { FrameStatistics } from "./statistics/frame-statistics.ts";
 import type { FrameResults } from "./frame-results.ts";
 import type { FrameTransformations } from "./frame-transformations.ts";
+import type { StreamTarget } from "./streams/stream-target.ts";
 
 declare const shapeType: unique symbol;
 

@@ -2,7 +2,7 @@ import { createBackoff, type RetryPolicy } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
 import { perQuery } from "../streaming/per-query.ts";
-import type { SinkQuery } from "../streaming/stream-sink.ts";
+import type { SinkQuery } from "../frame/streams/stream-sink.ts";
 import { lastMarked, markOf } from "./batch-marks.ts";
 import { writerOptionsIn } from "./compression.ts";
 import type { KafkaOptions } from "./kafka-options.ts";

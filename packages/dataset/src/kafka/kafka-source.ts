@@ -4,7 +4,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import type { Struct } from "../frame/columns/schema.ts";
 import { shorten } from "../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
-import type { StreamSource } from "../streaming/stream-source.ts";
+import type { StreamSource } from "../frame/streams/stream-source.ts";
 import { perQuery } from "../streaming/per-query.ts";
 import { GroupCommits } from "./group-commits.ts";
 import type { Fingerprint } from "./fingerprints.ts";

@@ -14,7 +14,7 @@ import {
   type Schema,
 } from "../plan/data-type.ts";
 import { shorten } from "../base/shorten.ts";
-import type { SourceBatch } from "../streaming/stream-source.ts";
+import type { SourceBatch } from "../frame/streams/stream-source.ts";
 import { AvroRecords, type AvroForm } from "./avro-form.ts";
 import type { StoredRecord } from "./topic-log.ts";
 

@@ -9,7 +9,6 @@ import { QueryScope } from "../base/query-scope.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
 import { shorten } from "../base/shorten.ts";
 import { raiseWarningNotes } from "../base/task-warnings.ts";
-import { planParquetRanges } from "../embedded-engine.ts";
 import { withLocator, type Locator } from "../files/location.ts";
 import { planTextSplits } from "../formats/text/text.ts";
 import { planWholeFiles } from "../formats/text/whole-file.ts";
@@ -31,6 +30,11 @@ export interface RddHost {
   readonly executor: () => JobRunner;
   /** Finds the files of RDDs. undefined: paths mean what they mean in this process. */
   readonly locator: Locator | undefined;
+  /** Cuts Parquet files into the ranges of rows that tasks read. */
+  readonly planParquetRanges: (
+    pattern: string,
+    options: Extract<SourceNode, { kind: "parquet" }> & { readonly signal: AbortSignal },
+  ) => Promise<readonly unknown[]>;
   /** False if the splits of a frame serve only one job. */
   readonly reusesSplits: boolean;
   /** Partition counts of persisted RDDs, by key. */
@@ -163,7 +167,8 @@ export class RddHandle {
         known !== undefined && known[0]?.keptAs === undefined
           ? known
           : await reportingAbort(
-              () => withLocator(source.kind === "frame" ? undefined : locator, () => planSource(source, scope)),
+              () =>
+                withLocator(source.kind === "frame" ? undefined : locator, () => planSource(source, this.host, scope)),
               scope.signal,
             ),
       );
@@ -178,7 +183,7 @@ Object.defineProperty(RddHandle.prototype, inspect.custom, {
   },
 });
 
-async function planSource(source: SourceNode, scope: QueryScope): Promise<readonly unknown[]> {
+async function planSource(source: SourceNode, host: RddHost, scope: QueryScope): Promise<readonly unknown[]> {
   const { signal } = scope;
   switch (source.kind) {
     case "text":
@@ -187,7 +192,7 @@ async function planSource(source: SourceNode, scope: QueryScope): Promise<readon
     case "files":
       return await planWholeFiles(source.path, signal);
     case "parquet":
-      return await planParquetRanges(source.path, { ...source, signal });
+      return await host.planParquetRanges(source.path, { ...source, signal });
     case "frame":
       return await source.open(scope);
     case "rows":

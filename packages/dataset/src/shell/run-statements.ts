@@ -2,7 +2,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { statusOf } from "../files/commits/directory-tree.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import type { FrameSource } from "../frame/session/frame-source.ts";
-import type { SqlScriptOptions } from "../frame/sql/session/run-script.ts";
+import type { SqlScriptOptions } from "../frame/sql/session/script-options.ts";
 import { printResult, type ResultPrinting } from "./print-result.ts";
 import type { ShellOptions } from "./shell-options.ts";
 import { showProgress, type StatementProgress } from "./show-progress.ts";

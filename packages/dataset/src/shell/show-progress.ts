@@ -1,5 +1,5 @@
 import { statementLabel } from "../frame/sql/session/command-queue.ts";
-import type { SqlStatement } from "../frame/sql/session/run-script.ts";
+import type { SqlStatement } from "../frame/sql/session/script-options.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface StatementProgress {

@@ -1,19 +1,8 @@
 import { isUtf8 } from "node:buffer";
 import { warnOnce } from "@tutti/stdx";
 import { struct, t, type Struct } from "../frame/columns/schema.ts";
-import type { BadRecord, SourceBatch } from "./stream-source.ts";
-
-/** The columns of the rows that a dead-letter target receives. */
-export type DeadLetterShape = {
-  /** The position of the record: a file and a line, or a topic, a partition and an offset. */
-  readonly place: string;
-  /** The reason why the record is not a row. */
-  readonly error: string;
-  /** The record. NULL for a whole file that cannot be read. */
-  readonly record: string | null;
-  /** The exact bytes, only if the record is not valid UTF-8. */
-  readonly bytes: Uint8Array | null;
-};
+import type { BadRecord, SourceBatch } from "../frame/streams/stream-source.ts";
+import type { DeadLetterShape } from "../frame/streams/stream-target.ts";
 
 export const deadLetterColumns: Struct<DeadLetterShape> = struct({
   place: t.string,

@@ -3,9 +3,9 @@ import type { BatchLog, BatchStart } from "./checkpoint/batch-log.ts";
 import type { QueryStop } from "./query-stop.ts";
 import { hasMoved, type QuerySource } from "./read-source.ts";
 import type { BatchRunner } from "./run-batch.ts";
-import type { StreamProgress } from "./stream-progress.ts";
-import type { StreamOptions } from "./stream-query.ts";
-import type { PhaseClock } from "./stream-status.ts";
+import type { StreamProgress } from "../frame/streams/stream-progress.ts";
+import type { StreamOptions } from "../frame/streams/stream-query.ts";
+import type { PhaseClock } from "../frame/streams/stream-status.ts";
 import { endOfTimeMs, WatermarkClock } from "./watermarks.ts";
 
 export interface SequenceParts {

@@ -6,6 +6,7 @@ import { QueryScope } from "../base/query-scope.ts";
 import { planOf } from "../frame/frame-plan.ts";
 import { rowsInMemory } from "../frame/rows/rows-in-memory.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
+import type { TableStreamTarget } from "../frame/streams/stream-target.ts";
 import type { Schema } from "../plan/data-type.ts";
 import { partsOfName } from "../plan/parse/parse-name.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
@@ -22,15 +23,14 @@ import { currentTable, writeTableRows, type TableChange } from "../warehouse/wri
 import { sourceDescriptions } from "./descriptions.ts";
 import { fileLocation } from "./file-location.ts";
 import { perQuery } from "./per-query.ts";
-import type { TableStreamTarget } from "./sinks/sink-of.ts";
 import { tableStreamSink } from "./sinks/table-sink.ts";
 import { fileSource } from "./sources/file-source.ts";
 import { RowQueue } from "./sources/queue-source.ts";
 import type { FileReading } from "./sources/read-files.ts";
 import { tableStreamSource } from "./sources/table-source.ts";
 import { streamPlan } from "./stream-leaves.ts";
-import type { OutputMode, SinkQuery, StreamSink } from "./stream-sink.ts";
-import type { StreamSource } from "./stream-source.ts";
+import type { OutputMode, SinkQuery, StreamSink } from "../frame/streams/stream-sink.ts";
+import type { StreamSource } from "../frame/streams/stream-source.ts";
 
 /** Returns the plan of the rows that a table has and gets. As in Spark, a table of files is read as a stream of its directory. */
 export async function planOfTableStream(session: FrameSession, name: string, scope: QueryScope): Promise<PlanNode> {

@@ -1,8 +1,8 @@
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { shorten } from "../base/shorten.ts";
-import type { CloseWindows, StreamOptions } from "./stream-query.ts";
-import type { OutputMode } from "./stream-sink.ts";
+import type { CloseWindows, StreamOptions } from "../frame/streams/stream-query.ts";
+import type { OutputMode } from "../frame/streams/stream-sink.ts";
 
 export const outputModes: readonly OutputMode[] = ["append", "update", "complete"];
 

@@ -8,7 +8,7 @@ import { eventTimesOf, partitionTimeOf } from "./state/event-times-of.ts";
 import { joinTimes } from "./state/join-times.ts";
 import { streamLeafOf } from "./stream-leaves.ts";
 import type { StreamPlan } from "./stream-plan.ts";
-import type { OutputMode } from "./stream-sink.ts";
+import type { OutputMode } from "../frame/streams/stream-sink.ts";
 
 /** Steps that not every mode supports. */
 type Step = "aggregate" | "distinct" | "limit" | "sort" | "join" | "outer join" | "sessions" | "state";

@@ -6,7 +6,7 @@ import { checkStream } from "./check-stream.ts";
 import { retentionText } from "./state-warnings.ts";
 import { stateStepsOf } from "./state/state-steps.ts";
 import { analyzeStream } from "./stream-plan.ts";
-import type { OutputMode } from "./stream-sink.ts";
+import type { OutputMode } from "../frame/streams/stream-sink.ts";
 
 /** Returns the sections of `explain` about a stream: how long each step keeps its rows, in each mode that supports the query. */
 export async function explainState(session: FrameSession, node: PlanNode): Promise<readonly string[]> {

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { warnLate } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { StreamOptions } from "./stream-query.ts";
+import type { StreamOptions } from "../frame/streams/stream-query.ts";
 
 export const defaultTimeoutsMs: Readonly<Record<"stop" | "abort", number>> = { stop: 30_000, abort: 5_000 };
 

@@ -14,7 +14,7 @@ import type { BadRecords } from "./bad-records.ts";
 import type { BatchPlans } from "./batch-plans.ts";
 import { firstColumns, withColumns } from "./state/plan-parts.ts";
 import type { StreamLeaf } from "./stream-leaves.ts";
-import type { SourceBatch } from "./stream-source.ts";
+import type { SourceBatch } from "../frame/streams/stream-source.ts";
 
 /** A stream of the query. Its position in the list of sources is that of its offset. */
 export interface QuerySource extends StreamLeaf {

@@ -1,5 +1,5 @@
 import type { StreamReport } from "@tutti/runtime";
-import type { StreamProgress } from "./stream-progress.ts";
+import type { StreamProgress } from "../frame/streams/stream-progress.ts";
 
 /** A cluster gets one report in this time, besides the last one. */
 const reportEveryMs = 1_000;

@@ -26,11 +26,11 @@ import { StateStore } from "./state/state-store.ts";
 import type { StateLimits } from "./state/step-state.ts";
 import { shownNameOf } from "./stream-leaves.ts";
 import { walkStream, type StreamPlan } from "./stream-plan.ts";
-import type { SourceProgress, StreamPhases } from "./stream-progress.ts";
-import type { StreamOptions } from "./stream-query.ts";
-import type { StreamSink } from "./stream-sink.ts";
-import type { SourceBacklog } from "./stream-source.ts";
-import type { StreamPhase } from "./stream-status.ts";
+import type { SourceProgress, StreamPhases } from "../frame/streams/stream-progress.ts";
+import type { StreamOptions } from "../frame/streams/stream-query.ts";
+import type { StreamSink } from "../frame/streams/stream-sink.ts";
+import type { SourceBacklog } from "../frame/streams/stream-source.ts";
+import type { StreamPhase } from "../frame/streams/stream-status.ts";
 import { endOfTimeMs, nextWatermarks, type SeenTimes } from "./watermarks.ts";
 
 export interface BatchRunnerParts {

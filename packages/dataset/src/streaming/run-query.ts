@@ -6,11 +6,11 @@ import { BatchSequence, type SequenceParts } from "./batch-sequence.ts";
 import { QueryStop } from "./query-stop.ts";
 import { openSinks } from "./sinks/open-sinks.ts";
 import { shownNameOf } from "./stream-leaves.ts";
-import type { SinkQuery, StreamSink } from "./stream-sink.ts";
-import { ProgressFeed, type StreamProgress } from "./stream-progress.ts";
-import type { StreamOptions, StreamQuery } from "./stream-query.ts";
+import type { SinkQuery, StreamSink } from "../frame/streams/stream-sink.ts";
+import { ProgressFeed, type StreamProgress } from "../frame/streams/stream-progress.ts";
+import type { StreamOptions, StreamQuery } from "../frame/streams/stream-query.ts";
 import { reportUnreceived } from "../base/unreceived-error.ts";
-import { PhaseClock, lagReader, type StreamStatus } from "./stream-status.ts";
+import { PhaseClock, lagReader, type StreamStatus } from "../frame/streams/stream-status.ts";
 
 export interface QueryParts extends SequenceParts {
   readonly id: string;

@@ -1,6 +1,6 @@
 import type { ProgressStream } from "@tutti/runtime";
-import { ProgressFeed, type SourceProgress, type StreamProgress } from "./stream-progress.ts";
-import type { StreamQuery } from "./stream-query.ts";
+import { ProgressFeed, type SourceProgress, type StreamProgress } from "../frame/streams/stream-progress.ts";
+import type { StreamQuery } from "../frame/streams/stream-query.ts";
 
 /**
  * Shows the progress of a query until it ends: on a terminal one line that is repainted, elsewhere a line for each batch.

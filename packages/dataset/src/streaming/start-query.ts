@@ -4,6 +4,7 @@ import { DatasetError } from "../base/dataset-error.ts";
 import { entryName } from "../files/location.ts";
 import { streamLabel } from "../frame/session/active-streams.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
+import type { TableStreamTarget } from "../frame/streams/stream-target.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { PlanNode } from "../plan/plan-node.ts";
 import { deadLetterColumns } from "./bad-records.ts";
@@ -18,13 +19,13 @@ import { instanceOf } from "./per-query.ts";
 import type { QuerySource } from "./read-source.ts";
 import { BatchRunner } from "./run-batch.ts";
 import { runQuery } from "./run-query.ts";
-import { sinkOf, type TableStreamTarget } from "./sinks/sink-of.ts";
+import { sinkOf } from "./sinks/sink-of.ts";
 import { watchStates } from "./state-warnings.ts";
 import { stateLimits, type StateLimits } from "./state/step-state.ts";
 import { streamLeafOf } from "./stream-leaves.ts";
 import { analyzeStream, walkStream, type StreamPlan } from "./stream-plan.ts";
-import type { StreamOptions, StreamQuery } from "./stream-query.ts";
-import type { OutputMode, StreamSink } from "./stream-sink.ts";
+import type { StreamOptions, StreamQuery } from "../frame/streams/stream-query.ts";
+import type { OutputMode, StreamSink } from "../frame/streams/stream-sink.ts";
 import path from "node:path";
 
 /** Parts of a query that tests replace. */

@@ -1,7 +1,7 @@
 import { warnLate, warnOnce } from "@tutti/stdx";
 import type { StateLayout } from "./state/state-layout.ts";
 import type { StateStep } from "./state/state-steps.ts";
-import type { StreamProgress } from "./stream-progress.ts";
+import type { StreamProgress } from "../frame/streams/stream-progress.ts";
 
 /** The sizes at which a state causes its first warning. Each further one needs ten times as many rows. */
 const warningRows = { endless: 100_000, expiring: 1_000_000 } as const;

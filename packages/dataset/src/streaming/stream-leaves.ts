@@ -3,7 +3,7 @@ import { markStreamLeaf } from "../frame/computed/computed-rows.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
 import type { Schema } from "../plan/data-type.ts";
 import type { Attachment, PlanNode } from "../plan/plan-node.ts";
-import type { StreamSource } from "./stream-source.ts";
+import type { StreamSource } from "../frame/streams/stream-source.ts";
 
 /** A stream in a plan. */
 export interface StreamLeaf {

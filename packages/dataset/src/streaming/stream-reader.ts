@@ -10,14 +10,8 @@ import { createFrame, sessionOf } from "../frame/data-frame-handle.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { checkTexts } from "../frame/frame-arguments.ts";
 import { planOf } from "../frame/frame-plan.ts";
-import {
-  checkReadOptions,
-  createFrameReader,
-  type CsvReadOptions,
-  type FrameReader,
-  type JsonReadOptions,
-  type ParquetReadOptions,
-} from "../frame/io/frame-reader.ts";
+import { checkReadOptions, createFrameReader } from "../frame/io/frame-reader-handle.ts";
+import type { CsvReadOptions, FrameReader, JsonReadOptions, ParquetReadOptions } from "../frame/io/frame-reader.ts";
 import type { Timestamp } from "../frame/rows/values.ts";
 import { deferredNode } from "../frame/session/deferred-plan.ts";
 import type { FrameSession } from "../frame/session/frame-session.ts";
@@ -39,8 +33,8 @@ import { socketLines, type SocketAddress } from "./sources/socket-lines.ts";
 import { tableStreamSource } from "./sources/table-source.ts";
 import { tailSource, type TailOptions } from "./sources/tail-source.ts";
 import { ownSourceName, streamPlan } from "./stream-leaves.ts";
-import type { StreamQuery } from "./stream-query.ts";
-import type { StreamSource } from "./stream-source.ts";
+import type { StreamQuery } from "../frame/streams/stream-query.ts";
+import type { StreamSource } from "../frame/streams/stream-source.ts";
 
 /** Options of streams from files. */
 export interface FileStreamOptions {

@@ -2,7 +2,7 @@ import type { RowOf, Shape } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { oneByOne } from "../frame/rows/one-by-one.ts";
 import { streamBatches } from "../frame/session/stream-batches.ts";
-import type { StreamOptions } from "./stream-query.ts";
+import type { StreamOptions } from "../frame/streams/stream-query.ts";
 
 /**
  * Runs a stream and returns its rows, like `for await (const row of frame)`, but with the options of `writeTo`. A batch is committed when

@@ -1,5 +1,5 @@
 import type { BatchEnd } from "./checkpoint/batch-log.ts";
-import type { StreamOptions } from "./stream-query.ts";
+import type { StreamOptions } from "../frame/streams/stream-query.ts";
 
 /** The event times of one watermark in a batch, less its delay. undefined: there were none. */
 export interface SeenTimes {

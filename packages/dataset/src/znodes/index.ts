@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { TriggerFunction } from "../streaming/stream-query.ts";
+import type { TriggerFunction } from "../frame/streams/stream-query.ts";
 import { News } from "../streaming/sources/news.ts";
 import type { ZnodeClient } from "./znode-client.ts";
 

@@ -4,7 +4,7 @@ import type { AnyFrame } from "../frame/columns/column-types.ts";
 import type { DataFrame } from "../frame/data-frame.ts";
 import { outputJson } from "../frame/rows/json-rows.ts";
 import { perQuery } from "../streaming/per-query.ts";
-import type { SinkQuery } from "../streaming/stream-sink.ts";
+import type { SinkQuery } from "../frame/streams/stream-sink.ts";
 import { hasCode, markerName, repeated, type ZnodeClient, type ZnodeTransaction } from "./znode-client.ts";
 
 /** Options of a sink that writes rows to znodes. */

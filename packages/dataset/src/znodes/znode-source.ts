@@ -5,7 +5,7 @@ import { perQuery } from "../streaming/per-query.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { timestamp, type Timestamp } from "../frame/rows/values.ts";
 import { News } from "../streaming/sources/news.ts";
-import type { StreamSource } from "../streaming/stream-source.ts";
+import type { StreamSource } from "../frame/streams/stream-source.ts";
 import { hasCode, markerName, repeated, type ZnodeClient, type ZnodeData } from "./znode-client.ts";
 
 /** The columns of {@link znodeSource}. `value` is the data of a child as text. */

@@ -72,7 +72,7 @@ const causes: [string, WarningCode, (tutti: Context, directory: string) => (outp
     "a mapper that emits nothing",
     "TUTTI_DROPPED_DATA",
     (tutti) => (output) =>
-      mapReduce(tutti, { input: tutti.range(3), map: (n) => [n, 1], reducers: 0, output } as never),
+      mapReduce(tutti, { input: tutti.range(3), map: (n: number) => [n, 1], reducers: 0, output } as never),
   ],
 ];
 

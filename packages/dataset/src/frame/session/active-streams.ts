@@ -1,8 +1,8 @@
 import { warnOnce, prometheusMetric } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Logger } from "../../base/logger.ts";
-import type { StreamProgress } from "../../streaming/stream-progress.ts";
-import type { StreamQuery } from "../../streaming/stream-query.ts";
+import type { StreamProgress } from "../streams/stream-progress.ts";
+import type { StreamQuery } from "../streams/stream-query.ts";
 import type { QueryObserver } from "./running-queries.ts";
 
 interface Totals {

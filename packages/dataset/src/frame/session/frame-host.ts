@@ -4,7 +4,7 @@ import type { Query, QueryInput } from "../../plan/parse/syntax-tree.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
 import type { Lineage } from "../../rdd/lineage.ts";
 import type { Rdd } from "../../rdd/rdd.ts";
-import type { StreamOptions, StreamQuery } from "../../streaming/stream-query.ts";
+import type { StreamOptions, StreamQuery } from "../streams/stream-query.ts";
 import type { DataFrame } from "../data-frame.ts";
 import type { TextNames } from "../sql/session/link-text.ts";
 import type { SqlSession } from "../sql/session/sql-session.ts";

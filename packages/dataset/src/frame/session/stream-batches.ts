@@ -1,6 +1,6 @@
 import { findInPlan } from "../../plan/leaves.ts";
 import type { PlanNode } from "../../plan/plan-node.ts";
-import type { StreamQuery } from "../../streaming/stream-query.ts";
+import type { StreamQuery } from "../streams/stream-query.ts";
 import { computedRowsOf, isStreamLeaf } from "../computed/computed-rows.ts";
 
 /** True if a plan reads a stream. */

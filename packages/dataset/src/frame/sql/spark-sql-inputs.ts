@@ -9,7 +9,7 @@ import type { QueryInput, TimeTravel } from "../../plan/parse/syntax-tree.ts";
 import { isPeerFormat, type FileFormat, type PlanNode } from "../../plan/plan-node.ts";
 import { isSameName } from "../../plan/sql/column-scope.ts";
 import { findPlan, planOf } from "../frame-plan.ts";
-import { createFrameReader } from "../io/frame-reader.ts";
+import { createFrameReader } from "../io/frame-reader-handle.ts";
 import { deferredNode, whenLoaded, type Eventual } from "../session/deferred-plan.ts";
 import type { FrameSession } from "../session/frame-session.ts";
 import { planOfSource } from "../tables/source-scan.ts";

@@ -1,7 +1,7 @@
 import type { TableVersion } from "../../base/table-reads.ts";
 import type { DataType, Field, Schema } from "../../plan/data-type.ts";
 import type { ScanNode } from "../../plan/plan-node.ts";
-import type { StreamSource } from "../../streaming/stream-source.ts";
+import type { StreamSource } from "../streams/stream-source.ts";
 import type { Row, Shape } from "../columns/column-types.ts";
 import type { Struct } from "../columns/schema.ts";
 import type { TableFilter } from "./table-filter.ts";

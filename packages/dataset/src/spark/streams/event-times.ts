@@ -2,7 +2,7 @@ import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
 import { inputsOf } from "../../plan/walk-plan.ts";
 import { isWindow, type EventTime, declaredTimeOf } from "../../streaming/state/event-time.ts";
 import { eventTimesOf, type TimedInput } from "../../streaming/state/event-times-of.ts";
-import type { OutputMode } from "../../streaming/stream-sink.ts";
+import type { OutputMode } from "../../frame/streams/stream-sink.ts";
 import { attribute, call, extract, text, type ExpressionInit } from "../expression-message.ts";
 import { filtered, projected, type NamedRelation, type StreamHooks } from "../relation.ts";
 import { cannotMove } from "./cannot-move.ts";

@@ -1,4 +1,4 @@
-import type { SourceProgress, StreamProgress } from "../../streaming/stream-progress.ts";
+import type { SourceProgress, StreamProgress } from "../../frame/streams/stream-progress.ts";
 
 /** The fields that we use of Spark's `StreamingQueryProgress`. */
 interface SparkReport {

@@ -8,7 +8,7 @@ import { checkStream, hasWindowFunction, hasDistinctAggregate } from "../../stre
 import type { ComputedInput } from "../../streaming/state/batch-inputs.ts";
 import { streamLeafOf } from "../../streaming/stream-leaves.ts";
 import { analyzeStream, readsStream, walkStream, type StreamPlan } from "../../streaming/stream-plan.ts";
-import type { StreamOptions, StreamQuery } from "../../streaming/stream-query.ts";
+import type { StreamOptions, StreamQuery } from "../../frame/streams/stream-query.ts";
 import { mappedStage } from "../javascript/frame-bridge.ts";
 import { liftJsCalls } from "../javascript/lift-js-calls.ts";
 import { compileRelation, renamed, type NamedRelation, type PlanLeaves } from "../relation.ts";

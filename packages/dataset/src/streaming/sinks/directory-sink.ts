@@ -5,25 +5,16 @@ import { entryName, isRemote, locate } from "../../files/location.ts";
 import { syncDirectory, syncTree } from "../../files/sync-files.ts";
 import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
-import type { WriteOptions, FrameWriter } from "../../frame/io/frame-writer.ts";
+import type { FrameWriter, WriteOptions } from "../../frame/io/frame-writer.ts";
 import { shorten } from "../../base/shorten.ts";
 import { optionChecker, type OptionChecker } from "../../base/option-checker.ts";
+import type { DirectoryTarget } from "../../frame/streams/stream-target.ts";
 import { indexOfName } from "../../plan/analyze/scope.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { fileLocation } from "../file-location.ts";
-import type { SinkQuery, StreamBatch, StreamSink } from "../stream-sink.ts";
+import type { SinkQuery, StreamBatch, StreamSink } from "../../frame/streams/stream-sink.ts";
 import { ownOutput, stagingPrefix, type OutputOwner } from "./output-owner.ts";
 import { checkWriteValues, writeOptionValues } from "../../frame/io/frame-writer-handle.ts";
-
-/** A directory for the output of a stream. Each batch is a directory `batch=N` in it. */
-export interface DirectoryTarget extends Pick<WriteOptions, "compression" | "header" | "separator"> {
-  /** The directory that receives the files. */
-  readonly directory: string;
-  /** Default: `parquet`. */
-  readonly format?: "parquet" | "csv" | "json" | "text";
-  /** Columns whose values name directories within each batch, as in `batch=7/shop=north`. Default: none. */
-  readonly partitionBy?: string | readonly string[];
-}
 
 /** Queries that append to one directory can choose the same number. */
 const numberAttemptsMax = 100;

@@ -1,8 +1,8 @@
 import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { shorten } from "../../base/shorten.ts";
-import type { StreamOptions } from "../stream-query.ts";
-import type { StreamSink, SinkQuery } from "../stream-sink.ts";
+import type { StreamOptions } from "../../frame/streams/stream-query.ts";
+import type { StreamSink, SinkQuery } from "../../frame/streams/stream-sink.ts";
 
 export interface OpenSinks {
   /** How many numbers new batches must skip. */

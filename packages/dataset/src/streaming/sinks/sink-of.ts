@@ -1,51 +1,16 @@
 import type { Writable } from "node:stream";
 import { DatasetError } from "../../base/dataset-error.ts";
-import type { RowOf, Shape } from "../../frame/columns/column-types.ts";
+import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { outputJson } from "../../frame/rows/json-rows.ts";
 import { shorten } from "../../base/shorten.ts";
+import type { BatchWriter, DirectoryTarget, RowWriter } from "../../frame/streams/stream-target.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import { instanceOf } from "../per-query.ts";
-import type { AnyTableSink } from "../../frame/tables/table-sink.ts";
 import { isTableSink } from "../../frame/tables/write-to-sink.ts";
-import type { OutputMode, StreamSink } from "../stream-sink.ts";
+import type { OutputMode, StreamSink } from "../../frame/streams/stream-sink.ts";
 import { tableStreamSink } from "./table-sink.ts";
-import { directorySink, type DirectoryTarget } from "./directory-sink.ts";
-
-/** Processes each row of a stream. After a failure, a batch may be repeated with the same number and rows. */
-export interface RowWriter<S extends Shape> {
-  /** Called before the rows of a batch. Return false to skip the batch. */
-  open?(batch: number): boolean | void | Promise<boolean | void>;
-  /** Handles one row. */
-  process(row: RowOf<S>): void | Promise<void>;
-  /** Called after the rows of a batch, also if it failed. */
-  close?(error: unknown): void | Promise<void>;
-}
-
-/** Processes each batch as a frame. After a failure, a batch may be repeated with the same number and rows. */
-export type BatchWriter<S extends Shape> = (rows: DataFrame<S>, batch: number) => void | Promise<void>;
-
-/** A table of the warehouse, or of the catalog of a Spark cluster. It is created if it does not exist. Spark: `toTable`. */
-export interface TableStreamTarget {
-  /** The name with its catalog and schema, such as `prod.sales.daily`. */
-  readonly table: string;
-  /** The format of a new table, such as `parquet` or `delta`. Default: the setting `spark.sql.sources.default`. */
-  readonly format?: string;
-}
-
-/**
- * Destinations of `writeTo`. `console` prints each batch as a table. A `Writable` gets rows in object mode, and JSON lines otherwise; the
- * query does not end it.
- */
-export type StreamTarget<S extends Shape> =
-  | DirectoryTarget
-  | TableStreamTarget
-  | BatchWriter<S>
-  | RowWriter<S>
-  | StreamSink<S>
-  | AnyTableSink
-  | Writable
-  | "console";
+import { directorySink } from "./directory-sink.ts";
 
 export function sinkOf(target: unknown, mode: OutputMode = "append", schema?: Schema): StreamSink {
   if (isTableSink(target)) return tableStreamSink(target, mode);

@@ -2,7 +2,7 @@ import { FrameActions } from "../../frame/frame-actions.ts";
 import { callStore } from "../../frame/tables/store-error.ts";
 import type { AnyTableSink } from "../../frame/tables/table-sink.ts";
 import { writeToSink } from "../../frame/tables/write-to-sink.ts";
-import type { OutputMode, SinkQuery, StreamSink } from "../stream-sink.ts";
+import type { OutputMode, SinkQuery, StreamSink } from "../../frame/streams/stream-sink.ts";
 
 /** Writes each batch of a stream as one job of a table's sink. */
 export function tableStreamSink(sink: AnyTableSink, outputMode: OutputMode): StreamSink {

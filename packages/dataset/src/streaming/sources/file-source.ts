@@ -4,7 +4,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import { findFiles, findRoot, type FoundFile } from "../../files/find-files.ts";
 import { isRemote, locate } from "../../files/location.ts";
 import { fileLocation, isWithin } from "../file-location.ts";
-import type { StreamSource } from "../stream-source.ts";
+import type { StreamSource } from "../../frame/streams/stream-source.ts";
 import { FoundFiles } from "./found-files.ts";
 import { readFiles, type FileReading } from "./read-files.ts";
 

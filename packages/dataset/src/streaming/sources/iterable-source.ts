@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { perQuery } from "../per-query.ts";
-import type { StreamSource } from "../stream-source.ts";
+import type { StreamSource } from "../../frame/streams/stream-source.ts";
 import { RowQueue } from "./queue-source.ts";
 
 /** An iterable that never waits gives other work a turn after this number of rows. */

@@ -1,4 +1,4 @@
-import type { BadRecord, StreamSource } from "../stream-source.ts";
+import type { BadRecord, StreamSource } from "../../frame/streams/stream-source.ts";
 import { News } from "./news.ts";
 
 /** Maximum number of rows that wait for a batch, for producers that can be slowed down. */

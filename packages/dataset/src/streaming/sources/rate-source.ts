@@ -1,5 +1,5 @@
 import { timestamp } from "../../frame/rows/values.ts";
-import type { StreamSource } from "../stream-source.ts";
+import type { StreamSource } from "../../frame/streams/stream-source.ts";
 
 interface RateOffset {
   readonly startMs: number;

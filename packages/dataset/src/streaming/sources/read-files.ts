@@ -8,7 +8,7 @@ import { readWhole, writeWhole } from "../../files/read-file.ts";
 import type { AnyFrame } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
 import { withRemedy } from "../bad-records.ts";
-import type { SourceBatch } from "../stream-source.ts";
+import type { SourceBatch } from "../../frame/streams/stream-source.ts";
 
 /** How a source reads its files. */
 export interface FileReading {

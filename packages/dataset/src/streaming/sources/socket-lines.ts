@@ -1,5 +1,5 @@
 import { connect, type Socket } from "node:net";
-import type { StreamSource } from "../stream-source.ts";
+import type { StreamSource } from "../../frame/streams/stream-source.ts";
 import { decodeLines } from "./decode-lines.ts";
 import { RowQueue } from "./queue-source.ts";
 

@@ -2,7 +2,7 @@ import { DatasetError } from "../../base/dataset-error.ts";
 import type { FrameSource } from "../../frame/session/frame-source.ts";
 import { callStore } from "../../frame/tables/store-error.ts";
 import type { AnyTableSource } from "../../frame/tables/table-source.ts";
-import type { StreamSource } from "../stream-source.ts";
+import type { StreamSource } from "../../frame/streams/stream-source.ts";
 
 /** Reads the rows that are added to a table. */
 export function tableStreamSource(table: AnyTableSource, frames: FrameSource): StreamSource {

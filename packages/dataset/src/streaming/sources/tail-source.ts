@@ -7,7 +7,7 @@ import { entryName, locate } from "../../files/location.ts";
 import { readWhole } from "../../files/read-file.ts";
 import { syncDirectory } from "../../files/sync-files.ts";
 import { fileLocation } from "../file-location.ts";
-import type { StreamSource } from "../stream-source.ts";
+import type { StreamSource } from "../../frame/streams/stream-source.ts";
 import { decodeLines } from "./decode-lines.ts";
 import {
   findLogFiles,

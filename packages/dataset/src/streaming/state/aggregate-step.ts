@@ -1,6 +1,6 @@
 import { aggregateCallsOf } from "../../plan/physical/split-aggregate.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
-import type { OutputMode } from "../stream-sink.ts";
+import type { OutputMode } from "../../frame/streams/stream-sink.ts";
 import { stateFormOf, type AggregateState } from "./aggregate-state.ts";
 import { isWindow, type EventTime, allowsEviction } from "./event-time.ts";
 import { eventTimesOf } from "./event-times-of.ts";

@@ -2,7 +2,7 @@ import type { ComputedRows } from "../../frame/computed/computed-rows.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Attachment } from "../../plan/plan-node.ts";
 import type { ResolvedPlan, Resolved } from "../../plan/resolved-plan.ts";
-import type { OutputMode } from "../stream-sink.ts";
+import type { OutputMode } from "../../frame/streams/stream-sink.ts";
 import type { KeyedRows } from "./plan-parts.ts";
 import type { StateLayout } from "./state-layout.ts";
 import type { GroupUpdate, GroupUpdateInput } from "./group-step.ts";

@@ -4,7 +4,8 @@ import path from "node:path";
 import { createInProcessExecutor } from "@tutti/runtime";
 import { afterAll, expect, test } from "vitest";
 import { ContextWarnings } from "../../../src/base/context-warnings.ts";
-import { createFrameSource } from "../../../src/frame/session/frame-source.ts";
+import { planParquetRanges } from "../../../src/embedded-engine.ts";
+import { createFrameSource } from "../../../src/frame/session/create-frame-source.ts";
 import { struct, t } from "../../../src/index.ts";
 import { createHandle, createRdd } from "../../../src/rdd/create-rdd.ts";
 import type { RddHost } from "../../../src/rdd/rdd-handle.ts";
@@ -18,6 +19,7 @@ const host: RddHost = {
   executor: () => executor,
   locator: undefined,
   warnings: new ContextWarnings({}),
+  planParquetRanges,
   reusesSplits: true,
   kept: new Map(),
   accumulators: new Map(),

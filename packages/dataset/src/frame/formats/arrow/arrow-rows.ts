@@ -13,8 +13,8 @@ import {
   doubleType,
   fieldsOf,
   floatType,
-  intType,
   intervalType,
+  intType,
   isNumeric,
   longType,
   mapOf,
@@ -42,14 +42,6 @@ import {
 } from "../../rows/values.ts";
 import type { RowsInMemory } from "../../session/frame-engine.ts";
 import { decimalColumn, inBatches, microsOfNanos, timeOfDay } from "../row-format.ts";
-
-/** A table or a record batch of `apache-arrow`. */
-export interface ArrowInput {
-  /** Its columns. */
-  readonly schema: { readonly fields: readonly unknown[] };
-  /** Number of rows. */
-  readonly numRows: number;
-}
 
 /** `vector` has `data` as its only chunk. The result is called for rows that are not NULL. */
 type Read = (data: Data, vector: Vector) => (row: number) => unknown;

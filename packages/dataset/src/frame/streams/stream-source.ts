@@ -1,4 +1,4 @@
-import type { AnyFrame } from "../frame/columns/column-types.ts";
+import type { AnyFrame } from "../columns/column-types.ts";
 
 /**
  * A source of rows that arrive over time. An offset is a position in the source. It must be plain JSON, because the

@@ -1,8 +1,7 @@
-import type { DeadLetterShape } from "./bad-records.ts";
-import type { StreamTarget } from "./sinks/sink-of.ts";
 import type { StreamProgress } from "./stream-progress.ts";
 import type { OutputMode } from "./stream-sink.ts";
 import type { StreamStatus } from "./stream-status.ts";
+import type { DeadLetterShape, StreamTarget } from "./stream-target.ts";
 
 /**
  * Decides when a batch starts. Default: as soon as there are new rows.

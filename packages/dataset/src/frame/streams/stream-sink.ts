@@ -1,5 +1,5 @@
-import type { DataFrame } from "../frame/data-frame.ts";
-import type { Shape } from "../frame/columns/column-types.ts";
+import type { DataFrame } from "../data-frame.ts";
+import type { Shape } from "../columns/column-types.ts";
 
 /**
  * Decides which rows a query emits.

@@ -1,0 +1,183 @@
+import { routeWarnings } from "../../base/context-warnings.ts";
+import { DatasetError } from "../../base/dataset-error.ts";
+import { textFormatOf } from "../../plan/codecs/text-format.ts";
+import type { FileFormat } from "../../plan/plan-node.ts";
+import type { Schema } from "../../plan/data-type.ts";
+import { shorten } from "../../base/shorten.ts";
+import { optionChecker } from "../../base/option-checker.ts";
+import { isFileContent } from "../../files/spool.ts";
+import { encodingOf } from "../../formats/text/text-encoding.ts";
+import type { Shape } from "../columns/column-types.ts";
+import { createFrame } from "../data-frame-handle.ts";
+import type { FrameSession } from "../session/frame-session.ts";
+import type { Struct } from "../columns/schema.ts";
+import { planOfSource } from "../tables/source-scan.ts";
+import type { FrameReader } from "./frame-reader.ts";
+
+/** `basePath`: the paths are single files, and the `name=value` directories below this directory are columns. */
+export function createFrameReader(session: FrameSession, schema?: Schema, basePath?: string): FrameReader {
+  const scan = <F>(format: FileFormat, paths: Parameters<FrameReader["text"]>[0], given?: object): F => {
+    const isContent = isFileContent(paths);
+    const names = isContent ? [] : checkPaths(format, paths);
+    const options = {
+      ...checkReadOptions(`read.${format}`, { format, options: given ?? {} }),
+      ...(basePath !== undefined && { basePath }),
+      // Other machines do not see the temporary file.
+      ...(isContent && { isSpooled: true }),
+    };
+    const { encoding } = options as { readonly encoding?: string };
+    return createFrame<F>(
+      session,
+      session.node({
+        kind: "scan",
+        format,
+        paths: isContent ? session.spool(paths, { ending: format, encoding: encoding && encodingOf(encoding) }) : names,
+        options,
+        ...(format === "text" ? { schema: textSchema } : schema === undefined ? {} : { schema }),
+      }),
+    );
+  };
+  const reader: FrameReader = {
+    schema: <R extends Shape>(struct: Struct<R>) => {
+      if (!Array.isArray(struct?.schema)) {
+        throw new DatasetError("invalid-argument", `schema: expected a struct({ … }), got ${shorten(struct)}`);
+      }
+      return createFrameReader(session, struct.schema) as unknown as FrameReader<R>;
+    },
+    parquet: (paths, options) => scan("parquet", paths, options),
+    csv: (paths, options) => scan("csv", paths, options),
+    json: (paths, options) => scan("json", paths, options),
+    excel: (paths, options) => scan("excel", paths, options),
+    arrow: (paths, options) => scan("arrow", paths, options),
+    avro: (paths, options) => scan("avro", paths, options),
+    text: (paths, options) => scan("text", paths, options),
+    from(source, ...rest: readonly unknown[]) {
+      // `sources.map(read.from)` passes an index.
+      if (typeof rest[0] === "object")
+        throw new DatasetError(
+          "invalid-argument",
+          "read.from takes no options; pass them to the source, as in deltaTable(path, options)",
+        );
+      const input = planOfSource(session, source, schema);
+      return createFrame(session, schema === undefined ? input : session.node({ kind: "conform", input, schema }));
+    },
+  };
+  return routeWarnings(reader, () => session.host.warnings);
+}
+
+const textSchema: Schema = [{ name: "value", type: { kind: "string" }, nullable: false }];
+
+/** Returns true if a value is allowed for an option. */
+type OptionCheck = readonly [isAllowed: (value: unknown) => boolean, wanted: string];
+
+const flag: OptionCheck = [(value) => typeof value === "boolean", "a boolean"];
+const text: OptionCheck = [(value) => typeof value === "string", "a string"];
+const character: OptionCheck = [(value) => typeof value === "string" && /^[^\r\n]$/u.test(value), "a single character"];
+const characterOrNone: OptionCheck = [
+  (value) => value === "" || character[0](value),
+  "a single character or an empty string",
+];
+const modes: readonly unknown[] = ["failFast", "permissive", "dropMalformed"];
+
+const mode: OptionCheck = [(value) => modes.includes(value), `one of ${modes.join(", ")}`];
+const count: OptionCheck = [(value) => Number.isSafeInteger(value) && Number(value) >= 0, "a non-negative integer"];
+const textOptions: Readonly<Record<string, OptionCheck>> = { encoding: text, rawFiles: flag };
+const valueOptions: Readonly<Record<string, OptionCheck>> = {
+  ...textOptions,
+  multiLine: flag,
+  dateFormat: text,
+  timestampFormat: text,
+  mode,
+};
+
+const knownOptions: Readonly<Record<FileFormat, Readonly<Record<string, OptionCheck>>>> = {
+  parquet: { mergeSchema: flag, rawFiles: flag },
+  csv: {
+    header: flag,
+    separator: [(value) => typeof value === "string" && /^[^\r\n]{1,4}$/u.test(value), "one to four characters"],
+    quote: characterOrNone,
+    escape: characterOrNone,
+    comment: characterOrNone,
+    skipRows: count,
+    nullValue: text,
+    decimal: [(value) => value === "." || value === ",", '"." or ","'],
+    thousands: character,
+    inferSchema: flag,
+    ...valueOptions,
+  },
+  json: valueOptions,
+  text: textOptions,
+  excel: {
+    sheet: text,
+    header: flag,
+    skipRows: count,
+    nullValue: text,
+    inferSchema: flag,
+    mode,
+    expandedBytesMax: count,
+    rawFiles: flag,
+  },
+  arrow: { rawFiles: flag },
+  avro: { rawFiles: flag },
+};
+
+function checkPaths(format: FileFormat, paths: string | readonly string[]): readonly string[] {
+  const list = typeof paths === "string" ? [paths] : paths;
+  if (
+    Array.isArray(list) &&
+    list.length > 0 &&
+    list.every((one) => typeof one === "string" && one !== "" && !one.includes("\0"))
+  )
+    return list;
+  throw new DatasetError(
+    "invalid-argument",
+    `read.${format}: paths must be a non-empty string or a non-empty array of such strings, or a buffer or a stream, got ${shorten(paths)}`,
+  );
+}
+
+/** Our options by the names that Spark and pandas use. */
+const peerNames: Readonly<Record<string, string>> = {
+  sep: "separator",
+  delimiter: "separator",
+  charset: "encoding",
+  sheetName: "sheet",
+  sheet_name: "sheet",
+  na_values: "nullValue",
+  maxFilesPerTrigger: "filesPerBatch",
+  maxBytesPerTrigger: "bytesPerBatch",
+  ignoreMissingFiles: "missingFiles",
+};
+
+interface ReadOptionParts {
+  readonly format: FileFormat;
+  readonly options: object;
+  /** Further options of the caller, which checks their values itself. */
+  readonly otherNames?: Readonly<Record<string, true>>;
+}
+
+/** Throws for an unknown option or an invalid value. Returns the options of the format. */
+export function checkReadOptions(
+  caller: string,
+  { format, options, otherNames }: ReadOptionParts,
+): Readonly<Record<string, string | number | boolean>> {
+  const known = knownOptions[format];
+  const names = { ...known, ...otherNames };
+  const aliases = Object.fromEntries(Object.entries(peerNames).filter(([, name]) => name in names));
+  const foreign = { schema: { remedy: "call schema(…) first" } };
+  optionChecker<Record<string, unknown>>(names, { isStrict: true, aliases, foreign })(
+    caller,
+    options as Record<string, unknown>,
+  );
+  const invalid = (rule: string): DatasetError => new DatasetError("invalid-argument", `${caller}: ${rule}`);
+  const given = Object.entries(options).filter(([name, value]) => value !== undefined && name in known);
+  for (const [name, value] of given) {
+    const [isAllowed, wanted] = known[name] as OptionCheck;
+    if (!isAllowed(value)) throw invalid(`${name} must be ${wanted}, got ${shorten(value)}`);
+  }
+  const checked = Object.fromEntries(given) as Readonly<Record<string, string | number | boolean>>;
+  if (typeof checked["encoding"] === "string") encodingOf(checked["encoding"]);
+  const { decimal = ".", thousands } = checked;
+  if (decimal === thousands) throw invalid(`decimal and thousands must differ, got ${shorten(decimal)} for both`);
+  textFormatOf(checked);
+  return checked;
+}

@@ -1,0 +1,121 @@
+import { DatasetError } from "../../base/dataset-error.ts";
+import { shorten } from "../../base/shorten.ts";
+import type { Rdd } from "../../rdd/rdd.ts";
+import type { Row } from "../columns/column-types.ts";
+import type { Struct } from "../columns/schema.ts";
+import { inBatches, storeBatches, storeRdd, type StoreParts } from "../computed/store-rows.ts";
+import { createFrame, frameOfRdd } from "../data-frame-handle.ts";
+import type { ArrowInput } from "../formats/arrow/arrow-input.ts";
+import { arrowInMemory, isArrowInput } from "../formats/arrow/arrow-rows.ts";
+import { createFrameReader } from "../io/frame-reader-handle.ts";
+import { rowsInMemory } from "../rows/rows-in-memory.ts";
+import { SqlSession, type SqlAccess } from "../sql/session/sql-session.ts";
+import { sqlLookups, sqlMembers } from "../sql/sql-members.ts";
+import type { FrameEngine, LocalRows } from "./frame-engine.ts";
+import type { FrameHost, SqlDialect } from "./frame-host.ts";
+import { createFrameSession, type FrameSession } from "./frame-session.ts";
+import type { FrameSource } from "./frame-source.ts";
+
+export interface SourceParts extends Pick<
+  FrameHost,
+  | "checkOpen"
+  | "newKey"
+  | "toRdd"
+  | "createRdd"
+  | "ownsRdd"
+  | "observer"
+  | "warnings"
+  | "slotCount"
+  | "isRemote"
+  | "startStream"
+  | "explainStream"
+  | "reportStream"
+  | "timeZone"
+  | "isOnSpark"
+> {
+  /** Called once, when a frame first needs the engine. */
+  readonly openEngine: () => Promise<FrameEngine>;
+  readonly sqlDialect: SqlDialect | undefined;
+  readonly sqlAccess: SqlAccess;
+}
+
+/** The frames of a context, and what the context must call. */
+export interface Frames {
+  readonly source: FrameSource;
+  readonly session: FrameSession;
+  readonly rddToFrame: (rdd: Pick<Rdd<unknown>, "collect">, schema: Struct<unknown>) => unknown;
+  readonly close: () => Promise<void>;
+}
+
+/** Creates the frames of one context. */
+export function createFrameSource({ openEngine, sqlDialect, sqlAccess, ...parts }: SourceParts): Frames {
+  const sql: SqlSession = new SqlSession(sqlAccess, () => session);
+  let loading: Promise<FrameEngine> | undefined;
+  const engine = async (): Promise<FrameEngine> => {
+    parts.checkOpen();
+    return await (loading ??= openEngine());
+  };
+  const session: FrameSession = createFrameSession({
+    ...parts,
+    engine,
+    loadedEngine: () => loading,
+    frames: () => source,
+    sql,
+    sqlDialect,
+    ...sqlLookups(() => session),
+  });
+  const fromRows = <F>(rows: Iterable<unknown> | ArrowInput, schema: Struct<unknown> | undefined): F => {
+    if (rows === null || typeof rows !== "object" || !(Symbol.iterator in rows)) {
+      throw new DatasetError(
+        "invalid-argument",
+        `createDataFrame: rows must be an array or another iterable, got ${shorten(rows)}`,
+      );
+    }
+    if (isArrowInput(rows)) return createFrame<F>(session, session.local(arrowInMemory(rows, schema?.schema)));
+    const list = Array.isArray(rows) ? (rows as readonly Row[]) : ([...rows] as Row[]);
+    return createFrame<F>(session, session.local(rowsInMemory(list, schema?.schema)));
+  };
+  const store = <F>(
+    name: string,
+    struct: Struct<unknown>,
+    read: (parts: StoreParts) => Promise<LocalRows>,
+  ): Promise<F> =>
+    session.queries.run({ name, options: {} }, async (query) => {
+      const reads = query.scope.collectReads({ isRetained: true });
+      const rows = await read({ host: session.host, schema: struct?.schema, scope: query.scope });
+      query.rowCount = rows.rowCount;
+      return createFrame<F>(session, session.local(rows, reads));
+    });
+  const source: FrameSource = {
+    read: createFrameReader(session),
+    ...sqlMembers(session),
+    createDataFrame: <F>(rows: Iterable<unknown> | ArrowInput, schema?: Struct<unknown>): F =>
+      fromRows<F>(rows, schema),
+    readRows: (rows, struct) =>
+      store("readRows", struct, (parts) => storeBatches(inBatches(rows, parts.scope.signal), parts)),
+    rddToFrame: (rdd, struct) => store("rddToFrame", struct, (parts) => storeRdd(rdd, parts)),
+    rangeFrame(first: number | bigint, second?: number | bigint, step: number | bigint = 1) {
+      const [start, end] = second === undefined ? [0, first] : [first, second];
+      const [from, to, by] = [start, end, step].map(wholeText);
+      if (by === "0") throw new DatasetError("invalid-argument", "rangeFrame: step must not be 0");
+      return createFrame(session, session.node({ kind: "range", start: from ?? "", end: to ?? "", step: by ?? "" }));
+    },
+  };
+  return {
+    source,
+    session,
+    rddToFrame: (rdd, schema) => frameOfRdd(session, rdd, schema),
+    close: () => session.close(),
+  };
+}
+
+/** Throws `invalid-argument` unless the option `sqlDialect` is valid or missing. */
+export function checkSqlDialect(dialect: unknown): void {
+  if (dialect === undefined || dialect === "duckdb" || dialect === "spark") return;
+  throw new DatasetError("invalid-argument", `sqlDialect must be "duckdb" or "spark", got ${shorten(dialect)}`);
+}
+
+function wholeText(value: number | bigint): string {
+  if (typeof value === "bigint" || Number.isSafeInteger(value)) return String(value);
+  throw new DatasetError("invalid-argument", `rangeFrame: start, end and step must be integers, got ${shorten(value)}`);
+}

@@ -1,0 +1,41 @@
+import { expect, onTestFinished, test } from "vitest";
+import { createMemoryDisk, createMemoryNetwork, openReplica, zab } from "../../../consensus/src/index.ts";
+import { connect } from "../../../coord/src/index.ts";
+import { createLock } from "../../../coord/src/recipes/index.ts";
+import { startServer } from "../../../coord/src/server/index.ts";
+import { createExecutor, perThread, type Logger } from "../../../runtime/src/index.ts";
+import { openTopics } from "../../../topics/src/index.ts";
+
+const causes: Record<string, (logger: Logger) => Promise<unknown>> = {
+  "an unknown option": (logger) => createExecutor({ logger, thread: 1 } as never).close(),
+  async "a thread of an executor"(logger) {
+    await using executor = createExecutor({ logger, threads: 1 });
+    const value = perThread(() => ({ [Symbol.dispose]: () => JSON.parse("no JSON") as never }));
+    await executor.submit(() => void value());
+  },
+  async "the machine of a replica"(logger) {
+    const machine = { apply: () => "text" as never, snapshot: () => [], restore() {} };
+    const parts = { protocol: zab(), storage: createMemoryDisk(), transport: createMemoryNetwork().transport };
+    await using replica = await openReplica({ id: 1, members: [1], bootstrap: true, machine, logger, ...parts });
+    await replica.propose(new Uint8Array(1));
+  },
+  async "a recipe of a session"(logger) {
+    await using server = await startServer({ port: 0 });
+    await using session = await connect(server, { logger });
+    createLock(session, "/lock", { names: "other" as never });
+  },
+  async "the codec of a topic"(logger) {
+    await using topics = await openTopics({ logger });
+    await (await topics.openTopic("days")).send({ value: new Date(0) as never });
+  },
+};
+
+test.each(Object.entries(causes))("the logger and the process get a warning with its code: %s", async (_, cause) => {
+  const [logged, emitted]: [string[], string[]] = [[], []];
+  const listen = ({ code, message }: Error & { code?: string }) => void emitted.push(`[${code}] ${message}`);
+  process.on("warning", listen);
+  onTestFinished(() => void process.off("warning", listen));
+  await cause({ debug() {}, info() {}, error() {}, warn: (line) => void logged.push(line) });
+  expect(logged).toEqual([expect.stringMatching(/^\[TUTTI_[A-Z_]+\] /)]);
+  await expect.poll(() => emitted).toContain(logged[0]);
+});
