@@ -49,7 +49,7 @@ const causes: [string, WarningCode, (tutti: Context, directory: string) => (outp
   [
     "an option of a writer",
     "TUTTI_CHANGED_DATA",
-    (tutti) => (output) => tutti.createDataFrame([{ x: 0 }]).write.csv(output, { nullValue: "0" }),
+    (tutti) => (output) => tutti.createDataFrame([{ id: 0 }], Row).write.csv(output, { nullValue: "0" }),
   ],
   [
     "a surplus argument",

@@ -10,8 +10,11 @@ const causes: Record<string, (logger: Logger) => Promise<unknown>> = {
   "an unknown option": (logger) => createExecutor({ logger, thread: 1 } as never).close(),
   async "a thread of an executor"(logger) {
     await using executor = createExecutor({ logger, threads: 1 });
-    const value = perThread(() => ({ [Symbol.dispose]: () => JSON.parse("no JSON") as never }));
-    await executor.submit(() => void value());
+    const value = perThread(
+      () => "no JSON",
+      (text) => JSON.parse(text),
+    );
+    await executor.submit(() => value());
   },
   async "the machine of a replica"(logger) {
     const machine = { apply: () => "text" as never, snapshot: () => [], restore() {} };

@@ -28,7 +28,7 @@ export class ThreadValues {
   readonly activeUsers: Set<object> = new Set();
   /** The in-process executor that runs the current function, if it has an `env`. Such an executor has values of its own. */
   readonly owners: AsyncLocalStorage<{ readonly id: string }> = new AsyncLocalStorage();
-  onWarning: (text: string) => void = (text) => warnLate("TUTTI_PERFORMANCE", text);
+  onWarning: (text: string) => void = (text) => warnLate("TUTTI_OPERATION", text);
   onCreate: (() => void) | undefined;
   readonly #created = new Map<string, Created>();
   /** Number of values, by the text of `create`. */
