@@ -35,4 +35,4 @@ export { type TopicSettingName } from "./core/setting-rows.ts";
 export { type TopicSettings } from "./core/topic-settings.ts";
 export { type Logger } from "./ports/logger.ts";
 export { type ConnectOptions, connectTopics, type SaslLogin, type SaslSecret } from "./remote/connect-topics.ts";
-export { TopicsError, type TopicsErrorCode } from "./topics-error.ts";
+export { TopicsError, type TopicsErrorCode, type TopicsErrorOptions } from "./topics-error.ts";

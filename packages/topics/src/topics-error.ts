@@ -26,8 +26,8 @@ import { withoutCode } from "@tutti/stdx";
  * - `aborted`: The signal of the call was aborted. Remedy: Ignore the error if the program meant to cancel.
  * - `client-missing`: `@platformatic/kafka` is not installed, or does not run on this Node.js. Remedy: Install it, or
  *   upgrade Node.js.
- * - `connection-lost`: No server has responded in time. Remedy: Check the addresses and the servers. A write may have
- *   been applied.
+ * - `connection-lost`: No server has responded in time. Remedy: Check the addresses and the servers. Check `maybeApplied`
+ *   before you repeat a write.
  * - `not-authorized`: The server has rejected the login, or an ACL forbids the call. Remedy: Correct `sasl`,
  *   or grant the permission.
  * - `tls-failed`: A certificate was rejected, or only one side uses TLS. Remedy: Check `tls`, the authority, and the
@@ -89,8 +89,8 @@ import { withoutCode } from "@tutti/stdx";
  * - `storage-format`: The directory was written by a later release. Remedy: Upgrade `@tutti/topics`.
  * - `storage-foreign`: The directory belongs to a server of an ensemble, or to one that is alone. Remedy: Start the
  *   server as before, or use an empty directory.
- * - `storage-failed`: Writing failed, for instance because the disk is full. Nothing of this call was stored. Remedy:
- *   Free space or repair the disk, and repeat the call.
+ * - `storage-failed`: Writing failed, for instance because the disk is full. Remedy: Free space or repair the disk.
+ *   Check `maybeApplied` before you repeat the call.
  */
 export type TopicsErrorCode =
   | "invalid-options"
@@ -147,6 +147,12 @@ export type TopicsErrorCode =
   | "storage-foreign"
   | "storage-failed";
 
+/** Options of a {@link TopicsError}. */
+export interface TopicsErrorOptions extends ErrorOptions {
+  /** True if the call may have changed stored data. Default false. */
+  readonly maybeApplied?: boolean;
+}
+
 /** The only class of errors that this package throws. */
 export class TopicsError extends Error {
   /** Kept for the build, which renames a class that refers to itself. */
@@ -155,11 +161,14 @@ export class TopicsError extends Error {
   override readonly name: string = "TopicsError";
   /** The stable reason of the error. */
   readonly code: TopicsErrorCode;
+  /** True if the failed call may have changed stored data, or may still do so. Repeating it can then duplicate records. */
+  readonly maybeApplied: boolean;
 
   /** Creates an error whose message starts with the code in brackets. */
-  constructor(code: TopicsErrorCode, message: string, options: ErrorOptions = {}) {
+  constructor(code: TopicsErrorCode, message: string, options: TopicsErrorOptions = {}) {
     super(`[${code}] ${message}`, options);
     this.code = code;
+    this.maybeApplied = options?.maybeApplied ?? false;
   }
 
   /** The message without the code at its start. */
@@ -177,7 +186,7 @@ export class TopicsError extends Error {
 /** Returns an error with the same code, whose message begins with a place. */
 export function errorAt(place: string, error: TopicsError, remedy?: string): TopicsError {
   const message = `${place}: ${error.plainMessage}${remedy === undefined ? "" : `; ${remedy}`}`;
-  return new TopicsError(error.code, message, { cause: error.cause ?? error });
+  return new TopicsError(error.code, message, { cause: error.cause ?? error, maybeApplied: error.maybeApplied });
 }
 
 export function unknownTopic(name: string): TopicsError {

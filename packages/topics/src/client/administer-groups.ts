@@ -1,4 +1,5 @@
 import { checkOptions, showValue } from "@tutti/stdx";
+import { withMaybeApplied } from "./maybe-applied.ts";
 import { TopicsError } from "../topics-error.ts";
 import {
   type Backend,
@@ -98,7 +99,8 @@ export async function commitGroupOffsets(
 ): Promise<void> {
   const channel = backend.openGroup(group);
   try {
-    if ((await channel.commit(noMember, topic, offsets)) !== undefined) throw notEmpty(group);
+    // The rejection may be that of a retry.
+    if ((await channel.commit(noMember, topic, offsets)) !== undefined) throw withMaybeApplied(notEmpty(group), true);
   } finally {
     await channel.leave("");
   }

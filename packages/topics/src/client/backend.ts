@@ -17,10 +17,12 @@ export type Positions = ReadonlyMap<number, number>;
 export interface CallScope {
   readonly signal: AbortSignal | undefined;
   spentMs: number;
+  /** True if a request of the call may have changed stored data. */
+  maybeApplied: boolean;
 }
 
 export function beginCall(signal?: AbortSignal): CallScope {
-  return { signal, spentMs: 0 };
+  return { signal, spentMs: 0, maybeApplied: false };
 }
 
 /** The sender of a commit that no consumer makes. */

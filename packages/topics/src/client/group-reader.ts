@@ -297,6 +297,8 @@ export class GroupReader {
       throw new TopicsError(
         refused,
         `consumer group ${this.#options.group} has reassigned these partitions to another consumer`,
+        // An earlier attempt, or the commit of other partitions, may have succeeded.
+        { maybeApplied: true },
       );
   }
 

@@ -220,7 +220,10 @@ export class HandlerRun<Value, Key> implements HandlerConsumer {
     const what = isDecoded ? `the handler failed for ${place} in attempt ${attempt}` : `cannot decode ${place}`;
     const reason = cause instanceof Error ? `: ${cause.message}` : "";
     const message = `${what}${reason}; set deadLetterTopic to go on after such records`;
-    throw new TopicsError(isDecoded ? "handler-failed" : "malformed-record", message, { cause });
+    throw new TopicsError(isDecoded ? "handler-failed" : "malformed-record", message, {
+      cause,
+      maybeApplied: isDecoded,
+    });
   }
 
   close(): Promise<void> {

@@ -1,3 +1,4 @@
+import { isRejection, withMaybeApplied } from "./maybe-applied.ts";
 import type { Broker } from "../broker/broker.ts";
 import { stateNames } from "../broker/describe-group.ts";
 import { findOffset } from "../broker/find-offset.ts";
@@ -56,12 +57,12 @@ export function localBackend(
     describeTopics: async (names) =>
       (names?.flatMap((name) => broker.findTopic(name) ?? []) ?? broker.topics()).map(describeTopic),
     ensureTopic: async (name, options) => {
-      await broker.createTopic(name, options).catch((thrown: unknown) => {
+      await inSteps(broker, () => broker.createTopic(name, options)).catch((thrown: unknown) => {
         if (!(thrown instanceof TopicsError) || thrown.code !== "topic-exists") throw thrown;
       });
     },
-    alterTopic: (name, change) => broker.alterTopic(name, change),
-    deleteTopic: (name) => broker.deleteTopic(name),
+    alterTopic: (name, change) => inSteps(broker, () => broker.alterTopic(name, change)),
+    deleteTopic: (name) => inSteps(broker, () => broker.deleteTopic(name)),
     findOffsets: async (topic, { at, isolation, partitions = partitionsOf(topic).map(({ index }) => index) }) => {
       const find = async (partition: number): Promise<readonly [number, number]> => {
         const source = broker.partition({ topic, partition });
@@ -76,6 +77,15 @@ export function localBackend(
     openProducer: (transactionalId, timeoutMs) => localProducer(broker, { transactionalId, timeoutMs }),
     close,
   };
+}
+
+/** Runs a change that can fail after the journal has stored its first step. */
+async function inSteps<T>({ isClosed }: Broker, change: () => Promise<T>): Promise<T> {
+  try {
+    return await change();
+  } catch (thrown) {
+    throw withMaybeApplied(thrown, !isClosed && !isRejection(thrown));
+  }
 }
 
 function localGroupAdmin(broker: Broker): GroupAdmin {
@@ -94,7 +104,7 @@ function localGroupAdmin(broker: Broker): GroupAdmin {
         throw new TopicsError("unstable-offsets", `an open transaction has offsets of consumer group ${group}`);
       return places.flatMap((place) => groups.offsetOf(group, place) ?? []);
     },
-    delete: (group) => broker.deleteOffsets(group),
+    delete: (group) => inSteps(broker, () => broker.deleteOffsets(group)),
   };
 }
 

@@ -1,4 +1,5 @@
 import { withLogger } from "@tutti/stdx";
+import { isMaybeApplied, withMaybeApplied } from "./maybe-applied.ts";
 import type { Isolation } from "../broker/partition.ts";
 import { type VisibleRecord, visibleRecords } from "../broker/visible-records.ts";
 import type { KeyedTurns } from "../broker/keyed-turns.ts";
@@ -131,8 +132,11 @@ export class TopicHandle<Value, Key> implements Topic<Value, Key> {
         for (const { index } of batch.records) positions[index] = { partition, offset: BigInt(offset++) };
       }),
     );
-    for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
-    return positions;
+    const failed = outcomes.find((one) => one.status === "rejected");
+    if (failed === undefined) return positions;
+    const mayBeStored = outcomes.some((one) => one.status === "fulfilled" || isMaybeApplied(one.reason));
+    // A transaction with a failed call never commits.
+    throw withMaybeApplied(failed.reason, mayBeStored && producer === undefined);
   }
 
   async *read(given?: ReadOptions): AsyncIterableIterator<TopicRecord<Value, Key>> {

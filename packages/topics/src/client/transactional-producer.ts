@@ -1,3 +1,4 @@
+import { withMaybeApplied } from "./maybe-applied.ts";
 import { hasCode, TopicsError } from "../topics-error.ts";
 import type { Backend, ProducerChannel } from "./backend.ts";
 import type { TransactionOutcome } from "./partition-claim.ts";
@@ -31,7 +32,11 @@ export async function openTransactionalProducer(
   const run = async <Result>(steps: (transaction: Transaction) => Promise<Result>): Promise<Result> => {
     // An abort that is still running may have spent its time on an outage that is over.
     if (aborting !== undefined) await aborting.catch(() => undefined);
-    if (isOpen) await abort();
+    if (isOpen)
+      await abort().catch((thrown: unknown) => {
+        // This transaction has not begun.
+        throw withMaybeApplied(thrown, false);
+      });
     isOpen = true;
     const transaction = new OpenTransaction(backend, transactionalId, producer);
     let mayBeCommitted = false;

@@ -291,7 +291,10 @@ export class PartitionLog {
         // The disk does not answer. The failure stays.
       }
     }
-    for (const lost of [...taken, ...this.#queue.splice(0)]) if (lost.kind === "batch") lost.settle?.(failure);
+    // Batches that could not be cut off may return when the partition is opened again.
+    const maybeApplied = this.#failure !== undefined;
+    const error = new TopicsError(failure.code, failure.plainMessage, { cause: thrown, maybeApplied });
+    for (const lost of [...taken, ...this.#queue.splice(0)]) if (lost.kind === "batch") lost.settle?.(error);
     this.onChanged();
   }
 

@@ -1,4 +1,5 @@
 import { createBackoff, formatAddress, withoutCode } from "@tutti/stdx";
+import { isRejection, withMaybeApplied } from "../client/maybe-applied.ts";
 import type { CallScope } from "../client/backend.ts";
 import type { TopicPartition } from "../core/transaction.ts";
 import type { Logger } from "../ports/logger.ts";
@@ -67,8 +68,8 @@ const retryMsByCode: Partial<Record<TopicsErrorCode, number>> = {
 
 export const coordinatorKinds = { group: 0, transaction: 1 } as const;
 
-/** Throws the error of a response, if it has one. */
-export function checkResponse(error: number, message?: string | null): void {
+/** Throws the error of a response, if it has one. `maybeApplied`: other parts of the request have succeeded. */
+export function checkResponse(error: number, message?: string | null, maybeApplied: boolean = false): void {
   if (error === 0) return;
   const code = errorCodeOf(error);
   const reason =
@@ -77,7 +78,7 @@ export function checkResponse(error: number, message?: string | null): void {
       : code === "producer-fenced"
         ? "the producer is fenced, because its transaction timed out or a newer producer has its id"
         : code.replaceAll("-", " ");
-  throw new TopicsError(code, withoutCode(message ?? "") || `${reason} (Kafka's error ${error})`);
+  throw new TopicsError(code, withoutCode(message ?? "") || `${reason} (Kafka's error ${error})`, { maybeApplied });
 }
 
 /** The servers of a cluster as one client knows them: routes to leaders and coordinators, and retries if they change. */
@@ -135,7 +136,10 @@ export class Cluster {
     this.#calls.add(deadline);
     try {
       return await this.#repeat(what, attempt, deadline, limits);
+    } catch (thrown) {
+      throw withMaybeApplied(thrown, deadline.changeCount > 0 || scope?.maybeApplied === true);
     } finally {
+      if (scope !== undefined) scope.maybeApplied ||= deadline.changeCount > 0;
       if (scope !== undefined) scope.spentMs = deadline.spentMs;
       signal?.removeEventListener("abort", abort);
       this.#calls.delete(deadline);
@@ -155,12 +159,15 @@ export class Cluster {
     let firstAtMs: Partial<Record<TopicsErrorCode, number>> | undefined;
     for (;;) {
       let isInFlight = false;
+      const { changeCount } = deadline;
       try {
         if (backoff !== undefined) await deadline.race(backoff.wait);
         isInFlight = true;
         return await deadline.race(() => attempt(deadline));
       } catch (thrown) {
         if (!(thrown instanceof TopicsError)) throw thrown;
+        // A rejection says nothing about earlier attempts, whose responses were lost.
+        if (isRejection(thrown)) deadline.changeCount = changeCount;
         if (deadline.reason !== undefined && deadline.reason.code !== "connection-lost") throw deadline.reason;
         // The last error says more than the end of the time, unless an attempt in flight may have had an effect.
         const keepsLast = thrown === deadline.reason && (!isInFlight || hasCode(failure, "connection-lost"));

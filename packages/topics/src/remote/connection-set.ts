@@ -41,6 +41,20 @@ const versionsMax = {
 
 export type ClientRequest = keyof typeof versionsMax;
 
+/** Requests that change records, offsets, topics or ACLs. */
+const changes: ReadonlySet<ClientRequest> = new Set([
+  "produce",
+  "endTransaction",
+  "offsetCommit",
+  "createTopics",
+  "deleteTopics",
+  "createPartitions",
+  "alterConfigs",
+  "deleteGroups",
+  "createAcls",
+  "deleteAcls",
+]);
+
 /** Silence after which a server is lost during a greeting or a lookup, which several calls may share. */
 const lookupSilenceMs = 5000;
 
@@ -137,6 +151,7 @@ export class ConnectionSet {
     if (version < served[0])
       throw new TopicsError("request-failed", `${formatAddress(node)} does not support the request ${name}`);
     const limits = { deadline, silenceMs: deadline?.silenceMs ?? lookupSilenceMs, probe: wire.probe };
+    if (changes.has(name)) deadline?.noteChange();
     return callOver(wire, {
       name,
       version,

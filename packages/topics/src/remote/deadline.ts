@@ -43,6 +43,8 @@ export class Deadline {
   #interrupt: (reason: TopicsError) => void = () => undefined;
   /** The reason why the call has ended early. undefined: it has not. */
   reason: TopicsError | undefined;
+  /** Requests of the call that change stored data, were sent, and were not rejected. */
+  changeCount: number = 0;
 
   constructor(options: DeadlineOptions) {
     this.#options = options;
@@ -71,6 +73,10 @@ export class Deadline {
   get #hasTime(): boolean {
     const { timeoutMs, closesAtMs } = this.#options;
     return this.spentMs < (performance.now() < closesAtMs() ? timeoutMs : Math.min(timeoutMs, attemptMsMin));
+  }
+
+  noteChange(): void {
+    this.changeCount += 1;
   }
 
   noteProgress(): void {
@@ -105,7 +111,7 @@ export class Deadline {
 }
 
 /** The part of a deadline that a request needs. */
-export type RequestDeadline = Pick<Deadline, "reason" | "patienceMs" | "silenceMs" | "noteProgress">;
+export type RequestDeadline = Pick<Deadline, "reason" | "patienceMs" | "silenceMs" | "noteProgress" | "noteChange">;
 
 /** Returns the deadline of a request that serves several calls. It ends with the first of them, and the others try again. */
 export function sharedBy(deadlines: readonly Deadline[]): RequestDeadline {
@@ -118,5 +124,6 @@ export function sharedBy(deadlines: readonly Deadline[]): RequestDeadline {
       return deadlines.find(({ reason }) => reason !== undefined)?.reason;
     },
     noteProgress: () => deadlines.forEach((one) => one.noteProgress()),
+    noteChange: () => deadlines.forEach((one) => one.noteChange()),
   };
 }

@@ -1,3 +1,4 @@
+import { withMaybeApplied } from "../client/maybe-applied.ts";
 import { beginCall, type CallScope } from "../client/backend.ts";
 import { encodeBatch, type PendingBatch } from "../client/build-batches.ts";
 import type { ProducerIdentity, TopicPartition } from "../core/transaction.ts";
@@ -31,6 +32,8 @@ export interface SenderParts {
 
 interface Queued extends Pick<PromiseWithResolvers<number>, "resolve" | "reject"> {
   readonly batch: PendingBatch;
+  /** True if a failed request may have stored the batch. */
+  maybeApplied: boolean;
 }
 
 interface PartitionQueue extends TopicPartition {
@@ -79,7 +82,13 @@ export class RecordSender {
     };
     this.#queues.set(key, queue);
     return new Promise((resolve, reject) => {
-      queue.waiting.push({ batch, resolve, reject });
+      const call: Queued = {
+        batch,
+        maybeApplied: false,
+        resolve,
+        reject: (thrown) => reject(withMaybeApplied(thrown, call.maybeApplied)),
+      };
+      queue.waiting.push(call);
       if (queue.isSending) return;
       queue.isSending = true;
       const running: Promise<void> = this.#drain(queue).then(() => void this.#running.delete(running));
@@ -155,6 +164,7 @@ export class RecordSender {
       }
     } catch (thrown) {
       const code = thrown instanceof TopicsError ? thrown.code : "request-failed";
+      for (const call of calls) call.maybeApplied ||= scope.maybeApplied;
       if (transaction !== undefined || (recordCodes.has(code) && attemptCount === 1)) throw thrown;
       // The batch may be stored, so its sequence cannot be used again.
       Object.assign(queue, { producer: undefined, sequence: 0 });

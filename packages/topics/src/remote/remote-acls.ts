@@ -29,8 +29,9 @@ export function remoteAcls(cluster: Cluster): AclAdmin {
     cluster.retrying(
       "changing ACLs at",
       async (deadline) => {
-        for (const { error, message } of (await call(name, { acls: acls.map(toWireAcl) }, deadline)).outcomes)
-          checkResponse(error, message);
+        const { outcomes } = await call(name, { acls: acls.map(toWireAcl) }, deadline);
+        const isPartial = outcomes.some(({ error }) => error !== outcomes[0]?.error);
+        for (const { error, message } of outcomes) checkResponse(error, message, isPartial);
       },
       { scope },
     );

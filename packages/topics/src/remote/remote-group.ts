@@ -1,4 +1,4 @@
-import type { GroupChannel, Positions, TopicIdentity } from "../client/backend.ts";
+import { beginCall, type GroupChannel, type Positions, type TopicIdentity } from "../client/backend.ts";
 import { rejoinCodes } from "../client/group-membership.ts";
 import { checkGroupName } from "../client/option-checks.ts";
 import type { MemberRequest, SyncRequest } from "../core/group.ts";
@@ -137,15 +137,17 @@ export class RemoteGroup implements GroupChannel {
       metadata: "",
     }));
     const request = { ...member, retentionMs: -1, topics: [{ topic, partitions }] };
+    const scope = beginCall();
     const refused = await this.#cluster.retrying(
       `committing for consumer group ${this.#group} at`,
       async (deadline) => {
         if (topicId !== undefined) await this.#cluster.refresh([topic]);
         if (topicId !== undefined && this.#cluster.knownTopic(topic)?.id !== topicId) return undefined;
         const { topics } = await this.#call("offsetCommit", request, deadline);
+        scope.maybeApplied ||= topics[0]?.partitions.some(({ error }) => error === 0) === true;
         return memberErrorOf(topics[0]?.partitions.find(({ error }) => error !== 0)?.error ?? 0);
       },
-      { owner: this },
+      { owner: this, scope },
     );
     if (refused !== undefined) this.#requireJoin();
     return refused;
