@@ -105,7 +105,7 @@ export const suites: readonly Suite[] = [
     about: "reads, writes and streams on PostgreSQL beside other clients, with kills and restarts",
     program: "packages/connectors/test/postgres/main.ts",
     tools: ["micromamba", "openssl"],
-    sample: "--only store,types,reads,writes,versions",
+    sample: "--only store,cuts,types,reads,writes,versions",
     nightly: "",
   },
   {

@@ -12,7 +12,7 @@ export {
   type TextFileOptions,
 } from "./context.ts";
 export type { Broadcast } from "@tutti/runtime";
-export { DatasetError, type DatasetErrorCode } from "./base/dataset-error.ts";
+export { DatasetError, type DatasetErrorCode, type DatasetErrorOptions } from "./base/dataset-error.ts";
 export { withJobName } from "./base/job-label.ts";
 export type { Logger } from "./base/logger.ts";
 export type { WarningCode } from "./base/warning-code.ts";

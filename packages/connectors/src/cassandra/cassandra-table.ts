@@ -25,6 +25,7 @@ export function cassandraTable(options: CassandraOptions): CassandraTable {
   const checked = checkCassandraOptions(options);
   const table: CassandraTable = {
     name: checked.name,
+    announcesChanges: true,
     isUpsert: true,
     open: ({ signal }) => openTable(checked, signal),
     begin: (job) => beginWrite(checked, job),

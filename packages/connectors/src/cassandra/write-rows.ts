@@ -39,6 +39,8 @@ export async function beginWrite(
     for (const column of table.partitionKey) warnOfDecimalKey(name, column);
     const values = columns.map(({ isJson }) => (isJson ? "fromJson(?)" : "?"));
     const query = `INSERT INTO ${table.quotedName} (${columns.map((column) => quoted(column.name)).join(", ")}) VALUES (${values.join(", ")})`;
+    // Tasks write to the table itself.
+    job.beginChange?.();
     return {
       schema: columns.map((column) => ({ ...fieldOf(column, session.driver), nullable: !keys.has(column.name) })),
       part: { cluster, query, columns },

@@ -55,12 +55,19 @@ export async function commit<Metrics extends object>(
       );
       await checkNewFiles(transaction);
       throwIfAborted(signal);
+      const withdraw = job.beginChange?.();
       mayBeCommitted = true;
       mayBeCommitted = await createCommit(root, lines.join(""), { latest, readMs }).catch((thrown: unknown) => {
+        if (thrown instanceof DatasetError && !thrown.maybeApplied) {
+          mayBeCommitted = false;
+          withdraw?.();
+          throw thrown;
+        }
         const what = `version ${version} of ${root} may or may not have been committed: ${messageOf(thrown)}`;
-        throw new DatasetError("write-failed", what, { cause: thrown });
+        throw new DatasetError("write-failed", what, { cause: thrown, maybeApplied: true });
       });
       if (mayBeCommitted) return { version, metrics: summary.metrics };
+      withdraw?.();
     } while (await backoff.wait());
     throwIfAborted(signal);
     throw conflict(root, `were faster ${commitRetries.attemptsMax} times`);
@@ -82,7 +89,12 @@ async function createCommit(
   if (!(await storage.create(commitPath(root, (latest?.version ?? -1) + 1), text))) return false;
   // During a pause of this process, the name may have been used and cleaned up. Then no reader sees the new commit.
   const wasPaused = latest?.stamp !== undefined && Date.now() - readMs >= pauseMsMin;
-  if (wasPaused && !(await isInLog(latest, { root, signal: undefined })))
+  if (
+    wasPaused &&
+    !(await isInLog(latest, { root, signal: undefined }).catch((cause: unknown) => {
+      throw new DatasetError("write-failed", messageOf(cause), { cause, maybeApplied: true });
+    }))
+  )
     throw new Error("the commit took longer than delta.logRetentionDuration, or the table was replaced");
   return true;
 }

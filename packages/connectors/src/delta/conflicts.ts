@@ -44,20 +44,22 @@ export function isBatchCommitted({ transactions }: Snapshot, { stream }: WriteJo
   return stream !== undefined && isBatchWritten(stream.batch, transactions.get(stream.queryId)?.version ?? -1);
 }
 
-const conflicts = new WeakSet<Error>();
+/** A conflict that a new transaction may avoid. A stale read is none, because the caller must compute its rows again. */
+class CommitConflict extends DatasetError {
+  static override readonly name: string = DatasetError.name;
+}
 
 export function conflict(root: string, what: string): DatasetError {
-  const error = new DatasetError(
+  return new CommitConflict(
     "write-failed",
     `${root} was not written because of a conflict: concurrent writes ${what}; run the write again`,
+    { isConflict: true },
   );
-  conflicts.add(error);
-  return error;
 }
 
 /** True if a new transaction on the latest version may succeed. */
 export function isConflict(thrown: unknown): boolean {
-  return conflicts.has(thrown as Error);
+  return thrown instanceof CommitConflict;
 }
 
 /** Throws unless the transaction would have had the same result on `latest`. Returns the metadata of its commit. */

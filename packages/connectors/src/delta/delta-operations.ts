@@ -73,7 +73,8 @@ export function createOperations(log: DeltaLog, table: DeltaOptions): DeltaOpera
       try {
         return await run(input, options, (transaction) => mergeRows(transaction, input, plan));
       } finally {
-        await input.unpersist();
+        // A failure here must not hide the outcome of the commit.
+        await input.unpersist().catch(() => undefined);
       }
     },
     async update(tutti, options) {

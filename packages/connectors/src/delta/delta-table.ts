@@ -37,6 +37,7 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
   return {
     ...createOperations(log, options),
     name: root,
+    announcesChanges: true,
     isUpsert: options.upsertKey !== undefined,
     open({ signal }) {
       if (options.startingVersion !== undefined)

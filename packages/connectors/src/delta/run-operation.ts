@@ -63,8 +63,8 @@ export async function runOperation<T>(
   let working: Promise<T> | undefined;
   const sink: TableSink = {
     name: log.root,
-    // An abort must not hide the result of the work, which may say that it has committed.
-    begin: async (job) => void (await Promise.allSettled([(working = work({ log, job, onProgress }))])),
+    announcesChanges: true,
+    begin: async (job) => void (await (working = work({ log, job, onProgress }))),
   };
   await input
     .limit(0)

@@ -99,6 +99,8 @@ export async function writeFiles(
   const first = into.length;
   const sink: TableSink = {
     name: root,
+    // The files change nothing until a commit names them.
+    announcesChanges: true,
     begin: () => ({
       ...layout,
       commit: (files) => files.forEach((file) => into.push(addFileOf(file, layout))),

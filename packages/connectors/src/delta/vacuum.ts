@@ -15,7 +15,7 @@ import type { Operation } from "./transaction.ts";
 
 /** Removes the files that no version within the retention needs. Returns their names, relative to the table. */
 export async function vacuum(
-  { log, job: { signal }, onProgress }: Operation,
+  { log, job: { signal, beginChange }, onProgress }: Operation,
   options: DeltaVacuumOptions,
 ): Promise<readonly string[]> {
   const { retentionHours, dryRun = false, enforceRetentionDuration = true } = options;
@@ -46,7 +46,10 @@ export async function vacuum(
     const file = storage.join(root, name);
     const { kind, modifiedMs = 0 } = (await storage.stat(file, { signal })) ?? {};
     const isExpired = kind === "file" && modifiedMs > 0 && Math.floor(modifiedMs) <= oldestMs;
-    if (isExpired && !dryRun) await storage.remove(file, { signal });
+    if (isExpired && !dryRun) {
+      beginChange?.();
+      await storage.remove(file, { signal });
+    }
     doneCount += 1;
     if (doneCount % 100 === 0)
       onProgress?.({ share: doneCount / unused.length, rowsDone: doneCount, rowsTotal: unused.length });

@@ -25,6 +25,7 @@ export function hbaseTable(options: HBaseOptions): HBaseTable {
   const table = checkHBaseOptions(options);
   return {
     name: table.name,
+    announcesChanges: true,
     isUpsert: true,
     open: () => openTable(table, options.schema.schema),
     begin: (job) => beginWrite(table, job),

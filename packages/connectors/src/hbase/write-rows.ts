@@ -18,6 +18,8 @@ export async function beginWrite(table: MappedTable, job: WriteJob): Promise<Row
   const columns = table.columns.filter(({ name }) =>
     job.schema.some((field) => field.name.toLowerCase() === name.toLowerCase()),
   );
+  // Tasks write to the table itself.
+  job.beginChange?.();
   return {
     schema: [table.key, ...columns].map(({ name, type, nullable }) => ({ name, type, nullable })),
     part: table,

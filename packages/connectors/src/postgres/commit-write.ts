@@ -54,17 +54,20 @@ export async function commitWrite(plan: PlannedWrite, steps: CommitSteps): Promi
   const backoff = createBackoff(transactionRetries, { signal });
   for (;;) {
     let sent: TransactionId | undefined;
+    let withdraw: (() => void) | undefined;
     try {
       const [session, id] = await openSession(
         { ...plan.access, signal },
         async (own) => [own, await runStatements(own, plan, steps)] as const,
       );
       throwIfAborted(signal);
+      withdraw = plan.job.beginChange?.();
       session.ignoreSignal();
       sent = id;
       return await session.query("COMMIT").then(session.release).finally(session.discard);
     } catch (thrown) {
       if (sent !== undefined && (await hasCommitted(plan, sent))) return;
+      withdraw?.();
       const isLost = sent !== undefined && (thrown as DatasetError).code === "connection-lost";
       if ((isLost || isRepeatable(thrown)) && (await backoff.wait())) continue;
       throwIfAborted(signal);
@@ -105,7 +108,7 @@ async function hasCommitted({ access, name }: PlannedWrite, { id, epoch }: Trans
     });
   } catch (thrown) {
     const what = `the write to ${name} may or may not have been committed: ${messageOf(thrown)}`;
-    throw new DatasetError("connection-lost", what, { cause: thrown });
+    throw new DatasetError("connection-lost", what, { cause: thrown, maybeApplied: true });
   }
 }
 

@@ -26,6 +26,7 @@ export function postgresTable(options: PostgresOptions): PostgresTable {
   const checked = checkPostgresOptions(options);
   const table: PostgresTable = {
     name: checked.name,
+    announcesChanges: true,
     isUpsert: checked.upsertKey !== undefined,
     open: (opening) => openTable(checked, opening),
     lastBatch: (queryId) => readLastBatch(checked, queryId),

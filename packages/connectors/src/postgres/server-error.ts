@@ -14,6 +14,8 @@ const codes: readonly (readonly [RegExp, DatasetErrorCode])[] = [
   [/^(23|21000|42P10|53100|25006)/, "write-failed"],
 ];
 
+const conflictStates: readonly string[] = ["40P01", "40001"];
+
 export function codedError(thrown: unknown, server: Server): DatasetError {
   if (thrown instanceof DatasetError) return thrown;
   const { code = "", detail, hint } = (thrown ?? {}) as Partial<Record<"code" | "detail" | "hint", string>>;
@@ -26,7 +28,10 @@ export function codedError(thrown: unknown, server: Server): DatasetError {
   const ours = isLost ? "connection-lost" : lacksPassword ? "not-authorized" : (known ?? "query-failed");
   const remedy = lacksPassword || code === "28P01" ? `workers take the password from ${server.passwordVariable}` : hint;
   const parts = [lacksPassword ? "the server requires a password" : message, detail, remedy].filter(Boolean);
-  return new DatasetError(ours, `${server.name}: ${parts.join("; ")}`, { cause: thrown });
+  return new DatasetError(ours, `${server.name}: ${parts.join("; ")}`, {
+    cause: thrown,
+    isConflict: conflictStates.includes(code),
+  });
 }
 
 /** Returns the SQLSTATE of a result of {@link codedError}. */
@@ -36,5 +41,5 @@ export function sqlStateOf(thrown: unknown): string | undefined {
 
 /** True for a deadlock or a serialization failure, after which the transaction can be repeated. */
 export function isRepeatable(thrown: unknown): boolean {
-  return ["40P01", "40001"].includes(sqlStateOf(thrown) ?? "");
+  return conflictStates.includes(sqlStateOf(thrown) ?? "");
 }

@@ -9,5 +9,5 @@ export function reportStaleRead(table: string, { isCached }: TableRead): void {
       `${table} has changed since its rows were cached, and this write may undo that change; call unpersist() first to read it again`,
     );
   const what = `${table} was not written because of a conflict: other writes have changed its rows since the query read them`;
-  throw new DatasetError("write-failed", `${what}; create the frame again, and repeat the write`);
+  throw new DatasetError("write-failed", `${what}; create the frame again, and repeat the write`, { isConflict: true });
 }

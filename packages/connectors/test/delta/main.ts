@@ -1,6 +1,6 @@
 // Tests @tutti/connectors/delta against Python's deltalake: each reads what the other has written.
 //
-//   --only NAMES   some of: store, types, reads, writes, changes, upkeep, streams, concurrency, s3
+//   --only NAMES   some of: store, types, reads, writes, changes, upkeep, streams, concurrency, cuts, s3
 //   --seed N       of the random changes
 import { deepStrictEqual, ok } from "node:assert";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -9,9 +9,9 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { createContext } from "@tutti/dataset";
 import { contractColumns, type ContractRow } from "@tutti/dataset/tables";
-import { chooseNames, createTally } from "@tutti/testkit";
+import { chooseNames, createTally, checkCommitCuts, startCuttingProxy } from "@tutti/testkit";
 import { startS3 } from "../../../dataset/test/files/s3/start-s3.ts";
-import { deltaTable } from "../../src/delta/index.ts";
+import { deltaTable, type DeltaTable } from "../../src/delta/index.ts";
 import { checkStore } from "../interop/check-store.ts";
 import { checkReads } from "./check-reads.ts";
 import { checkTypes } from "./check-types.ts";
@@ -61,6 +61,28 @@ const parts: Readonly<Record<string, (trial: DeltaTrial) => Promise<void>>> = {
   upkeep: checkUpkeep,
   streams: checkStreams,
   concurrency: () => checkConcurrency(trial, trial.newPath()),
+  cuts: () =>
+    tally.check("maybeApplied tells a lost connection before a commit from one during it", async () => {
+      const s3 = await startS3("lake");
+      await using proxy = await startCuttingProxy(Number(new URL(s3.address).port));
+      Object.assign(process.env, s3.environment, { AWS_ENDPOINT_URL_S3: `http://127.0.0.1:${proxy.port}` });
+      const check = (write: (table: DeltaTable) => Promise<unknown>): Promise<void> =>
+        checkCommitCuts(proxy, {
+          early: /^PUT \S+\.parquet/,
+          commit: /^PUT \S+_delta_log\/\d+\.json/,
+          async create() {
+            const table = deltaTable(`s3://lake/table${(tableCount += 1)}`);
+            await tutti.sparkSql`select 7L as id`.write.to(table);
+            return { write: () => write(table), count: () => tutti.read.from(table).count() };
+          },
+        });
+      try {
+        await check((table) => tutti.rangeFrame(1).write.mode("append").to(table));
+        await check((table) => table.merge(tutti.rangeFrame(1), { on: ["id"], whenNotMatched: [{ insert: "all" }] }));
+      } finally {
+        await s3.stop();
+      }
+    }),
   async s3() {
     const s3 = await startS3("lake");
     Object.assign(process.env, s3.environment);

@@ -1,6 +1,6 @@
 // Tests @tutti/connectors/postgres on a real server. `psql` is the judge.
 //
-//   --only NAMES   some of: store, types, reads, writes, filters, rights, versions, locks, concurrency, faults, guide, example
+//   --only NAMES   some of: store, cuts, types, reads, writes, filters, rights, versions, locks, concurrency, faults, guide, example
 //   --seed N       of the random changes
 import { ok } from "node:assert";
 import { execFileSync } from "node:child_process";
@@ -9,7 +9,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { createContext } from "@tutti/dataset";
 import { contractColumns } from "@tutti/dataset/tables";
-import { chooseNames, createTally } from "@tutti/testkit";
+import { chooseNames, createTally, checkCommitCuts, startCuttingProxy } from "@tutti/testkit";
 import { postgresTable } from "../../src/postgres/index.ts";
 import { checkStore } from "../interop/check-store.ts";
 import { checkFaults } from "./check-faults.ts";
@@ -52,6 +52,24 @@ const parts: Readonly<Record<string, (trial: PostgresTrial) => Promise<void>>> =
         await tutti.createDataFrame(rows, contractColumns).write.to(table);
         return { source: table, sink: table };
       },
+    }),
+  cuts: () =>
+    tally.check("maybeApplied tells a lost connection before a commit from one during it", async () => {
+      const { port } = new URL(url);
+      await using proxy = await startCuttingProxy(Number(port));
+      await checkCommitCuts(proxy, {
+        early: /SET CONSTRAINTS/,
+        commit: /COMMIT\0/,
+        async create() {
+          const table = `cut${(tableCount += 1)}`;
+          server.psql(`CREATE TABLE ${table} (id bigint)`);
+          const sink = trial.table({ url: url.replace(`:${port}`, `:${proxy.port}`), table, reconnectMs: 0 });
+          return {
+            write: () => tutti.rangeFrame(1).write.mode("append").to(sink),
+            count: async () => server.psql(`TABLE ${table}`).length,
+          };
+        },
+      });
     }),
   types: checkTypes,
   reads: checkReads,

@@ -49,7 +49,7 @@ import type { WarningCode } from "./warning-code.ts";
  * - `output-exists`: The directory or table to write exists. Remedy: Choose another one, or the save mode `overwrite`
  *   or `append` of a frame.
  * - `write-failed`: Output, or rows over the memory budget, could not be written. Remedy: Check free space and
- *   permissions. If the message says that a commit may have succeeded, check the output before you run the job again.
+ *   permissions. If `maybeApplied` is true, check the output before you run the job again.
  *   If a database rejects a row, such as one with a NULL key, correct the row or filter it out.
  * - `cannot-travel`: A function or value cannot be serialized for another thread or machine. Remedy: Create the value
  *   that `cause` names inside the function, or pass plain data.
@@ -102,9 +102,19 @@ export type DatasetErrorCode =
   | "not-authorized"
   | "warning-as-error";
 
+/** Options of a {@link DatasetError}. */
+export interface DatasetErrorOptions extends ErrorOptions {
+  /** True if the call may have changed stored data. Default: the field of `cause`, or else false. */
+  readonly maybeApplied?: boolean;
+  /** True if another writer has caused the failure. Default: the field of `cause`, or else false. */
+  readonly isConflict?: boolean;
+  /** The code of the warning. Default: the field of `cause`. */
+  readonly warningCode?: WarningCode;
+}
+
 /** The only error class of the package. */
 export class DatasetError extends Error {
-  /** Kept for the build, which renames a class that refers to itself. */
+  /** Kept for the build, which renames a class that refers to itself. Subclasses repeat it, because Node.js prints it. */
   static override readonly name: string = "DatasetError";
   /** Always `DatasetError`. */
   override readonly name: string = "DatasetError";
@@ -112,15 +122,17 @@ export class DatasetError extends Error {
   readonly code: DatasetErrorCode;
   /** Only for `warning-as-error`: the code of the warning. */
   declare readonly warningCode?: WarningCode;
+  /** True if the failed call may have changed stored data, or may still do so. Repeating it can then duplicate rows. */
+  readonly maybeApplied: boolean;
+  /** True if a write has failed because of another writer. It may succeed with a frame that reads the table again. */
+  readonly isConflict: boolean;
 
   /** Creates an error whose message starts with the code in brackets. */
-  constructor(
-    code: DatasetErrorCode,
-    message: string,
-    options: ErrorOptions & { readonly warningCode?: WarningCode } = {},
-  ) {
+  constructor(code: DatasetErrorCode, message: string, options: DatasetErrorOptions = {}) {
     super(`[${code}] ${hideSecrets(message)}`, options);
     this.code = code;
+    this.maybeApplied = options?.maybeApplied ?? hasFlag(options?.cause, "maybeApplied");
+    this.isConflict = options?.isConflict ?? hasFlag(options?.cause, "isConflict");
     const warningCode = options?.warningCode ?? (options?.cause as Partial<DatasetError> | undefined)?.warningCode;
     if (warningCode !== undefined) this.warningCode = warningCode;
   }
@@ -138,8 +150,23 @@ export class DatasetError extends Error {
     if (thrown instanceof DatasetError) return thrown;
     if (!(thrown instanceof RuntimeError)) return new DatasetError("task-failed", String(thrown), { cause: thrown });
     const code = codeWithin(thrown) ?? codesOfRuntime[thrown.code];
-    return new DatasetError(code, messageWithoutCodes(thrown), { cause: rootOf(thrown) });
+    return new DatasetError(code, messageWithoutCodes(thrown), {
+      cause: rootOf(thrown),
+      maybeApplied: causesOf(thrown).some((cause) => hasFlag(cause, "maybeApplied")),
+      isConflict: causesOf(thrown).some((cause) => hasFlag(cause, "isConflict")),
+    });
   }
+}
+
+/** Also reads the errors of other packages, and errors from other threads, which have lost their class. */
+export function hasFlag(thrown: unknown, name: "maybeApplied" | "isConflict"): boolean {
+  return thrown instanceof Error && Reflect.get(thrown, name) === true;
+}
+
+/** Sets `maybeApplied` of an error of this package. Returns the same object, which may be an error of the program's sink. */
+export function asMaybeApplied(thrown: unknown): unknown {
+  if (thrown instanceof DatasetError) Reflect.set(thrown, "maybeApplied", true);
+  return thrown;
 }
 
 const codesOfRuntime: Readonly<Record<RuntimeError["code"], DatasetErrorCode>> = {

@@ -1,4 +1,5 @@
 import { setMaxListeners } from "node:events";
+import { QueryChanges } from "./query-changes.ts";
 import { TableReads } from "./table-reads.ts";
 
 /** The waits of a query for admission. */
@@ -29,6 +30,7 @@ export class QueryScope {
   reads: TableReads | undefined;
   /** Number of failed reads of tables. It bounds the restarts after a writer has replaced their files. */
   failedReadCount: number = 0;
+  readonly changes: QueryChanges;
   /** The waits of each query that this work serves. */
   readonly #waits: readonly QueryWaits[];
 
@@ -37,6 +39,7 @@ export class QueryScope {
     this.deadline = Math.min(parent?.deadline ?? Infinity, Date.now() + timeoutMs);
     this.turns = [...(parent?.turns ?? []), ...(turn ? [turn] : [])];
     this.reads = parent?.reads;
+    this.changes = new QueryChanges(signal, parent?.changes);
     this.#waits = [...(parent ? parent.#waits : []), ...(waits ? [waits] : [])];
   }
 

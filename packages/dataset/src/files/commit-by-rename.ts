@@ -1,4 +1,6 @@
 import { randomUUID } from "node:crypto";
+import type { QueryScope } from "../base/query-scope.ts";
+import { localFiles } from "./local-files.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { isAttemptName } from "./attempt-name.ts";
 import type { FileAccess } from "./file-access.ts";
@@ -26,19 +28,37 @@ export function commitByRename(files: FileAccess): OutputCommitter {
       await abortable.makeDirectory(directory);
       return {
         directory,
-        async commit(parts) {
+        async commit(parts, scope) {
           await nameParts(files, directory, parts);
+          const visible = withCommitAtRename(files, scope);
           if (exists && mode === "append") {
             const id = randomUUID();
-            await moveFiles(files, { from: directory, to: output, rename: (file) => uniqueName(file, id) });
+            await moveFiles(visible, { from: directory, to: output, rename: (file) => uniqueName(file, id) });
             await markSuccess(files, output);
             return;
           }
           await markSuccess(files, directory);
-          await (exists ? replace(files, directory, output) : publish(files, directory, output));
+          await (exists ? replace(visible, directory, output) : publish(visible, directory, output));
         },
         abort: () => files.remove(directory),
       };
+    },
+  };
+}
+
+/** Returns the same files. Their first rename begins a change, and later ones finish it even after an abort. */
+export function withCommitAtRename(files: FileAccess, { changes }: QueryScope): FileAccess {
+  let hasBegun = false;
+  return {
+    ...files,
+    rename(from, to) {
+      if (hasBegun) return files.rename(from, to);
+      hasBegun = true;
+      // A remote store may have renamed although it has not responded.
+      return changes.apply(
+        () => files.rename(from, to),
+        () => files === localFiles,
+      );
     },
   };
 }

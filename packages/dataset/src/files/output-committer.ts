@@ -1,3 +1,4 @@
+import type { QueryScope } from "../base/query-scope.ts";
 import type { SaveMode } from "./save-mode.ts";
 
 /**
@@ -15,8 +16,8 @@ export interface OutputCommitter {
 export interface PendingOutput {
   /** Tasks write here, each attempt under its own {@link attemptName}. Readers do not see it. */
   readonly directory: string;
-  /** Makes these parts the output, and discards what other attempts wrote. */
-  commit(parts: readonly OutputPart[]): Promise<void>;
+  /** Makes these parts the output, and discards what other attempts wrote. Calls `scope.changes.begin` at its point of no return. */
+  commit(parts: readonly OutputPart[], scope: QueryScope): Promise<void>;
   /** Removes the pending directory. Does nothing after a successful commit. */
   abort(): Promise<void>;
 }

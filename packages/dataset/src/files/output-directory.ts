@@ -1,5 +1,6 @@
 import type { TaskContext } from "@tutti/runtime";
-import { reportingAbort } from "../base/aborted.ts";
+import type { QueryScope } from "../base/query-scope.ts";
+import { reportingAbort, throwIfAborted } from "../base/aborted.ts";
 import { attemptName } from "./attempt-name.ts";
 import { checkOutput } from "./find-table.ts";
 import { entryName, locate, type Location } from "./location.ts";
@@ -45,8 +46,9 @@ export async function writeDirectory<W extends { readonly parts: readonly Output
   output: string | Location,
   mode: SaveMode,
   write: (pending: string) => Promise<W>,
-  signal?: AbortSignal,
+  scope: QueryScope,
 ): Promise<W | undefined> {
+  const { signal } = scope;
   const place = typeof output === "string" ? locate(output, signal) : output;
   const pending = await reportingAbort(async () => {
     await checkOutput(place, mode);
@@ -55,7 +57,8 @@ export async function writeDirectory<W extends { readonly parts: readonly Output
   if (pending === undefined) return undefined;
   try {
     const written = await write(place.nameOf(pending.directory));
-    await pending.commit(written.parts);
+    throwIfAborted(signal);
+    await pending.commit(written.parts, scope);
     return written;
   } finally {
     await pending.abort();

@@ -1,4 +1,6 @@
 import path from "node:path";
+import type { QueryScope } from "../base/query-scope.ts";
+import { withCommitAtRename } from "./commit-by-rename.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { locate } from "./location.ts";
 import { joinPath } from "./paths/join-path.ts";
@@ -12,8 +14,9 @@ export async function writeFile(
   output: string,
   mode: SaveMode,
   write: (pending: string) => Promise<readonly [name: string, rowCount: number]>,
-  signal: AbortSignal | undefined,
+  scope: QueryScope,
 ): Promise<number> {
+  const { signal } = scope;
   const { files, outputs, path: target, nameOf } = locate(output, signal);
   if ((target.endsWith("/") || target.endsWith(path.sep)) && mode !== "ignore") {
     throw new DatasetError("invalid-argument", `with singleFile, the path must not end with a slash, got ${output}`);
@@ -25,7 +28,7 @@ export async function writeFile(
   if (pending === undefined) return 0;
   try {
     const [name, rowCount] = await write(nameOf(pending.directory));
-    await files.rename(joinPath(pending.directory, name), target);
+    await withCommitAtRename(locate(output).files, scope).rename(joinPath(pending.directory, name), target);
     return rowCount;
   } finally {
     await pending.abort();

@@ -54,3 +54,14 @@ export async function createDurably(name: string, content: string, signal?: Abor
   if (isCreated && !isRemote(name)) await syncDirectory(path.dirname(file));
   return isCreated;
 }
+
+/** True for an error of {@link createDurably} after which the file was certainly not created. */
+export function isCreationDenied(thrown: unknown): boolean {
+  const error = DatasetError.from(thrown);
+  const { code = "", syscall = "" } = (error.cause ?? {}) as Partial<NodeJS.ErrnoException>;
+  return (
+    error.code === "write-failed" &&
+    ["EACCES", "EROFS", "ENOTDIR"].includes(code) &&
+    ["open", "mkdir"].includes(syscall)
+  );
+}

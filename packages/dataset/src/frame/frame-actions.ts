@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import { raiseWarning, warnOnce } from "@tutti/stdx";
 import { untilAborted } from "../base/aborted.ts";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
-import { DatasetError } from "../base/dataset-error.ts";
+import { DatasetError, asMaybeApplied } from "../base/dataset-error.ts";
 import { objectBuilder } from "../base/object-builder.ts";
 import type { QueryScope } from "../base/query-scope.ts";
 import { shorten } from "../base/shorten.ts";
@@ -268,13 +268,19 @@ export abstract class FrameActions {
     fn: (rows: readonly AnyRow[]) => void | Promise<void>,
   ): Promise<void> {
     const batches = this.iterate(name, checkQueryOptions(name, options));
-    for await (const batch of batches) {
-      try {
-        await fn(batch);
-      } catch (thrown) {
-        // Ends the query as failed, and throws the error.
-        await batches.throw(thrown);
+    let hasCalled = false;
+    try {
+      for await (const batch of batches) {
+        hasCalled = true;
+        try {
+          await fn(batch);
+        } catch (thrown) {
+          // Ends the query as failed, and throws the error.
+          await batches.throw(thrown);
+        }
       }
+    } catch (thrown) {
+      throw hasCalled ? asMaybeApplied(thrown) : thrown;
     }
   }
 

@@ -1,4 +1,5 @@
 import { createBackoff, type RetryPolicy } from "@tutti/stdx";
+import { throwIfAborted } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
 import { perQuery } from "../streaming/per-query.ts";
@@ -32,7 +33,11 @@ export interface KafkaSink {
   /** Prepares the sink. The query calls it before the first batch. */
   open(queryId: string, query?: SinkQuery): Promise<void>;
   /** Sends the rows of a batch as records. */
-  write(output: { readonly batch: number; readonly rows: AnyFrame }): Promise<void>;
+  write(output: {
+    readonly batch: number;
+    readonly rows: AnyFrame;
+    readonly signal?: AbortSignal | undefined;
+  }): Promise<void>;
   /** Closes the connections. The query calls it when it ends. */
   close(): Promise<void>;
 }
@@ -77,12 +82,15 @@ export function topicSink(log: TopicLog, { batchTopic = defaultBatchTopic, ...op
       report?.(last, output);
       if (hasOther) query?.reportOtherQuery?.(output);
     },
-    async write({ batch, rows }) {
+    async write({ batch, rows, signal }) {
       const backoff = createBackoff(batchRetries);
       while (batch > last) {
         try {
           if (writer === undefined) throw new TypeError("the sink is not open");
-          await writer.transact((add) => addRows(add, rows, target, { after: [markOf(batchTopic, owner, batch)] }));
+          await writer.transact(async (add) => {
+            await addRows(add, rows, target, { after: [markOf(batchTopic, owner, batch)], signal });
+            throwIfAborted(signal);
+          });
           last = batch;
         } catch (thrown) {
           if (!isWorthRepeating(thrown) || !(await backoff.wait())) throw thrown;

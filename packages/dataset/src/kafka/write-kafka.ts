@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { throwIfAborted, untilAborted } from "../base/aborted.ts";
-import { DatasetError } from "../base/dataset-error.ts";
+import { DatasetError, asMaybeApplied } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
 import { planOf } from "../frame/frame-plan.ts";
@@ -45,7 +45,9 @@ export async function writeKafka(frame: AnyFrame, options: KafkaWriteOptions): P
     try {
       await write(writer);
     } finally {
-      await writer.close();
+      await writer.close().catch((thrown: unknown) => {
+        throw isCommitting ? asMaybeApplied(thrown) : thrown;
+      });
     }
   });
   try {

@@ -1,4 +1,5 @@
 import { assert, createPrng, mixSeed } from "@tutti/stdx";
+import { runChanging } from "../base/run-changing.ts";
 import { checkCount, checkFunction, checkPlainData, checkSeed } from "../base/check-argument.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { QueryScope } from "../base/query-scope.ts";
@@ -346,18 +347,20 @@ export class ActionsHandle extends PairTransformationsHandle {
     { nameOf = partName, beforeCommit }: SaveHooks = {},
   ): Promise<SavedFiles> {
     const { directory } = sink;
-    const written = await writeDirectory(
-      withLocator(this.host.locator, () => locate(directory, options?.signal)),
-      "errorIfExists",
-      async (pending) => {
-        const result = await this.runJob(name, { sink: { ...sink, directory: pending }, options });
-        beforeCommit?.();
-        // These are the attempts that count.
-        const files = result.partitions.flat() as (readonly [attempt: string, rowCount: number])[];
-        const parts = files.map(([attempt], index) => ({ attempt, kind: "file", name: nameOf(index) }) as const);
-        return { parts, rowCount: sumOf(files.map(([, count]) => count)), stages: result.stages };
-      },
-      options?.signal,
+    const written = await runChanging(options?.signal, (scope) =>
+      writeDirectory(
+        withLocator(this.host.locator, () => locate(directory, options?.signal)),
+        "errorIfExists",
+        async (pending) => {
+          const result = await this.runJob(name, { sink: { ...sink, directory: pending }, options, parent: scope });
+          beforeCommit?.();
+          // These are the attempts that count.
+          const files = result.partitions.flat() as (readonly [attempt: string, rowCount: number])[];
+          const parts = files.map(([attempt], index) => ({ attempt, kind: "file", name: nameOf(index) }) as const);
+          return { parts, rowCount: sumOf(files.map(([, count]) => count)), stages: result.stages };
+        },
+        scope,
+      ),
     );
     assert(written !== undefined, "a write that may not replace its output writes it or fails");
     const { parts, rowCount, stages } = written;

@@ -3,7 +3,7 @@ import type { AnyFunction, Executor, JobResult, TaskModule } from "@tutti/runtim
 import { linkSignals } from "@tutti/stdx";
 import { reportingAbort } from "../base/aborted.ts";
 import type { ContextWarnings } from "../base/context-warnings.ts";
-import { DatasetError } from "../base/dataset-error.ts";
+import { DatasetError, asMaybeApplied } from "../base/dataset-error.ts";
 import { jobLabel } from "../base/job-label.ts";
 import { QueryScope } from "../base/query-scope.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
@@ -99,7 +99,8 @@ export class RddHandle {
     try {
       return await retryLostOutputs(() => this.#runOnce({ name, label }, parts));
     } catch (thrown) {
-      throw DatasetError.from(thrown);
+      const error = DatasetError.from(thrown);
+      throw parts.hasEffects === true ? asMaybeApplied(error) : error;
     }
   }
 

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { isRejectedByAnalysis } from "./spark-error.ts";
 import { retryLostOutputs } from "../base/retry-lost-outputs.ts";
 import {
   transferOptionsOf,
@@ -37,13 +38,16 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
     query: SparkQuery,
     plan: PlanInit,
     options: QueryRun,
+    effect: Effect = "none",
   ): AsyncGenerator<ExecutePlanResponse> {
+    const withdraw = effect === "none" ? undefined : options.scope.changes.begin();
     try {
       yield* runOperation(session, plan, transferOptionsOf(options));
     } catch (thrown) {
+      if (effect === "write" && isRejectedByAnalysis(thrown)) withdraw?.();
       throw query.errorOf(thrown);
     }
-    await query.settle(options.scope.signal);
+    await query.settle(effect === "none" ? options.scope.signal : undefined);
   };
 
   const analyzeSchema = async (relation: RelationInit, { scope: { signal } }: QueryRun): Promise<Schema> => {
@@ -60,6 +64,7 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
           query,
           commandOf({ case: "sqlCommand", value: { input: query.relation } }),
           options,
+          effectOf(text),
         )) {
           const answer = responseType.case === "sqlCommandResult" ? responseType.value.relation : undefined;
           // Spark gives a query back as it is, without running it.
@@ -93,7 +98,7 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
         value: make({ relType: { case: "collectMetrics", value } }),
       });
       let rowCount = 0;
-      for await (const { observedMetrics } of respond(query, command, options)) {
+      for await (const { observedMetrics } of respond(query, command, options, "write")) {
         const count = observedMetrics.find((one) => one.name === name)?.values[0]?.literalType;
         if (count?.case === "long") rowCount = Number(count.value);
       }
@@ -178,4 +183,14 @@ function withNumberedNames(schema: Schema): Schema {
 /** True if a text can only be a query. */
 function isQuery({ parts }: TextPlan): boolean {
   return /^\s*(select|values)\b/i.test(parts[0] ?? "");
+}
+
+/** The effect of an operation on stored data. A script can fail in the analysis of a statement after others have written. */
+type Effect = "none" | "write" | "script";
+
+function effectOf({ parts }: TextPlan): Effect {
+  const sql = parts.join(" ");
+  const mayBeRead = /^[\s(]*(select|with|from|table|show|desc|describe|explain|use|declare|set)\b/i.test(sql);
+  if (mayBeRead && !/\b(insert|merge|update|delete)\b/i.test(sql)) return "none";
+  return /\b(begin|call)\b/i.test(sql) ? "script" : "write";
 }

@@ -64,6 +64,24 @@ export function failureOf(thrown: unknown): SparkFailure {
   };
 }
 
+const analysisCodes: readonly DatasetErrorCode[] = [
+  "unknown-column",
+  "ambiguous-column",
+  "duplicate-column",
+  "unknown-table",
+  "unknown-function",
+  "type-mismatch",
+  "output-exists",
+  "schema-mismatch",
+];
+
+/** True if Spark has rejected a command before running it. A later failure proves nothing: an overwrite deletes the old files first. */
+export function isRejectedByAnalysis(thrown: unknown): boolean {
+  if (!(thrown instanceof DatasetError && thrown.cause instanceof ConnectError)) return false;
+  const { condition } = failureOf(thrown.cause);
+  return condition === "PARSE_SYNTAX_ERROR" || analysisCodes.includes(codeOf(condition));
+}
+
 /** Returns an error of this package, also if the client of gRPC has wrapped it. */
 function ownErrorOf(thrown: unknown): DatasetError | undefined {
   if (thrown instanceof DatasetError) return thrown;

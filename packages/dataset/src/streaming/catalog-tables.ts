@@ -118,7 +118,7 @@ async function fileTableSink(session: FrameSession, target: Target, mode: Output
     location: fileLocation(warehouse.resolve(target.table.location)),
     modes: ["append", "complete"],
     async open(id, query) {
-      const { batches } = await warehouse.transact((catalog) => currentTable(catalog, target), undefined);
+      const { batches } = await warehouse.transact((catalog) => currentTable(catalog, target), QueryScope.root());
       report = query?.reportLastBatch;
       report?.(batches?.[id] ?? -1, target.key);
       if (mode === "append" && Object.keys(batches ?? {}).some((one) => one !== id))

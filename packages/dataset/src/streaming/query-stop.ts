@@ -24,6 +24,8 @@ export class QueryStop {
   isRequested: boolean;
   /** True if rows that wait in memory get a last batch. */
   drains = false;
+  /** True if a sink has got a batch. */
+  hasWritten = false;
   /** Aborts when the query gives up its current batch. */
   readonly signal: AbortSignal = this.#abandon.signal;
   readonly abandoned: Promise<unknown> = new Promise((resolve) => this.signal.addEventListener("abort", resolve));
@@ -49,6 +51,7 @@ export class QueryStop {
   /** Runs the write of a sink. */
   async writing(write: () => Promise<void>): Promise<void> {
     this.#write = {};
+    this.hasWritten = true;
     writeCount += 1;
     try {
       await writes.run(this.#write, write);

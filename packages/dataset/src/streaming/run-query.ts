@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { StreamReport } from "@tutti/runtime";
+import { asMaybeApplied } from "../base/dataset-error.ts";
 import { type ActiveStreams, streamLabel } from "../frame/session/active-streams.ts";
 import { clusterReporter } from "./report-to-cluster.ts";
 import { BatchSequence, type SequenceParts } from "./batch-sequence.ts";
@@ -109,9 +110,13 @@ class RunningQuery {
     });
     const isNew = parts.log.startedBatch === -1 && !this.#stop.isRequested;
     this.prepared = Promise.all(parts.sources.map(async ({ source }) => isNew && (await source.prepare?.())));
-    this.finished = Promise.race([this.#run(), this.#stop.abandoned.then(() => this.#abandon())]).finally(() => {
-      this.#stop.close();
-    });
+    this.finished = Promise.race([this.#run(), this.#stop.abandoned.then(() => this.#abandon())])
+      .catch((thrown: unknown) => {
+        throw this.#stop.hasWritten ? asMaybeApplied(thrown) : thrown;
+      })
+      .finally(() => {
+        this.#stop.close();
+      });
     this.progress = new ProgressFeed(this.finished);
     const end = (hasFailed: boolean): void => {
       this.#phases.enter(hasFailed ? "failed" : "stopped");

@@ -44,7 +44,7 @@ const staged: ContextOptions = { partitionedPlans: "always", partitionCount: 3 }
 
 /**
  * Returns the checks that every `TableSink` must pass: each row once, a task that runs twice, an abort, a failure midway, the
- * save modes, the batches of streams, and with `hasVersions` other writers.
+ * save modes, `maybeApplied`, the batches of streams, and with `hasVersions` other writers.
  */
 export function sinkContract(store: SinkContractStore): readonly ContractCheck[] {
   const { createTable, isAtomic = true, canOverwrite = true } = store;
@@ -102,12 +102,18 @@ export function sinkContract(store: SinkContractStore): readonly ContractCheck[]
         const write = await trial.sink.begin(job);
         return write && withCommit(write, () => Promise.reject(new Error("no commit")));
       });
-      await rejects(trial.frame.write.mode("append").to(aborted), /no commit/);
+      await rejects(trial.frame.write.mode("append").to(aborted), {
+        message: /no commit/,
+        ...unchanged(trial.sink, isAtomic),
+      });
       await recover(trial);
     }),
     check("a write can be repeated after a failure midway", staged, async (trial) => {
       const failing = trial.frame.withColumn("id", expr("if(id = 4999, raise_error('midway'), id)"));
-      await rejects(failing.write.mode(canOverwrite && isAtomic ? "overwrite" : "append").to(trial.sink), /midway/);
+      await rejects(failing.write.mode(canOverwrite && isAtomic ? "overwrite" : "append").to(trial.sink), {
+        message: /midway/,
+        ...unchanged(trial.sink, isAtomic),
+      });
       await recover(trial);
     }),
     check("a repeated batch of a stream is written once", {}, async (trial) => {
@@ -132,14 +138,39 @@ export function sinkContract(store: SinkContractStore): readonly ContractCheck[]
         await expect(before, "after the writes");
       },
     ),
-    ...Object.entries(store.hasVersions === true ? versionChecks : {}).map(([name, run]) => check(name, {}, run)),
+    ...Object.entries({ ...commitChecks, ...(store.hasVersions === true && versionChecks) }).map(([name, run]) =>
+      check(name, {}, run),
+    ),
   ];
 }
+
+/** Returns the fields of an error before the commit. */
+function unchanged({ announcesChanges = false }: AnyTableSink, isAtomic: boolean = true): object {
+  return { maybeApplied: !(announcesChanges && isAtomic) };
+}
+
+function conflictOf(sink: AnyTableSink): object {
+  return { code: "write-failed", ...(sink.announcesChanges === true && { isConflict: true, maybeApplied: false }) };
+}
+
+const commitChecks: Readonly<Record<string, (trial: Trial) => Promise<void>>> = {
+  async "an error after the commit has maybeApplied"({ frame, sink, expect }) {
+    const lost = afterCommit(sink, () => Promise.reject(new Error("no response")));
+    await rejects(frame.write.mode("append").to(lost), { message: /no response/, maybeApplied: true });
+    await expect(both, "after the commit");
+  },
+  async "a write that is canceled after its commit succeeds"({ frame, sink, expect }) {
+    const controller = new AbortController();
+    const canceled = afterCommit(sink, async () => controller.abort());
+    await frame.write.mode("append").to(canceled, { signal: controller.signal });
+    await expect(both, "after the commit");
+  },
+};
 
 const versionChecks: Readonly<Record<string, (trial: Trial) => Promise<void>>> = {
   async "an overwrite fails if the table has changed since its query read it"({ table, frame, sink, expect }) {
     const late = beforeCommit(sink, () => frame.write.mode("append").to(sink));
-    await rejects(table.write.mode("overwrite").to(late), { code: "write-failed" });
+    await rejects(table.write.mode("overwrite").to(late), conflictOf(sink));
     await expect(both, "after the conflict");
     await table
       .filter(expr("id < 100") as never)
@@ -162,8 +193,7 @@ const versionChecks: Readonly<Record<string, (trial: Trial) => Promise<void>>> =
         return await sink.begin(job);
       });
       // The second write is a retry with the same stale rows.
-      for (const target of [late, sink])
-        await rejects(rows.write.mode("overwrite").to(target), { code: "write-failed" });
+      for (const target of [late, sink]) await rejects(rows.write.mode("overwrite").to(target), conflictOf(sink));
     }
     await expect([...before, ...added.slice(0, inputs.length)], "after the conflicts");
   },
@@ -175,7 +205,10 @@ const versionChecks: Readonly<Record<string, (trial: Trial) => Promise<void>>> =
   async "a write that is canceled at the start of its commit changes nothing"({ frame, sink, expect }) {
     const controller = new AbortController();
     const canceled = beforeCommit(sink, async () => controller.abort());
-    await rejects(frame.write.mode("append").to(canceled, { signal: controller.signal }), { code: "canceled" });
+    await rejects(frame.write.mode("append").to(canceled, { signal: controller.signal }), {
+      code: "canceled",
+      ...unchanged(sink),
+    });
     await expect(before, "after the cancellation");
   },
 };
@@ -187,6 +220,21 @@ function beforeCommit(sink: AnyTableSink, action: () => Promise<unknown>): AnyTa
   });
 }
 
+function afterCommit(sink: AnyTableSink, action: () => Promise<void>): AnyTableSink {
+  return changed(sink, async (job) => {
+    const write = await sink.begin(job);
+    // A sink need not expect an abort after its commit has succeeded.
+    return (
+      write &&
+      withCommit(
+        write,
+        (results) => Promise.resolve(write.commit(results)).then(action),
+        () => undefined,
+      )
+    );
+  });
+}
+
 /** Writes ten of the added rows as a batch of a stream. */
 async function writeBatch({ tutti, sink }: Trial, stream: WriteJob["stream"], from: number): Promise<void> {
   const rows = tutti.createDataFrame(added.slice(from, from + 10), contractColumns);
@@ -194,14 +242,14 @@ async function writeBatch({ tutti, sink }: Trial, stream: WriteJob["stream"], fr
 }
 
 function changed(
-  { name, secrets = {} }: AnyTableSink,
+  { name, secrets = {}, announcesChanges = false }: AnyTableSink,
   begin: (job: WriteJob) => Promise<Write | undefined>,
 ): AnyTableSink {
-  return { name, secrets, begin };
+  return { name, secrets, announcesChanges, begin };
 }
 
-function withCommit(write: Write, commit: Write["commit"]): Write {
-  const ends = { commit, abort: () => write.abort() };
+function withCommit(write: Write, commit: Write["commit"], abort: Write["abort"] = () => write.abort()): Write {
+  const ends = { commit, abort };
   // A spread would lose the methods and getters of a class.
   return new Proxy(ends as Write, {
     get: (_, name): unknown => Reflect.get(Object.hasOwn(ends, name) ? ends : write, name),

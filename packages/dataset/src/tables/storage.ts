@@ -1,8 +1,9 @@
+import { asMaybeApplied } from "../base/dataset-error.ts";
 import { reportingAbort } from "../base/aborted.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import { entryName, locate } from "../files/location.ts";
 import { chunksOf } from "../files/read-file.ts";
-import { createDurably } from "../files/sync-files.ts";
+import { createDurably, isCreationDenied } from "../files/sync-files.ts";
 
 /** Options of the calls of {@link Storage}. */
 export interface StorageOptions {
@@ -133,8 +134,15 @@ export const storage: Storage = {
   },
   chunks: (file, options) => chunks("chunks", file, options),
   create: (name, content, options) =>
-    at({ caller: "create", name, options }, () => createDurably(name, content, options?.signal)),
+    at({ caller: "create", name, options }, () => createDurably(name, content, options?.signal)).catch(
+      (thrown: unknown) => {
+        throw isCreationDenied(thrown) ? thrown : asMaybeApplied(thrown);
+      },
+    ),
   makeDirectory: (name, options) =>
     at({ caller: "makeDirectory", name, options }, (place) => place.files.makeDirectory(place.path)),
-  remove: (name, options) => at({ caller: "remove", name, options }, (place) => place.files.remove(place.path)),
+  remove: (name, options) =>
+    at({ caller: "remove", name, options }, (place) => place.files.remove(place.path)).catch((thrown: unknown) => {
+      throw asMaybeApplied(thrown);
+    }),
 };

@@ -56,7 +56,7 @@ export async function alterTable(job: TextJob, { name, change }: CommandOf<"alte
     );
     if (old.kind === "table") readerOfTable({ ...old, properties });
     await catalog.put(key, { ...old, properties });
-  }, job.signal);
+  }, job.query.scope);
 }
 
 /** Changes the log of a Delta table. Returns true if the catalog must change too. */

@@ -132,7 +132,7 @@ export async function saveTable(
   if (provider !== undefined) checkSetting("spark.sql.sources.default", provider, { isOnSpark: false });
   const old =
     deltaPathOf(name) === undefined
-      ? await job.warehouse.transact((catalog) => catalog.get(objectKeyOf(name, job.database)), job.signal)
+      ? await job.warehouse.transact((catalog) => catalog.get(objectKeyOf(name, job.database)), job.query.scope)
       : undefined;
   if (job.warehouse.root === undefined) job.warehouse.resolve("");
   if (!isInsert && (mode !== "append" || old === undefined)) {
@@ -187,7 +187,7 @@ async function createTable(job: CommandJob, creation: Creation, rows: Rows | und
   const key = objectKeyOf(creation.name, job.database);
   const table = await warehouse.transact(
     async (catalog) => await newTable(job, { catalog, key, creation, rows }),
-    signal,
+    job.query.scope,
   );
   if (table === undefined) return false;
   let isCreated = false;
@@ -212,11 +212,14 @@ async function createTable(job: CommandJob, creation: Creation, rows: Rows | und
       base,
     });
   else {
+    // A committed Delta table must get its name, even after an abort.
+    const { scope } = job.query;
+    const last = scope.changes.maybeApplied ? scope.child(new AbortController().signal) : scope;
     await warehouse.transact(async (catalog) => {
       if ((await base(catalog)) === undefined) return;
       await catalog.put(key, table);
       if (!table.isExternal) catalog.addSteps([["makeDirectory", warehouse.resolve(table.location)]]);
-    }, signal);
+    }, last);
   }
   return isCreated;
 }

@@ -108,15 +108,12 @@ export async function targetOfPath(warehouse: Warehouse, path: string): Promise<
 }
 
 /** Finds a table. The columns of a Delta table are those of its log. */
-export async function findTarget(
-  { warehouse, database, query: { scope, signal } }: CommandJob,
-  name: Name,
-): Promise<Target> {
+export async function findTarget({ warehouse, database, query: { scope } }: CommandJob, name: Name): Promise<Target> {
   const path = deltaPathOf(name);
   const key = path ?? objectKeyOf(name, database);
   const table =
     path === undefined
-      ? await warehouse.transact((catalog) => catalog.require(key, "table"), signal)
+      ? await warehouse.transact((catalog) => catalog.require(key, "table"), scope)
       : (await targetOfPath(warehouse, path)).table;
   if (!isDelta(table)) return { key, table };
   const { schema } = await warehouse.session.analyze(await planOfDelta(warehouse, { key, table }, { scope }), scope);

@@ -32,7 +32,7 @@ export async function findRelation(job: CommandJob, name: Name): Promise<FoundRe
   const key = deltaPathOf(name) ?? objectKeyOf(name, job.database);
   const object =
     deltaPathOf(name) === undefined
-      ? await job.warehouse.transact((catalog) => catalog.require(key, "table", "view"), job.signal)
+      ? await job.warehouse.transact((catalog) => catalog.require(key, "table", "view"), job.query.scope)
       : undefined;
   return {
     key,
@@ -44,7 +44,7 @@ export async function findRelation(job: CommandJob, name: Name): Promise<FoundRe
 }
 
 export async function showObjects(
-  { warehouse, session, database: current, signal }: CommandJob,
+  { warehouse, session, database: current, query }: CommandJob,
   command: CommandOf<"show">,
 ): Promise<PlanNode> {
   const kinds = { databases: ["database"], tables: ["table", "view"], views: ["view"], functions: ["function"] }[
@@ -56,16 +56,16 @@ export async function showObjects(
     return catalog.keys(
       ({ kind }, key) => kinds.includes(kind) && (kind === "database" || databaseOfKey(key) === database),
     );
-  }, signal);
+  }, query.scope);
   return listOf(session, command, {
     database,
     names: command.what === "databases" ? [defaultDatabase, ...keys] : keys.map(nameOfKey),
   });
 }
 
-export async function describeDatabase({ warehouse, session, signal }: CommandJob, name: Name): Promise<PlanNode> {
+export async function describeDatabase({ warehouse, session, query }: CommandJob, name: Name): Promise<PlanNode> {
   const key = databaseKeyOf(name);
-  const { location, properties } = await warehouse.transact((catalog) => catalog.require(key, "database"), signal);
+  const { location, properties } = await warehouse.transact((catalog) => catalog.require(key, "database"), query.scope);
   const facts = {
     "Catalog Name": catalogName,
     "Namespace Name": key,

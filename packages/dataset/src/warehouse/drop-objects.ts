@@ -57,7 +57,7 @@ export async function removeTableFiles(
 }
 
 export async function dropObject(
-  { warehouse, database, signal }: CommandJob,
+  { warehouse, database, query }: CommandJob,
   { kind, name, isOptional }: CommandOf<"dropTable" | "dropView" | "dropFunction">,
 ): Promise<void> {
   const key = objectKeyOf(name, database) + (kind === "dropFunction" ? "()" : "");
@@ -65,7 +65,7 @@ export async function dropObject(
     if (isOptional && (await catalog.get(key)) === undefined) return;
     await catalog.require(key, kind === "dropTable" ? "table" : kind === "dropView" ? "view" : "function");
     await remove(warehouse, catalog, key);
-  }, signal);
+  }, query.scope);
 }
 
 async function remove(warehouse: Warehouse, catalog: CatalogTransaction, key: string): Promise<void> {
@@ -76,7 +76,7 @@ async function remove(warehouse: Warehouse, catalog: CatalogTransaction, key: st
 
 /** Removes the files of the managed tables, and no others in the directory of the database. */
 export async function dropDatabase(
-  { warehouse, signal }: CommandJob,
+  { warehouse, query }: CommandJob,
   { name, isOptional, cascades }: CommandOf<"dropDatabase">,
 ): Promise<void> {
   const key = databaseKeyOf(name);
@@ -92,5 +92,5 @@ export async function dropDatabase(
       );
     for (const member of [...members, key]) await remove(warehouse, catalog, member);
     if (location === `${key}.db`) catalog.addSteps([["prune", warehouse.resolve(location)]]);
-  }, signal);
+  }, query.scope);
 }

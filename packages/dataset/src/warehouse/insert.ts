@@ -130,7 +130,7 @@ async function planDirectory(job: TextJob, insert: DirectoryInsert & WrittenQuer
   await warehouse.checkWritable(directory);
   await warehouse.transact(
     async (catalog) => checkNoTablesBelow(warehouse, catalog, { directories: [directory] }),
-    signal,
+    job.query.scope,
   );
   const rows = await analyzeDefined(session, planInJob(job, insert.query), query.scope);
   const { plan: written, ...form } = writingOf(
@@ -182,6 +182,6 @@ export async function loadData(
     { ...locate(warehouse.resolve(target.table.location), signal), outputs },
     "append",
     copy,
-    signal,
+    job.query.scope,
   );
 }

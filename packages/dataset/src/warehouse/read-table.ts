@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { inParallel, warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
-import type { QueryScope } from "../base/query-scope.ts";
+import { QueryScope } from "../base/query-scope.ts";
 import { listDataFiles } from "../files/commits/directory-tree.ts";
 import { prunePartitions } from "../frame/tables/hive-partitions.ts";
 import { planOfSource } from "../frame/tables/source-scan.ts";
@@ -53,7 +53,8 @@ function scannedSchema({ columns, partitionBy, format: { provider } }: StoredTab
 }
 
 async function openStored(warehouse: Warehouse, key: string, signal: AbortSignal | undefined): Promise<OpenTable> {
-  const load = (): Promise<StoredTable> => warehouse.transact((catalog) => catalog.require(key, "table"), signal);
+  const load = (): Promise<StoredTable> =>
+    warehouse.transact((catalog) => catalog.require(key, "table"), QueryScope.ofCaller(signal));
   const table = await load();
   if (isDelta(table)) throw new DatasetError("schema-mismatch", `${key} has become a Delta table; read it again`);
   /** undefined: a later commit has done more than adding files. */

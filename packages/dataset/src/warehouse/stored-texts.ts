@@ -99,7 +99,7 @@ export async function createStoredFunction(
 }
 
 export async function putObject(
-  { warehouse, signal }: CommandJob,
+  { warehouse, query }: CommandJob,
   { key, ifExists, mustExist }: { readonly key: string; readonly ifExists: IfExists; readonly mustExist?: boolean },
   object: CatalogObject,
 ): Promise<void> {
@@ -108,5 +108,5 @@ export async function putObject(
     const old = mustExist === true ? await catalog.require(key, object.kind) : await catalog.get(key);
     if (old === undefined || (ifExists === "replace" && old.kind === object.kind)) await catalog.put(key, object);
     else if (ifExists !== "keep") throw alreadyExists(key, old);
-  }, signal);
+  }, query.scope);
 }

@@ -57,7 +57,7 @@ export function createWarehouseRunner(session: FrameSession, deltaTable: unknown
     planOfTable: (lookup) => planOfName(warehouse, lookup),
     async findFunction({ name, database, parents, scope }) {
       const key = `${findKey(name, database)}()`;
-      const found = await warehouse.transact((catalog) => catalog.get(key), scope.signal);
+      const found = await warehouse.transact((catalog) => catalog.get(key), scope);
       return found?.kind === "function" ? functionOfStored(found, key, parents) : undefined;
     },
     currentDatabase: () => Promise.resolve([catalogName, defaultDatabase]),
@@ -65,7 +65,7 @@ export function createWarehouseRunner(session: FrameSession, deltaTable: unknown
       const key = databaseKeyOf(isSameName(name.join("."), catalogName) ? [] : name);
       // The option `catalog` does not tell its databases.
       if (session.host.sql.access.catalog === undefined)
-        await warehouse.transact((catalog) => catalog.require(key, "database"), scope.signal);
+        await warehouse.transact((catalog) => catalog.require(key, "database"), scope);
       return [catalogName, key];
     },
     // The time zone is the only setting of the engine.
@@ -96,7 +96,7 @@ async function planOfName(warehouse: Warehouse, lookup: NameLookup): Promise<Pla
       name.join("."),
       known.map((one) => (name.length === 1 && databaseOfKey(one) === databaseOfKey(key) ? nameOfKey(one) : one)),
     );
-  }, scope.signal);
+  }, scope);
   if (found?.kind === "table" && isDelta(found)) return await planOfDelta(warehouse, { key, table: found }, lookup);
   if (asOf !== undefined) throw noTimeTravel();
   if (found?.kind === "view") return planOfStoredView(session, found, { key, parents });

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
+import type { QueryScope } from "../base/query-scope.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { CommitLog, type LogTransaction } from "../files/commits/commit-log.ts";
 import { absoluteName, isWithin, realName, relativeName, removeName } from "../files/commits/directory-tree.ts";
@@ -83,8 +84,8 @@ export class Warehouse {
     );
   }
 
-  async transact<T>(work: (catalog: CatalogTransaction) => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-    const { root } = this;
+  async transact<T>(work: (catalog: CatalogTransaction) => Promise<T>, scope: QueryScope): Promise<T> {
+    const [{ root }, { signal }] = [this, scope];
     if (root === undefined) return await work(this.#catalogOf(emptyLog, signal));
     const checkSteps = async (steps: readonly FileStep[]): Promise<void> =>
       void (await inParallel(directoriesOf(steps), (name) => this.checkPermitted(name)));
@@ -92,7 +93,7 @@ export class Warehouse {
     let replaced: string[] = [];
     const result = await log.transact(
       (transaction) => work(this.#catalogOf(transaction, signal, (replaced = []))),
-      signal,
+      scope,
     );
     await Promise.allSettled(replaced.map(removeName));
     return result;

@@ -73,7 +73,7 @@ export async function committerOf(job: CommandJob, change: TableChange): Promise
       const table = await base(catalog);
       if (table !== undefined)
         await catalog.put(key, await withFiles({ ...job, catalog }, { ...change, table }, staged));
-    }, signal),
+    }, job.query.scope),
   );
 }
 
@@ -86,6 +86,7 @@ export async function currentTable(
   throw new DatasetError(
     "write-failed",
     `${key} was dropped, replaced or moved during the statement, which has changed nothing; run it again`,
+    { isConflict: true },
   );
 }
 
@@ -97,6 +98,7 @@ async function checkReads(key: string, table: StoredTable, reads: TableReads): P
       throw new DatasetError(
         "write-failed",
         `another writer has changed the rows of ${key} that the statement has read, so nothing was written; run it again`,
+        { isConflict: true },
       );
     warnOnce("TUTTI_STALE_DATA", `${key} is overwritten with cached rows from before its last change`);
   }

@@ -1,3 +1,4 @@
+import { throwIfAborted } from "../base/aborted.ts";
 import { DatasetError } from "../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../base/option-checker.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
@@ -24,7 +25,11 @@ export interface ZnodeSink {
   /** Prepares the sink. The query calls it before the first batch. */
   open(queryId: string, query?: SinkQuery): Promise<void>;
   /** Writes the rows of a batch. */
-  write(output: { readonly batch: number; readonly rows: AnyFrame }): Promise<void>;
+  write(output: {
+    readonly batch: number;
+    readonly rows: AnyFrame;
+    readonly signal?: AbortSignal | undefined;
+  }): Promise<void>;
 }
 
 /** Bytes of a request for each node, besides its name and data. */
@@ -104,10 +109,10 @@ function sinkOfQuery<R extends object>(client: ZnodeClient, path: string, option
       report = query?.reportLastBatch;
       report?.(last, `znode ${path}`);
     },
-    async write({ batch, rows }) {
+    async write({ batch, rows, signal }) {
       if (batch <= last) return;
       const values = new Map<string, string>();
-      for (const row of (await (rows as DataFrame).collect()) as unknown as readonly R[])
+      for (const row of (await (rows as DataFrame).collect(signal && { signal })) as unknown as readonly R[])
         values.set(name(row), value(row));
       const requests = requestsOf(values, { path, requestBytesMax });
       for (const [index, nodes] of requests.entries()) {
@@ -118,6 +123,7 @@ function sinkOfQuery<R extends object>(client: ZnodeClient, path: string, option
           const node = `${path}/${child}`;
           transaction = exists[position] === true ? transaction.set(node, data) : transaction.create(node, data);
         }
+        throwIfAborted(signal);
         await commit(done, transaction);
       }
       report?.(last, `znode ${path}`);

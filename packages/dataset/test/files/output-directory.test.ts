@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { QueryScope } from "../../src/base/query-scope.ts";
 import { openPartFile, partName, writeDirectory } from "../../src/files/output-directory.ts";
 import { planTextSplits } from "../../src/formats/text/text.ts";
 
@@ -25,12 +26,17 @@ const asPart = (attempt: string) => ({ attempt, kind: "file", name: partName(0) 
 
 test("the output has the rows of one attempt, even if a task ran twice", async () => {
   const output = path.join(directory, "twice");
-  await writeDirectory(output, "errorIfExists", async (pending) => {
-    await writePart(pending, "superseded", 0);
-    const attempt = await writePart(pending, "counts", 1);
-    await writePart(pending, "too late", 1);
-    return { parts: [asPart(attempt)] };
-  });
+  await writeDirectory(
+    output,
+    "errorIfExists",
+    async (pending) => {
+      await writePart(pending, "superseded", 0);
+      const attempt = await writePart(pending, "counts", 1);
+      await writePart(pending, "too late", 1);
+      return { parts: [asPart(attempt)] };
+    },
+    QueryScope.root(),
+  );
   expect((await readdir(output)).sort()).toEqual(["_SUCCESS", "part-00000"]);
   expect(await readFile(path.join(output, "part-00000"), "utf8")).toBe("counts");
 });
@@ -40,10 +46,15 @@ test("a failed write keeps the old output and leaves no other files", async () =
   await mkdir(output, { recursive: true });
   await writeFile(path.join(output, "old"), "");
   for (const mode of ["overwrite", "append"] as const) {
-    const written = writeDirectory(output, mode, async (pending) => {
-      await writePart(pending, "new");
-      throw new Error("the job failed");
-    });
+    const written = writeDirectory(
+      output,
+      mode,
+      async (pending) => {
+        await writePart(pending, "new");
+        throw new Error("the job failed");
+      },
+      QueryScope.root(),
+    );
     await expect(written).rejects.toThrow("the job failed");
   }
   expect(await readdir(path.dirname(output))).toEqual(["output"]);
@@ -52,10 +63,15 @@ test("a failed write keeps the old output and leaves no other files", async () =
 
 test("a job does not replace an output that another job wrote meanwhile", async () => {
   const output = path.join(directory, "raced");
-  const written = writeDirectory(output, "overwrite", async (pending) => {
-    await mkdir(output);
-    return { parts: [asPart(await writePart(pending, "second"))] };
-  });
+  const written = writeDirectory(
+    output,
+    "overwrite",
+    async (pending) => {
+      await mkdir(output);
+      return { parts: [asPart(await writePart(pending, "second"))] };
+    },
+    QueryScope.root(),
+  );
   await expect(written).rejects.toMatchObject({ code: "output-exists" });
   expect(await readdir(output)).toEqual([]);
 });
@@ -63,10 +79,26 @@ test("a job does not replace an output that another job wrote meanwhile", async 
 test("tasks are given the names of files and directories with their scheme", async () => {
   const output = `file://${path.join(directory, "by URL")}`;
   const pendings: string[] = [];
-  await writeDirectory(output, "errorIfExists", async (pending) => {
-    pendings.push(pending);
-    return { parts: [asPart(await writePart(pending, "a line\n"))] };
-  });
+  await writeDirectory(
+    output,
+    "errorIfExists",
+    async (pending) => {
+      pendings.push(pending);
+      return { parts: [asPart(await writePart(pending, "a line\n"))] };
+    },
+    QueryScope.root(),
+  );
   expect(pendings).toEqual([expect.stringContaining(`file://${directory}${path.sep}.by URL.`)]);
   expect(await planTextSplits(output, { partitionsMin: 1 })).toMatchObject([{ path: `${output}/part-00000` }]);
+});
+
+test("a write that is canceled after its last part commits nothing", async () => {
+  const [output, controller] = [path.join(directory, "canceled", "output"), new AbortController()];
+  const write = async (pending: string) => ({
+    parts: [asPart(await writePart(pending, "new").finally(() => controller.abort()))],
+  });
+  await expect(writeDirectory(output, "append", write, QueryScope.root(controller.signal))).rejects.toMatchObject({
+    code: "canceled",
+  });
+  expect(await readdir(path.dirname(output))).toEqual([]);
 });

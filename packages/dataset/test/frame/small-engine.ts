@@ -53,17 +53,22 @@ export function createSmallEngine(): FrameEngine {
     },
     async save(plan, { directory, mode, format, partitionBy }, run) {
       if (format !== "json" || partitionBy.length > 0) throw refused("this output");
-      const written = await writeDirectory(directory, mode, async (pending) => {
-        const rows = rowsOf(plan, run);
-        const file = await openPartFile(pending, { partition: 0, attempt: 0 });
-        try {
-          for (const row of rows) await file.append(encodeLines([objectOf(plan.schema, row)]));
-          const attempt = await file.finish();
-          return { parts: [{ attempt, kind: "file", name: `${partName(0)}.json` }], rowCount: rows.length };
-        } finally {
-          await file.close();
-        }
-      });
+      const written = await writeDirectory(
+        directory,
+        mode,
+        async (pending) => {
+          const rows = rowsOf(plan, run);
+          const file = await openPartFile(pending, { partition: 0, attempt: 0 });
+          try {
+            for (const row of rows) await file.append(encodeLines([objectOf(plan.schema, row)]));
+            const attempt = await file.finish();
+            return { parts: [{ attempt, kind: "file", name: `${partName(0)}.json` }], rowCount: rows.length };
+          } finally {
+            await file.close();
+          }
+        },
+        run.scope,
+      );
       return written?.rowCount ?? 0;
     },
     explain: async (plan, detail) => (detail === "text" ? `interprets ${plan.kind}` : undefined),

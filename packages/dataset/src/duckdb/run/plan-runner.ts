@@ -89,15 +89,15 @@ export class PlanRunner {
 
   async save(target: SaveTarget): Promise<number> {
     const { directory: output, mode, options } = target;
-    const { signal } = this.#run.scope;
+    const { scope } = this.#run;
     const into = (directory: string): CopyTarget => ({ form: fileFormOf(this.#plan.schema, target), directory });
     if (options.singleFile === true)
-      return await writeFile(output, mode, (pending) => this.readAll(() => this.#copyWhole(into(pending))), signal);
+      return await writeFile(output, mode, (pending) => this.readAll(() => this.#copyWhole(into(pending))), scope);
     const written = await writeDirectory(
-      target.committer === undefined ? output : { ...locate(output, signal), outputs: target.committer },
+      target.committer === undefined ? output : { ...locate(output, scope.signal), outputs: target.committer },
       mode,
       (pending) => this.readAll(() => this.#copy(into(pending))),
-      signal,
+      scope,
     );
     return written?.rowCount ?? 0;
   }

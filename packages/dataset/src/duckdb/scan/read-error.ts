@@ -24,26 +24,38 @@ export function sqlBadValue(text: string, about: Omit<BadValue, "value">): strin
   return `error(${sqlText(`tutti:invalid-cast:${mark}${JSON.stringify(about)}${mark}`)} || ${text})`;
 }
 
-/** Values whose place in the files is not known yet. */
-const values = new WeakMap<DatasetError, BadValue>();
+/** An error about a value or a row whose exact place in the files is not known yet. */
+class UnplacedError extends DatasetError {
+  static override readonly name: string = DatasetError.name;
+
+  /** Private, so that logs do not show the whole value. */
+  readonly #subject: BadValue | BadRow;
+
+  constructor(error: DatasetError, subject: BadValue | BadRow) {
+    super(error.code, error.plainMessage, error);
+    this.#subject = subject;
+  }
+
+  get subject(): BadValue | BadRow {
+    return this.#subject;
+  }
+}
 
 /** Returns the error for a text that {@link sqlBadValue} made. undefined: another expression made the text. */
 export function badValueError(text: string, cause: unknown): DatasetError | undefined {
   const [, about, value] = new RegExp(`^${mark}([^${mark}]*)${mark}([\\s\\S]*)$`).exec(text) ?? [];
   if (about === undefined || value === undefined) return undefined;
   const bad: BadValue = { ...(JSON.parse(about) as Omit<BadValue, "value">), value };
-  const error = errorOf(bad, { place: undefined, cause });
-  values.set(error, bad);
-  return error;
+  return new UnplacedError(errorOf(bad, { place: undefined, cause }), bad);
 }
 
 export function badValueOf(error: unknown): BadValue | undefined {
-  return error instanceof DatasetError ? values.get(error) : undefined;
+  return error instanceof UnplacedError && "value" in error.subject ? error.subject : undefined;
 }
 
 /** Returns the same error with the place of the value. */
 export function withPlace(error: DatasetError, place: ValuePlace): DatasetError {
-  const bad = values.get(error);
+  const bad = badValueOf(error);
   return bad === undefined ? error : errorOf(bad, { place, cause: error.cause });
 }
 
@@ -157,10 +169,8 @@ export interface BadRow {
   readonly trait: FileTrait | undefined;
 }
 
-const rows = new WeakMap<DatasetError, BadRow>();
-
 export function badRowOf(error: unknown): BadRow | undefined {
-  return error instanceof DatasetError ? rows.get(error) : undefined;
+  return error instanceof UnplacedError && "line" in error.subject ? error.subject : undefined;
 }
 
 /** Returns the error for a file that the engine cannot read. undefined: the message is about something else. */
@@ -176,9 +186,7 @@ export function badFileError(message: string, cause: unknown): DatasetError | un
     const original = /^Original Line: (.*)$/m.exec(message)?.[1];
     const what = `${describe(found)}${original === undefined || original === "" ? "" : `: ${JSON.stringify(original.slice(0, 100))}`}`;
     const row = { file, line, what, advice, trait };
-    const error = badRowError(row, { file, line: line || undefined }, cause);
-    rows.set(error, row);
-    return error;
+    return new UnplacedError(badRowError(row, { file, line: line || undefined }, cause), row);
   }
   return undefined;
 }

@@ -2,8 +2,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import { createBackoff } from "@tutti/stdx";
 import { isDeepStrictEqual } from "node:util";
 import { randomUUID } from "node:crypto";
+import type { QueryScope } from "../../base/query-scope.ts";
+import { isCreationDenied } from "../sync-files.ts";
 import { throwIfAborted } from "../../base/aborted.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
+import { DatasetError, hasFlag } from "../../base/dataset-error.ts";
 import { absoluteName, relativeName, removeName } from "./directory-tree.ts";
 import { mapNames, runSteps, type FileStep } from "./file-steps.ts";
 import { NumberedVersions } from "./numbered-versions.ts";
@@ -41,9 +43,6 @@ export interface CommitLogOptions {
   readonly checkSteps: (steps: readonly FileStep[]) => Promise<void>;
 }
 
-/** Errors after which a commit counts or may count, so that its staged files must stay. */
-export const lateFailures: WeakSet<object> = new WeakSet();
-
 /** Time that a commit's own process gets to finish it, before another one helps. */
 const patienceMs = 300;
 const conflictRetries = { timeoutMs: 120_000, firstDelayMs: 2, delayMsMax: 250 };
@@ -61,27 +60,27 @@ export class CommitLog<Entry> {
     this.#versions = new NumberedVersions<LogState<Entry>>(options.directory, { entries: [], unfinished: [] });
   }
 
-  async transact<T>(
-    work: (transaction: LogTransaction<Entry>) => Promise<T>,
-    signal: AbortSignal | undefined,
-  ): Promise<T> {
+  async transact<T>(work: (transaction: LogTransaction<Entry>) => Promise<T>, scope: QueryScope): Promise<T> {
+    const { signal } = scope;
     const backoff = createBackoff(conflictRetries, { signal });
     do {
-      const outcome = await this.#attempt(work, signal);
+      const outcome = await this.#attempt(work, scope);
       if (outcome !== undefined) return outcome.result;
     } while (await backoff.wait());
     throwIfAborted(signal);
     throw new DatasetError(
       "write-failed",
       `other processes have kept changing ${this.#options.root} for ${conflictRetries.timeoutMs} ms; try again`,
+      { isConflict: true },
     );
   }
 
   /** undefined: a conflict. */
   async #attempt<T>(
     work: (transaction: LogTransaction<Entry>) => Promise<T>,
-    signal: AbortSignal | undefined,
+    scope: QueryScope,
   ): Promise<{ readonly result: T } | undefined> {
+    const { signal } = scope;
     const { state } = await this.#versions.latest(signal);
     const reads: ((entries: LogState<Entry>["entries"]) => unknown)[] = [];
     const writes = new Map<string, Entry | undefined>();
@@ -102,12 +101,12 @@ export class CommitLog<Entry> {
         addSteps: (more) => void steps.push(more),
         drafts,
       });
-      if (writes.size > 0 && !(await this.#commit({ writes, steps: steps.flat(), isValid }, signal))) return undefined;
+      if (writes.size > 0 && !(await this.#commit({ writes, steps: steps.flat(), isValid }, scope))) return undefined;
       drafts.length = 0;
       return { result };
     } catch (thrown) {
-      if (lateFailures.has(thrown as object)) drafts.length = 0;
-      else if (signal?.aborted !== true && !isValid((await this.#versions.latest(signal)).state)) return undefined;
+      if (hasFlag(thrown, "maybeApplied")) drafts.length = 0;
+      else if (!signal.aborted && !isValid((await this.#versions.latest(signal)).state)) return undefined;
       throw thrown;
     } finally {
       await Promise.allSettled(drafts.map(removeName));
@@ -124,7 +123,7 @@ export class CommitLog<Entry> {
       readonly steps: readonly FileStep[];
       readonly isValid: (state: LogState<Entry>) => boolean;
     },
-    signal: AbortSignal | undefined,
+    { signal, changes }: QueryScope,
   ): Promise<boolean> {
     const { root, checkSteps } = this.#options;
     await checkSteps(steps);
@@ -136,15 +135,17 @@ export class CommitLog<Entry> {
     for (let isCommitted = false; !isCommitted;) {
       const base = await this.#versions.latest(signal);
       if (!isValid(base.state)) return false;
-      throwIfAborted(signal);
+      const withdraw = changes.begin();
       const entries = [...new Map([...base.state.entries, ...writes])].filter(
         (pair): pair is [string, Entry] => pair[1] !== undefined,
       );
       const unfinished = steps.length === 0 ? base.state.unfinished : [...base.state.unfinished, commit];
       isCommitted = await this.#versions.replace(base, { entries, unfinished }).catch((cause: unknown) => {
-        if (isRefusal(cause)) throw cause;
-        return failLate("the commit may have succeeded")(cause);
+        if (!isCreationDenied(cause)) return failLate("the commit may have succeeded")(cause);
+        withdraw();
+        throw cause;
       });
+      if (!isCommitted) withdraw();
     }
     await this.#finish(commit, steps).catch(
       failLate("the commit has succeeded, and the next reader or writer puts its files in place"),
@@ -191,20 +192,11 @@ export class CommitLog<Entry> {
   }
 }
 
-/** True if the file of a version was certainly not created. */
-function isRefusal(thrown: unknown): boolean {
-  const { code, cause } = DatasetError.from(thrown);
-  return (
-    code === "write-failed" &&
-    ["EACCES", "EROFS"].includes((cause as NodeJS.ErrnoException | undefined)?.code ?? "") &&
-    (cause as NodeJS.ErrnoException).syscall === "open"
-  );
-}
-
 function failLate(outcome: string): (cause: unknown) => never {
   return (cause) => {
-    const error = new DatasetError("write-failed", `${DatasetError.from(cause).plainMessage}; ${outcome}`, { cause });
-    lateFailures.add(error);
-    throw error;
+    throw new DatasetError("write-failed", `${DatasetError.from(cause).plainMessage}; ${outcome}`, {
+      cause,
+      maybeApplied: true,
+    });
   };
 }

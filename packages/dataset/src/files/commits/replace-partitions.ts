@@ -1,4 +1,5 @@
 import path from "node:path";
+import { QueryScope } from "../../base/query-scope.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName } from "../location.ts";
 import type { OutputCommitter } from "../output-committer.ts";
@@ -29,15 +30,12 @@ function logOf(root: string): CommitLog<string> {
 
 /** Finishes an interrupted dynamic overwrite of an output. Returns the id of the last one. */
 export function settleOutput(output: string, signal: AbortSignal | undefined): Promise<string | undefined> {
-  return logOf(absoluteName(output)).transact(({ get }) => get(key), signal);
+  return logOf(absoluteName(output)).transact(({ get }) => get(key), QueryScope.root(signal));
 }
 
 /** Commits a write that replaces only the partitions for which it has rows. */
-export function replacePartitions(
-  output: string,
-  columns: readonly string[],
-  signal: AbortSignal | undefined,
-): OutputCommitter {
+export function replacePartitions(output: string, columns: readonly string[], scope: QueryScope): OutputCommitter {
+  const { signal } = scope;
   const root = absoluteName(output);
   const committer = commitStaged(root, (staged) =>
     logOf(root).transact(async ({ get, set, addSteps }) => {
@@ -50,7 +48,7 @@ export function replacePartitions(
         await stepsOfWrite(staged, { directoryOf, replaced: Array.from(staged.partitions.keys(), directoryOf) }),
       );
       set(key, staged.id);
-    }, signal),
+    }, scope),
   );
   return {
     async prepare(...parts) {

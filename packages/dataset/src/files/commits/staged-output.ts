@@ -1,13 +1,13 @@
 import path from "node:path";
 import { randomUUID } from "node:crypto";
 import { inParallel } from "@tutti/stdx";
+import { hasFlag } from "../../base/dataset-error.ts";
 import { successName } from "../commit-by-rename.ts";
 import { entryName, locate } from "../location.ts";
 import type { OutputCommitter, PendingOutput } from "../output-committer.ts";
 import { placesOf, uniqueName } from "../part-names.ts";
 import { isHidden } from "../paths/select-files.ts";
 import { syncFile } from "../sync-files.ts";
-import { lateFailures } from "./commit-log.ts";
 import { entriesOf, relativeName, removeName, treeOf } from "./directory-tree.ts";
 import { despitePruning, removalOf, runSteps, type FileStep } from "./file-steps.ts";
 
@@ -47,7 +47,7 @@ export function commitStaged(output: string, commit: (staged: StagedOutput) => P
       const partitions = Map.groupBy(places, ({ to }) => to.slice(0, Math.max(0, to.lastIndexOf("/"))));
       await commit({ id, partitions, lastSteps: [...removal, ["mark", entryName(output, successName)]] }).catch(
         (thrown: unknown) => {
-          isNeeded = lateFailures.has(thrown as object);
+          isNeeded = hasFlag(thrown, "maybeApplied");
           throw thrown;
         },
       );

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { createBackoff } from "@tutti/stdx";
+import type { QueryScope } from "../../base/query-scope.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { successName } from "../commit-by-rename.ts";
 import { lookAtOutput } from "../look-at-output.ts";
@@ -50,7 +51,7 @@ export function commitByCopy(files: ObjectStore): OutputCommitter {
       const directory = await makePending(files, output, signal);
       return {
         directory,
-        commit: (parts) => commit(files, { output, mode, directory, parts, signal }),
+        commit: (parts, scope) => commit(files, { output, mode, directory, parts, scope }),
         abort: () => files.remove(directory),
       };
     },
@@ -79,7 +80,7 @@ interface Commit {
   readonly mode: SaveMode;
   readonly directory: string;
   readonly parts: readonly OutputPart[];
-  readonly signal: AbortSignal | undefined;
+  readonly scope: QueryScope;
 }
 
 async function commit(files: ObjectStore, options: Commit): Promise<void> {
@@ -90,7 +91,7 @@ async function commit(files: ObjectStore, options: Commit): Promise<void> {
     const old = await filesOf(files, output);
     if (old.length > 0 && mode === "errorIfExists") throw outputExists(output);
     if (old.length === 0 || mode !== "ignore") {
-      await publish(files.withSignal(options.signal), { ...options, old, claim });
+      await publish(files, { ...options, old, claim });
       isCommitted = true;
       await settle(files, output, claim);
     }
@@ -113,7 +114,11 @@ interface Publication extends Commit {
   readonly claim: OutputClaim;
 }
 
-async function publish(files: ObjectStore, { output, mode, directory, parts, old, claim }: Publication): Promise<void> {
+async function publish(
+  store: ObjectStore,
+  { output, mode, directory, parts, old, claim, scope }: Publication,
+): Promise<void> {
+  const files = store.withSignal(scope.signal);
   const isReplaced = mode === "overwrite";
   // A reader would take an object with the name of the output for the output.
   const isFile = (await lookAtOutput(files, output))?.kind === "file";
@@ -135,12 +140,13 @@ async function publish(files: ObjectStore, { output, mode, directory, parts, old
     places.map(({ from, to }) => ({ from: `${directory}/${from}`, to: `${output}/${to}` })),
     claim,
   );
+  scope.changes.begin();
   await claim.change({ surplus: isReplaced ? old : [], isWhole: true, lacksSuccess: true });
-  if (isFile) await files.removeAll([output]);
+  if (isFile) await store.removeAll([output]);
 }
 
 /** Appending and replacing wait for another writer, because they are possible after it. */
-async function waitForClaim(files: ObjectStore, { output, mode, signal }: Commit): Promise<OutputClaim> {
+async function waitForClaim(files: ObjectStore, { output, mode, scope: { signal } }: Commit): Promise<OutputClaim> {
   const backoff = createBackoff({ timeoutMs: 2 * staleMs, firstDelayMs: 100, delayMsMax: 5000 }, { signal });
   for (;;) {
     const claim = await claimSettled(files, output);
@@ -193,5 +199,6 @@ function isPublished(output: string, staleAt: Date): DatasetError {
   return new DatasetError(
     "output-exists",
     `another job is committing s3:/${output}, or failed during its commit; ${until}`,
+    { isConflict: true },
   );
 }

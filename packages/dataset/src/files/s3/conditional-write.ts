@@ -24,6 +24,7 @@ export async function writeIf(name: string, content: string, expected?: string):
     if (answer.status === 412) {
       // A repeated request may find what the first one wrote, because its answer was lost.
       const found = await callS3(name, { method: "HEAD" });
+      if (found.status !== 200 && found.status !== 404) throw s3Failure(name, found, true);
       return found.headers[writerHeader] === writer ? String(found.headers.etag) : undefined;
     }
     // 409: another request for this name was in progress. It decides which was the first.

@@ -221,14 +221,17 @@ export function s3Failure(name: string, { status, body }: HttpAnswer, isWrite: b
   const { profile } = parseS3Name(name);
   const who = profile === undefined ? "" : ` of the profile ${profile}`;
   const advice = status === 403 && reason === "" ? `; access is denied for the credentials${who}` : "";
-  const error = new DatasetError(code, `s3:/${name}: the store responded with ${status} ${reason}`.trimEnd() + advice);
-  if (status === 403) denials.add(error);
-  return error;
+  return new (status === 403 ? DeniedError : DatasetError)(
+    code,
+    `s3:/${name}: the store responded with ${status} ${reason}`.trimEnd() + advice,
+  );
 }
 
-const denials = new WeakSet<object>();
+class DeniedError extends DatasetError {
+  static override readonly name: string = DatasetError.name;
+}
 
 /** True for the error of a request that the store has denied. */
 export function isDenied(thrown: unknown): boolean {
-  return thrown instanceof DatasetError && denials.has(thrown);
+  return thrown instanceof DeniedError;
 }

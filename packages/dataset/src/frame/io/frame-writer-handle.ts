@@ -284,7 +284,7 @@ async function writeFrame(
       options,
       partitionBy,
       layout,
-      ...(isDynamic && { committer: replacePartitions(directory, partitionBy, signal) }),
+      ...(isDynamic && { committer: replacePartitions(directory, partitionBy, query.scope) }),
     };
     query.rowCount = await reportingAbort(() => engine.save(prepared, target, run), signal);
     return { directory, rowCount: query.rowCount };

@@ -87,9 +87,9 @@ export class RunningQuery {
     try {
       if (thrown === this.signal.reason || (thrown instanceof DatasetError && thrown.code === "canceled"))
         throwIfAborted(this.signal);
-      return thrown;
+      return this.scope.changes.errorOf(thrown);
     } catch (aborted) {
-      return aborted;
+      return this.scope.changes.errorOf(aborted);
     }
   }
 

@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { withoutCode } from "@tutti/stdx";
 import { throwIfAborted } from "../../base/aborted.ts";
-import { DatasetError } from "../../base/dataset-error.ts";
+import { DatasetError, hasFlag } from "../../base/dataset-error.ts";
 import type { Secrets } from "./task-code.ts";
 
 /** A source or a sink, as its errors need it. */
@@ -15,7 +15,8 @@ export async function callStore<T>(store: NamedStore, call: () => T | Promise<T>
   try {
     return await call();
   } catch (thrown) {
-    throwIfAborted(signal);
+    // An unknown outcome says more than the abort.
+    if (!hasFlag(thrown, "maybeApplied")) throwIfAborted(signal);
     throw storeError(thrown, store);
   }
 }
@@ -32,6 +33,7 @@ function storeError(thrown: unknown, { name, secrets = {} }: NamedStore): Datase
   if (thrown instanceof DatasetError && shown.length === 0) return thrown;
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   const hidden = shown.reduce((rest, secret) => rest.replaceAll(secret, "…"), message);
-  if (thrown instanceof DatasetError) return new DatasetError(thrown.code, withoutCode(hidden));
-  return new DatasetError("task-failed", `${name}: ${hidden}`, shown.length === 0 ? { cause: thrown } : {});
+  const flags = { maybeApplied: hasFlag(thrown, "maybeApplied"), isConflict: hasFlag(thrown, "isConflict") };
+  if (thrown instanceof DatasetError) return new DatasetError(thrown.code, withoutCode(hidden), flags);
+  return new DatasetError("task-failed", `${name}: ${hidden}`, shown.length === 0 ? { cause: thrown } : flags);
 }

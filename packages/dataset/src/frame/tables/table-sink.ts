@@ -20,6 +20,11 @@ export interface TableSink<Part = unknown, Result = WrittenTableFile> {
   /** True if a row replaces the one with the same key. Only then does the sink accept a stream in `update` mode. */
   readonly isUpsert?: boolean;
   /**
+   * True if the sink calls {@link WriteJob.beginChange} before it changes the table. Default: false, so every error from the call of
+   * `begin` onward has `maybeApplied`.
+   */
+  readonly announcesChanges?: boolean;
+  /**
    * Returns the last committed batch of a stream. A stream calls it at its start, and fails if its checkpoint is older than the table.
    * undefined: the table has no batch of this stream.
    */
@@ -57,8 +62,14 @@ export interface WriteJob {
   /** Aborts when the write is canceled. A sink must not send its commit after that. */
   readonly signal: AbortSignal | undefined;
   /**
+   * Announces a change that readers can see. Call it immediately before sending the commit, or in `begin` if tasks write to the table
+   * itself. It throws if the write is canceled. Later errors have `maybeApplied`, unless the sink calls the returned function because
+   * the store has certainly rejected the change.
+   */
+  readonly beginChange?: () => () => void;
+  /**
    * Returns the versions of all tables from which the rows were computed. The list is complete when `commit` is called. A commit that
-   * removes or changes rows must fail with `write-failed` if its table is among them, and another writer has changed it since.
+   * removes or changes rows must fail with `write-failed` and `isConflict` if its table is among them, and another writer has changed it since.
    */
   readonly reads?: () => readonly TableRead[];
   /** False if all tasks run in the driver's process. */

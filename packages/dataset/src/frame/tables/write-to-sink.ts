@@ -76,6 +76,7 @@ async function runWrite(
     timestampMicros,
     stream,
     signal,
+    beginChange: () => scope.changes.begin(),
     reads: () => reads.list({ forSink: true }),
     hasWorkers: session.host.isRemote?.() === true,
     frames: session.host.frames(),
@@ -85,6 +86,7 @@ async function runWrite(
     return rowCount;
   };
   throwIfAborted(signal);
+  if (sink.announcesChanges !== true) scope.changes.add();
   const write: TableWrite<unknown, unknown> | undefined = await callStore(sink, () => sink.begin(job), signal);
   if (write === undefined) return finish(0);
   checkWrite(sink, write);

@@ -128,15 +128,15 @@ function analysisOf(environment: AnalyzerEnvironment, outer: Scope | undefined):
   };
 }
 
-const locatedErrors = new WeakSet<object>();
+class LocatedError extends DatasetError {
+  static override readonly name: string = DatasetError.name;
+}
 
 /** Adds the line of the caller's method to an error, once. */
 export function located(thrown: unknown, { kind, site }: PlanNode): unknown {
-  if (!(thrown instanceof DatasetError) || site === undefined || locatedErrors.has(thrown)) return thrown;
+  if (!(thrown instanceof DatasetError) || site === undefined || thrown instanceof LocatedError) return thrown;
   if (hasPosition(thrown)) return thrown;
-  const error = new DatasetError(thrown.code, `${thrown.plainMessage} (in ${kind}, ${site})`, { cause: thrown });
-  locatedErrors.add(error);
-  return error;
+  return new LocatedError(thrown.code, `${thrown.plainMessage} (in ${kind}, ${site})`, { cause: thrown });
 }
 
 function analyzeNode(plan: PlanNode, analysis: PlanAnalysis, environment: AnalyzerEnvironment): ResolvedPlan {

@@ -9,7 +9,10 @@ export interface SqlPosition {
 
 /** Characters that an excerpt shows on each side of the caret. */
 const excerptRadius = 60;
-const positioned = new WeakSet<object>();
+
+class PositionedError extends DatasetError {
+  static override readonly name: string = DatasetError.name;
+}
 
 /** Creates an error that ends with the line, the column and the line's text with a caret. */
 export function errorAt(code: DatasetErrorCode, message: string, { sql, at }: SqlPosition): DatasetError {
@@ -21,9 +24,7 @@ export function errorAt(code: DatasetErrorCode, message: string, { sql, at }: Sq
   const before = `${from > start ? "…" : ""}${sql.slice(from, at)}`;
   const excerpt = `${before}${sql.slice(at, to).trimEnd()}${to < end ? "…" : ""}`.replaceAll("\t", " ");
   const caret = `${" ".repeat(Array.from(before).length)}^`;
-  const error = new DatasetError(code, `${message} (line ${line}, column ${at - start + 1})\n${excerpt}\n${caret}`);
-  positioned.add(error);
-  return error;
+  return new PositionedError(code, `${message} (line ${line}, column ${at - start + 1})\n${excerpt}\n${caret}`);
 }
 
 /** Adds a position to an error of this package, unless it has one. */
@@ -34,7 +35,7 @@ export function withPosition(thrown: unknown, position: SqlPosition): unknown {
 
 /** True if the error shows a position in an SQL text. */
 export function hasPosition(error: DatasetError): boolean {
-  return positioned.has(error);
+  return error instanceof PositionedError;
 }
 
 export function undefinedVariable(name: string, position: SqlPosition): DatasetError {

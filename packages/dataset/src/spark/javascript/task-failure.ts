@@ -22,11 +22,25 @@ export function concernsJavaScript(message: string): boolean {
   );
 }
 
-/** The originals of errors, for jobs. */
-const originals = new WeakMap<object, RuntimeError>();
+/** The failure of JavaScript on an executor. Jobs report its original. */
+class JavaScriptError extends DatasetError {
+  static override readonly name: string = DatasetError.name;
+
+  readonly #original: RuntimeError;
+
+  constructor(original: RuntimeError) {
+    const converted = DatasetError.from(original);
+    super(converted.code, converted.plainMessage, converted);
+    this.#original = original;
+  }
+
+  get original(): RuntimeError {
+    return this.#original;
+  }
+}
 
 export function runtimeErrorOf(thrown: unknown): RuntimeError | undefined {
-  return originals.get(thrown as object);
+  return thrown instanceof JavaScriptError ? thrown.original : undefined;
 }
 
 /** Returns the error of a task or of the jar, from Spark's messages and the classes in their stacks. undefined: it is Spark's own. */
@@ -38,9 +52,7 @@ export function failureOfJavaScript(details: string): DatasetError | undefined {
       ? untestedSpark(`this server differs from them (${linkage})`)
       : undefined;
   }
-  const error = DatasetError.from(original);
-  originals.set(error, original);
-  return error;
+  return new JavaScriptError(original);
 }
 
 function thrownError(details: string): RuntimeError | undefined {

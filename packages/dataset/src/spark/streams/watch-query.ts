@@ -1,6 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { warnLate } from "@tutti/stdx";
+import { asMaybeApplied } from "../../base/dataset-error.ts";
 import { type ActiveStreams, streamLabel } from "../../frame/session/active-streams.ts";
 import { defaultTimeoutsMs } from "../../streaming/query-stop.ts";
 import { ProgressFeed } from "../../frame/streams/stream-progress.ts";
@@ -64,7 +65,9 @@ class WatchedQuery implements StreamQuery {
     this.#ids = ids;
     this.#options = options;
     const started = Promise.withResolvers<void>();
-    this.#finished = this.#watch(started.resolve);
+    this.#finished = this.#watch(started.resolve).catch((thrown: unknown) => {
+      throw asMaybeApplied(thrown);
+    });
     this.#receive = reportUnreceived(this.#finished, streamLabel(this));
     this.#feed = new ProgressFeed(this.#finished).onError(this.#receive);
     this.#feed.listen(streams.add(this, this.#finished));
@@ -101,7 +104,7 @@ class WatchedQuery implements StreamQuery {
     } catch (thrown) {
       // If the query has failed, `finished` has the same error with its own code.
       if (!(await this.#status()).isActive) await this.finished;
-      throw thrown;
+      throw asMaybeApplied(thrown);
     }
     await this.#report();
   }

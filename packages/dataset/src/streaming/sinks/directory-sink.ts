@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import path from "node:path";
+import { throwIfAborted } from "../../base/aborted.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { entryName, isRemote, locate } from "../../files/location.ts";
 import { syncDirectory, syncTree } from "../../files/sync-files.ts";
@@ -82,11 +83,16 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
   let report: SinkQuery["reportLastBatch"];
 
   /** Stages the files two levels deep, so that a glob for the files of all batches does not find them. */
-  const writeLocal = async (rows: StreamBatch<Shape>["rows"], name: string): Promise<void> => {
+  const writeLocal = async (
+    rows: StreamBatch<Shape>["rows"],
+    name: string,
+    signal: AbortSignal | undefined,
+  ): Promise<void> => {
     const staging = path.join(root, `${stagingPrefix}-${randomUUID()}`);
     try {
-      await writerOf(rows)[format](path.join(staging, "rows"), options);
+      await writerOf(rows)[format](path.join(staging, "rows"), { ...(signal && { signal }), ...options });
       await syncTree(path.join(staging, "rows"));
+      throwIfAborted(signal);
       await files.rename(path.join(staging, "rows"), path.join(root, name));
       await syncDirectory(root);
     } finally {
@@ -101,7 +107,7 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
       owner = await ownOutput(directory, queryId, query);
       report = query?.reportLastBatch;
     },
-    async write({ batch, rows }) {
+    async write({ batch, rows, signal }) {
       if (owner === undefined) throw new TypeError("the sink is not open");
       if (await rows.isEmpty()) return;
       for (let attempt = 1; ; attempt += 1) {
@@ -110,8 +116,9 @@ export function directorySink(target: DirectoryTarget, schema?: Schema): StreamS
           if (isRemote(directory))
             await writerOf(rows)
               .mode(isRepeated ? "ignore" : "errorIfExists")
-              [format](entryName(directory, name), options);
-          else if (!isRepeated || (await files.look(path.join(root, name))) === undefined) await writeLocal(rows, name);
+              [format](entryName(directory, name), { ...(signal && { signal }), ...options });
+          else if (!isRepeated || (await files.look(path.join(root, name))) === undefined)
+            await writeLocal(rows, name, signal);
           report?.(batch, directory);
           return;
         } catch (thrown) {

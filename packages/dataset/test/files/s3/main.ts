@@ -1,8 +1,9 @@
 // Reads and writes objects of SeaweedFS, which verifies signatures: `npm run test:interop -- s3`.
-//   --sample   the large file has 100 MB instead of 2 GB, and no checks run on threads
+//   --sample   the large file has 100 MB instead of 2 GB, no checks run on threads, and no connections are cut
 import { strict as assert } from "node:assert";
 import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
+import { checkCuts } from "./check-cuts.ts";
 import { locate } from "../../../src/files/location.ts";
 import { createContext } from "../../../src/index.ts";
 import { startTestCluster } from "../../../../runtime/test/cluster/worker-processes.ts";
@@ -66,6 +67,10 @@ const tally = await runChecks(
 );
 await cluster.close();
 await checkCosts(tally, { address: s3.address, csvBytes: sample ? 1e8 : 2e9 });
+if (!sample)
+  await tally.check("maybeApplied tells a lost connection before a commit from one during it", () =>
+    checkCuts(s3.address),
+  );
 await tally.check("without credentials, only a public bucket can be read", async () => {
   const tutti = createContext();
   await tutti.rangeFrame(3).write.parquet("s3://open/table");

@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { createContext } from "../../../src/index.ts";
+import { storage } from "../../../src/tables/index.ts";
 import { openWithFolder } from "../../open-with-folder.ts";
 import type { ObjectRequest } from "./serve-objects.ts";
 import { stubS3 } from "./stub-s3.ts";
@@ -118,4 +120,48 @@ test("a writer recognizes its own claim if the store was too busy to confirm it"
   await numbers.saveAsTextFile("s3://lake/out");
   expect(isConfused).toBe(true);
   expect(await tutti.textFile("s3://lake/out").count()).toBe(6);
+});
+
+test("a write that is canceled while its files are copied changes nothing", async () => {
+  const controller = new AbortController();
+  store.fail = (request) => void (isCopy(request) && controller.abort());
+  await expect(numbers.saveAsTextFile("s3://lake/out", { signal: controller.signal })).rejects.toMatchObject({
+    code: "canceled",
+    maybeApplied: false,
+  });
+  expect(names()).toEqual([]);
+});
+
+test("a write that is canceled after its commit succeeds", async () => {
+  const controller = new AbortController();
+  store.fail = ({ key }) => void (key.endsWith("_SUCCESS") && controller.abort());
+  await tutti.rangeFrame(5).write.csv("s3://lake/out", { signal: controller.signal });
+  expect([controller.signal.aborted, await tutti.read.csv("s3://lake/out").count()]).toEqual([true, 5]);
+});
+
+test("a write that fails after its commit has maybeApplied", async () => {
+  killAt(({ key }) => key.endsWith("_SUCCESS"));
+  await expect(numbers.saveAsTextFile("s3://lake/out")).rejects.toMatchObject({ maybeApplied: true });
+});
+
+test("a creation that cannot learn who wrote the object does not report that it changed nothing", async () => {
+  store.confuse = ({ key }) => (key === "lake/log/1" ? 500 : undefined);
+  store.fail = ({ method, key }) => (method === "HEAD" && key === "lake/log/1" ? 403 : undefined);
+  await expect(storage.create("s3://lake/log/1", "x")).rejects.toMatchObject({ maybeApplied: true });
+});
+
+test.for([
+  ["_catalog/log/", true],
+  [".tutti-staging/", false],
+] as const)("a statement whose write to %s fails has maybeApplied: %s", async ([part, maybeApplied]) => {
+  await using own = createContext({ settings: { "spark.sql.warehouse.dir": "s3://lake/house" } });
+  await own.sparkSql`create table t (id int) using parquet`.collect();
+  store.confuse = ({ key }) => (key.includes(part) ? 403 : undefined);
+  own.sparkSql`insert into t values (1)`;
+  await expect(own.rangeFrame(1).count()).rejects.toMatchObject({
+    message: expect.stringContaining("an earlier statement"),
+    maybeApplied,
+  });
+  store.confuse = () => undefined;
+  expect(await own.sparkSql`select * from t`.count()).toBe(Number(maybeApplied));
 });

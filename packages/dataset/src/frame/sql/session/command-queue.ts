@@ -1,3 +1,4 @@
+import { QueryScope } from "../../../base/query-scope.ts";
 import { untilAborted } from "../../../base/aborted.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { reportUnreceived } from "../../../base/unreceived-error.ts";
@@ -14,6 +15,7 @@ export type CommandWork = (query: RunningQuery) => Promise<PlanNode | undefined 
 
 interface QueuedCommand extends EnclosingCommand {
   readonly controller: AbortController;
+  readonly scope: QueryScope;
   /** The actions that wait for its result. */
   readonly readers: Set<RunningQuery>;
   /** It never rejects. */
@@ -53,8 +55,10 @@ export class CommandQueue {
     const session = this.#session();
     session.host.checkOpen();
     const [turn, earlier] = [this.pending, isInCommand() ? [] : [...this.#unread].slice(-1)];
+    const controller = new AbortController();
     const command: QueuedCommand = {
-      controller: new AbortController(),
+      controller,
+      scope: QueryScope.root(controller.signal),
       queue: this,
       readers: new Set(),
       ended: Promise.resolve(),
@@ -66,7 +70,7 @@ export class CommandQueue {
       await this.waitFor(turn, command.controller.signal);
       const failure = earlier[0]?.failure;
       if (failure !== undefined) throw (command.failure = failure);
-      const call = { name: "sparkSql", options: { signal: command.controller.signal, onProgress } };
+      const call = { name: "sparkSql", options: { onProgress }, parent: command.scope };
       return (await new EnclosingWork(command).run(() => session.queries.run(call, work))) ?? noResult(session);
     };
     const result = (command.result = run());
@@ -75,7 +79,8 @@ export class CommandQueue {
       command.failure ??= new DatasetError(
         code,
         `an earlier statement failed, so nothing after it has run: ${statementLabel(sql)}: ${plainMessage}`,
-        { cause },
+        // Repeating the later call would not repeat the statement.
+        { cause, isConflict: false },
       );
     };
     const settled = result.then(() => void this.#unread.delete(command), fail);
@@ -95,13 +100,15 @@ export class CommandQueue {
   /** Returns what an action must wait for. An action on the frame of a command can cancel it, and gets its progress. */
   turnOf(query: RunningQuery): Promise<void> | undefined {
     const { plan } = query.call;
-    if ((this.pending === undefined && this.#unread.size === 0) || isInCommand() || query.isNested) return undefined;
+    if (this.pending === undefined && this.#unread.size === 0) return undefined;
     const own =
       plan === undefined
         ? []
         : findInPlan(plan, isDeferred)
             .flatMap((node) => this.#commands.get(node) ?? [])
             .filter((one) => !one.hasEnded || one.failure !== undefined);
+    for (const command of own) shareChanges(command, query);
+    if (isInCommand() || query.isNested) return undefined;
     for (const command of own) {
       this.#receive(command);
       command.readers.add(query);
@@ -170,6 +177,14 @@ function cancelThrough(query: RunningQuery, commands: readonly QueuedCommand[]):
       query.cancel(reason);
     });
   };
+}
+
+/** An action can fail while its command goes on. So the command counts as a change until it has ended or is aborted without one. */
+function shareChanges({ scope: { signal, changes }, result }: QueuedCommand, query: RunningQuery): void {
+  const withdraw = query.scope.changes.add();
+  const settle = (): void => (changes.maybeApplied ? undefined : withdraw());
+  signal.addEventListener("abort", settle);
+  void result?.then(settle, settle);
 }
 
 function isInCommand(): boolean {

@@ -1,3 +1,4 @@
+import { runChanging } from "../../../base/run-changing.ts";
 import { throwIfAborted } from "../../../base/aborted.ts";
 import { DatasetError } from "../../../base/dataset-error.ts";
 import { optionChecker, type OptionChecker } from "../../../base/option-checker.ts";
@@ -36,20 +37,30 @@ export async function runScript(
   const initial = new Map(own);
   const results: SqlResult[] = [];
   const endMs = performance.now() + (options.timeoutMs ?? Infinity);
-  for await (const piece of piecesOf(script)) {
-    const statement = statementOf(piece);
-    if (statement === undefined) continue;
-    const limits = endMs === Infinity ? options : { ...options, timeoutMs: Math.max(0, endMs - performance.now()) };
-    try {
-      throwIfAborted(options.signal);
-      onStatement?.(statement);
-      const frame = await runStatement(session, piece.sql, { own, initial, limits });
-      if (frame !== undefined && onResult !== undefined) await onResult(frame, statement);
-      else if (frame !== undefined) results.push({ ...statement, rows: await frame.collect({ ...limits, rowsMax }) });
-    } catch (thrown) {
-      throw thrown instanceof DatasetError ? inScript(thrown, piece, file) : thrown;
+  await runChanging(options.signal, async ({ signal, changes }) => {
+    for await (const piece of piecesOf(script)) {
+      const statement = statementOf(piece);
+      if (statement === undefined) continue;
+      const limits = {
+        ...options,
+        signal,
+        ...(endMs !== Infinity && { timeoutMs: Math.max(0, endMs - performance.now()) }),
+      };
+      try {
+        throwIfAborted(options.signal);
+        onStatement?.(statement);
+        const frame = await runStatement(session, piece.sql, { own, initial, limits });
+        if (frame !== undefined && onResult !== undefined) {
+          // The callback may write the frame.
+          changes.add();
+          await onResult(frame, statement);
+        } else if (frame !== undefined)
+          results.push({ ...statement, rows: await frame.collect({ ...limits, rowsMax }) });
+      } catch (thrown) {
+        throw thrown instanceof DatasetError ? inScript(thrown, piece, file) : thrown;
+      }
     }
-  }
+  });
   return results;
 }
 
