@@ -173,7 +173,7 @@ export async function saveTable(
 
 /** A table with rows appears with all of them, or not at all. Returns false if it has kept an existing table. */
 async function createTable(job: CommandJob, creation: Creation, rows: Rows | undefined): Promise<boolean> {
-  const { warehouse, signal } = job;
+  const { warehouse } = job;
   const path = deltaPathOf(creation.name);
   if (path !== undefined) {
     const { table } = await targetOfPath(warehouse, path);

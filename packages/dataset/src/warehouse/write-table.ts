@@ -61,7 +61,7 @@ export async function writeTableRows(
 }
 
 export async function committerOf(job: CommandJob, change: TableChange): Promise<OutputCommitter> {
-  const { warehouse, signal } = job;
+  const { warehouse } = job;
   const { key, scope, base = (catalog) => currentTable(catalog, change) } = change;
   const directory = warehouse.resolve(change.table.location);
   await warehouse.checkWritable(directory);

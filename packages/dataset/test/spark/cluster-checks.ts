@@ -66,7 +66,7 @@ function tableChecks(spark: Spark): Checks {
         { shop: "north", n: 4n },
         { shop: "south", n: 2n },
       ]);
-      await assert.rejects(frame().write.saveAsTable("tutti_sales"), { code: "output-exists" });
+      await assert.rejects(frame().write.saveAsTable("tutti_sales"), { code: "output-exists", maybeApplied: false });
       await assert.rejects(spark.table("tutti_none").collect(), { code: "unknown-table" });
       await spark.sql`DROP TABLE tutti_sales`.collect();
     },
@@ -162,7 +162,7 @@ function fileChecks(spark: Spark, directory: string): Checks {
           format,
         );
       }
-      await assert.rejects(frame.write.parquet(file("parquet")), { code: "output-exists" });
+      await assert.rejects(frame.write.parquet(file("parquet")), { code: "output-exists", maybeApplied: false });
       const missing = spark.read.parquet(file("none")).collect();
       await assert.rejects(missing, { code: "not-found", message: /storage of the cluster/ });
       assert.equal(await spark.load("parquet", file("parquet"), { schema: Sale }).count(), 3);

@@ -11,7 +11,7 @@ function request(key: number): RegExp {
   return new RegExp(`^[^]{4}\\x00\\x${key.toString(16).padStart(2, "0")}`);
 }
 
-const [produce, metadata, initProducer, endTransaction, createPartitions] = [0, 3, 22, 26, 37];
+const [produce, describeConfigs, initProducer, endTransaction, createPartitions] = [0, 32, 22, 26, 37];
 
 const writes: readonly (readonly [
   string,
@@ -29,7 +29,12 @@ const writes: readonly (readonly [
       await producer.transact((transaction) => transaction.send(topic, { value: "x" }));
     },
   ],
-  ["a change of a topic", metadata, createPartitions, (topics, name) => topics.alterTopic(name, { partitions: 2 })],
+  [
+    "a change of a topic",
+    describeConfigs,
+    createPartitions,
+    (topics, name) => topics.alterTopic(name, { partitions: 2 }),
+  ],
 ];
 
 test.for(writes)(
@@ -41,9 +46,12 @@ test.for(writes)(
     proxy.targetPort = server.port;
     const create = async () => {
       const topic = await server.topics.openTopic(randomUUID());
-      const topics = await connectTopics(address, { timeoutMs: 0 });
+
       return {
-        write: () => write(topics, topic.name).finally(() => topics.close()),
+        async write() {
+          await using topics = await connectTopics(address, { timeoutMs: 0 });
+          await write(topics, topic.name);
+        },
         count: async () => (await readAll(topic)).length + topic.partitionCount,
       };
     };

@@ -151,15 +151,15 @@ test("a creation that cannot learn who wrote the object does not report that it 
 });
 
 test.for([
-  ["_catalog/log/", true],
+  ["_catalog/log/0", true],
   [".tutti-staging/", false],
 ] as const)("a statement whose write to %s fails has maybeApplied: %s", async ([part, maybeApplied]) => {
   await using own = createContext({ settings: { "spark.sql.warehouse.dir": "s3://lake/house" } });
   await own.sparkSql`create table t (id int) using parquet`.collect();
   store.confuse = ({ key }) => (key.includes(part) ? 403 : undefined);
-  own.sparkSql`insert into t values (1)`;
+  void own.sparkSql`insert into t values (1)`;
   await expect(own.rangeFrame(1).count()).rejects.toMatchObject({
-    message: expect.stringContaining("an earlier statement"),
+    message: expect.stringContaining("an earlier statement") as string,
     maybeApplied,
   });
   store.confuse = () => undefined;
