@@ -83,7 +83,7 @@ export class RunningQuery {
 
   /** Returns the error for the caller. Jobs and stores call every abort a cancellation, whatever its reason was. */
   errorOf(thrown: unknown): unknown {
-    if (this.#warningError !== undefined) return this.#warningError;
+    if (this.#warningError !== undefined) return this.scope.changes.errorOf(this.#warningError);
     try {
       if (thrown === this.signal.reason || (thrown instanceof DatasetError && thrown.code === "canceled"))
         throwIfAborted(this.signal);
