@@ -73,7 +73,10 @@ export interface CutStore {
 }
 
 /** Cuts the connection before, at and after a commit. Compares `maybeApplied` of each error with the stored rows. */
-export async function checkCommitCuts(proxy: CuttingProxy, { early, commit, create }: CutStore): Promise<void> {
+export async function checkCommitCuts(
+  proxy: Pick<CuttingProxy, "plan">,
+  { early, commit, create }: CutStore,
+): Promise<void> {
   const outcomeOf = async (cut: Cut): Promise<object> => {
     const { write, count } = await create();
     const before = await count();

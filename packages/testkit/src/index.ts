@@ -9,7 +9,7 @@ export { fetchFromMaven, type Fetched } from "./fetch-from-maven.ts";
 export { fetchFromPypi } from "./fetch-from-pypi.ts";
 export { keepOutput } from "./keep-output.ts";
 export { freePorts } from "./free-ports.ts";
-export { checkCommitCuts, startCuttingProxy } from "./commit-cuts.ts";
+export { checkCommitCuts, startCuttingProxy, type Cut, type CuttingProxy } from "./commit-cuts.ts";
 export { startLossyProxy, type LossyProxy, type LostDirection, type ProxyAddress } from "./lossy-proxy.ts";
 export { type Authority, createAuthority } from "./create-authority.ts";
 export { type Certificate, hasOpenssl, makeCertificate } from "./make-certificate.ts";

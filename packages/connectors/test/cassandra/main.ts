@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { inspect } from "node:util";
 import { createContext, decimal, interval, struct, t, timestamp } from "@tutti/dataset";
 import { contractColumns } from "@tutti/dataset/tables";
-import { createTally } from "@tutti/testkit";
+import { createTally, checkCommitCuts, startCuttingProxy } from "@tutti/testkit";
 import {
   cassandraTable,
   readCassandraSplit,
@@ -46,6 +46,28 @@ try {
       await tutti.createDataFrame(rows, contractColumns).write.to(table);
       return { source: table, sink: table };
     },
+  });
+
+  await tally.check("maybeApplied tells a lost connection before a commit from one during it", async () => {
+    await using proxy = await startCuttingProxy(Number(options.contactPoints[0]?.split(":")[1]));
+    await checkCommitCuts(proxy, {
+      early: /system_schema|SELECT/,
+      commit: /the new row/,
+      async create() {
+        const { name, table } = await createTable("id text PRIMARY KEY", {
+          contactPoints: [`127.0.0.1:${proxy.port}`],
+          reconnectMs: 0,
+        });
+        return {
+          write: () =>
+            tutti
+              .createDataFrame([{ id: "the new row" }])
+              .write.mode("append")
+              .to(table),
+          count: async () => (await jsonOf(name)).length,
+        };
+      },
+    });
   });
 
   await tally.check(

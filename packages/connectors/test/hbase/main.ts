@@ -3,7 +3,7 @@ import { deepStrictEqual, match, rejects, strictEqual } from "node:assert";
 import { Readable } from "node:stream";
 import { createContext, decimal, struct, t, timestamp, type DataFrame } from "@tutti/dataset";
 import { contractColumns } from "@tutti/dataset/tables";
-import { createTally, eventually, freePorts } from "@tutti/testkit";
+import { checkCommitCuts, createTally, eventually, freePorts } from "@tutti/testkit";
 import {
   hbaseTable,
   readHBaseSplit,
@@ -12,6 +12,7 @@ import {
   type HBaseTable,
 } from "../../src/hbase/index.ts";
 import { checkStore } from "../interop/check-store.ts";
+import { cutSockets } from "./cut-sockets.ts";
 import { startHBase } from "./start-hbase.ts";
 
 // Neither the zone of the process nor that of the context may change a value.
@@ -54,6 +55,21 @@ try {
       await tutti.createDataFrame(rows, contractColumns).write.to(table);
       return { source: table, sink: table };
     },
+  });
+
+  await tally.check("maybeApplied tells a lost connection before a put from one during it", async () => {
+    using sockets = cutSockets();
+    await checkCommitCuts(sockets, {
+      early: /Scan/,
+      commit: /Multi/,
+      async create() {
+        const { table } = await createTable([], { reconnectMs: 5000 });
+        return {
+          write: () => rowsOf(0, 1).write.mode("append").to(table),
+          count: () => tutti.read.from(table).count(),
+        };
+      },
+    });
   });
 
   await tally.check("every type has the bytes of HBase's own client in a read and in a write", async () => {

@@ -1,5 +1,8 @@
 // Reads and writes files of a real HDFS cluster: `npm run test:interop -- hdfs`.
+import { randomUUID } from "node:crypto";
+import { checkCommitCuts, startCuttingProxy } from "@tutti/testkit";
 import { startTestCluster } from "../../../../runtime/test/cluster/worker-processes.ts";
+import { createContext } from "../../../src/index.ts";
 import { runChecks } from "../store-checks.ts";
 import { hdfsChecks } from "./hdfs-checks.ts";
 import { startHdfs } from "./start-hdfs.ts";
@@ -18,6 +21,20 @@ const tally = await runChecks(
   ],
   hdfsChecks,
 );
+await tally.check("maybeApplied tells a lost connection before a commit from one during it", async () => {
+  await using proxy = await startCuttingProxy(Number(hdfs.address.split(":")[1]));
+  await using tutti = createContext();
+  await checkCommitCuts(proxy, {
+    early: /op=CREATE/,
+    commit: /op=RENAME.*destination=%2Fcuts%2F\w+%2Fpart/,
+    async create() {
+      const output = `webhdfs://127.0.0.1:${proxy.port}/cuts/${randomUUID().slice(0, 8)}`;
+      const write = (): Promise<unknown> => tutti.rangeFrame(1).write.mode("append").parquet(output);
+      await write();
+      return { write, count: () => tutti.read.parquet(output).count() };
+    },
+  });
+});
 await cluster.close();
 await configuration.close();
 await hdfs.stop();
