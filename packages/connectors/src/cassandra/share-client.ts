@@ -60,6 +60,8 @@ function createClient(driver: Driver, cluster: Cluster, password: string | undef
       sslOptions: { ca: tls.ca, rejectUnauthorized: true, checkServerIdentity: identityCheck(contactPoints) },
     }),
     encoding: { useBigIntAsLong: true, useBigIntAsVarint: true, map: Map },
+    // The heartbeat of a lost connection outlives `shutdown`, and keeps the process alive. The sockets have TCP keep-alive.
+    pooling: { heartBeatInterval: 0 },
     isMetadataSyncEnabled: false,
     policies: { reconnection: new driver.policies.reconnection.ConstantReconnectionPolicy(500) },
     queryOptions: { prepare: true, consistency: driver.types.consistencies[consistency] },

@@ -50,13 +50,15 @@ try {
 
   await tally.check("maybeApplied tells a lost connection before a commit from one during it", async () => {
     await using proxy = await startCuttingProxy(Number(options.contactPoints[0]?.split(":")[1]));
+    let cutCount = 0;
     await checkCommitCuts(proxy, {
       early: /system_schema|SELECT/,
       commit: /the new row/,
       async create() {
         const { name, table } = await createTable("id text PRIMARY KEY", {
           contactPoints: [`127.0.0.1:${proxy.port}`],
-          reconnectMs: 0,
+          // Other options give each cut a client of its own.
+          reconnectMs: (cutCount += 1),
         });
         return {
           write: () =>
