@@ -99,14 +99,14 @@ async function moveFiles(files: FileAccess, { from, to, rename }: Move): Promise
 
 async function publish(files: FileAccess, directory: string, output: string): Promise<void> {
   // Another job may have written the output in the meantime. A rename would silently replace an empty directory.
-  if ((await files.look(output)) !== undefined) throw outputExists(output);
-  await files.rename(directory, output);
+  if ((await files.look(output)) !== undefined) throw asConflict(outputExists(output));
+  await files.rename(directory, output).catch(failByRace);
 }
 
 /** Between the two renames, readers find no output; they never find a mixture. */
 async function replace(files: FileAccess, directory: string, output: string): Promise<void> {
   const old = hiddenName(output);
-  await files.rename(output, old);
+  await files.rename(output, old).catch(failByRace);
   try {
     await files.rename(directory, output);
   } catch (thrown) {
@@ -114,6 +114,17 @@ async function replace(files: FileAccess, directory: string, output: string): Pr
     throw thrown;
   }
   await files.remove(old);
+}
+
+/** Throws the error of a rename, as a conflict if another writer has created or moved the output. */
+function failByRace(thrown: unknown): never {
+  const error = DatasetError.from(thrown);
+  const { code = "" } = (error.cause ?? {}) as Partial<NodeJS.ErrnoException>;
+  throw ["ENOENT", "ENOTEMPTY", "EEXIST"].includes(code) ? asConflict(error) : thrown;
+}
+
+function asConflict({ code, plainMessage, cause }: DatasetError): DatasetError {
+  return new DatasetError(code, plainMessage, { cause, isConflict: true });
 }
 
 async function markSuccess(files: FileAccess, directory: string): Promise<void> {

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { createBackoff } from "@tutti/stdx";
+import { throwIfAborted } from "../../base/aborted.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import { successName } from "../commit-by-rename.ts";
@@ -87,23 +88,31 @@ async function commit(files: ObjectStore, options: Commit): Promise<void> {
   const { output, mode } = options;
   const claim = await waitForClaim(files, options);
   let isCommitted = false;
+  let withdraw: (() => void) | undefined;
   try {
     const old = await filesOf(files, output);
     if (old.length > 0 && mode === "errorIfExists") throw outputExists(output);
     if (old.length === 0 || mode !== "ignore") {
-      await publish(files, { ...options, old, claim });
+      // Readers that do not know the claim see each copied part at once.
+      withdraw = options.scope.changes.begin();
+      await publish(files, { ...options, old, claim, onCommit: () => (withdraw = undefined) });
       isCommitted = true;
       await settle(files, output, claim);
     }
   } catch (thrown) {
     // The cause is worth more than a failure to clean up, after which the next writer does it.
-    const isSettled = await settle(files, output, claim).then(
-      () => true,
-      () => false,
-    );
+    // A commit without a response may have changed the claim. Writing it again fails then, so that no committed part is removed.
+    const isSettled = await claim
+      .change(claim.state)
+      .then(() => settle(files, output, claim))
+      .then(
+        () => true,
+        () => false,
+      );
     if (isSettled) await claim.release().catch(() => claim.abandon());
     else claim.abandon();
     if (isCommitted && isSettled) return;
+    if (isSettled) withdraw?.();
     throw thrown;
   }
   await claim.release();
@@ -112,11 +121,12 @@ async function commit(files: ObjectStore, options: Commit): Promise<void> {
 interface Publication extends Commit {
   readonly old: readonly string[];
   readonly claim: OutputClaim;
+  readonly onCommit: () => void;
 }
 
 async function publish(
   store: ObjectStore,
-  { output, mode, directory, parts, old, claim, scope }: Publication,
+  { output, mode, directory, parts, old, claim, scope, onCommit }: Publication,
 ): Promise<void> {
   const files = store.withSignal(scope.signal);
   const isReplaced = mode === "overwrite";
@@ -140,8 +150,9 @@ async function publish(
     places.map(({ from, to }) => ({ from: `${directory}/${from}`, to: `${output}/${to}` })),
     claim,
   );
-  scope.changes.begin();
+  throwIfAborted(scope.signal);
   await claim.change({ surplus: isReplaced ? old : [], isWhole: true, lacksSuccess: true });
+  onCommit();
   if (isFile) await store.removeAll([output]);
 }
 

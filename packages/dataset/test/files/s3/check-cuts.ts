@@ -8,7 +8,7 @@ export async function checkCuts(address: string): Promise<void> {
   await using tutti = createContext();
   process.env["AWS_ENDPOINT_URL_S3"] = `http://127.0.0.1:${proxy.port}`;
   await checkCommitCuts(proxy, {
-    early: /x-amz-copy-source/i,
+    early: /^PUT /,
     commit: /"lacksSuccess":true/,
     async create() {
       const output = `s3://tutti/${randomUUID()}`;
