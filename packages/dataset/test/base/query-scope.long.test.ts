@@ -89,6 +89,30 @@ test("the commands of a function keep their order while another command waits fo
   expect(await run("table x")).toEqual(["2"]);
 });
 
+test("a failed command stops later ones, although a command of its frame's function has succeeded", async () => {
+  const { tutti, run } = openWarehouse();
+  const [queued, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const frame = tutti.rangeFrame(1).mapAsync(async () => {
+    void tutti.sparkSql`create table own (id int) using parquet`;
+    queued.resolve();
+    await released.promise;
+    return { id: 0 };
+  }, Row);
+  const counting = frame.count();
+  void tutti.sparkSql`create table x using parquet as select 1 / id as y from ${frame}`;
+  await queued.promise;
+  const later = tutti.sparkSql`create table later (id int) using parquet`.collect();
+  released.resolve();
+  await Promise.all([counting, expect(later).rejects.toThrow("an earlier statement failed")]);
+  expect(await run("show tables like 'later'")).toEqual([]);
+});
+
+test("a canceled action on a command that has ended tells that it was applied", async () => {
+  const command = openWarehouse().tutti.sparkSql`create table x using parquet as select 1 as id`;
+  await command.collect();
+  await expect(command.collect({ signal: AbortSignal.abort() })).rejects.toMatchObject({ maybeApplied: true });
+});
+
 test("a query of one context waits for the commands of another context whose frame it reads", async () => {
   const [{ tutti, run }, other] = [openWarehouse(), openWarehouse().tutti];
   await run("create table x (id int) using parquet");

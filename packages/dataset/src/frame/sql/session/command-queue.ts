@@ -16,6 +16,8 @@ export type CommandWork = (query: RunningQuery) => Promise<PlanNode | undefined 
 interface QueuedCommand extends EnclosingCommand {
   readonly controller: AbortController;
   readonly scope: QueryScope;
+  /** True if the function of a frame has started it. It can then succeed although an earlier command fails. */
+  readonly isInner: boolean;
   /** The actions that wait for its result. */
   readonly readers: Set<RunningQuery>;
   /** It never rejects. */
@@ -54,12 +56,13 @@ export class CommandQueue {
   add(sql: string, work: CommandWork): PlanNode {
     const session = this.#session();
     session.host.checkOpen();
-    const [turn, earlier] = [this.pending, isInCommand() ? [] : [...this.#unread].slice(-1)];
+    const [turn, earlier] = [this.pending, isInCommand() ? [] : lastOf([...this.#unread])];
     const controller = new AbortController();
     const command: QueuedCommand = {
       controller,
       scope: QueryScope.root(controller.signal),
       queue: this,
+      isInner: EnclosingWork.current !== undefined,
       readers: new Set(),
       ended: Promise.resolve(),
       hasEnded: false,
@@ -68,7 +71,7 @@ export class CommandQueue {
       command.readers.forEach(({ call }) => call.options.onProgress?.(progress));
     const run = async (): Promise<PlanNode> => {
       await this.waitFor(turn, command.controller.signal);
-      const failure = earlier[0]?.failure;
+      const failure = earlier.find((one) => one.failure !== undefined)?.failure;
       if (failure !== undefined) throw (command.failure = failure);
       const call = { name: "sparkSql", options: { onProgress }, parent: command.scope };
       return (await new EnclosingWork(command).run(() => session.queries.run(call, work))) ?? noResult(session);
@@ -100,14 +103,12 @@ export class CommandQueue {
   /** Returns what an action must wait for. An action on the frame of a command can cancel it, and gets its progress. */
   turnOf(query: RunningQuery): Promise<void> | undefined {
     const { plan } = query.call;
+    if (this.#last === undefined && this.#unread.size === 0) return undefined;
+    const read =
+      plan === undefined ? [] : findInPlan(plan, isDeferred).flatMap((node) => this.#commands.get(node) ?? []);
+    for (const command of read) shareChanges(command, query);
     if (this.pending === undefined && this.#unread.size === 0) return undefined;
-    const own =
-      plan === undefined
-        ? []
-        : findInPlan(plan, isDeferred)
-            .flatMap((node) => this.#commands.get(node) ?? [])
-            .filter((one) => !one.hasEnded || one.failure !== undefined);
-    for (const command of own) shareChanges(command, query);
+    const own = read.filter((one) => !one.hasEnded || one.failure !== undefined);
     if (isInCommand() || query.isNested) return undefined;
     for (const command of own) {
       this.#receive(command);
@@ -180,11 +181,17 @@ function cancelThrough(query: RunningQuery, commands: readonly QueuedCommand[]):
 }
 
 /** An action can fail while its command goes on. So the command counts as a change until it has ended or is aborted without one. */
-function shareChanges({ scope: { signal, changes }, result }: QueuedCommand, query: RunningQuery): void {
+function shareChanges({ scope: { signal, changes }, result, hasEnded }: QueuedCommand, query: RunningQuery): void {
   const withdraw = query.scope.changes.add();
   const settle = (): void => (changes.maybeApplied ? undefined : withdraw());
+  if (hasEnded) return settle();
   signal.addEventListener("abort", settle);
   void result?.then(settle, settle);
+}
+
+/** Returns the commands that have the failure of any earlier one. */
+function lastOf(commands: readonly QueuedCommand[]): readonly QueuedCommand[] {
+  return [commands.findLast(({ isInner }) => !isInner), commands.at(-1)].filter((one) => one !== undefined);
 }
 
 function isInCommand(): boolean {
