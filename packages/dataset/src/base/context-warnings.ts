@@ -44,6 +44,12 @@ export class ContextWarnings {
     return sink?.owner === this.#sink?.owner;
   }
 
+  /** True if the current call fails on a warning about data. It must then look for all of them before it hands out rows. */
+  static get failsOnData(): boolean {
+    const sink: ContextSink | undefined = currentWarningSink();
+    return sink?.owner !== undefined && sink.owner.#failing.some((code) => code.endsWith("_DATA"));
+  }
+
   around<T>(work: () => T): T {
     return this.isCurrent ? work() : withWarningSink(this.#sink, work);
   }
@@ -85,6 +91,12 @@ function checkCodes(codes: readonly WarningCode[]): readonly WarningCode[] {
     "invalid-argument",
     `failOnWarnings must be an array with some of ${failableCodes.join(", ")}, got ${shorten(wrong[0])}`,
   );
+}
+
+/** Calls a function of the user. Only its own calls of the context fail on warnings, not its timers or its calls of other packages. */
+export function callUser<T>(call: () => T): T {
+  const sink: ContextSink | undefined = currentWarningSink();
+  return sink?.owner === undefined ? call() : withWarningSink((warning) => sink({ ...warning, isLate: true }), call);
 }
 
 /** Makes the own methods of a prototype or a plain object send their warnings to their context. Returns `methods`. */

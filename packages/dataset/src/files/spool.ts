@@ -82,6 +82,7 @@ async function store(
       break;
     }
   } catch (thrown) {
+    if (thrown instanceof DatasetError && thrown.code === "warning-as-error") throw thrown;
     throw new DatasetError("unreadable", `the ${isBytes ? "buffer" : "stream"} cannot be read: ${String(thrown)}`, {
       cause: thrown,
     });
@@ -108,14 +109,14 @@ async function startReading(stream: Chunks, encoding: string | undefined): Promi
   })();
   const first = await chunks.next();
   if (first.done === true && wasRead) throw new Error(used);
-  if (typeof first.value === "string" && encoding !== undefined && encoding !== "utf-8") {
-    warnOnce(
-      "TUTTI_CHANGED_DATA",
-      `the stream has strings, which are stored as UTF-8, but the option encoding is ${encoding}; remove the option, or pass a stream of bytes`,
-    );
-  }
   return (async function* () {
     try {
+      if (typeof first.value === "string" && encoding !== undefined && encoding !== "utf-8") {
+        warnOnce(
+          "TUTTI_CHANGED_DATA",
+          `the stream has strings, which are stored as UTF-8, but the option encoding is ${encoding}; remove the option, or pass a stream of bytes`,
+        );
+      }
       if (first.done !== true) yield first.value;
       yield* chunks;
     } finally {

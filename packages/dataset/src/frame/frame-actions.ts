@@ -2,6 +2,7 @@ import { inspect } from "node:util";
 import { raiseWarning, warnOnce } from "@tutti/stdx";
 import { untilAborted } from "../base/aborted.ts";
 import { checkCount, checkFunction } from "../base/check-argument.ts";
+import { callUser } from "../base/context-warnings.ts";
 import { DatasetError, asMaybeApplied } from "../base/dataset-error.ts";
 import { objectBuilder } from "../base/object-builder.ts";
 import type { QueryScope } from "../base/query-scope.ts";
@@ -273,7 +274,7 @@ export abstract class FrameActions {
       for await (const batch of batches) {
         hasCalled = true;
         try {
-          await fn(batch);
+          await callUser(() => fn(batch));
         } catch (thrown) {
           // Ends the query as failed, and throws the error.
           await batches.throw(thrown);

@@ -1,3 +1,4 @@
+import { warnOnce } from "@tutti/stdx";
 import { DatasetError } from "../base/dataset-error.ts";
 import type { RecordRange, RecordReaderOptions } from "./topic-log.ts";
 
@@ -12,12 +13,12 @@ export function firstLeft(
 ): number {
   if (from > end) throw createdAgain({ topic, partition, from }, end);
   if (from >= first) return from;
-  if (skipsDeleted === true) return Math.min(first, to);
-  throw new DatasetError(
-    "not-found",
-    `offsets ${from} to ${Math.min(first, to) - 1} of topic ${topic}, partition ${partition}, were deleted before they were ` +
-      'read; to continue with later records, set deletedRecords: "skip"',
-  );
+  const next = Math.min(first, to);
+  const loss = `offsets ${from} to ${next - 1} of topic ${topic}, partition ${partition}, were deleted before they were read`;
+  if (skipsDeleted !== true)
+    throw new DatasetError("not-found", `${loss}; to continue with later records, set deletedRecords: "skip"`);
+  if (next > from) warnOnce("TUTTI_DROPPED_DATA", loss);
+  return next;
 }
 
 export const recreatedRemedy = 'to read the new topic from its start, set deletedRecords: "skip"';

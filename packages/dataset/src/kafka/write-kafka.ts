@@ -4,6 +4,7 @@ import { throwIfAborted, untilAborted } from "../base/aborted.ts";
 import { DatasetError, asMaybeApplied } from "../base/dataset-error.ts";
 import { shorten } from "../base/shorten.ts";
 import type { AnyFrame } from "../frame/columns/column-types.ts";
+import { sessionOf } from "../frame/data-frame-handle.ts";
 import { planOf } from "../frame/frame-plan.ts";
 import { addRows } from "./add-rows.ts";
 import { writerOptionsIn } from "./compression.ts";
@@ -25,6 +26,10 @@ const abortMsMax = 2_000;
 /** Writes the rows of a frame to topics, in one transaction. If it fails, readers see none of them. */
 export async function writeKafka(frame: AnyFrame, options: KafkaWriteOptions): Promise<void> {
   planOf("writeKafka", frame);
+  await sessionOf(frame).host.warnings.around(() => writeRecords(frame, options));
+}
+
+async function writeRecords(frame: AnyFrame, options: KafkaWriteOptions): Promise<void> {
   checkWriteOptions("writeKafka", options);
   const target = targetIn(options);
   const how = writerOptionsIn(options);

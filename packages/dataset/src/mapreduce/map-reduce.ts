@@ -1,5 +1,5 @@
 import { showValue, warnOnce } from "@tutti/stdx";
-import { checkRdd } from "../rdd/rdd-handle.ts";
+import { checkRdd, RddHandle } from "../rdd/rdd-handle.ts";
 import { checkFunction } from "../base/check-argument.ts";
 import type { Context } from "../context.ts";
 import { DatasetError } from "../base/dataset-error.ts";
@@ -150,14 +150,14 @@ export async function runJob(tutti: Context, parts: JobParts): Promise<MapReduce
   if (!Number.isInteger(reducers) || reducers < 0) {
     throw new DatasetError("invalid-argument", `reducers must be a non-negative integer, got ${showValue(reducers)}`);
   }
-  checkRdd("the option input", input);
+  const { warnings } = RddHandle.partsOf(checkRdd("the option input", input)).host;
   if (!output)
     throw new DatasetError("invalid-argument", `output must be the path of a directory, got ${showValue(output)}`);
   const totals: Accumulator<Counters> = tutti.accumulator<Counters>({}, addCounters);
   const { add: report } = totals;
   const isMapOnly = reducers === 0 || openReducer === undefined;
   if (isMapOnly && [openReducer, openCombiner, group].some((one) => one !== undefined))
-    warnOnce("TUTTI_IGNORED_OPTION", "a job with reducers: 0 does not combine, group or reduce");
+    warnings.around(() => warnOnce("TUTTI_IGNORED_OPTION", "a job with reducers: 0 does not combine, group or reduce"));
   let pairs = operate(
     input,
     mapSide({

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { StreamReport } from "@tutti/runtime";
+import { callUser } from "../base/context-warnings.ts";
 import { asMaybeApplied } from "../base/dataset-error.ts";
 import { type ActiveStreams, streamLabel } from "../frame/session/active-streams.ts";
 import { clusterReporter } from "./report-to-cluster.ts";
@@ -105,7 +106,7 @@ class RunningQuery {
         this.progress.add(report);
         cluster.add(report);
         parts.checkStates(report);
-        options.onProgress?.(report);
+        callUser(() => options.onProgress?.(report));
       },
     });
     const isNew = parts.log.startedBatch === -1 && !this.#stop.isRequested;

@@ -18,7 +18,7 @@ import { fileLocation, isWithin } from "./file-location.ts";
 import { instanceOf } from "./per-query.ts";
 import type { QuerySource } from "./read-source.ts";
 import { BatchRunner } from "./run-batch.ts";
-import { runQuery } from "./run-query.ts";
+import { runQuery, type QueryParts } from "./run-query.ts";
 import { sinkOf } from "./sinks/sink-of.ts";
 import { watchStates } from "./state-warnings.ts";
 import { stateLimits, type StateLimits } from "./state/step-state.ts";
@@ -97,7 +97,13 @@ async function start(
   const outputs = [sink.location, deadLetters?.location, checkpoint && fileLocation(checkpoint)].flatMap(
     (one) => one ?? [],
   );
-  const checkStates = watchStates(streamLabel({ id, name: options.name }), runner.steps, hasWatermark);
+  let checkStates: QueryParts["checkStates"];
+  try {
+    checkStates = watchStates(streamLabel({ id, name: options.name }), runner.steps, hasWatermark);
+  } catch (thrown) {
+    await Promise.allSettled([runner.close(), log.close()]);
+    throw thrown;
+  }
   return await runQuery(
     {
       id,

@@ -1,8 +1,10 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { forgetWarnings, warnLate } from "@tutti/stdx";
+import { forgetWarnings, warnOnce } from "@tutti/stdx";
 import { collectWarnings } from "@tutti/testkit";
+import { openTopics } from "@tutti/topics";
 import { describe, expect, test } from "vitest";
 import { createContext, struct, t, type Context, type WarningCode } from "../../src/index.ts";
+import { writeKafka } from "../../src/kafka/index.ts";
 import { mapReduce } from "../../src/mapreduce/index.ts";
 import { stream } from "../../src/streaming/index.ts";
 import { openWarehouse } from "../warehouse/open-warehouse.ts";
@@ -22,6 +24,24 @@ const written = (frame: { write: { json(path: string): unknown } }) => (output: 
 /** Each prepares a call that warns. */
 const causes: [string, WarningCode, (tutti: Context, directory: string) => (output: string) => unknown][] = [
   ["dropped rows", "TUTTI_DROPPED_DATA", (...parts) => written(malformed(...parts))],
+  [
+    "the first rows",
+    "TUTTI_DROPPED_DATA",
+    (...parts) => {
+      const frame = malformed(...parts);
+      return async () => [await frame.first(), await frame.count().catch(() => 0)];
+    },
+  ],
+  ["a dialect", "TUTTI_PORTABILITY", (tutti) => written(tutti.sql`select concat('a', null) as x, log(10) as y`)],
+  [
+    "a record of Kafka",
+    "TUTTI_CHANGED_DATA",
+    (tutti) => async () => {
+      await using topics = await openTopics();
+      await topics.openTopic("out");
+      await writeKafka(tutti.createDataFrame([{ value: { a: NaN } }]), { servers: topics, topic: "out" });
+    },
+  ],
   ["a cache", "TUTTI_DROPPED_DATA", (...parts) => written(malformed(...parts).cache())],
   [
     "a computed frame",
@@ -119,6 +139,22 @@ describe.each([
   });
 });
 
+test("a batch function may catch the error of its own query", async () => {
+  const { tutti, directory } = openWarehouse({ failOnWarnings: ["TUTTI_DROPPED_DATA"] });
+  const side = malformed(tutti, directory);
+  writeFileSync(`${directory}/a.json`, '{"id":1}');
+  writeFileSync(`${directory}/b.json`, '{"id":2}');
+  const codes: string[] = [];
+  const query = await stream(tutti)
+    .schema(Row)
+    .json(`${directory}/*.json`, { filesPerBatch: 1 })
+    .writeTo(async () => void (await side.count().catch(({ code }: { code: string }) => codes.push(code))), {
+      trigger: "available-now",
+    });
+  await query.finished;
+  expect(codes).toEqual(["warning-as-error", "warning-as-error"]);
+});
+
 test("a stream fails before its sink gets the batch", async () => {
   const { tutti, directory } = openWarehouse({ failOnWarnings: ["TUTTI_DROPPED_DATA"] });
   const batches: number[] = [];
@@ -130,16 +166,13 @@ test("a stream fails before its sink gets the batch", async () => {
   expect(batches).toEqual([]);
 });
 
-test("another context and background work only warn within a strict query", async () => {
+test("another context and other libraries only warn within a strict query", async () => {
   const [{ tutti }, other] = [openWarehouse({ failOnWarnings: ["TUTTI_DROPPED_DATA"] }), openWarehouse()];
   const frame = tutti.rangeFrame(1).mapAsync(async () => {
-    warnLate("TUTTI_DROPPED_DATA", "from the background");
+    warnOnce("TUTTI_DROPPED_DATA", "from a library");
     return { id: await malformed(other.tutti, other.directory).count() };
   }, Row);
-  expect(await collectWarnings(() => frame.count())).toEqual([
-    "from the background",
-    expect.stringContaining("dropped 1"),
-  ]);
+  expect(await collectWarnings(() => frame.count())).toEqual(["from a library", expect.stringContaining("dropped 1")]);
 });
 
 test("dropped rows and wrong calls stay process warnings beside a logger", async () => {

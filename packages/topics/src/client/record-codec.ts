@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { warnOnce } from "@tutti/stdx";
+import { warnLate } from "@tutti/stdx";
 import { TopicsError } from "../topics-error.ts";
 
 /** Converts keys or values to bytes, and back. */
@@ -39,7 +39,7 @@ export const text: RecordCodec<string> = {
 
 export function checkedString(value: string): string {
   if (!value.isWellFormed())
-    warnOnce(
+    warnLate(
       "TUTTI_CHANGED_DATA",
       "a string with half of a surrogate pair is stored with U+FFFD in its place; do not cut strings inside a character, or use the codec json()",
     );
@@ -53,10 +53,10 @@ export function stringOf(given: unknown, part: "key" | "value"): string {
   // A key keeps its conversion, because another one would change its partition.
   const value = part === "value" && given instanceof Uint8Array ? Buffer.from(given) : given;
   if (typeof value === "function" || typeof value === "symbol")
-    warnOnce("TUTTI_CHANGED_DATA", `a ${typeof value} for a topic of strings is stored as its description`);
+    warnLate("TUTTI_CHANGED_DATA", `a ${typeof value} for a topic of strings is stored as its description`);
   // Only a warning, because such a key still keeps its records in one partition.
   if (Buffer.isBuffer(value) ? !isUtf8(value) : ArrayBuffer.isView(value))
-    warnOnce(
+    warnLate(
       "TUTTI_CHANGED_DATA",
       "a topic of strings changes bytes, unless they are a Buffer of UTF-8; open the topic with the codec bytes",
     );
@@ -66,12 +66,12 @@ export function stringOf(given: unknown, part: "key" | "value"): string {
     (Buffer.isBuffer(value) || value instanceof Error || !/\[object \w+\]/.test(converted))
   ) {
     if (Array.isArray(value))
-      warnOnce(
+      warnLate(
         "TUTTI_CHANGED_DATA",
         "an array for a topic of strings is joined with commas; open the topic with the codec json()",
       );
     if (value instanceof Date)
-      warnOnce(
+      warnLate(
         "TUTTI_CHANGED_DATA",
         "a Date for a topic of strings is stored in local time, without milliseconds; use toISOString()",
       );
@@ -109,14 +109,14 @@ function warnOfLoss(this: Readonly<Record<string, unknown>>, key: string, value:
       lost = `a value of the type ${kind} as a plain object`;
   }
   if (lost !== undefined)
-    warnOnce("TUTTI_CHANGED_DATA", `the codec json() stores ${lost}; convert it before you send it`);
+    warnLate("TUTTI_CHANGED_DATA", `the codec json() stores ${lost}; convert it before you send it`);
   return value;
 }
 
 /** A reviver that warns of integers which a number cannot hold. Programs in other languages write them. */
 function warnOfRounding(_key: string, value: unknown, { source = "" }: { readonly source?: string } = {}): unknown {
   if (typeof value === "number" && /^-?\d{16,}$/.test(source) && String(value) !== source)
-    warnOnce(
+    warnLate(
       "TUTTI_CHANGED_DATA",
       "the codec json() rounds an integer above 2^53; send it as a string, or use a codec of your own",
     );

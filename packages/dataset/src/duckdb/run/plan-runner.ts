@@ -1,4 +1,5 @@
 import { throwIfAborted } from "../../base/aborted.ts";
+import { ContextWarnings } from "../../base/context-warnings.ts";
 import { attemptName } from "../../files/attempt-name.ts";
 import { writeDirectory } from "../../files/output-directory.ts";
 import { writeFile } from "../../files/output-file.ts";
@@ -58,6 +59,7 @@ export class PlanRunner {
     let rowCount = 0;
     try {
       const rowsMax = rowsMaxOf(plan, (id) => run.local.get(id)?.rowCount ?? run.keptRowCount?.(id));
+      if (ContextWarnings.failsOnData) await this.#checkFiles();
       // The first rows of a file do not wait for a probe of all. Such a query can run again if it meets damage.
       if (rowsMax >= streamedRowsMin || !isStartOfScan(plan)) await this.#probeFiles();
       const physical = await stages?.cut(plan, run);

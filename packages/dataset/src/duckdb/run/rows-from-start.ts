@@ -1,4 +1,5 @@
 import { throwIfAborted } from "../../base/aborted.ts";
+import { ContextWarnings } from "../../base/context-warnings.ts";
 import { isRemote } from "../../files/location.ts";
 import { transferOptionsOf, type QueryRun } from "../../frame/session/frame-engine.ts";
 import { jsFunctionIds } from "../../frame/session/js-functions.ts";
@@ -20,7 +21,7 @@ export async function rowsFromStart(
   host: EngineHost,
 ): Promise<readonly ColumnBatch[] | undefined> {
   const rowsMax = rowsMaxOf(plan);
-  const [scan] = rowsMax < streamedRowsMin && endsAtLimit(plan) ? scansIn(plan) : [];
+  const [scan] = rowsMax < streamedRowsMin && endsAtLimit(plan) && !ContextWarnings.failsOnData ? scansIn(plan) : [];
   // A JavaScript function would be called twice for the same rows.
   if (scan === undefined || scan.source !== undefined || jsFunctionIds(plan).size > 0) return undefined;
   if (scan.format === "parquet" || !scan.paths.some(isRemote)) return undefined;

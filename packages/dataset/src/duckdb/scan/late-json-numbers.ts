@@ -108,7 +108,7 @@ export async function warnOfLateIntegers(
       if (typeof value !== "string") continue;
       const what = `${value} is rounded, because the type double was inferred from the start of the file`;
       warnOnce(
-        "TUTTI_GUESSED_DATA",
+        "TUTTI_CHANGED_DATA",
         hideSecrets(`${plainName(file.path)}, key ${JSON.stringify(key)}: ${what}; declare its type with read.schema`),
       );
     }

@@ -219,7 +219,7 @@ function checkNewType({ paths }: ScanNode, { name, type: now, isWidened }: Found
   const message = `${paths.join(", ")}, column ${JSON.stringify(name)}: ${what}; read the files again, or use read.schema`;
   if (isWidened === true && !isSameType(commonType(now, type) ?? now, type))
     throw new DatasetError("schema-mismatch", message);
-  warnOnce("TUTTI_GUESSED_DATA", hideSecrets(message));
+  warnOnce("TUTTI_CHANGED_DATA", hideSecrets(message));
 }
 
 function castSql(scan: ScanNode, column: FoundColumn, field: Field): string {

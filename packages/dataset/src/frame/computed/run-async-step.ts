@@ -1,4 +1,5 @@
 import { throwIfAborted } from "../../base/aborted.ts";
+import { callUser } from "../../base/context-warnings.ts";
 import { createPacer } from "../../base/create-pacer.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { QueryScope } from "../../base/query-scope.ts";
@@ -111,7 +112,7 @@ async function callStep(
   { method, call, batchSize }: AsyncStep,
   signal: AbortSignal,
 ): Promise<readonly Row[]> {
-  const output = await call(input, { signal }).catch((cause: unknown) => {
+  const output = await callUser(() => call(input, { signal })).catch((cause: unknown) => {
     const what = batchSize === 1 ? shorten(input[0]) : `${input.length} rows`;
     throw new DatasetError("task-failed", `the function of ${method} failed for ${what}: ${String(cause)}`, { cause });
   });

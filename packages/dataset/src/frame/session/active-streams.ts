@@ -1,4 +1,4 @@
-import { warnOnce, prometheusMetric } from "@tutti/stdx";
+import { warnLate, prometheusMetric } from "@tutti/stdx";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { StreamProgress } from "../streams/stream-progress.ts";
@@ -41,7 +41,7 @@ export class ActiveStreams {
     const label = streamLabel(query);
     const totals = { batches: 0, inputRows: 0, lateRows: 0, badRecords: 0 };
     if (query.name !== undefined && this.all.some(({ name }) => name === query.name))
-      warnOnce("TUTTI_LIKELY_MISTAKE", `two active stream queries have the name ${query.name}; give each its own`);
+      warnLate("TUTTI_LIKELY_MISTAKE", `two active stream queries have the name ${query.name}; give each its own`);
     this.#queries.set(query, totals);
     this.#logger?.info(`${label} has started`);
     const end = (failure?: { readonly error: unknown }): void => {

@@ -145,9 +145,10 @@ export function createPlanAnalysis(host: FrameHost, { spools, readValues }: Anal
       const text = analyzeSqlText({ ...leaf, parts: listed }, environment);
       const parts = (await engine.partsOf?.(text, scope)) ?? text.parts;
       sqlParts.set(leaf, parts);
-      schemas.set(leaf, await engine.schemaOf({ ...text, parts }, { scope, local: columnsIn(text) }));
+      const schema = await engine.schemaOf({ ...text, parts }, { scope, local: columnsIn(text) });
       if (readAsSpark !== undefined)
         (await engine.sparkDifferencesOf?.(text, leaf.parts.join(" "), scope))?.forEach(warnOfDialect);
+      schemas.set(leaf, schema);
     } catch (thrown) {
       throw readAsSpark === undefined ? thrown : withDialectHint(thrown, readAsSpark, environment);
     }

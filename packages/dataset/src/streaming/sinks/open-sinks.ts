@@ -53,15 +53,18 @@ export async function openSinks(
   }
   if (last.batch === query.startedBatch) return { skippedCount: 0, outputBatches };
   const problem = `${last.output} has batch ${last.batch} of this stream, which its checkpoint has not started, so the checkpoint is older than the output`;
-  const effect =
-    mode === "complete" && sinks.size === 1
-      ? "repeats no rows, because each batch has the whole result"
-      : `may repeat the rows of batches ${query.startedBatch + 1} to ${last.batch}`;
+  const isWhole = mode === "complete" && sinks.size === 1;
+  const effect = isWhole
+    ? "repeats no rows, because each batch has the whole result"
+    : `may repeat the rows of batches ${query.startedBatch + 1} to ${last.batch}`;
   if (olderCheckpoint !== "continue")
     throw new DatasetError(
       "output-exists",
       `${problem}; use the latest checkpoint, write to another output, or pass olderCheckpoint: "continue", which ${effect}`,
     );
-  warnOnce("TUTTI_REPEATED_DATA", `${problem}; the query continues with batch ${last.batch + 1}, and ${effect}`);
+  warnOnce(
+    isWhole ? "TUTTI_OPERATION" : "TUTTI_REPEATED_DATA",
+    `${problem}; the query continues with batch ${last.batch + 1}, and ${effect}`,
+  );
   return { skippedCount: last.batch - query.startedBatch, outputBatches };
 }

@@ -1,4 +1,5 @@
 import type { Writable } from "node:stream";
+import { callUser } from "../../base/context-warnings.ts";
 import { DatasetError } from "../../base/dataset-error.ts";
 import type { Shape } from "../../frame/columns/column-types.ts";
 import type { DataFrame } from "../../frame/data-frame.ts";
@@ -19,7 +20,7 @@ export function sinkOf(target: unknown, mode: OutputMode = "append", schema?: Sc
     const write = target as BatchWriter<Shape>;
     return {
       async write({ batch, rows }) {
-        await write(rows, batch);
+        await callUser(() => write(rows, batch));
       },
     };
   }
@@ -77,15 +78,15 @@ function writableSink(writable: Writable): StreamSink {
 function rowSink(writer: RowWriter<Shape>): StreamSink {
   return {
     async write({ batch, rows }) {
-      if ((await writer.open?.(batch)) === false) return;
+      if ((await callUser(() => writer.open?.(batch))) === false) return;
       let error: unknown;
       try {
-        for await (const row of rows) await writer.process(row);
+        for await (const row of rows) await callUser(() => writer.process(row));
       } catch (thrown) {
         error = thrown;
         throw thrown;
       } finally {
-        await writer.close?.(error);
+        await callUser(() => writer.close?.(error));
       }
     },
   };
