@@ -12,6 +12,7 @@ import type { ColumnBatch } from "../plan/column-batch.ts";
 import { numberedNames } from "../plan/column-names.ts";
 import { mapPartTypes, type DataType, type Schema } from "../plan/data-type.ts";
 import type { ResolvedPlan, TextPlan } from "../plan/resolved-plan.ts";
+import { walkPlan } from "../plan/walk-plan.ts";
 import { columnsOfArrow } from "./arrow-columns.ts";
 import { alias, call, integer } from "./expression-message.ts";
 import { createFrameBridge } from "./javascript/frame-bridge.ts";
@@ -107,6 +108,11 @@ export function createSparkEngine(host: SparkHost, queries: SparkQueries): Frame
 
   return {
     ...createFrameBridge(host, queries),
+    needsRows(text) {
+      let readsKept = false;
+      walkPlan(text, ({ kind }) => (readsKept ||= kind === "kept"));
+      return readsKept || !isQuery(text);
+    },
     async schemaOf(source, options) {
       if (source.kind !== "scan") return await schemaOfText(source, options);
       const schema = await analyzeSchema(sourceRelation(source), options);

@@ -161,8 +161,10 @@ export type ExplainDetail = "tables" | "stages" | "text" | "profile";
 
 /** The port behind which an engine runs analysed plans. An engine refuses the nodes and functions that it lacks. */
 export interface FrameEngine {
-  /** Returns the columns of files, or of a text in the engine's own language. Does not run the text. */
+  /** Returns the columns of files, or of a text in the engine's own language. Runs a text only if it is a command. */
   readonly schemaOf: (source: ScanNode | TextPlan, run: SchemaRun) => Promise<Schema>;
+  /** True if `schemaOf` needs the rows and kept results that a text reads. */
+  readonly needsRows?: (text: TextPlan) => boolean;
   /** Called unless a query on the scan directly follows `schemaOf`. Until then, the engine may keep its listing for that query. */
   readonly forgetFiles?: (scan: ScanNode) => void;
   /** Returns the parts of a text as the engine must run them. Default: unchanged. */

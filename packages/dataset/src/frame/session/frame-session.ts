@@ -4,7 +4,6 @@ import { createSpools, type Spools } from "../../files/spool.ts";
 import type { Schema } from "../../plan/data-type.ts";
 import type { Attachment, PlanNode } from "../../plan/plan-node.ts";
 import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
-import { readPivotValues } from "../groups/pivot-values.ts";
 import { ActiveStreams } from "./active-streams.ts";
 import { AttachedRows, type ComputeRows } from "./attached-rows.ts";
 import type { EngineUsage, FrameEngine, LocalRows, QueryRun } from "./frame-engine.ts";
@@ -53,10 +52,7 @@ export function createFrameSession(host: FrameHost): FrameSession {
   const queries = new RunningQueries(host, (query) => host.sql.commands.turnOf(query));
   const analysis = createPlanAnalysis(host, {
     spools,
-    readValues: (values, scope) =>
-      kept.use(values, scope, async (plan) =>
-        readPivotValues((await host.engine()).run(plan, { scope, local: rows.allOf(plan) })),
-      ),
+    withRows: (given, scope, use) => kept.use(given, scope, (plan) => use(plan, { scope, local: rows.allOf(plan) })),
   });
   const keptRowCount = (attachment: string): number | undefined => kept.rowCountOf(attachment);
   const newAttachment = (): Attachment => Object.freeze({ id: host.newKey() });

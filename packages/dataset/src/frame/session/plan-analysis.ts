@@ -17,19 +17,20 @@ import type { Schema } from "../../plan/data-type.ts";
 import type { LiteralValue } from "../../plan/expression.ts";
 import { leavesOf } from "../../plan/leaves.ts";
 import type { PlanNode, PlanShape } from "../../plan/plan-node.ts";
-import type { ResolvedPlan } from "../../plan/resolved-plan.ts";
+import type { ResolvedPlan, TextPlan } from "../../plan/resolved-plan.ts";
 import { optimize } from "../../plan/rules/optimize.ts";
 import { walkPlan } from "../../plan/walk-plan.ts";
 import { withPivotLists } from "../groups/pivot-lists.ts";
-import { pivotValuesPlan } from "../groups/pivot-values.ts";
+import { pivotValuesPlan, readPivotValues } from "../groups/pivot-values.ts";
 import { withOwnScan, withWholeScans, type ScanConditions } from "../io/scan-schemas.ts";
 import { withColumnNames } from "../sql/aliases-in-text.ts";
 import { sparkReadings, warnOfDialect, withDialectHint } from "../sql/default-dialect.ts";
 import { withoutTerminator } from "../sql/engine-tokens.ts";
 import { withSubqueryInputs } from "../sql/subquery-inputs.ts";
 import { loadDeferred } from "./deferred-plan.ts";
-import type { FrameEngine, RowsInMemory } from "./frame-engine.ts";
+import type { FrameEngine, QueryRun, RowsInMemory } from "./frame-engine.ts";
 import type { FrameHost } from "./frame-host.ts";
+import { readsStream } from "./stream-batches.ts";
 
 /** Analyzes the plans of a context, and remembers the columns of their files and SQL texts. */
 export interface PlanAnalysis {
@@ -44,8 +45,12 @@ export interface PlanAnalysis {
 
 interface AnalysisParts {
   readonly spools: Spools;
-  /** Runs the query for the values of a pivot. */
-  readonly readValues: (plan: ResolvedPlan, scope: QueryScope) => Promise<readonly LiteralValue[]>;
+  /** Computes the kept results and deferred rows of a plan, and holds them while `use` runs. */
+  readonly withRows: <T>(
+    plan: ResolvedPlan,
+    scope: QueryScope,
+    use: (plan: ResolvedPlan, run: QueryRun) => Promise<T>,
+  ) => Promise<T>;
 }
 
 /** Returns the columns of the rows in memory that a plan reads. To describe a text, the engine needs no rows. */
@@ -58,7 +63,7 @@ function columnsIn(plan: ResolvedPlan): ReadonlyMap<string, RowsInMemory> {
   return found;
 }
 
-export function createPlanAnalysis(host: FrameHost, { spools, readValues }: AnalysisParts): PlanAnalysis {
+export function createPlanAnalysis(host: FrameHost, { spools, withRows }: AnalysisParts): PlanAnalysis {
   const schemas = new WeakMap<PlanNode, Schema>();
   const sqlParts = new WeakMap<PlanNode, readonly string[]>();
   const pivotValues = new WeakMap<PlanNode, readonly LiteralValue[]>();
@@ -89,7 +94,9 @@ export function createPlanAnalysis(host: FrameHost, { spools, readValues }: Anal
   };
 
   const pivotValuesIn = (query: PlanNode, scope: QueryScope): Promise<readonly LiteralValue[]> =>
-    readValues(optimize(analyzePlan(query, environment)), scope);
+    withRows(optimize(analyzePlan(query, environment)), scope, async (plan, run) =>
+      readPivotValues((await host.engine()).run(plan, run)),
+    );
 
   /**
    * Returns the parts of a text as a subquery, which cannot end with a semicolon. In a `filter` or a `selectExpr` they can name columns
@@ -145,7 +152,10 @@ export function createPlanAnalysis(host: FrameHost, { spools, readValues }: Anal
       const text = analyzeSqlText({ ...leaf, parts: listed }, environment);
       const parts = (await engine.partsOf?.(text, scope)) ?? text.parts;
       sqlParts.set(leaf, parts);
-      const schema = await engine.schemaOf({ ...text, parts }, { scope, local: columnsIn(text) });
+      const schema =
+        engine.needsRows?.(text) === true && !readsStream(leaf)
+          ? await withRows(optimize({ ...text, parts }), scope, (plan, run) => engine.schemaOf(plan as TextPlan, run))
+          : await engine.schemaOf({ ...text, parts }, { scope, local: columnsIn(text) });
       if (readAsSpark !== undefined)
         (await engine.sparkDifferencesOf?.(text, leaf.parts.join(" "), scope))?.forEach(warnOfDialect);
       schemas.set(leaf, schema);
