@@ -21,11 +21,18 @@ const inUtc = String.raw`coalesce(CASE WHEN regexp_matches(x, '${clockPattern}[+
     + 1000 * (epoch_us(try_cast(x AS TIMESTAMPTZ)) - epoch_us(try_cast(x AS TIMESTAMP))))::VARCHAR
   END, tutti_timestamp_text(x))`;
 
+/** Converts a time with AM or PM to the 24-hour clock. */
+const inFullDay = String.raw`CASE WHEN NOT regexp_matches(x, '(?i)^\s*(0?\d|1[0-2]):[\d:.]*\s*[ap]\.?m\b') THEN x
+  ELSE (try_cast(split_part(x, ':', 1) AS INTEGER) % 12 + 12 * regexp_matches(x, '(?i)^[\s\d:.]*p')::INTEGER)
+    || regexp_replace(x, '(?i)^\s*\d+([\d:.]*)\s*[ap]\.?m\.?', '\1') END`;
+
 /** Statements that create the macros. */
 export const temporalCastMacros: readonly string[] = [
   `create macro tutti_date_text(x) as ${withoutSuffix}`,
   `create macro tutti_timestamp_text(x) as ${rejectingWords}`,
   `create macro tutti_nanos_text(x) as ${inUtc}`,
+  `create macro tutti_clock_text(x) as ${inFullDay}`,
+  "create macro tutti_time_text(x) as tutti_timestamp_text(tutti_clock_text(x))",
   "create macro tutti_whole_micros(x) as CASE WHEN isfinite(x) THEN make_timestamp(epoch_ns(x) // 1000) ELSE x::TIMESTAMP END",
 ];
 
@@ -39,11 +46,13 @@ interface Corrections {
 /** The corrections for each target type. */
 const targets: ReadonlyMap<string, Corrections> = new Map<string, Corrections>([
   ["date", { macro: "tutti_date_text", truncates: true }],
-  ...["timestamp", "datetime", "timestamp_us", "time"].map(
+  ...["timestamp", "datetime", "timestamp_us"].map(
     (name) => [name, { macro: "tutti_timestamp_text", truncates: true }] as const,
   ),
   ...["timestamp_s", "timestamp_ms"].map((name) => [name, { macro: "tutti_timestamp_text" }] as const),
   ["timestamp_ns", { macro: "tutti_nanos_text" }],
+  ["time", { macro: "tutti_time_text", truncates: true }],
+  ...["time_ns", "timetz", "time with time zone"].map((name) => [name, { macro: "tutti_clock_text" }] as const),
   ...["timestamptz", "timestamp with time zone"].map((name) => [name, { truncates: true }] as const),
 ]);
 

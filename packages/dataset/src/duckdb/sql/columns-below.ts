@@ -1,5 +1,6 @@
 import { joinConditions } from "../../plan/analyze/resolve-call.ts";
 import { columnAt } from "../../plan/analyze/scope.ts";
+import { neverFails } from "../../plan/failures.ts";
 import { functionOf } from "../../plan/functions/registry.ts";
 import { isNondeterministic, isNumbered } from "../../plan/physical/other-rows.ts";
 import type { Resolved, ResolvedPlan } from "../../plan/resolved-plan.ts";
@@ -61,13 +62,32 @@ export function withOperandsBelow<P extends Extract<ResolvedPlan, { kind: "proje
   const change = (one: Resolved): Resolved => {
     const kind = one.kind === "call" ? functionOf(one.name)?.kind : undefined;
     if (kind === "aggregate" || kind === "window")
-      return mapChildren(one, (arg) =>
-        someExpression(arg, isNondeterministic) || holdsWindow(arg) ? move(arg) : change(arg),
+      return withGuardedArguments(
+        mapChildren(one, (arg) =>
+          someExpression(arg, isNondeterministic) || holdsWindow(arg) ? move(arg) : change(arg),
+        ),
+        move,
       );
     if (one.kind !== "window" || plan.kind === "aggregate") return mapChildren(one, change);
     return mapChildren(one, (part) => (part === one.input ? change(part) : isPlain(part) ? part : move(part)));
   };
   const changed =
     plan.kind === "project" ? { columns: plan.columns.map(change) } : { aggregates: plan.aggregates.map(change) };
-  return moved.size === 0 ? plan : { ...plan, ...changed, input: below.input() };
+  return { ...plan, ...changed, input: below.input() };
+}
+
+/** The engine computes the arguments of an aggregate also for the rows that its `FILTER` excludes, where they may fail. */
+function withGuardedArguments(call: Resolved, move: (part: Resolved) => Resolved): Resolved {
+  // Some functions require constants.
+  const needsGuard = (arg: Resolved): boolean =>
+    !neverFails(arg) && someExpression(arg, (one) => one.kind === "column" || "plan" in one);
+  if (call.kind !== "call" || call.filter === undefined || !call.args.some(needsGuard)) return call;
+  const callsJavaScript = someExpression(call.filter, (one) => one.kind === "call" && one.name === "js_call");
+  const filter = callsJavaScript ? move(call.filter) : call.filter;
+  const args = call.args.map((value): Resolved =>
+    needsGuard(value)
+      ? { kind: "case", branches: [{ when: filter, value }], type: value.type, nullable: value.nullable }
+      : value,
+  );
+  return { ...call, args, filter };
 }

@@ -1,9 +1,9 @@
-import { callWith, castTo, joinConditions } from "../analyze/resolve-call.ts";
+import { callWith, castTo, joinConditions, resolveTerm } from "../analyze/resolve-call.ts";
 import { columnAt } from "../analyze/scope.ts";
 import { boundedDecimal, doubleType, longType, type DataType, type Field, type Schema } from "../data-type.ts";
 import { averageOfParts } from "../functions/partial-aggregates.ts";
 import { functionOf } from "../functions/registry.ts";
-import { constant } from "../functions/term.ts";
+import { constant, when } from "../functions/term.ts";
 import type { Resolved, ResolvedPlan } from "../resolved-plan.ts";
 import { childrenOf, mapChildren, someExpression } from "../walk-expression.ts";
 
@@ -185,12 +185,14 @@ function splitAverage(call: AggregateCall): SplitCall | undefined {
 function ofOneRow({ name, args, filter, type, nullable }: AggregateCall): Resolved {
   const [arg] = args;
   const isCount = name === "count" || name === "count_if";
+  // AND does not keep the engine from computing its other operand.
+  const guarded = (one: Resolved): Resolved => (filter === undefined ? one : resolveTerm(when(filter, one)));
   const conditions = [
     ...(filter === undefined ? [] : [filter]),
     ...(name === "count"
-      ? args.map((one) => callWith("isnotnull", [one]))
+      ? args.map((one) => callWith("isnotnull", [guarded(one)]))
       : name === "count_if" && arg !== undefined
-        ? [arg]
+        ? [guarded(arg)]
         : []),
   ];
   const value: Resolved = isCount || arg === undefined ? constant(1n) : castTo(arg, type);
