@@ -33,6 +33,8 @@ export interface RemoveFile extends Partial<Pick<AddFile, "partitionValues" | "s
 
 export interface Metadata {
   readonly id: string;
+  readonly name?: string;
+  readonly description?: string;
   readonly format: { readonly provider: string; readonly options: Strings };
   readonly schemaString: string;
   readonly partitionColumns: readonly string[];

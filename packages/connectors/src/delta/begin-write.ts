@@ -1,4 +1,4 @@
-import { DatasetError, type FileWrite, type WriteJob } from "@tutti/dataset";
+import { DatasetError, type FileWrite, type WriteJob, type WrittenTableFile } from "@tutti/dataset";
 import { storage } from "@tutti/dataset/tables";
 import { warnOnce } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
@@ -70,11 +70,20 @@ export async function beginWrite(log: DeltaLog, job: WriteJob, options: DeltaOpt
           partitionBy: JSON.stringify(metadata.partitionColumns),
           predicate: replaceWhere,
         };
-        return { name: job.stream === undefined ? "WRITE" : "STREAMING UPDATE", parameters, metrics: {} };
+        const name = job.stream === undefined ? "WRITE" : "STREAMING UPDATE";
+        return { name, label: options.operation, parameters, metrics: metricsOf(files) };
       });
     },
     // Files that no commit names are not part of the table.
     abort: () => undefined,
+  };
+}
+
+function metricsOf(files: readonly WrittenTableFile[]): object {
+  return {
+    numFiles: files.length,
+    numOutputRows: files.reduce((sum, { rowCount }) => sum + rowCount, 0),
+    numOutputBytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
   };
 }
 

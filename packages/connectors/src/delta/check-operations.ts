@@ -12,6 +12,7 @@ import type {
   DeltaDeleteOptions,
   DeltaMergeOptions,
   DeltaOptimizeOptions,
+  DeltaRestoreOptions,
   DeltaUpdateOptions,
   DeltaVacuumOptions,
 } from "./operation-options.ts";
@@ -94,6 +95,15 @@ export function checkOptimize(options: DeltaOptimizeOptions): void {
   checkStoreOptions("optimize", options, { names: { ...queryNames, where: true, targetSize: true }, foreign });
   if (options.where !== undefined) checkExpression("optimize: where", options.where);
   checkCounts("optimize", { targetSize: options.targetSize });
+}
+
+export function checkRestore(options: DeltaRestoreOptions): void {
+  checkStoreOptions("restore", options, { names: { ...queryNames, version: true, timestamp: true } });
+  const { version, timestamp } = options;
+  if ((version === undefined) === (timestamp === undefined))
+    throw invalidArgument("restore: the options must have either version or timestamp");
+  if (version !== undefined && !(Number.isSafeInteger(version) && version >= 0))
+    throw invalidArgument(`restore: version must be a non-negative integer, got ${showValue(version)}`);
 }
 
 export function checkVacuum(options: DeltaVacuumOptions): void {

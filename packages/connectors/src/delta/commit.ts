@@ -128,7 +128,7 @@ async function actionsOf(
   const commitInfo = {
     ...(hasTimestamps && { inCommitTimestamp: Math.max(now, (previous?.[0]?.commitInfo?.inCommitTimestamp ?? 0) + 1) }),
     timestamp: now,
-    operation: summary.name,
+    operation: summary.label ?? summary.name,
     operationParameters: summary.parameters,
     operationMetrics: Object.fromEntries(Object.entries(summary.metrics).map(([name, count]) => [name, String(count)])),
     readVersion: base?.version,
@@ -152,7 +152,7 @@ async function actionsOf(
         ...(deletionVector && { deletionVector }),
       },
     })),
-    ...added.map((add) => ({ add: { ...add, dataChange } })),
+    ...added.concat(transaction.restored ?? []).map((add) => ({ add: { ...add, dataChange } })),
     ...changeFiles.map(({ path, partitionValues, size }) => ({
       cdc: { path, partitionValues, size, dataChange: false },
     })),

@@ -7,6 +7,7 @@ import {
   checkMerge,
   checkOptimize,
   checkProperties,
+  checkRestore,
   checkUpdate,
   checkVacuum,
 } from "./check-operations.ts";
@@ -22,9 +23,12 @@ import type {
   DeltaMergeOptions,
   DeltaOptimizeMetrics,
   DeltaOptimizeOptions,
+  DeltaRestoreMetrics,
+  DeltaRestoreOptions,
   DeltaUpdateOptions,
   DeltaVacuumOptions,
 } from "./operation-options.ts";
+import { restore } from "./restore.ts";
 import { repeatTransaction, runOperation } from "./run-operation.ts";
 import { columnOf, predicateOf, type Summary, type Transaction } from "./transaction.ts";
 import { vacuum } from "./vacuum.ts";
@@ -41,6 +45,8 @@ export interface DeltaOperations {
   optimize(tutti: FrameSource, options?: DeltaOptimizeOptions): Promise<DeltaCommit & DeltaOptimizeMetrics>;
   /** Removes the files that no version within the retention needs, without a commit. Returns their relative paths. SQL: `VACUUM`. */
   vacuum(tutti: FrameSource, options?: DeltaVacuumOptions): Promise<readonly string[]>;
+  /** Brings back the rows, columns and properties of an earlier version. Fails with `not-found` if one of its files is gone. SQL: `RESTORE`. */
+  restore(tutti: FrameSource, options: DeltaRestoreOptions): Promise<DeltaCommit & DeltaRestoreMetrics>;
   /** Sets properties such as `delta.autoOptimize.autoCompact`. null removes one. SQL: `ALTER TABLE … SET TBLPROPERTIES`. */
   setProperties(
     tutti: FrameSource,
@@ -99,6 +105,11 @@ export function createOperations(log: DeltaLog, table: DeltaOptions): DeltaOpera
       return await runOperation({ log, input: inputOf("vacuum", tutti), options }, (operation) =>
         vacuum(operation, options),
       );
+    },
+    async restore(tutti, options = {}) {
+      const input = inputOf("restore", tutti);
+      checkRestore(options);
+      return await run(input, options, (transaction) => restore(transaction, options));
     },
     async setProperties(tutti, properties, options = {}) {
       const input = inputOf("setProperties", tutti);

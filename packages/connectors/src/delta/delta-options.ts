@@ -34,6 +34,12 @@ export interface DeltaOptions {
   readonly skipChangeCommits?: boolean;
   /** Maximum number of files in a batch of a stream. Default: 1,000. Spark: `maxFilesPerTrigger`. */
   readonly filesPerBatch?: number;
+  /**
+   * The SQL statement of a write, for the history.
+   *
+   * @internal
+   */
+  readonly operation?: string;
 }
 
 const names: OptionNames<DeltaOptions> = {
@@ -49,6 +55,7 @@ const names: OptionNames<DeltaOptions> = {
   startingVersion: true,
   skipChangeCommits: true,
   filesPerBatch: true,
+  operation: true,
 };
 const foreign = {
   versionAsOf: { use: "version" },
@@ -99,11 +106,11 @@ export function checkLatest({ version, timestamp }: DeltaOptions): void {
     );
 }
 
-export function timeMsOf(timestamp: unknown): number {
+export function timeMsOf(timestamp: unknown, caller: string = "deltaTable"): number {
   const hasZone = typeof timestamp === "string" && /\d:\d\d.*(Z|[+-]\d\d:?\d\d)$/.test(timestamp);
   const timeMs = timestamp instanceof Date ? timestamp.getTime() : hasZone ? Date.parse(timestamp) : NaN;
   if (!Number.isNaN(timeMs)) return timeMs;
   throw invalidArgument(
-    `deltaTable: timestamp must be a Date or a string such as 2024-02-29T12:00:00Z, got ${showValue(timestamp)}`,
+    `${caller}: timestamp must be a Date or a string such as 2024-02-29T12:00:00Z, got ${showValue(timestamp)}`,
   );
 }

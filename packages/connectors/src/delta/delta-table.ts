@@ -4,13 +4,20 @@ import { showValue, warnOnce } from "@tutti/stdx";
 import { invalidArgument } from "../shared/check-store-options.ts";
 import { beginWrite } from "./begin-write.ts";
 import { createDeltaLog } from "./delta-log.ts";
+import { readDetail, type DeltaDetail } from "./detail.ts";
+import { readHistory, type DeltaHistoryEntry, type DeltaHistoryOptions } from "./history.ts";
 import { openTable } from "./open-table.ts";
 import { createOperations, type DeltaOperations } from "./delta-operations.ts";
 import { checkDeltaOptions, checkLatest, timeMsOf, type DeltaOptions } from "./delta-options.ts";
 import { DeltaStream } from "./table-stream.ts";
 
 /** A source for `read.from` and streams, and a sink for `write.to` and `writeTo`. Its methods change rows and maintain files. */
-export interface DeltaTable extends TableSource, TableSink, DeltaOperations {}
+export interface DeltaTable extends TableSource, TableSink, DeltaOperations {
+  /** Lists the commits in the log, the latest first. SQL: `DESCRIBE HISTORY`. */
+  history(options?: DeltaHistoryOptions): Promise<readonly DeltaHistoryEntry[]>;
+  /** Describes the latest version. SQL: `DESCRIBE DETAIL`. */
+  detail(options?: { readonly signal?: AbortSignal }): Promise<DeltaDetail>;
+}
 
 /**
  * Describes the Delta table in a directory, without reading it. A query sees one version, and a write is one commit.
@@ -38,6 +45,14 @@ export function deltaTable(directory: string, options: DeltaOptions = {}): Delta
     ...createOperations(log, options),
     name: root,
     announcesChanges: true,
+    async history(own = {}) {
+      checkLatest(options);
+      return await readHistory(root, own);
+    },
+    async detail(own = {}) {
+      checkLatest(options);
+      return await readDetail(log, own);
+    },
     isUpsert: options.upsertKey !== undefined,
     open({ signal }) {
       if (options.startingVersion !== undefined)

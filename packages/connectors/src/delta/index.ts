@@ -6,6 +6,8 @@
 export { deltaTable, type DeltaTable } from "./delta-table.ts";
 export type { DeltaOptions } from "./delta-options.ts";
 export type { DeltaOperations } from "./delta-operations.ts";
+export type { DeltaDetail } from "./detail.ts";
+export type { DeltaHistoryEntry, DeltaHistoryOptions } from "./history.ts";
 export type {
   DeltaAssignments,
   DeltaCommit,
@@ -17,6 +19,8 @@ export type {
   DeltaMergeOptions,
   DeltaOptimizeMetrics,
   DeltaOptimizeOptions,
+  DeltaRestoreMetrics,
+  DeltaRestoreOptions,
   DeltaUpdateOptions,
   DeltaVacuumOptions,
   DeltaValue,

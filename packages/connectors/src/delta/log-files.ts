@@ -86,8 +86,12 @@ export async function readCommit(
 }
 
 /** Returns the time that a commit records, or else that of its file. undefined: the log has no such commit. */
-export async function commitTimeMs(version: number, access: TableAccess): Promise<number | undefined> {
-  const recorded = (await readCommit(version, access))?.[0]?.commitInfo?.inCommitTimestamp;
+export async function commitTimeMs(
+  version: number,
+  access: TableAccess,
+  known?: readonly Action[],
+): Promise<number | undefined> {
+  const recorded = (known ?? (await readCommit(version, access)))?.[0]?.commitInfo?.inCommitTimestamp;
   const timeMs =
     recorded ?? (await storage.stat(commitPath(access.root, version), { signal: access.signal }))?.modifiedMs;
   return timeMs && Math.floor(timeMs);

@@ -34,7 +34,7 @@ export async function openTable(log: DeltaLog, { version, timeMs, signal }: Want
 }
 
 /** undefined: the log has no commits. */
-async function versionAt(timeMs: number, access: TableAccess): Promise<number | undefined> {
+export async function versionAt(timeMs: number, access: TableAccess): Promise<number | undefined> {
   const { root } = access;
   const { commits } = await listLog(access);
   const timeOf = async (version: number): Promise<number> => (await commitTimeMs(version, access)) ?? 0;

@@ -71,6 +71,14 @@ export interface DeltaVacuumOptions extends QueryOptions {
   readonly enforceRetentionDuration?: boolean;
 }
 
+/** The parts of SQL's `RESTORE`. It takes either `version` or `timestamp`. */
+export interface DeltaRestoreOptions extends QueryOptions {
+  /** The version to restore. Spark: `restoreToVersion`. */
+  readonly version?: number;
+  /** Restores the latest version at or before this time. A string must have a zone. Spark: `restoreToTimestamp`. */
+  readonly timestamp?: Date | string;
+}
+
 /** The result of an operation. */
 export interface DeltaCommit {
   /** The new version, or the one that was read if nothing has changed. */
@@ -93,4 +101,20 @@ export interface DeltaOptimizeMetrics {
   readonly numFilesAdded: number;
   /** Number of files that they replace. */
   readonly numFilesRemoved: number;
+}
+
+/** The counts of a restore, by Delta's names. */
+export interface DeltaRestoreMetrics {
+  /** Bytes of the restored version's files. */
+  readonly tableSizeAfterRestore: number;
+  /** Number of the restored version's files. */
+  readonly numOfFilesAfterRestore: number;
+  /** Number of files that have left the table. */
+  readonly numRemovedFiles: number;
+  /** Number of files that have returned to the table. */
+  readonly numRestoredFiles: number;
+  /** Bytes of the files that have left. */
+  readonly removedFilesSize: number;
+  /** Bytes of the files that have returned. */
+  readonly restoredFilesSize: number;
 }

@@ -20,3 +20,7 @@ export function keyOf({ path, deletionVector: vector }: AddFile | RemoveFile): s
   const plain = path.includes("%") ? unescape(path) : path;
   return vector === undefined ? plain : `${plain}\0${vector.storageType}${vector.pathOrInlineDv}@${vector.offset}`;
 }
+
+export function bytesOf(files: readonly AddFile[]): number {
+  return files.reduce((sum, { size }) => sum + size, 0);
+}

@@ -66,6 +66,11 @@ const legacyFeatures: readonly (readonly string[])[] = [
   ["identityColumns"],
 ];
 
+/** Returns the features that a protocol lists, or that its version implies. Those of readers are among them. */
+export function featuresOf({ writerFeatures: listed, minWriterVersion }: Protocol): readonly string[] {
+  return listed ?? legacyFeatures.slice(0, minWriterVersion + 1).flat();
+}
+
 /** Returns the protocol that a table with these columns needs. undefined: the present one suffices. */
 export function protocolFor({ schemaString }: Metadata, present: Protocol | undefined): Protocol | undefined {
   const needsNtz = /"(type|elementType|keyType|valueType)":"timestamp_ntz"/.test(schemaString);
@@ -79,10 +84,7 @@ export function protocolFor({ schemaString }: Metadata, present: Protocol | unde
       ...(base.readerFeatures ?? (base.minReaderVersion === 2 ? ["columnMapping"] : [])),
       "timestampNtz",
     ],
-    writerFeatures: [
-      ...(base.writerFeatures ?? legacyFeatures.slice(0, base.minWriterVersion + 1).flat()),
-      "timestampNtz",
-    ],
+    writerFeatures: [...featuresOf(base), "timestampNtz"],
   };
 }
 

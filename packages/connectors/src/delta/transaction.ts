@@ -41,6 +41,8 @@ export interface Transaction extends Operation {
   /** The commit also removes the files that meet this test by then, so that a compaction in between is no conflict. */
   replaces?: FileTest;
   readonly added: AddFile[];
+  /** Files of an earlier version that the commit adds again. Unlike `added`, they stay if it fails. */
+  restored?: readonly AddFile[];
   /** Files of the change data feed. */
   readonly changeFiles: AddFile[];
   /** Frames that are cached until its end. */
@@ -49,7 +51,17 @@ export interface Transaction extends Operation {
 
 /** Describes a transaction in the table's history. */
 export interface Summary<Metrics = object> {
-  readonly name: "WRITE" | "STREAMING UPDATE" | "MERGE" | "UPDATE" | "DELETE" | "OPTIMIZE" | "SET TBLPROPERTIES";
+  readonly name:
+    | "WRITE"
+    | "STREAMING UPDATE"
+    | "MERGE"
+    | "UPDATE"
+    | "DELETE"
+    | "OPTIMIZE"
+    | "RESTORE"
+    | "SET TBLPROPERTIES";
+  /** Replaces the name in the history. */
+  readonly label?: string | undefined;
   readonly parameters: Readonly<Record<string, string | undefined>>;
   readonly metrics: Metrics;
 }

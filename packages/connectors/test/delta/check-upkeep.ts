@@ -43,6 +43,22 @@ export async function checkUpkeep({ tutti, check, python, newPath }: DeltaTrial)
     strictEqual((await table.vacuum(tutti)).length, 4);
     deepStrictEqual(await python("result = ids(path) + ids(path + '/inner')"), [0, 1, 2, 3, 9]);
   });
+  await check("deltalake reads a restored table and its history, also after checkpoints and a vacuum", async () => {
+    const path = newPath();
+    const table = deltaTable(path, { initialProperties: { "delta.checkpointInterval": "1" } });
+    await append(table, 0, 1);
+    await python("DeltaTable(path).delete('id = 0')", { path });
+    await append(table, 2);
+    for (const version of [0, 1]) age(commitPath(path, version));
+    strictEqual((await table.restore(tutti, { timestamp: "2021-01-01T00:00:00Z" })).version, 4);
+    await table.vacuum(tutti, { retentionHours: 0, enforceRetentionDuration: false });
+    await rejects(table.restore(tutti, { version: 3 }), { code: "not-found" });
+    deepStrictEqual(await python("result = ids(path)"), [0, 1]);
+    deepStrictEqual(
+      (await table.history()).map(({ version, operation }) => [version, operation]),
+      await python("result = [[one['version'], one['operation']] for one in DeltaTable(path).history()]"),
+    );
+  });
   await check("the log is cleaned only if the table asks for it, and the retained versions stay readable", async () => {
     const path = newPath();
     const table = deltaTable(path);
